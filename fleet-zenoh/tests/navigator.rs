@@ -3,6 +3,7 @@
 
 mod loopback;
 
+use std::cell::RefCell;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
@@ -20,6 +21,8 @@ const ABORTED: u8 = 6;
 struct Server {
     session: Session,
     asked: Receiver<(&'static str, Query)>,
+    /// The ids of the goals that it was sent.
+    known: RefCell<Vec<[u8; 16]>>,
     _ends: Vec<Queryable<()>>,
 }
 
@@ -36,6 +39,7 @@ impl Server {
         Server {
             session: session.clone(),
             asked,
+            known: RefCell::default(),
             _ends: ends.into(),
         }
     }
@@ -47,6 +51,12 @@ impl Server {
         until(what, || {
             navigator.look(Instant::now());
             heard = heard.take().or_else(|| self.asked.try_recv().ok());
+            // As a real server, it gives the state 0 for a goal that it does not know.
+            if let Some((_, query)) =
+                heard.take_if(|(what, query)| *what == "get_result" && !self.knows(query))
+            {
+                answer(&query, &result(0, ""));
+            }
             heard.is_some()
         });
         let (found, query) = heard.unwrap();
@@ -58,12 +68,19 @@ impl Server {
         (query, payload[4..].to_vec())
     }
 
+    fn knows(&self, query: &Query) -> bool {
+        let payload = query.payload().unwrap().to_bytes();
+        self.known.borrow().iter().any(|id| payload[4..20] == *id)
+    }
+
     /// Takes the next goal, or not; its id, and the rest of the question.
     #[track_caller]
     fn takes(&self, navigator: &Navigator, takes: bool) -> ([u8; 16], Vec<u8>) {
         let (query, goal) = self.hears(navigator, "send_goal");
         answer(&query, &[u8::from(takes), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
-        (goal[..16].try_into().unwrap(), goal[16..].to_vec())
+        let id = goal[..16].try_into().unwrap();
+        self.known.borrow_mut().push(id);
+        (id, goal[16..].to_vec())
     }
 
     /// Takes the next goal, and ends it so.
@@ -148,7 +165,7 @@ fn a_robot_drives_to_a_point_and_tells_where_it_is() {
     assert_eq!(ends(&navigator), Drive::Arrived);
 
     // To the next point it looks in the direction of travel: a quarter turn to the left.
-    navigator.drive(1.0, 9.0, Instant::now());
+    navigator.drive(3.0, 9.0, Instant::now());
     let (_, goal) = server.takes(&navigator, true);
     let half = std::f64::consts::FRAC_PI_4;
     assert_eq!(numbers(&goal[56..72]), [half.sin(), half.cos()]);
@@ -239,4 +256,54 @@ fn a_drive_fails_if_no_server_answers() {
         why.contains("no server of NavigateToPose") && why.contains("robot_7"),
         "{why}"
     );
+}
+
+#[test]
+fn a_goal_whose_reply_was_lost_is_still_cancelled() {
+    let (ours, endpoint) = listening(&[]);
+    let server = Server::new(&connected(&endpoint));
+    let navigator = navigator(&ours, LONG);
+    navigator.drive(3.0, 4.0, Instant::now());
+    let (id, _) = server.takes(&navigator, true);
+    // As when the link breaks: the robot drives on, and must get no second goal.
+    drop(server.hears(&navigator, "get_result"));
+    let (_open, again) = server.hears(&navigator, "get_result");
+    assert_eq!(again, id);
+    navigator.stop(Instant::now());
+    assert_eq!(server.hears(&navigator, "cancel_goal").1[..16], id);
+}
+
+#[test]
+fn a_new_goal_replaces_one_that_the_server_does_not_cancel() {
+    let (ours, endpoint) = listening(&[]);
+    let server = Server::new(&connected(&endpoint));
+    let navigator = navigator(&ours, LONG);
+    navigator.drive(3.0, 4.0, Instant::now());
+    server.takes(&navigator, true);
+    let (first, _) = server.hears(&navigator, "get_result");
+    navigator.drive(5.0, 4.0, Instant::now());
+    answer(
+        &server.hears(&navigator, "cancel_goal").0,
+        &[1, 0, 0, 0, 0, 0, 0, 0],
+    );
+    server.takes(&navigator, true);
+    // Nav2 aborts a goal that was replaced. That is no failure of the new one.
+    answer(&first, &result(ABORTED, ""));
+    answer(&server.hears(&navigator, "get_result").0, &result(SUCCEEDED, ""));
+    assert_eq!(ends(&navigator), Drive::Arrived);
+}
+
+#[test]
+fn a_dead_server_is_noticed_although_its_request_stays_open() {
+    let (ours, endpoint) = listening(&[]);
+    let server = Server::new(&connected(&endpoint));
+    let navigator = navigator(&ours, LONG);
+    navigator.drive(3.0, 4.0, Instant::now());
+    server.takes(&navigator, true);
+    // As behind a bridge, where the server is restarted before its first feedback.
+    let _open = server.hears(&navigator, "get_result");
+    server.known.borrow_mut().clear();
+    navigator.look(Instant::now() + Duration::from_secs(11));
+    server.ends(&navigator, SUCCEEDED, "");
+    assert_eq!(ends(&navigator), Drive::Arrived);
 }

@@ -144,7 +144,7 @@ fn a_subscription_of_rmw_zenoh_hears_the_topics_of_a_robot() {
     let goals = heard::<GoalStatusArray>(&tasks).status_list;
     assert_eq!(goals.len(), 1);
     assert_eq!(goals[0].goal_info.goal_id.uuid, 9_u128.to_be_bytes());
-    assert_eq!(goals[0].status, GoalState::Accepted);
+    assert_eq!(goals[0].status, GoalState::Executing);
 }
 
 #[test]

@@ -29,8 +29,10 @@ def plain(value):
 
 
 store = get_typestore(Stores.ROS2_JAZZY)
+later = [get_typestore(Stores.ROS2_KILTED), get_typestore(Stores.ROS2_LYRICAL)]
 for line in sys.stdin:
     name, encoding = line.split()
+    assert all(other.hash_rihs01(name) == store.hash_rihs01(name) for other in later), f"{name} has changed since Jazzy"
     message = store.deserialize_cdr(bytes.fromhex(encoding), name)
     again = bytes(store.serialize_cdr(message, name))
     print(json.dumps({"hash": store.hash_rihs01(name), "fields": plain(message), "again": again.hex()}))

@@ -22,7 +22,7 @@ const PART: usize = 64;
 /// |---|---|
 /// | submitted, not yet accepted | *unknown* |
 /// | open, held | *accepted* |
-/// | running | *executing* |
+/// | the robot is on its way, or at work | *executing* |
 /// | ordered to be cancelled | *canceling* |
 /// | done, cancelled, failed | *succeeded*, *canceled*, *aborted* |
 #[derive(Debug)]
@@ -71,7 +71,10 @@ impl Ros2Fleet {
             };
             self.diagnostics.publish(&array, report.now)?;
         }
-        self.tasks.publish(&report.tasks, report.now)?;
+        // The empty list of a node that does not lead would alternate with the leader's.
+        if report.leads || !report.tasks.status_list.is_empty() {
+            self.tasks.publish(&report.tasks, report.now)?;
+        }
         let told: BTreeSet<RobotId> = report.robots.iter().map(|robot| robot.robot).collect();
         self.robots.retain(|robot, _| told.contains(robot));
         report
@@ -81,7 +84,8 @@ impl Ros2Fleet {
     }
 
     fn tell(&mut self, robot: &RobotReport, report: &FleetReport) -> Result<(), Ros2Error> {
-        let name = self.node.settings().name_of(robot.robot);
+        let name = robot.namespace.clone();
+        let name = name.unwrap_or_else(|| self.node.settings().name_of(robot.robot));
         let topics = match self.robots.entry(robot.robot) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(Topics {

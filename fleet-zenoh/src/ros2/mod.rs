@@ -9,7 +9,7 @@
 //!
 //! - [`Ros2Fleet`] publishes a [`FleetReport`], which is what a node knows of its fleet.
 //! - [`TaskRequests`] receives tasks from ROS nodes.
-//! - [`Navigator`] drives a robot of ROS 2 by the action `NavigateToPose`.
+//! - [`Navigator`] drives a robot of ROS 2 by the action `NavigateToPose`, and [`Worker`] lets it work at a stop.
 //! - [`Ros2Node`] publishes and receives any topic whose type is among the [messages](message). [`cdr`] encodes them.
 //!
 //! The page [ROS 2](https://github.com/fleet-core/fleet-core/blob/main/docs/src/ros2.md) of the manual has the topics
@@ -23,17 +23,18 @@
 //! | key for a bridge | `<namespace>/<topic>` |
 //! | type hash | `RIHS01_` and the SHA-256 of the type's description. The hashes are constants; a test computes them from the fields by which messages are encoded |
 //! | attachment | sequence number, time in nanoseconds, and a 16-byte id of the publisher, as in `rmw_zenoh` since 0.2.4. The id is the XXH3 hash of the publisher's token |
-//! | tokens | liveliness tokens `@ros2_lv/...` for the node and its topics, from which other nodes know the ROS graph |
+//! | tokens | liveliness tokens `@ros2_lv/...` for the node and its topics, from which other nodes know the ROS graph; `@/<session>/@ros2_lv/...` for a bridge |
 //!
 //! # Example
 //! ```no_run
 //! use fleet_core::UtcTime;
-//! use fleet_zenoh::ZenohSettings;
+//! use fleet_zenoh::{Mode, ZenohSettings};
 //! use fleet_zenoh::ros2::{FleetReport, Ros2Fleet, Ros2Node, Ros2Settings, TASK_REQUESTS, TaskRequests};
 //!
 //! # fn example(runner: fleet_zenoh::Runner<fleet_zenoh::ZenohTransport>) -> Result<(), Box<dyn std::error::Error>> {
 //! let mut settings = ZenohSettings::default();
 //! settings.connect = vec!["tcp/127.0.0.1:7447".into()]; // where `rmw_zenohd` listens
+//! settings.mode = Mode::Client; // that router passes nothing from one peer to another
 //! let session = settings.open()?;
 //! let mut fleet = Ros2Fleet::new(Ros2Node::open(&session, Ros2Settings::default())?)?;
 //!
@@ -57,22 +58,29 @@
 //! # }
 //! ```
 
+mod action;
 pub mod cdr;
 mod fleet;
 #[cfg(test)]
 mod hash;
+mod latest;
 mod links;
 pub mod message;
 mod name;
 mod navigator;
 mod node;
+mod pose;
 mod report;
 mod requests;
+mod service;
+mod worker;
 
 pub use fleet::Ros2Fleet;
+pub use latest::Latest;
 pub use links::link_status;
-pub use name::NameError;
+pub use name::{Distribution, NameError, check_name};
 pub use navigator::{Drive, Navigator};
 pub use node::{Ros2Error, Ros2Node, Ros2Publisher, Ros2Settings, Ros2Subscription, Unreadable};
-pub use report::{FleetReport, RobotReport};
+pub use report::{CurrentTasks, FleetReport, RobotReport};
 pub use requests::{RequestLog, TASK_REQUESTS, TaskRequests};
+pub use worker::{Work, Worker};

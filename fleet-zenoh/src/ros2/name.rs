@@ -5,19 +5,66 @@ use twox_hash::XxHash3_128;
 use super::message::Message;
 use fleet_core::UtcTime;
 
-/// Bytes of a name.
-const NAME: usize = 255;
+/// Bytes of a name with its first slash. DDS takes 255, of which ROS reserves 8 for prefixes.
+const NAME: usize = 247;
 /// Bytes of the attachment of a publication.
 const ATTACHMENT: usize = 33;
 
 /// How `rmw_zenoh` spells the quality of service of all topics here: reliable, volatile, the last ten.
 const QOS: &str = "::,10:,:,:,,";
 
+/// The same quality of service as a bridge spells it.
+const BRIDGE_QOS: &str = ":1:0:0,10";
+/// What `rmw_zenoh` of Humble has in place of a type hash.
+const NO_HASH: &str = "TypeHashNotSupported";
+
+/// A release of ROS 2. It decides which type hashes ROS nodes expect.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub enum Distribution {
+    /// Humble Hawksbill, which has no type hashes.
+    Humble,
+    /// Jazzy Jalisco.
+    #[default]
+    Jazzy,
+    /// Kilted Kaiju. The messages of this crate have the same hashes as in Jazzy.
+    Kilted,
+    /// Lyrical Luth. The messages of this crate have the same hashes as in Jazzy.
+    Lyrical,
+}
+
+impl Distribution {
+    pub(super) fn hash<M: Message>(self) -> &'static str {
+        if self == Distribution::Humble {
+            NO_HASH
+        } else {
+            M::HASH
+        }
+    }
+}
+
+impl std::str::FromStr for Distribution {
+    type Err = String;
+
+    /// Reads a name as `ROS_DISTRO` has it, such as `jazzy`.
+    fn from_str(name: &str) -> Result<Self, String> {
+        match name.to_ascii_lowercase().as_str() {
+            "humble" => Ok(Distribution::Humble),
+            "jazzy" => Ok(Distribution::Jazzy),
+            "kilted" => Ok(Distribution::Kilted),
+            "lyrical" => Ok(Distribution::Lyrical),
+            _ => Err(format!(
+                "must be humble, jazzy, kilted or lyrical, but is '{name}'"
+            )),
+        }
+    }
+}
+
 /// Why ROS does not accept the name of a topic, a node or a robot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum NameError {
-    /// The name is empty, or has more than 255 bytes. The value is its length in bytes.
+    /// The name is empty, or has more than 247 bytes with its first slash. The value is its length in bytes.
     #[error("has 1 to {NAME} bytes, not {0}")]
     Length(usize),
     /// A part of the name is not valid. Each part has ASCII letters, digits and single `_`, and does not begin with a
@@ -29,11 +76,21 @@ pub enum NameError {
     Taken,
 }
 
+/// Checks the name of a topic, a service or a namespace.
+///
+/// # Errors
+/// If ROS does not accept it.
+pub fn check_name(name: &str) -> Result<(), NameError> {
+    topic(name).map(drop)
+}
+
 /// `name` without the slash at its beginning, if it can be a topic's.
 pub(super) fn topic(name: &str) -> Result<&str, NameError> {
     let name = name.strip_prefix('/').unwrap_or(name);
-    if !(1..=NAME).contains(&name.len()) {
-        return Err(NameError::Length(name.len()));
+    match name.len() {
+        0 => return Err(NameError::Length(0)),
+        NAME.. => return Err(NameError::Length(name.len() + 1)),
+        _ => {}
     }
     name.split('/').try_for_each(part)?;
     Ok(name)
@@ -54,9 +111,9 @@ pub(super) fn rmw_key<M: Message>(domain: u32, topic: &str, hash: &str) -> Strin
 
 /// The key of a topic, as `zenoh-bridge-ros2dds` has it, which may put a namespace before.
 pub(super) fn bridge_key(namespace: &str, topic: &str) -> String {
-    match namespace {
+    match namespace.trim_matches('/') {
         "" => topic.to_owned(),
-        _ => format!("{namespace}/{topic}"),
+        namespace => format!("{namespace}/{topic}"),
     }
 }
 
@@ -65,6 +122,30 @@ pub(super) fn bridge_key(namespace: &str, topic: &str) -> String {
 pub(super) enum End {
     Publisher,
     Subscription,
+}
+
+impl End {
+    const fn code(self) -> &'static str {
+        match self {
+            End::Publisher => "MP",
+            End::Subscription => "MS",
+        }
+    }
+}
+
+/// The token from which a bridge learns the topic with this key, and its type.
+pub(super) fn bridge_token<M: Message>(
+    session: &str,
+    end: End,
+    key: &str,
+    distribution: Distribution,
+) -> String {
+    let [key, kind] = [key, M::TYPE].map(|name| name.replace('/', "§"));
+    let token = format!("@/{session}/@ros2_lv/{}/{key}/{kind}/{BRIDGE_QOS}", end.code());
+    match distribution.hash::<M>() {
+        NO_HASH => token,
+        hash => format!("{token}:typehash={hash};"),
+    }
 }
 
 /// A node as `rmw_zenoh` announces it: by tokens of liveliness, from which others know the graph.
@@ -76,6 +157,7 @@ pub(super) struct Identity {
     /// Its number in the session.
     pub(super) number: u32,
     pub(super) name: String,
+    pub(super) distribution: Distribution,
 }
 
 impl Identity {
@@ -86,13 +168,13 @@ impl Identity {
 
     /// The token of an end of a topic, with a number that no other has in this session.
     pub(super) fn end_token<M: Message>(&self, end: End, number: u32, topic: &str) -> String {
-        let kind = match end {
-            End::Publisher => "MP",
-            End::Subscription => "MS",
-        };
-        let entity = self.entity(number, kind);
+        let entity = self.entity(number, end.code());
         let topic = topic.replace('/', "%");
-        format!("{entity}/%{topic}/{}/{}/{QOS}", M::dds_type(), M::HASH)
+        format!(
+            "{entity}/%{topic}/{}/{}/{QOS}",
+            M::dds_type(),
+            self.distribution.hash::<M>()
+        )
     }
 
     /// Without an enclave, in no namespace.
@@ -102,6 +184,7 @@ impl Identity {
             session,
             number,
             name,
+            ..
         } = self;
         format!("@ros2_lv/{domain}/{session}/{number}/{entity}/{kind}/%/%/{name}")
     }
@@ -142,6 +225,7 @@ mod tests {
             session: "8b20917502ee955ac4476e0266340d5c".into(),
             number: 0,
             name: "talker".into(),
+            distribution: Distribution::Jazzy,
         }
     }
 
@@ -194,6 +278,8 @@ mod tests {
             assert_eq!(topic(name), Err(NameError::Part), "{name}");
         }
         assert_eq!(topic("/"), Err(NameError::Length(0)));
+        assert!(topic(&"a".repeat(246)).is_ok());
+        assert_eq!(topic(&"a".repeat(247)), Err(NameError::Length(248)));
         assert!(part("a/b").is_err() && part("").is_err() && part("robot_1").is_ok());
     }
 }

@@ -1,10 +1,11 @@
 //! A node of the ROS graph, and its topics.
 
+mod robot;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::Duration;
 
 use fleet_core::{RobotId, UtcTime};
 use zenoh::liveliness::LivelinessToken;
@@ -15,8 +16,7 @@ use zenoh::{Session, Wait};
 
 use super::cdr::CdrError;
 use super::message::Message;
-use super::name::{self, End, Identity, NameError};
-use super::navigator::{Line, Navigator};
+use super::name::{self, Distribution, End, Identity, NameError};
 
 /// Bytes of a message that is taken; more are refused.
 const LIMIT: usize = 64 * 1024;
@@ -37,6 +37,8 @@ pub struct Ros2Settings {
     pub frame: String,
     /// The names of robots in topics. A robot without an entry is called `robot_` and its id without hyphens.
     pub names: BTreeMap<RobotId, String>,
+    /// The release of ROS 2 that the other nodes have.
+    pub distribution: Distribution,
 }
 
 /// Why a ROS node or one of its topics cannot be used.
@@ -84,6 +86,7 @@ impl Default for Ros2Settings {
             node: "fleet".to_owned(),
             frame: "map".to_owned(),
             names: BTreeMap::new(),
+            distribution: Distribution::default(),
         }
     }
 }
@@ -95,16 +98,28 @@ impl Ros2Settings {
         named.unwrap_or_else(|| format!("robot_{}", robot.uuid().simple()))
     }
 
-    fn check(&self) -> Result<(), Ros2Error> {
+    /// Checks the names, as [`Ros2Node::open`] does.
+    ///
+    /// # Errors
+    /// If ROS does not accept one of them.
+    pub fn check(&self) -> Result<(), Ros2Error> {
         let names = self.names.values().map(|name| ("names", name));
         for (field, part) in names.chain([("node", &self.node)]) {
             name::part(part).map_err(refused(field, part))?;
+        }
+        for name in self.names.values() {
+            // The longest topic of a robot.
+            name::topic(&format!("{name}/battery_state")).map_err(refused("names", name))?;
         }
         let mut taken = BTreeSet::new();
         if let Some(name) = self.names.values().find(|name| !taken.insert(*name)) {
             return Err(refused("names", name)(NameError::Taken));
         }
-        if let Some(namespace) = self.bridge.as_deref().filter(|namespace| !namespace.is_empty()) {
+        let bridge = self
+            .bridge
+            .as_deref()
+            .map(|namespace| namespace.trim_end_matches('/'));
+        if let Some(namespace) = bridge.filter(|namespace| !namespace.is_empty()) {
             name::topic(namespace).map_err(refused("bridge", namespace))?;
         }
         Ok(())
@@ -122,7 +137,8 @@ fn failed(what: &'static str) -> impl FnOnce(zenoh::Error) -> Ros2Error {
 
 /// A node of the ROS graph. Other parts of the program may use the same Zenoh session.
 ///
-/// While the node exists, nodes with `rmw_zenoh` see it in `ros2 node list`, and its topics in `ros2 topic list`.
+/// While the node exists, nodes with `rmw_zenoh` see it in `ros2 node list`. All nodes see its topics and their
+/// types in `ros2 topic list`.
 ///
 /// Its methods wait a moment for Zenoh. Inside a Tokio runtime with a single thread they panic.
 #[derive(Debug)]
@@ -145,6 +161,7 @@ impl Ros2Node {
             session: session.zid().to_string(),
             number: next_number(),
             name: settings.node.clone(),
+            distribution: settings.distribution,
         });
         let token = identity
             .as_ref()
@@ -170,7 +187,7 @@ impl Ros2Node {
         let topic = name::topic(topic).map_err(refused("topic", topic))?;
         let rmw = self.identity.as_ref().map(|identity| {
             let token = identity.end_token::<M>(End::Publisher, next_number(), topic);
-            let key = name::rmw_key::<M>(identity.domain, topic, M::HASH);
+            let key = name::rmw_key::<M>(identity.domain, topic, identity.distribution.hash::<M>());
             Ok(Outlet {
                 publisher: declare(&self.session, key)?,
                 gid: name::gid(&token),
@@ -178,8 +195,9 @@ impl Ros2Node {
             })
         });
         let bridge = self.settings.bridge.as_ref().map(|namespace| {
-            let namespace = namespace.trim_start_matches('/');
-            declare(&self.session, name::bridge_key(namespace, topic))
+            let key = name::bridge_key(namespace, topic);
+            let token = self.announce_to_bridge::<M>(End::Publisher, &key)?;
+            Ok((declare(&self.session, key)?, token))
         });
         Ok(Ros2Publisher {
             rmw: rmw.transpose()?,
@@ -203,73 +221,48 @@ impl Ros2Node {
         on_message: impl Fn(Result<M, Unreadable>) + Send + Sync + 'static,
     ) -> Result<Ros2Subscription, Ros2Error> {
         let topic = name::topic(topic).map_err(refused("topic", topic))?;
-        let (mut keys, mut token) = (Vec::new(), None);
-        if let Some(identity) = &self.identity {
-            keys.push(name::rmw_key::<M>(identity.domain, topic, "*"));
-            let end = identity.end_token::<M>(End::Subscription, next_number(), topic);
-            token = Some(announce(&self.session, end)?);
-        }
-        if let Some(namespace) = &self.settings.bridge {
-            keys.push(name::bridge_key(namespace.trim_start_matches('/'), topic));
-        }
+        let rmw = self.identity.as_ref();
+        let bridge = self.settings.bridge.as_ref();
+        let bridge = bridge.map(|namespace| name::bridge_key(namespace, topic));
+        let keys = rmw.map(|identity| name::rmw_key::<M>(identity.domain, topic, "*"));
         let on_message = Arc::new(on_message);
-        let subscribers = keys.into_iter().map(|key| {
+        let subscribers = keys.into_iter().chain(bridge.clone()).map(|key| {
             let on_message = on_message.clone();
             let receive = move |sample: Sample| {
                 if sample.kind() == SampleKind::Put {
-                    on_message(read(&sample));
+                    on_message(read(&sample, M::decode));
                 }
             };
             let subscriber = self.session.declare_subscriber(key).callback(receive).wait();
             subscriber.map_err(failed("the topic was not subscribed"))
         });
+        // The subscribers come first: a node may publish as soon as it sees a token.
+        let subscribers = subscribers.collect::<Result<_, _>>()?;
+        let mut tokens = Vec::new();
+        if let Some(identity) = rmw {
+            let end = identity.end_token::<M>(End::Subscription, next_number(), topic);
+            tokens.push(announce(&self.session, end)?);
+        }
+        if let Some(key) = &bridge {
+            tokens.push(self.announce_to_bridge::<M>(End::Subscription, key)?);
+        }
         Ok(Ros2Subscription {
-            _subscribers: subscribers.collect::<Result<_, _>>()?,
-            _token: token,
+            _subscribers: subscribers,
+            _tokens: tokens,
         })
     }
 
-    /// Returns what drives the robot of this namespace, such as `/robot_7`, by the action `NavigateToPose`. The namespace
-    /// is empty if the robot has none. If no server of the action answers for as long as `patience`, a drive fails.
-    ///
-    /// The settings say how the robot is reached: as a node with `rmw_zenoh` if they have a domain, else behind a bridge.
-    /// Behind a bridge the robot needs `rmw_cyclonedds_cpp`.
-    ///
-    /// # Errors
-    /// If ROS does not accept the namespace, or the session is closed.
-    pub fn navigator(&self, namespace: &str, patience: Duration) -> Result<Navigator, Ros2Error> {
-        let action = match namespace.trim_matches('/') {
-            "" => "navigate_to_pose".to_owned(),
-            robot => format!("{robot}/navigate_to_pose"),
-        };
-        let action = name::topic(&action).map_err(refused("namespace", namespace))?;
-        let (key, client) = match &self.identity {
-            // Stars stand for the types and their hashes, which differ between versions.
-            Some(identity) => (
-                format!("{}/{action}/_action/{{}}/*/*", identity.domain),
-                Some(name::gid(&format!(
-                    "{}/{action}/{}",
-                    identity.token(),
-                    next_number()
-                ))),
-            ),
-            None => {
-                let bridge = self.settings.bridge.as_deref().unwrap_or_default();
-                let action = format!("{action}/_action/{{}}");
-                (name::bridge_key(bridge.trim_start_matches('/'), &action), None)
-            }
-        };
-        let session = self.session.clone();
-        let line = Line { session, key, client };
-        let navigator = Navigator::new(line, self.settings.frame.clone(), patience);
-        navigator.map_err(failed("the robot cannot be heard"))
+    fn announce_to_bridge<M: Message>(&self, end: End, key: &str) -> Result<LivelinessToken, Ros2Error> {
+        let session = self.session.zid().to_string();
+        let token = name::bridge_token::<M>(&session, end, key, self.settings.distribution);
+        announce(&self.session, token)
     }
 }
 
-fn read<M: Message>(sample: &Sample) -> Result<M, Unreadable> {
+pub(super) fn read<M>(sample: &Sample, decode: fn(&[u8]) -> Result<M, CdrError>) -> Result<M, Unreadable> {
     match sample.payload().len() {
         length if length > LIMIT => Err(Unreadable::TooLong(length)),
-        _ => Ok(M::decode(&sample.payload().to_bytes())?),
+        _ => Ok(decode(&sample.payload().to_bytes())?),
     }
 }
 
@@ -298,7 +291,7 @@ fn declare(session: &Session, key: String) -> Result<Publisher<'static>, Ros2Err
 #[derive(Debug)]
 pub struct Ros2Publisher<M> {
     rmw: Option<Outlet>,
-    bridge: Option<Publisher<'static>>,
+    bridge: Option<(Publisher<'static>, LivelinessToken)>,
     published: i64,
     message: PhantomData<fn(M)>,
 }
@@ -328,7 +321,7 @@ impl<M: Message> Ros2Publisher<M> {
                 .wait();
             put.map_err(failed("nothing was published"))?;
         }
-        if let Some(publisher) = &self.bridge {
+        if let Some((publisher, _)) = &self.bridge {
             let put = publisher.put(payload).wait();
             put.map_err(failed("nothing was published"))?;
         }
@@ -340,5 +333,5 @@ impl<M: Message> Ros2Publisher<M> {
 #[derive(Debug)]
 pub struct Ros2Subscription {
     _subscribers: Vec<Subscriber<()>>,
-    _token: Option<LivelinessToken>,
+    _tokens: Vec<LivelinessToken>,
 }

@@ -1,40 +1,37 @@
 //! What a node knows of its fleet, as messages of ROS.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod tasks;
 
-use fleet_core::ledger::{Phase, TaskRecord};
+use std::collections::BTreeMap;
+
+use fleet_core::ledger::TaskRecord;
 use fleet_core::membership::Member;
-use fleet_core::message::Activity;
-use fleet_core::{Battery, Mode, Node, Pose, Robot, RobotId, TaskId, Time, UtcTime};
+use fleet_core::{Battery, Mode, Node, Pose, Robot, RobotId, Time, UtcTime};
 
-use super::message::{
-    self, BatteryState, DiagnosticStatus, GoalInfo, GoalState, GoalStatus, GoalStatusArray,
-};
-use super::message::{Header, KeyValue, Level, PoseStamped, Quaternion, Uuid};
+use super::message::{self, BatteryState, DiagnosticStatus, GoalStatusArray};
+use super::message::{Header, KeyValue, Level, PoseStamped};
 use super::node::Ros2Settings;
+pub use tasks::CurrentTasks;
 
 /// Robots in one report, at most.
 const ROBOTS: usize = 1_000;
-/// Tasks in one list, at most.
-const TASKS: usize = 1_000;
 /// Share of what plans may use of a battery, below which it is low.
 const LOW: f64 = 0.2;
-/// What `power_supply_status` of a battery may be.
-const CHARGING: u8 = 1;
-const DISCHARGING: u8 = 2;
 
 /// What one node knows of its fleet at one moment, as ROS messages.
 ///
 /// A robot's node reports only that robot. The leading coordinator reports all robots and tasks. Let either the robots
 /// or the coordinators publish, so that each topic has one publisher.
 ///
-/// In a robot's own report, a task is `EXECUTING` while the robot's plan has it at work at a stop. On the way to a
-/// stop, also to a later one, the task is `ACCEPTED`.
+/// A task is `EXECUTING` from when its robot sets out for it. If a robot holds several tasks, a coordinator does not know
+/// for which one it has set out: tell it by [`with_current`](Self::with_current).
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct FleetReport {
     /// The time of the report.
     pub now: UtcTime,
+    /// Whether the node is the leading coordinator.
+    pub leads: bool,
     /// The health of the node and of each robot. An application can add entries of its own.
     pub statuses: Vec<DiagnosticStatus>,
     /// The robots that the node reports, at most 1,000.
@@ -49,7 +46,10 @@ pub struct FleetReport {
 pub struct RobotReport {
     /// The id of the robot.
     pub robot: RobotId,
-    /// The state of the robot's battery. `None` if it has no battery.
+    /// The namespace of the robot's topics. `None`, the default, stands for the robot's name.
+    pub namespace: Option<String>,
+    /// The state of the robot's battery. `None` if it has no battery. A node does not know whether current flows, so
+    /// `power_supply_status` is `UNKNOWN`. An application that knows it can set it.
     pub battery: Option<BatteryState>,
     /// The position and orientation of the robot. `None` if it is at a numbered place, which has no coordinates.
     pub pose: Option<PoseStamped>,
@@ -60,13 +60,25 @@ pub struct RobotReport {
 impl FleetReport {
     /// Collects what `node` knows. `now` is the time of the node's clock, and `utc` the same moment in the calendar.
     pub fn of(node: &Node, now: Time, utc: UtcTime, settings: &Ros2Settings) -> Self {
-        let records: Vec<&TaskRecord> = if node.leads(now) {
+        Self::with_current(node, now, utc, settings, &CurrentTasks::new())
+    }
+
+    /// Like [`of`](Self::of), for an application that knows the current tasks of some robots.
+    pub fn with_current(
+        node: &Node,
+        now: Time,
+        utc: UtcTime,
+        settings: &Ros2Settings,
+        current: &CurrentTasks,
+    ) -> Self {
+        let leads = node.leads(now);
+        let records: Vec<&TaskRecord> = if leads {
             node.records().collect()
         } else {
             Vec::new()
         };
         let mut seen: Vec<Seen<'_>> = Vec::new();
-        if node.leads(now) {
+        if leads {
             seen.extend(node.members().map(|member| Seen::member(member, node, now)));
         }
         if let Some(body) = node
@@ -75,32 +87,34 @@ impl FleetReport {
         {
             seen.push(Seen::body(body, node));
         }
-        let mut owned = by_owner(&records);
+        let goals = match records.is_empty() {
+            true => tasks::planned(node, now, current),
+            false => tasks::recorded(node, current),
+        };
+        let mut owned = BTreeMap::<_, Vec<_>>::new();
+        for goal in &goals {
+            owned.entry(goal.robot).or_default().push(goal);
+        }
         let mut statuses = vec![node_status(node, now, &seen, &records, settings)];
+        statuses[0].values.extend(tasks::texts(&goals, settings));
         let mut robots = Vec::new();
         for seen in seen.iter().take(ROBOTS) {
             let robot = seen.robot.id();
             statuses.push(seen.status(settings));
-            let tasks = owned.remove(&robot).unwrap_or_default();
             robots.push(RobotReport {
                 robot,
-                battery: seen
-                    .robot
-                    .battery()
-                    .map(|battery| seen.battery_state(battery, utc)),
+                namespace: None,
+                battery: seen.robot.battery().map(|battery| battery_state(battery, utc)),
                 pose: pose(seen.robot.pose(), utc, &settings.frame),
-                tasks: if records.is_empty() {
-                    planned(node, robot, now, utc)
-                } else {
-                    goals(tasks)
-                },
+                tasks: tasks::list(owned.remove(&Some(robot)).unwrap_or_default()),
             });
         }
         FleetReport {
             now: utc,
+            leads,
             statuses,
             robots,
-            tasks: goals(records),
+            tasks: tasks::list(goals.iter().filter(|_| leads)),
         }
     }
 }
@@ -110,7 +124,6 @@ struct Seen<'a> {
     robot: &'a Robot,
     level: Level,
     message: String,
-    charges: bool,
     values: Vec<KeyValue>,
 }
 
@@ -132,7 +145,6 @@ impl<'a> Seen<'a> {
             robot: member.robot(),
             level,
             message,
-            charges: member.activity() == Activity::Charging,
             values: vec![
                 value("activity", activity),
                 value("heard before [s]", format!("{silence:.3}")),
@@ -152,7 +164,6 @@ impl<'a> Seen<'a> {
             robot,
             level,
             message: message.to_owned(),
-            charges: false,
             values: Vec::new(),
         }
     }
@@ -179,22 +190,21 @@ impl<'a> Seen<'a> {
             values,
         }
     }
+}
 
-    fn battery_state(&self, battery: &Battery, utc: UtcTime) -> BatteryState {
-        let unknown = f32::NAN;
-        BatteryState {
-            header: header(utc, ""),
-            voltage: unknown,
-            temperature: unknown,
-            current: unknown,
-            charge: unknown,
-            capacity: unknown,
-            design_capacity: unknown,
-            percentage: battery.level() as f32,
-            power_supply_status: if self.charges { CHARGING } else { DISCHARGING },
-            present: true,
-            ..BatteryState::default()
-        }
+fn battery_state(battery: &Battery, utc: UtcTime) -> BatteryState {
+    let unknown = f32::NAN;
+    BatteryState {
+        header: header(utc, ""),
+        voltage: unknown,
+        temperature: unknown,
+        current: unknown,
+        charge: unknown,
+        capacity: unknown,
+        design_capacity: unknown,
+        percentage: battery.level() as f32,
+        present: true,
+        ..BatteryState::default()
     }
 }
 
@@ -241,83 +251,11 @@ fn node_status(
     }
 }
 
-fn by_owner<'a>(records: &[&'a TaskRecord]) -> BTreeMap<RobotId, Vec<&'a TaskRecord>> {
-    let mut owned: BTreeMap<RobotId, Vec<&TaskRecord>> = BTreeMap::new();
-    for record in records {
-        if let Some(robot) = record.state.robot {
-            owned.entry(robot).or_default().push(record);
-        }
-    }
-    owned
-}
-
-/// Those that have not ended first.
-fn goals(mut records: Vec<&TaskRecord>) -> GoalStatusArray {
-    records.sort_by_key(|record| record.state.phase.is_terminal());
-    let goal = |record: &TaskRecord| {
-        let state = match record.state.phase {
-            Phase::Done => GoalState::Succeeded,
-            Phase::Cancelled => GoalState::Canceled,
-            Phase::Failed(_) => GoalState::Aborted,
-            _ if record.order.cancelled => GoalState::Canceling,
-            Phase::Running(_) => GoalState::Executing,
-            Phase::Held | Phase::Open => GoalState::Accepted,
-            Phase::Submitted => GoalState::Unknown,
-        };
-        status(record.task.id(), stamp(record.submitted), state)
-    };
-    let status_list = records.into_iter().take(TASKS).map(goal).collect();
-    GoalStatusArray { status_list }
-}
-
-/// What a robot that is no coordinator has planned. When a task was submitted it does not know.
-fn planned(node: &Node, robot: RobotId, now: Time, utc: UtcTime) -> GoalStatusArray {
-    let own = node.body().is_some_and(|body| body.id() == robot);
-    let mut seen = BTreeSet::new();
-    let goal = |(task, visit): (TaskId, fleet_core::schedule::Planned)| {
-        node.permit(task, now).filter(|_| seen.insert(task))?;
-        let state = if visit.begin <= utc {
-            GoalState::Executing
-        } else {
-            GoalState::Accepted
-        };
-        Some(status(task, message::Time::default(), state))
-    };
-    let plan = node.plan().filter(|_| own).filter_map(goal);
-    GoalStatusArray {
-        status_list: plan.take(TASKS).collect(),
-    }
-}
-
-fn status(task: TaskId, stamp: message::Time, status: GoalState) -> GoalStatus {
-    let uuid = task.uuid().into_bytes();
-    GoalStatus {
-        goal_info: GoalInfo {
-            goal_id: Uuid { uuid },
-            stamp,
-        },
-        status,
-    }
-}
-
 fn pose(pose: Pose, utc: UtcTime, frame: &str) -> Option<PoseStamped> {
     let point = pose.place.point()?;
-    let (sine, cosine) = (pose.heading() / 2.0).sin_cos();
     Some(PoseStamped {
         header: header(utc, frame),
-        pose: message::Pose {
-            position: message::Point {
-                x: point.x(),
-                y: point.y(),
-                z: 0.0,
-            },
-            orientation: Quaternion {
-                x: 0.0,
-                y: 0.0,
-                z: sine,
-                w: cosine,
-            },
-        },
+        pose: message::Pose::on_floor(point.x(), point.y(), pose.heading()),
     })
 }
 

@@ -47,7 +47,7 @@ impl TaskRequests {
         let own = log.clone();
         let subscription = node.subscribe(topic, move |message| {
             match task(message).and_then(|task| on_task(task, &own)) {
-                Ok(()) => own.lock().taken += 1,
+                Ok(()) => own.accept(),
                 Err(why) => own.refuse(&why),
             }
         })?;
@@ -88,6 +88,11 @@ impl RequestLog {
     /// Returns the number of requests that were refused.
     pub fn refused(&self) -> u64 {
         self.lock().refused
+    }
+
+    /// Counts an accepted request. [`TaskRequests`] does this by itself.
+    pub fn accept(&self) {
+        self.lock().taken += 1;
     }
 
     /// Counts a refused request, and keeps the first 200 characters of the reason `why`. If `on_task` accepted the

@@ -5,9 +5,10 @@ use std::time::Duration;
 use fleet_core::drive::Driver;
 use fleet_core::transport::MemoryNetwork;
 use fleet_core::travel::Euclidean;
-use fleet_core::{BatterySpec, Config, Place, RobotSpec, Stop, Task, TaskSpec};
+use fleet_core::{BatterySpec, Config, Place, RobotSpec, Stop, Task, TaskId, TaskSpec};
 
 use super::*;
+use crate::ros2::message::GoalState;
 
 const ROBOT: RobotId = RobotId::from_u128(1);
 const UTC: UtcTime = UtcTime::from_secs(100);
@@ -59,11 +60,16 @@ fn a_robot_that_falls_silent_is_a_warning_and_then_stale() {
     assert_eq!(level(chief.node(), now), Level::Ok);
     let report = of(chief.node(), now);
     let held = &report.robots[0].tasks.status_list;
-    assert_eq!((held.len(), held[0].status), (1, GoalState::Accepted));
+    assert_eq!((held.len(), held[0].status), (1, GoalState::Executing));
+    assert_eq!(report.robots[0].battery.as_ref().unwrap().power_supply_status, 0);
+    let text = report.statuses[0].values.last().unwrap();
+    assert_eq!(text.key, "task 00000000-0000-0000-0000-000000000007");
+    assert!(text.value.starts_with("EXECUTING, robot_"), "{text:?}");
     assert_eq!(report.tasks.status_list, *held);
     // What it knows itself: it owns the task, and is on its way.
     let own = of(body.node(), now);
     assert_eq!(own.statuses[1].message, "in touch");
+    assert_eq!(own.robots[0].tasks.status_list[0].status, GoalState::Executing);
     assert_eq!(
         own.robots[0].tasks.status_list[0].goal_info.goal_id,
         held[0].goal_info.goal_id

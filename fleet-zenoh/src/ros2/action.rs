@@ -1,0 +1,269 @@
+//! The client of a ROS 2 action, with one goal at a time.
+//!
+//! A missing reply does not say whether the server has the goal: only the link may have broken. So the client asks for
+//! the result of the same goal again, until a server reports its end or does not know it.
+
+use std::time::{Duration, Instant};
+
+use super::cdr::{self, Cdr};
+use super::message::action::{CancelGoal, GetResult, GoalAnswer};
+use super::message::{GoalInfo, GoalState, Time, Uuid};
+use super::service::{self, Answer, Call, Service};
+
+/// Time between two tries to reach a server.
+const RETRY: Duration = Duration::from_secs(1);
+/// How long a server may take to accept a goal, or to cancel one.
+const ANSWER: Duration = Duration::from_secs(5);
+/// How long one request for a result stays open.
+const RESULT: Duration = Duration::from_secs(3600);
+/// Time without feedback after which the client asks again. A bridge does not end the requests of a dead server.
+const SILENCE: Duration = Duration::from_secs(10);
+/// Where the id is in the encoded request for a goal: it follows the header.
+const ID: std::ops::Range<usize> = 4..20;
+
+/// What the goals of an action do.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Kind {
+    /// A goal can be sent twice without harm, and replaces the one before.
+    Drive,
+    /// A goal that a server has accepted is never sent again.
+    Work,
+}
+
+/// How the latest goal stands.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum Progress {
+    Idle,
+    Busy,
+    Refused,
+    /// The final state, and the whole reply with the result.
+    Ended(GoalState, Vec<u8>),
+    /// The server accepted the goal, and does not know it any more.
+    Forgotten,
+    NoServer,
+}
+
+#[derive(Debug)]
+pub(super) struct Action {
+    send_goal: Service,
+    get_result: Service,
+    cancel_goal: Service,
+    kind: Kind,
+    patience: Duration,
+    /// The request for the goal that the caller wants.
+    wanted: Option<Vec<u8>>,
+    /// The goal that the server may have.
+    sent: Option<Sent>,
+    /// The last sign of life from the server, or the start of the wanted goal.
+    heard: Instant,
+    progress: Progress,
+}
+
+#[derive(Debug)]
+struct Sent {
+    id: Uuid,
+    step: Step,
+    asked: Instant,
+    accepted: bool,
+    feedback: Option<Instant>,
+    /// Set when the caller does not want the goal any more.
+    cancel: Option<Cancel>,
+}
+
+#[derive(Debug)]
+enum Step {
+    AwaitsAcceptance(Call),
+    AwaitsResult(Call),
+    Unanswered,
+}
+
+#[derive(Debug, Default)]
+struct Cancel {
+    call: Option<(Call, Instant)>,
+    /// When the server first answered.
+    answered: Option<Instant>,
+    accepted: bool,
+}
+
+impl Action {
+    /// `service` returns the client for a part of the action, such as `send_goal`.
+    pub(super) fn new(service: impl Fn(&str) -> Service, kind: Kind, patience: Duration) -> Self {
+        Action {
+            send_goal: service("send_goal"),
+            get_result: service("get_result"),
+            cancel_goal: service("cancel_goal"),
+            kind,
+            patience,
+            wanted: None,
+            sent: None,
+            heard: Instant::now(),
+            progress: Progress::Idle,
+        }
+    }
+
+    /// Returns the key to which goals go, for error messages.
+    pub(super) fn key(&self) -> &str {
+        &self.send_goal.key
+    }
+
+    /// Cancels the former goal, and then sends this one. `request` begins with a goal id, which the client fills in.
+    pub(super) fn start(&mut self, request: &impl Cdr, now: Instant) {
+        self.give_up(Progress::Busy);
+        (self.wanted, self.heard) = (Some(cdr::encode(request)), now);
+        self.poll(now);
+    }
+
+    /// Cancels the goal. The action is busy until the goal has ended, or the patience is over.
+    pub(super) fn stop(&mut self, now: Instant) {
+        self.give_up(Progress::Idle);
+        self.poll(now);
+    }
+
+    /// Notes that the server has sent feedback for a goal.
+    pub(super) fn hear_feedback(&mut self, goal: &Uuid, now: Instant) {
+        if let Some(sent) = self.sent.as_mut().filter(|sent| sent.id == *goal) {
+            (sent.feedback, sent.accepted, self.heard) = (Some(now), true, now);
+        }
+    }
+
+    /// Reads the replies, and sends what is due.
+    pub(super) fn poll(&mut self, now: Instant) -> Progress {
+        if let Some(mut sent) = self.sent.take() {
+            match self.follow(&mut sent, now) {
+                Some(end) => self.finish(&sent, end),
+                None => {
+                    self.cancel(&mut sent, now);
+                    self.sent = (!self.replaces(&sent, now)).then_some(sent);
+                }
+            }
+        }
+        let is_silent = now.duration_since(self.heard) > self.patience;
+        if is_silent && self.wanted.is_some() {
+            self.give_up(Progress::NoServer);
+        }
+        if self.sent.is_none() {
+            self.sent = self.wanted.clone().map(|request| self.send(request, now));
+        }
+        match &self.progress {
+            Progress::Idle if self.sent.is_some() && !is_silent => Progress::Busy,
+            progress => progress.clone(),
+        }
+    }
+
+    fn give_up(&mut self, progress: Progress) {
+        (self.wanted, self.progress) = (None, progress);
+        if let Some(sent) = &mut self.sent {
+            sent.cancel.get_or_insert_default();
+        }
+    }
+
+    fn send(&self, mut request: Vec<u8>, now: Instant) -> Sent {
+        let uuid = service::new_id(&self.send_goal.session);
+        request[ID].copy_from_slice(&uuid);
+        Sent {
+            id: Uuid { uuid },
+            step: Step::AwaitsAcceptance(self.send_goal.call(request, ANSWER)),
+            asked: now,
+            accepted: false,
+            feedback: None,
+            cancel: None,
+        }
+    }
+
+    /// Takes the next step with a goal. Returns its end, once the server does not work on it any more.
+    fn follow(&mut self, sent: &mut Sent, now: Instant) -> Option<Progress> {
+        let waited = now.duration_since(sent.asked);
+        let answer = match &sent.step {
+            Step::AwaitsAcceptance(call) | Step::AwaitsResult(call) => call.poll(),
+            Step::Unanswered => Answer::Pending,
+        };
+        match (&sent.step, answer) {
+            (_, Answer::Lost) => sent.step = Step::Unanswered,
+            (Step::AwaitsAcceptance(_), Answer::Reply(reply)) => {
+                if !cdr::decode_start::<GoalAnswer>(&reply).ok()?.accepted {
+                    return Some(Progress::Refused);
+                }
+                (sent.accepted, self.heard) = (true, now);
+                self.ask_for_result(sent, now);
+            }
+            (_, Answer::Reply(reply)) => {
+                return Some(match cdr::decode_start::<GoalState>(&reply).ok()? {
+                    GoalState::Unknown => Progress::Forgotten,
+                    state => Progress::Ended(state, reply),
+                });
+            }
+            (Step::AwaitsResult(_), Answer::Pending) => {
+                // Without a server a request ends at once. So an open one is the sign of life of a server that
+                // sends no feedback.
+                if sent.accepted && sent.feedback.is_none() && waited > RETRY {
+                    self.heard = now;
+                }
+                if waited > SILENCE && sent.feedback.is_none_or(|at| now.duration_since(at) > SILENCE) {
+                    self.ask_for_result(sent, now);
+                }
+            }
+            (Step::Unanswered, Answer::Pending) if waited > RETRY => self.ask_for_result(sent, now),
+            (_, Answer::Pending) => {}
+        }
+        None
+    }
+
+    fn ask_for_result(&self, sent: &mut Sent, now: Instant) {
+        let goal_id = sent.id.clone();
+        let call = self.get_result.call(cdr::encode(&GetResult { goal_id }), RESULT);
+        (sent.step, sent.asked) = (Step::AwaitsResult(call), now);
+    }
+
+    fn finish(&mut self, sent: &Sent, end: Progress) {
+        let sends_again = end == Progress::Forgotten && (self.kind == Kind::Drive || !sent.accepted);
+        if sent.cancel.is_none() && !sends_again {
+            (self.wanted, self.progress) = (None, end);
+        }
+    }
+
+    /// Asks the server to cancel a goal that is not wanted, until it agrees.
+    fn cancel(&self, sent: &mut Sent, now: Instant) {
+        // A cancellation that overtakes its goal has no effect.
+        let (Some(cancel), Step::AwaitsResult(_) | Step::Unanswered) = (&mut sent.cancel, &sent.step) else {
+            return;
+        };
+        if let Some((call, asked)) = &cancel.call {
+            match call.poll() {
+                Answer::Pending => return,
+                Answer::Reply(reply) => {
+                    cancel.answered.get_or_insert(now);
+                    // A code, and the number of goals that the server cancels.
+                    cancel.accepted = matches!(cdr::decode_start::<(i8, u32)>(&reply), Ok((0, 1..)));
+                    return;
+                }
+                Answer::Lost => {}
+            }
+            if cancel.accepted || now.duration_since(*asked) < RETRY {
+                return;
+            }
+        }
+        let goal_info = GoalInfo {
+            goal_id: sent.id.clone(),
+            stamp: Time::default(),
+        };
+        let request = cdr::encode(&CancelGoal { goal_info });
+        cancel.call = Some((self.cancel_goal.call(request, ANSWER), now));
+    }
+
+    /// Whether the wanted goal goes out before the former one has ended: the server refuses to cancel, or is slow.
+    fn replaces(&self, sent: &Sent, now: Instant) -> bool {
+        let is_stuck = |cancel: &Cancel| {
+            let answered = cancel.answered;
+            answered.is_some_and(|at| !cancel.accepted || now.duration_since(at) > ANSWER)
+        };
+        self.kind == Kind::Drive && self.wanted.is_some() && sent.cancel.as_ref().is_some_and(is_stuck)
+    }
+}
+
+/// Returns `what`, followed by the server's reason if it gave one.
+pub(super) fn with_reason(what: &str, reason: &str) -> String {
+    match reason {
+        "" => what.to_owned(),
+        _ => format!("{what}: {reason}"),
+    }
+}

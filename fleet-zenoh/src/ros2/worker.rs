@@ -1,0 +1,122 @@
+//! Lets a robot of ROS 2 do the work at a stop, by an action or a service.
+
+use std::time::{Duration, Instant};
+
+use super::action::{Action, Progress, with_reason};
+use super::cdr;
+use super::message::{GoalState, Uuid};
+use super::service::{Answer, Call, Service};
+
+/// How a [`Worker`] gets on.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Work {
+    /// The robot has no work.
+    Idle,
+    /// The robot works, or has not stopped yet.
+    Busy,
+    /// The robot has done the work.
+    Done,
+    /// The work has failed, for this reason.
+    Failed(String),
+}
+
+/// Asks a robot for one piece of work at a time. [`Ros2Node::work_action`](super::Ros2Node::work_action) and
+/// [`Ros2Node::work_service`](super::Ros2Node::work_service) make it.
+///
+/// No call waits for the robot: call [`look`](Self::look) often. If the server dies at work, the work fails: the worker
+/// cannot know how much of it was done.
+#[derive(Debug)]
+pub struct Worker(Server);
+
+#[derive(Debug)]
+enum Server {
+    Action(Box<Action>),
+    Trigger(Trigger),
+}
+
+#[derive(Debug)]
+struct Trigger {
+    service: Service,
+    timeout: Duration,
+    call: Option<Call>,
+    work: Work,
+}
+
+impl Worker {
+    pub(super) fn of_action(action: Action) -> Self {
+        Worker(Server::Action(Box::new(action)))
+    }
+
+    pub(super) const fn of_service(service: Service, timeout: Duration) -> Self {
+        Worker(Server::Trigger(Trigger {
+            service,
+            timeout,
+            call: None,
+            work: Work::Idle,
+        }))
+    }
+
+    /// Starts the work. An action gets `goal`; the request of a service has no fields.
+    pub fn start(&mut self, goal: &str, now: Instant) {
+        match &mut self.0 {
+            Server::Action(action) => action.start(&(Uuid::default(), goal.to_owned()), now),
+            Server::Trigger(trigger) => {
+                // ROS encodes a message without fields as one byte.
+                trigger.call = Some(trigger.service.call(cdr::encode(&0_u8), trigger.timeout));
+                trigger.work = Work::Busy;
+            }
+        }
+    }
+
+    /// Cancels the work. The worker is busy until the goal has ended. ROS cannot cancel a service, so there it is busy
+    /// until the reply.
+    pub fn stop(&mut self, now: Instant) {
+        match &mut self.0 {
+            Server::Action(action) => action.stop(now),
+            Server::Trigger(trigger) => trigger.work = Work::Idle,
+        }
+    }
+
+    /// Returns how the work gets on, and asks again what was not answered.
+    pub fn look(&mut self, now: Instant) -> Work {
+        let action = match &mut self.0 {
+            Server::Action(action) => action,
+            Server::Trigger(trigger) => return trigger.look(),
+        };
+        Work::Failed(match action.poll(now) {
+            Progress::Idle => return Work::Idle,
+            Progress::Busy => return Work::Busy,
+            Progress::Ended(GoalState::Succeeded, _) => return Work::Done,
+            Progress::Ended(GoalState::Canceled, _) => "somebody cancelled the work".into(),
+            Progress::Ended(_, reply) => {
+                let result = cdr::decode_start::<(GoalState, String)>(&reply);
+                with_reason("the robot gave up the work", &result.unwrap_or_default().1)
+            }
+            Progress::Refused => "the robot does not accept the work".into(),
+            Progress::Forgotten => "the server was restarted during the work".into(),
+            Progress::NoServer => format!("no server answers at {}", action.key()),
+        })
+    }
+}
+
+impl Trigger {
+    fn look(&mut self) -> Work {
+        let key = &self.service.key;
+        let end = match self.call.as_ref().map(Call::poll) {
+            None => return self.work.clone(),
+            Some(Answer::Pending) => return Work::Busy,
+            Some(Answer::Lost) => Work::Failed(format!("no server answers at {key}")),
+            Some(Answer::Reply(reply)) => match cdr::decode::<(bool, String)>(&reply) {
+                Ok((true, _)) => Work::Done,
+                Ok((false, why)) => Work::Failed(with_reason("the robot gave up the work", &why)),
+                Err(error) => Work::Failed(format!("{key} is no std_srvs/srv/Trigger: its reply {error}")),
+            },
+        };
+        self.call = None;
+        if self.work == Work::Busy {
+            self.work = end;
+        }
+        self.work.clone()
+    }
+}
