@@ -1,6 +1,6 @@
 //! Who has a link: a liveliness token for each node, which goes when its session or the links to it do.
 //!
-//! A process that was killed is known after milliseconds, a link that is silent after its
+//! A process that was killed is known after milliseconds, a link that is silent after the other end's
 //! [lease](crate::ZenohSettings::lease). That is sooner than heartbeats can tell, and less sure: a token that has gone says
 //! nothing of the node, nor do tokens of nodes that hang. So it is a hint, for [`Node::link_down`](fleet_core::Node::link_down).
 

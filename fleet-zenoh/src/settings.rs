@@ -54,13 +54,14 @@ pub struct ZenohSettings {
     pub connect: Vec<String>,
     /// Time until the node retries a link that is lost or could not be opened. At least 1 ms; the default is 250 ms.
     pub retry: Duration,
-    /// Silence after which a link counts as broken. At least 20 ms; the default is 1 s. Zenoh's own default of 10 s is
-    /// too long for a fleet.
+    /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
+    /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
     pub lease: Duration,
     /// Whether the node looks for peers by multicast on the local network. Off by default.
     pub multicast: bool,
     /// Whether peers tell each other of further peers, and connect to these. Off by default. If such a link breaks, it
     /// is not opened again by itself. So name the nodes that this one must always reach in [`connect`](Self::connect).
+    /// With certificates, each node that listens needs its IP addresses in its certificate.
     pub gossip: bool,
     /// Size of a link's send buffer, in bytes; `None` leaves it to the system. Urgent frames cannot overtake those in
     /// the buffer. On a slow link use about 8,192, and as much for [`receive_buffer`](Self::receive_buffer) at the

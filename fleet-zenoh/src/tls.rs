@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use fleet_core::UtcTime;
 use rcgen::{KeyPair, PublicKeyData};
 use x509_parser::certificate::X509Certificate;
+use x509_parser::extensions::GeneralName;
 use x509_parser::pem::Pem;
 
 use crate::access::Access;
@@ -18,7 +19,8 @@ use crate::key::FleetId;
 /// A node connects only if the other end's certificate names the address. Only [allowed](crate::access) messages pass.
 /// A link closes when the certificate at its other end expires.
 ///
-/// Zenoh reads the files whenever it opens a link, so they must stay where they are.
+/// A session that listens reads the files once, at its start: restart it to show a new certificate. A session that connects
+/// reads them for each link, so they must stay where they are.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Tls {
@@ -33,6 +35,7 @@ pub struct Tls {
     pub access: Access,
     identity: Identity,
     expires: UtcTime,
+    names_address: bool,
 }
 
 impl Tls {
@@ -103,6 +106,9 @@ impl Tls {
         let name = name.and_then(|name| name.as_str().ok()).unwrap_or_default();
         let identity = name.parse().map_err(|error| unfit(&certificate, error))?;
         let expires = UtcTime::from_secs(own.validity().not_after.timestamp());
+        let hosts = own.subject_alternative_name().ok().flatten();
+        let mut hosts = hosts.iter().flat_map(|hosts| &hosts.value.general_names);
+        let names_address = hosts.any(|host| matches!(host, GeneralName::IPAddress(_)));
         Ok(Tls {
             certificate,
             key,
@@ -110,6 +116,7 @@ impl Tls {
             access,
             identity,
             expires,
+            names_address,
         })
     }
 
@@ -126,6 +133,12 @@ impl Tls {
     /// Returns the time at which the certificate of this node expires.
     pub const fn expires(&self) -> UtcTime {
         self.expires
+    }
+
+    /// Returns whether the certificate names an IP address. Gossip and multicast pass on the addresses of a node that
+    /// listens on all interfaces, and other nodes refuse a certificate that has only host names.
+    pub const fn names_address(&self) -> bool {
+        self.names_address
     }
 
     /// What Zenoh is told.

@@ -109,7 +109,9 @@ fn what_is_wrong_with_a_request_is_said() {
     assert!(refused(&|it| it.id = "a/b".into()).contains("`id`"));
     assert!(refused(&|it| it.role = Role::Orchestrator).contains("UUID"));
     assert!(refused(&|it| it.id = ROBOT.into()).contains("is that of robot."));
-    for host in ["", "a b", "*", "1.2.3", "-x", "tls/a:1", "::g"] {
+    for host in [
+        "", "a b", "*", "1.2.3", "-x", "tls/a:1", "::g", "x-", "robot.7", "x.",
+    ] {
         assert!(
             refused(&|it| it.hosts = vec![host.into()]).contains("`hosts`"),
             "{host}"

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
 use fleet_core::transport::{Class, Destination, Outgoing, Transport};
-use fleet_zenoh::{Arrivals, Seat, ZenohTransport};
-use loopback::{LONG, connected, listening, new_fleet, until};
+use fleet_zenoh::{Arrivals, Seat, ZenohSettings, ZenohTransport};
+use loopback::{LONG, connected, listening_with, new_fleet, until};
 use relay::Relay;
 use zenoh::Session;
 
@@ -19,7 +19,12 @@ const B: NodeId = NodeId::from_u128(0xb);
 
 /// `A` over the relay to `B`, once they hear each other.
 fn ends() -> (ZenohTransport, ZenohTransport, Relay, [Session; 2]) {
-    let ((right, endpoint), fleet) = (listening(&[]), new_fleet());
+    ends_with(&ZenohSettings::default())
+}
+
+/// The same, where `B` has these settings.
+fn ends_with(settings: &ZenohSettings) -> (ZenohTransport, ZenohTransport, Relay, [Session; 2]) {
+    let ((right, endpoint), fleet) = (listening_with(settings, "tcp"), new_fleet());
     let relay = Relay::new(&endpoint);
     let left = connected(relay.endpoint());
     let mut a = ZenohTransport::join(&left, Seat::node(fleet.clone(), A)).unwrap();
@@ -91,4 +96,16 @@ fn a_link_that_moves_nothing_keeps_nobody_waiting() {
             break;
         }
     }
+}
+
+#[test]
+fn the_lease_of_the_other_end_decides_when_a_silent_link_is_given_up() {
+    let mut settings = ZenohSettings::default();
+    settings.lease = 10 * LONG;
+    let (mut a, mut b, relay, _sessions) = ends_with(&settings);
+    relay.set_open(false);
+    until("the end with the long lease gives up", || {
+        !b.is_heard(Destination::Node(A))
+    });
+    assert!(a.is_heard(Destination::Node(B)));
 }

@@ -132,6 +132,7 @@ fn a_service_that_does_not_answer_is_asked_again_later() {
 fn settings_that_cannot_be_are_named() {
     let variables = [
         ("AWS_ENDPOINT".to_owned(), "http://[".to_owned()),
+        ("AWS_SKIP_SIGNATURE".to_owned(), "true".to_owned()),
         ("AWS_ALLOW_HTTP".to_owned(), "perhaps".to_owned()),
     ];
     let error = ObjectSink::with_variables(&"s3://bulk".parse().unwrap(), LONG, variables).unwrap_err();
@@ -141,4 +142,29 @@ fn settings_that_cannot_be_are_named() {
             .starts_with("`to` is s3://bulk/, for which AWS_"),
         "{error}"
     );
+}
+
+#[test]
+fn forgotten_keys_are_an_error_at_the_start() {
+    let service = Service::new(&[]);
+    // Nothing is written, so no sink asks anybody for credentials.
+    let open = |given: &[(&str, &str)]| {
+        let variables = given
+            .iter()
+            .copied()
+            .chain([("AWS_ENDPOINT", service.endpoint.as_str())]);
+        let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        ObjectSink::with_variables(&"s3://bulk".parse().unwrap(), LONG, variables)
+    };
+    for given in [
+        &[][..],
+        &[("AWS_ACCESS_KEY_ID", "anna")],
+        &[("AWS_ACCESS_KEY_ID", ""), ("AWS_SECRET_ACCESS_KEY", "")],
+        &[("AWS_SKIP_SIGNATURE", "false")],
+    ] {
+        let error = open(given).unwrap_err().to_string();
+        assert!(error.contains("AWS_SECRET_ACCESS_KEY"), "{given:?}: {error}");
+    }
+    open(&[("AWS_SKIP_SIGNATURE", "true")]).unwrap();
+    open(&[("AWS_METADATA_ENDPOINT", &service.endpoint)]).unwrap();
 }

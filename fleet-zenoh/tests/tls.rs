@@ -19,7 +19,7 @@ use fleet_zenoh::{FleetId, Mode, Runner, Seat, Turn, ZenohTransport, monotonic};
 use loopback::{LONG, connected, listening, listening_with, new_fleet, until};
 use relay::Relay;
 use secure::Fleet;
-use zenoh::Session;
+use zenoh::{Session, Wait};
 
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
 
@@ -163,4 +163,15 @@ fn who_listens_on_the_way_reads_nothing_over_tls_and_everything_without() {
     work(&center, &[robot], &new_fleet(), SECRET);
     assert!(relay.has_heard(SECRET));
     assert!(relay.has_heard(name(1).as_bytes()));
+}
+
+#[test]
+fn a_listener_reads_its_certificate_only_at_its_start() {
+    let fleet = issued(1);
+    let (center, endpoint) = fleet.listening(&CHIEF.to_string());
+    std::fs::remove_dir_all(fleet.folder.path(&CHIEF.to_string())).unwrap();
+    let _robot = fleet.connected(&name(1), &endpoint);
+    until("they are linked", || {
+        center.info().peers_zid().wait().count() == 1
+    });
 }

@@ -69,13 +69,8 @@ fn host_name(host: &str) -> Result<SanType, CertsError> {
     if let Ok(address) = host.parse::<IpAddr>() {
         return Ok(SanType::IpAddress(address));
     }
-    let fits = |label: &str| {
-        let inner = |c: char| c.is_ascii_alphanumeric() || c == '-';
-        (1..=63).contains(&label.len()) && label.chars().all(inner) && !label.starts_with('-')
-    };
-    // All digits and dots would be an address that is none.
-    let is_name =
-        host.len() <= 253 && host.split('.').all(fits) && host.contains(|c: char| !"0123456789.".contains(c));
+    // The end that connects reads the name with this type. A certificate cannot have the final dot that it allows.
+    let is_name = rustls::pki_types::DnsName::try_from(host).is_ok() && !host.ends_with('.');
     let name = host.try_into().ok().filter(|_| is_name);
     name.map(SanType::DnsName)
         .ok_or_else(|| CertsError::Host(host.to_owned()))
