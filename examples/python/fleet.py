@@ -349,8 +349,11 @@ def parts(tasks: Iterable[Json]) -> Iterator[list[Json]]:
 
 def read(file: str) -> list[Json]:
     """The tasks of a JSON file: one, a list, or one in each line."""
-    text = sys.stdin.read() if file == "-" else Path(file).read_text(encoding="utf-8-sig")
-    text = text.removeprefix("\ufeff")
+    data = sys.stdin.buffer.read() if file == "-" else Path(file).read_bytes()
+    try:
+        text = data.decode(json.detect_encoding(data))
+    except UnicodeDecodeError as error:
+        raise ValueError(f"{file}: byte {error.start} is no {error.encoding}: save the file as UTF-8") from error
     try:
         value = json.loads(text)
     except ValueError:

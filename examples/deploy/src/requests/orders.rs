@@ -13,7 +13,7 @@ use zenoh::query::Query;
 use super::Worker;
 use super::waiting::{Want, push};
 use crate::ask::{Refusal, TASKS};
-use crate::tasks::{Fields, predecessors_first, task_in};
+use crate::tasks::{Fields, predecessors_first, submittable, task_in};
 use crate::{Wrong, names, say};
 
 type Later = Result<Option<Value>, Refusal>;
@@ -158,7 +158,11 @@ fn read(value: &Value, calendar: &Calendar) -> Result<Vec<Task>, Wrong> {
     }
     let mut tasks = Vec::<Task>::with_capacity(list.len());
     for (k, value) in list.iter().enumerate() {
-        tasks.push(task_in(value, calendar).map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?);
+        let mut value = value.clone();
+        if let Value::Object(task) = &mut value {
+            submittable(task);
+        }
+        tasks.push(task_in(&value, calendar).map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?);
     }
     // Where that is not possible each task is refused by itself.
     let _ = predecessors_first(&mut tasks, |task| task);

@@ -19,6 +19,7 @@ use crate::{Wrong, names};
 
 pub use ids::NewIds;
 pub use json::json;
+pub(crate) use listed::submittable;
 pub use read::{Fields, task, task_in};
 
 /// What a line of a file says of a task.
@@ -207,7 +208,7 @@ fn circle(error: PrecedenceError) -> Wrong {
 /// The task that `value` describes, with a new id if it has none.
 fn checked(mut value: Value, id: impl FnOnce() -> TaskId, calendar: &Calendar) -> Result<Task, Wrong> {
     if let Value::Object(map) = &mut value {
-        listed::submittable(map);
+        submittable(map);
         if map.get("id").is_none_or(Value::is_null) {
             map.insert("id".to_owned(), names::task(id()).into());
         }

@@ -176,3 +176,81 @@ fn a_program_in_python_has_a_certificate() {
     );
     assert_eq!(output.status.code(), Some(3), "{}", out(&output));
 }
+
+#[test]
+fn python_reads_moments_and_lists_as_fleetctl_does() {
+    if !is_there() {
+        return;
+    }
+    let fleet = Fleet::with("python-moments", 0, "zone = 'America/New_York'");
+    let client = || {
+        let mut command = python("python-moments", &fleet.endpoint);
+        command.args(["--timeout", "20", "submit"]);
+        command
+    };
+    let submit = |k: usize, due: &str| {
+        let task = |id| format!(r#"{{"id": "{id}{k}", "stops": [{{"x": 1, "y": 1}}], "due": {due}}}"#);
+        [
+            fed(client().arg("-"), &task("p")),
+            fleet.ctl_with(&["submit"], &task("f")),
+        ]
+    };
+    let same = [
+        r#""2100-01-01T01:00+01:00""#,
+        r#""2099-12-31T19:00""#,
+        r#""31.12.2099 19:00""#,
+        "4102444800",
+        r#""19:00""#,
+    ];
+    for (k, due) in same.into_iter().enumerate() {
+        assert!(
+            submit(k, due).iter().all(|output| output.status.success()),
+            "{due}"
+        );
+        for id in ["p", "f"] {
+            let read = fleet.json(&["explain", &format!("{id}{k}")])["due"]
+                .as_f64()
+                .unwrap();
+            match due {
+                // Today, in winter or in summer.
+                r#""19:00""# => assert!([0.0, 23.0].contains(&(read % 86_400.0 / 3_600.0)), "{read}"),
+                _ => assert_eq!(read, 4_102_444_800.0, "{due}"),
+            }
+        }
+    }
+    for (due, cause) in [
+        ("900", "year 1970"),
+        ("46374.75", "spreadsheet"),
+        ("1797602400000", "year 58933"),
+        (r#""2099-12-31""#, "add the time"),
+        (r#""2026-11-01T01:30""#, "there twice"),
+    ] {
+        for output in submit(9, due) {
+            assert!(
+                !output.status.success() && err(&output).contains(cause),
+                "{due}: {}",
+                err(&output)
+            );
+        }
+    }
+
+    // The list as PowerShell's `>` saves it.
+    let (listed, file) = (
+        format!("\u{feff}{}", fleet.json(&["list"])),
+        fleet.folder.join("listed.json"),
+    );
+    std::fs::write(
+        &file,
+        listed
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect::<Vec<_>>(),
+    )
+    .unwrap();
+    let answer = json(&client().arg(file).output().unwrap());
+    assert_eq!(
+        answer["accepted"].as_array().unwrap().len(),
+        2 * same.len(),
+        "{answer}"
+    );
+}
