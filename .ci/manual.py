@@ -30,7 +30,7 @@ ELSEWHERE = {
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
     r"--config (orchestrator|robot)|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
     r"10\.0\.0\.|/var/fleet|certs/\*/|site\.toml": "needs a site",
-    r"^ros2|--domain": "needs ROS 2",
+    r"^ros2|--ros2|--body ros2": "needs ROS 2",
     r"\.txt|FOLDER|^pip ": "needs published problems, or packages",
     r"--kill-leader": "takes minutes; examples/deploy/tests does it with fewer kills",
 }
@@ -41,8 +41,6 @@ FOREIGN = {
     "--allocators",
     "--bench",
     "--bin",
-    "--bridge",
-    "--domain",
     "--example",
     "--examples",
     "--families",

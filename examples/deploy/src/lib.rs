@@ -26,6 +26,7 @@ mod out;
 pub mod reports;
 pub mod requests;
 pub mod robot;
+mod ros2;
 pub mod router;
 pub mod say;
 pub mod settings;

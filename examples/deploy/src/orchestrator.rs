@@ -18,7 +18,8 @@ use crate::links::Neighbours;
 use crate::node::Calendar;
 use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
-use crate::settings::Settings;
+use crate::ros2::Topics;
+use crate::settings::{Settings, warn_of_missing_address};
 use crate::{names, node, say};
 
 /// Time between two looks at the flag.
@@ -33,6 +34,7 @@ const WRITTEN: Duration = Duration::from_secs(2);
 pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let (at, id) = settings.as_orchestrator()?;
     let name = names::node(id);
+    let topics = Topics::of_orchestrator(settings, id)?;
     let (journal, kept) = node::journal(&settings.data, &name)?;
     let (boot, entries) = (kept.boot, kept.entries.len());
     let clock = monotonic();
@@ -51,6 +53,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
     }
     let reports = Reports::start(settings, &name, "audit", &path, || true)?;
+    warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)
@@ -94,6 +97,9 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         },
         handle.clone(),
     )?;
+    let topics = topics
+        .map(|topics| topics.start(&session, handle.clone()))
+        .transpose()?;
     let (mut calendar, mut is_ready) = (Calendar::default(), false);
     while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
         thread::sleep(LOOK);
@@ -107,6 +113,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         reader.say(&handle);
         calendar.keep(&handle);
     }
+    drop(topics);
     reader.end(&handle);
     server.close();
     let node = node::end(runner);

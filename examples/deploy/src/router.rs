@@ -7,7 +7,7 @@ use std::time::Duration;
 use zenoh::Wait;
 
 use crate::say;
-use crate::settings::Settings;
+use crate::settings::{Settings, warn_of_missing_address};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
@@ -19,6 +19,7 @@ const LOOK: Duration = Duration::from_millis(50);
 pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let session = settings.session_of_router()?;
+    warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)

@@ -51,13 +51,21 @@ const ALL: &[&str] = &[
 ];
 
 const ALIVE: &[&str] = &["alive/**"];
-const FRAMES: &[&str] = &["node/**", "robots/**", "near/**", "news/**", "probe/**"];
+const FRAMES: &[&str] = &[
+    "node/**",
+    "robots/**",
+    "near/**",
+    "news/**",
+    "probe/**",
+    "current/**",
+];
 const SPEECH: &[&str] = &[
     "node/*/*/{id}/*",
     "robots/*/{id}/*",
     "near/*/{id}/*",
     "news/*/{id}/*",
     "probe/*/{id}/*",
+    "current/{id}/*",
 ];
 const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 
@@ -81,9 +89,9 @@ const ROBOT: &[Grant] = &[
 
 /// And an orchestrator.
 const ORCHESTRATOR: &[Grant] = &[
-    from_it(SUBSCRIBE, &["near/**", "news/**"]),
+    from_it(SUBSCRIBE, &["near/**", "news/**", "current/**"]),
     from_it(ANSWER, &["ask/**"]),
-    to_it(PUT, &["near/**", "news/**"]),
+    to_it(PUT, &["near/**", "news/**", "current/**"]),
     to_it(QUERY, &["ask/**"]),
 ];
 

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, Settings};
+use fleet_deploy::settings::{Common, Ros2Args, Settings};
 use fleet_deploy::{exit, orchestrator, say, stop};
 
 /// Coordinator and witness, one of the fleet's centre
@@ -15,6 +15,8 @@ struct Args {
     /// Which of the orchestrators this is
     #[arg(long, value_name = "ORCHESTRATOR_ID", env = "ORCHESTRATOR_ID")]
     id: Option<String>,
+    #[command(flatten)]
+    ros2: Ros2Args,
     /// End when the standard input does
     #[arg(long)]
     with_parent: bool,
@@ -30,6 +32,7 @@ fn main() -> ExitCode {
 
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
+    args.ros2.apply(&mut settings);
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);
     }

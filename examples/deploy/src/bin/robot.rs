@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use fleet_deploy::body::{Ros2, Simulated};
-use fleet_deploy::settings::{BodyKind, Common, Settings};
+use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings};
 use fleet_deploy::{exit, robot, say, stop};
 
 /// A robot's node, with a simulated body or a robot of ROS 2
@@ -32,6 +32,8 @@ struct Args {
     /// The file that its execution log is added to
     #[arg(long, value_name = "FILE", env = "ROBOT_LOG")]
     log: Option<PathBuf>,
+    #[command(flatten)]
+    ros2: Ros2Args,
     /// End when the standard input does
     #[arg(long)]
     with_parent: bool,
@@ -54,19 +56,27 @@ fn main() -> ExitCode {
 
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
+    args.ros2.apply(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());
     table.log = args.log.clone().or(table.log.take());
     table.at = args.at.or(table.at);
     table.speed = args.speed.or(table.speed);
     table.body = args.body.or(table.body);
-    settings.ros2.namespace = args.namespace.clone().or(settings.ros2.namespace.take());
+    if table.body == Some(BodyKind::Ros2) {
+        settings.ros2.get_or_insert_default();
+    }
+    if let Some(ros2) = &mut settings.ros2 {
+        ros2.namespace = args.namespace.clone().or(ros2.namespace.take());
+    }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
     let stop = stop::when_told(args.with_parent)?;
     match settings.robot.body.unwrap_or_default() {
         BodyKind::Simulated => robot::run(&settings, |now| Simulated::new(&robot, charging, now), &stop),
         BodyKind::Ros2 => {
-            let body = Ros2::open(&settings.ros2, &robot)?;
+            let Some(body) = Ros2::open(settings.ros2.get_or_insert_default(), &robot, &stop)? else {
+                return Ok(());
+            };
             robot::run(&settings, |_| body, &stop)
         }
     }

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use fleet_core::{Place, Pose, Stop, Task};
 
-pub use ros2::Ros2;
+pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 
 /// A robot's body. It does one thing at a time, and no call may take long.

@@ -1,125 +1,206 @@
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+//! The body of a robot that has ROS 2.
 
-use fleet_core::{Place, Pose, Robot, Stop, Task};
-use fleet_zenoh::ros2::message::{self, BatteryState};
-use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Ros2Settings, Ros2Subscription};
-use fleet_zenoh::{Mode, ZenohSettings};
+mod sensors;
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use std::{fmt, thread};
+
+use fleet_core::{Place, Point, Pose, Robot, Stop, Task};
+use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
+use serde_json::json;
+use tracing::warn;
 
 use super::{Body, Doing};
-use crate::Wrong;
 use crate::settings::Ros2Table;
+use crate::{Wrong, ros2, say, tasks};
+use sensors::Sensors;
 
-/// Where the router of `rmw_zenoh` listens, and the bridge.
-const ROUTER: &str = "tcp/127.0.0.1:7447";
-/// How long a robot that does not answer is waited for, before its task fails.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// How long a program that ends waits until the robot stands still.
+const STOPPING: Duration = Duration::from_secs(3);
+/// Time between two looks at the robot meanwhile.
+const LOOK: Duration = Duration::from_millis(20);
 
-/// A robot of ROS 2. It drives by its action `NavigateToPose`, and stays at a stop for as long as the task says.
-#[derive(Debug)]
-pub struct Ros2 {
-    navigator: Navigator,
-    /// The bits of its charge, from 0 to 1; not a number as long as the robot has not told it.
-    charge: Arc<AtomicU64>,
-    _battery: Ros2Subscription,
-    _node: Ros2Node,
-    doing: Act,
-    /// Where it was when it last told.
-    pose: Pose,
+/// Where a place of the fleet is in the robot's map.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Target {
+    /// The position, in metres.
+    pub point: Point,
+    /// The heading there, in radians, counter-clockwise from the x axis. `None` for the direction of travel.
+    pub heading: Option<f64>,
 }
 
-#[derive(Clone, Copy, Debug)]
+/// A robot of ROS 2. It drives by its action `NavigateToPose`. Its work at a stop is an action, a service or a time.
+pub struct Ros2 {
+    navigator: Navigator,
+    worker: Option<Worker>,
+    work_timeout: Duration,
+    sensors: Sensors,
+    places: Box<dyn Fn(Place) -> Option<Target> + Send>,
+    act: Act,
+    pose: Pose,
+    charge: Option<f64>,
+    _node: Ros2Node,
+}
+
+#[derive(Debug)]
 enum Act {
     Nothing,
+    /// The robot drives off when its work has ended.
+    Leaving(Target),
     Driving,
-    /// It cannot go there: only points are known to it.
-    Lost,
+    /// Until the service time is over.
+    Waiting(Instant),
+    /// Until the timeout at most.
     Working(Instant),
     Charging(f64),
+    Failed(String),
 }
 
 impl Ros2 {
-    /// Connects to the robot.
+    /// Connects to the robot's router, and waits for it. Returns `None` if `stop` becomes true first.
     ///
     /// # Errors
     /// Names the setting that is wrong.
-    pub fn open(table: &Ros2Table, robot: &Robot) -> Result<Self, Wrong> {
-        let mut link = ZenohSettings::default();
-        link.mode = Mode::Client; // the router of ROS 2 passes nothing from one peer to another
-        link.connect.clone_from(&table.connect);
-        if link.connect.is_empty() {
-            link.connect.push(ROUTER.to_owned());
+    pub fn open(table: &Ros2Table, robot: &Robot, stop: &AtomicBool) -> Result<Option<Self>, Wrong> {
+        say::begin();
+        let settings = table.node(format!("fleet_{}_body", ros2::name_of(robot.id().node())))?;
+        let namespace = table.namespace()?.unwrap_or_default();
+        let (patience, work_timeout) = (table.patience()?, table.work_timeout()?);
+        let pose = table.resolve("pose_topic", table.pose_topic.as_deref().unwrap_or("amcl_pose"))?;
+        let battery = table.resolve(
+            "battery_topic",
+            table.battery_topic.as_deref().unwrap_or("battery_state"),
+        )?;
+        let resolve =
+            |key, name: &Option<String>| name.as_ref().map(|name| table.resolve(key, name)).transpose();
+        let action = resolve("work_action", &table.work_action)?;
+        let service = resolve("work_service", &table.work_service)?;
+        if action.is_some() && service.is_some() {
+            return Err(Wrong::new(
+                "ros2.work_action",
+                "give this or ros2.work_service, not both",
+            ));
         }
-        let session = link.open().map_err(|error| Wrong::new("ros2.connect", error))?;
-        let mut settings = Ros2Settings::default();
-        settings.domain = match &table.bridge {
-            Some(_) => table.domain,
-            None => Some(table.domain.unwrap_or(0)),
+
+        let Some(session) = ros2::connect(&table.session()?, || stop.load(Ordering::Relaxed))? else {
+            return Ok(None);
         };
-        settings.bridge.clone_from(&table.bridge);
-        settings.node = format!("fleet_{}", robot.id().uuid().simple());
         let wrong = |error| Wrong::new("ros2", error);
         let node = Ros2Node::open(&session, settings).map_err(wrong)?;
-        let namespace = table.namespace.as_deref().unwrap_or_default();
-        let charge = Arc::new(AtomicU64::new(f64::NAN.to_bits()));
-        let heard = charge.clone();
-        let topic = format!("{}/battery_state", namespace.trim_end_matches('/'));
-        let battery = node.subscribe::<BatteryState>(&topic, move |state| {
-            if let Ok(state) = state {
-                heard.store(f64::from(state.percentage).to_bits(), Ordering::Relaxed);
-            }
-        });
-        Ok(Ros2 {
-            navigator: node.navigator(namespace, PATIENCE).map_err(wrong)?,
-            charge,
-            _battery: battery.map_err(wrong)?,
-            _node: node,
-            doing: Act::Nothing,
+        let navigator = node.navigator(namespace, patience).map_err(wrong)?;
+        if let Some(at) = robot.pose().place.point() {
+            navigator.set_pose(message::Pose::on_floor(at.x(), at.y(), robot.pose().heading()));
+        }
+        let action = action.map(|name| node.work_action(&name, patience));
+        let service = service.map(|name| node.work_service(&name, work_timeout));
+        Ok(Some(Ros2 {
+            navigator,
+            worker: action.or(service).transpose().map_err(wrong)?,
+            work_timeout,
+            sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
+            places: Box::new(|_| None),
+            act: Act::Nothing,
             pose: robot.pose(),
-        })
+            charge: None,
+            _node: node,
+        }))
+    }
+
+    /// Tells the body where places are, for example from a map. Where `places` returns `None`, the robot drives to a
+    /// point as it is, and cannot reach a numbered place.
+    #[must_use]
+    pub fn with_places(mut self, places: impl Fn(Place) -> Option<Target> + Send + 'static) -> Self {
+        self.places = Box::new(places);
+        self
+    }
+
+    fn stop_work(&mut self, now: Instant) {
+        if let Some(worker) = &mut self.worker {
+            worker.stop(now);
+        }
+    }
+
+    fn read_sensors(&mut self, now: Instant) {
+        if let Some(pose) = self.sensors.new_pose(now) {
+            self.navigator.set_pose(pose);
+        }
+        if let Some(pose) = self.navigator.pose() {
+            let place = Place::at(pose.position.x, pose.position.y);
+            self.pose = Pose::new(place, pose.orientation.heading());
+        }
+        self.charge = self.sensors.new_charge(now).or(self.charge);
+    }
+
+    fn set_out(&mut self, Target { point, heading }: Target, now: Instant) {
+        match heading {
+            Some(heading) => self.navigator.drive_facing(point.x(), point.y(), heading, now),
+            None => self.navigator.drive(point.x(), point.y(), now),
+        }
+        self.act = Act::Driving;
     }
 }
 
 impl Body for Ros2 {
     fn drive(&mut self, to: Place, now: Instant) {
-        self.doing = match to {
-            Place::Point(point) => {
-                self.navigator.drive(point.x(), point.y(), now);
-                Act::Driving
-            }
-            Place::Site(_) => Act::Lost,
+        self.halt(now);
+        self.act = match ((self.places)(to), to) {
+            (Some(target), _) => Act::Leaving(target),
+            (None, Place::Point(point)) => Act::Leaving(Target { point, heading: None }),
+            (None, Place::Site(site)) => Act::Failed(format!("the robot has no map with the place {site}")),
         };
     }
 
-    fn execute(&mut self, _task: &Task, stop: &Stop, now: Instant) {
-        self.doing = Act::Working(now + stop.service);
+    fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
+        let Some(worker) = &mut self.worker else {
+            self.act = Act::Waiting(now + stop.service);
+            return;
+        };
+        // By address first: two stops of a task can be equal.
+        let index = task.stops().iter().position(|other| std::ptr::eq(other, stop));
+        let index = index.or_else(|| task.stops().iter().position(|other| other == stop));
+        worker.start(
+            &json!({ "stop": index, "task": tasks::json(task) }).to_string(),
+            now,
+        );
+        self.act = Act::Working(now + self.work_timeout);
     }
 
     fn charge(&mut self, to: f64, _now: Instant) {
-        self.doing = Act::Charging(to);
+        self.act = Act::Charging(to);
     }
 
     fn halt(&mut self, now: Instant) {
         self.navigator.stop(now);
-        self.doing = Act::Nothing;
+        self.stop_work(now);
+        self.act = Act::Nothing;
     }
 
     fn look(&mut self, now: Instant) -> Doing {
         let drive = self.navigator.look(now);
-        if let Some(pose) = self.navigator.pose() {
-            self.pose = seen(&pose);
-        }
-        let done = match self.doing {
-            Act::Lost => return Doing::Failed("the robot knows only points, no numbered places".into()),
-            Act::Driving | Act::Nothing => match drive {
-                Drive::Failed(why) if matches!(self.doing, Act::Driving) => return Doing::Failed(why),
-                drive => drive != Drive::Busy,
-            },
-            Act::Working(until) => now >= until,
-            Act::Charging(to) => self.battery().is_none_or(|charge| charge >= to),
+        let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
+        self.read_sensors(now);
+        let is_done = match (&self.act, drive, work) {
+            (Act::Failed(why), ..) => return Doing::Failed(why.clone()),
+            (Act::Working(_), _, Work::Done) => true,
+            (Act::Working(until), ..) if now >= *until => {
+                self.stop_work(now);
+                self.act = Act::Failed("the work took longer than ros2.work_timeout".into());
+                false
+            }
+            (Act::Driving, Drive::Failed(why), _) | (Act::Working(_), _, Work::Failed(why)) => {
+                return Doing::Failed(why);
+            }
+            (Act::Working(_), ..) | (Act::Leaving(_) | Act::Nothing, _, Work::Busy) => false,
+            (Act::Leaving(target), ..) => {
+                self.set_out(*target, now);
+                false
+            }
+            (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy,
+            (Act::Waiting(until), ..) => now >= *until,
+            (Act::Charging(to), ..) => self.charge.is_none_or(|charge| charge >= *to),
         };
-        if done { Doing::Finished } else { Doing::Busy }
+        if is_done { Doing::Finished } else { Doing::Busy }
     }
 
     fn pose(&self) -> Pose {
@@ -127,15 +208,29 @@ impl Body for Ros2 {
     }
 
     fn battery(&self) -> Option<f64> {
-        let charge = f64::from_bits(self.charge.load(Ordering::Relaxed));
-        (0.0..=1.0).contains(&charge).then_some(charge)
+        self.charge
     }
 }
 
-/// The pose on the floor.
-fn seen(pose: &message::Pose) -> Pose {
-    let turn = &pose.orientation;
-    let heading =
-        (2.0 * (turn.w * turn.z + turn.x * turn.y)).atan2(1.0 - 2.0 * (turn.y * turn.y + turn.z * turn.z));
-    Pose::new(Place::at(pose.position.x, pose.position.y), heading)
+impl Drop for Ros2 {
+    /// Cancels the goals, as a server goes on with a goal whose client has left.
+    fn drop(&mut self) {
+        let begun = Instant::now();
+        self.halt(begun);
+        while self.look(Instant::now()) == Doing::Busy {
+            if begun.elapsed() > STOPPING {
+                return warn!("ros2: the robot has not confirmed that it stands still");
+            }
+            thread::sleep(LOOK);
+        }
+    }
+}
+
+impl fmt::Debug for Ros2 {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Ros2")
+            .field("act", &self.act)
+            .field("pose", &self.pose)
+            .finish_non_exhaustive()
+    }
 }

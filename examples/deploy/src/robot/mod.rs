@@ -18,7 +18,8 @@ use crate::links::{Following, Neighbours};
 use crate::log::Log;
 use crate::node::Calendar;
 use crate::reports::Reports;
-use crate::settings::Settings;
+use crate::ros2::{Announcer, Topics};
+use crate::settings::{Settings, warn_of_missing_address};
 use crate::{names, node, say};
 use uplink::Uplink;
 use work::Work;
@@ -41,6 +42,7 @@ pub fn run<B: Body>(
     say::begin();
     let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
     let (id, name) = (robot.id(), names::robot(robot.id()));
+    let topics = Topics::of_robot(settings, id.node())?;
     let (journal, kept) = node::journal(&settings.data, &name)?;
     let boot = kept.boot;
     let mut log = Log::open(settings.robot.log.as_deref(), id)?;
@@ -51,6 +53,7 @@ pub fn run<B: Body>(
         machine = machine.newcomer(node::process());
     }
     let session = settings.session_of_robot(id.node())?;
+    warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)
@@ -72,6 +75,10 @@ pub fn run<B: Body>(
         drop(tell.send(event));
     });
     let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
+    let topics = topics
+        .map(|topics| topics.start(&session, runner.handle()))
+        .transpose()?;
+    let mut current = Announcer::new(&session, &settings.fleet, id)?;
     log.process("up");
     let mut work = Work::new(
         runner.handle(),
@@ -95,6 +102,7 @@ pub fn run<B: Body>(
             Err(RecvTimeoutError::Disconnected) => break,
         }
         work.go_on();
+        current.announce(work.task());
         reader.say(&runner.handle());
         calendar.keep(&runner.handle());
         following.keep(&runner.handle());
@@ -105,6 +113,7 @@ pub fn run<B: Body>(
     let (clear, ended) = (work.is_clear(), runner.handle().is_stopped());
     reader.end(&runner.handle());
     work.leave();
+    drop(topics);
     let node = node::end(runner);
     if let Some(reports) = reports {
         reports.end();

@@ -9,6 +9,7 @@ use fleet_files::text;
 use serde::Deserialize;
 
 use super::reports::ReportsTable;
+use super::ros2::Ros2Table;
 use crate::Wrong;
 use crate::choices::{Algorithm, Scheme, Strategy};
 
@@ -46,8 +47,8 @@ pub struct File {
     pub timing: Timing,
     /// The robot.
     pub robot: RobotTable,
-    /// How robots of ROS 2 are reached.
-    pub ros2: Ros2Table,
+    /// How ROS 2 is reached; without it a program has no topics.
+    pub ros2: Option<Ros2Table>,
     /// Where logs are sent; without it they stay where they are.
     pub reports: Option<ReportsTable>,
 }
@@ -65,7 +66,7 @@ pub struct LinkTable {
     pub connect: Vec<String>,
     /// Time between two tries.
     pub retry: Option<f64>,
-    /// Silence after which a link counts as broken.
+    /// Silence of this program after which the other end gives up the link.
     pub lease: Option<f64>,
     /// Whether peers are looked for on the local network.
     pub multicast: bool,
@@ -186,20 +187,6 @@ pub enum BodyKind {
     Simulated,
     /// A robot of ROS 2, by its action NavigateToPose
     Ros2,
-}
-
-/// How a robot of ROS 2 is reached.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Ros2Table {
-    /// The Zenoh router of ROS 2: that of `rmw_zenoh`, or the bridge.
-    pub connect: Vec<String>,
-    /// The `ROS_DOMAIN_ID` of the robot, if it has `rmw_zenoh`.
-    pub domain: Option<u32>,
-    /// The namespace of the bridge, if the robot is behind one.
-    pub bridge: Option<String>,
-    /// The robot's namespace, such as `/robot_7`.
-    pub namespace: Option<String>,
 }
 
 /// One robot.

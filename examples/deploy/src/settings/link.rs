@@ -51,6 +51,22 @@ impl LinkTable {
     }
 }
 
+/// Warns if the programs that find this one by gossip or multicast will refuse its certificate. It is no error, as links by
+/// `connect` still work.
+pub(crate) fn warn_of_missing_address(link: &ZenohSettings) {
+    let is_address = |endpoint: &String| {
+        let address = endpoint.split(['/', '#', '?']).nth(1);
+        address.is_some_and(|address| address.parse::<std::net::SocketAddr>().is_ok())
+    };
+    let is_found_by_address = (link.gossip || link.multicast) && link.listen.iter().any(is_address);
+    if is_found_by_address && link.tls.as_ref().is_some_and(|tls| !tls.names_address()) {
+        tracing::warn!(
+            "tls.folder: the certificate names no IP address, so programs that find this one by gossip or multicast \
+             cannot connect: issue one with --host ADDRESS"
+        );
+    }
+}
+
 impl Settings {
     /// The session of the robot `id`.
     ///

@@ -4,17 +4,20 @@ mod args;
 mod file;
 mod link;
 mod reports;
+mod ros2;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 pub use args::Common;
-pub use file::{BodyKind, File, LinkTable, RobotTable, Ros2Table, TlsTable};
+pub use file::{BodyKind, File, LinkTable, RobotTable, TlsTable};
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::{BatterySpec, Config, NodeId, Place, Pose, Robot, RobotId, RobotSpec};
 use fleet_files::moment::{self, TimeZone};
 use fleet_zenoh::FleetId;
+pub(crate) use link::warn_of_missing_address;
 pub use reports::{ReportSettings, ReportsTable};
+pub use ros2::{Ros2Args, Ros2Table};
 
 use crate::{Wrong, names};
 
@@ -41,8 +44,8 @@ pub struct Settings {
     pub orchestrator: Option<String>,
     /// The robot, if this is one.
     pub robot: RobotTable,
-    /// How a robot of ROS 2 is reached.
-    pub ros2: Ros2Table,
+    /// How ROS 2 is reached, if it is used.
+    pub ros2: Option<Ros2Table>,
     /// Where reports go; none if there are to be none.
     pub reports: Option<ReportSettings>,
 }

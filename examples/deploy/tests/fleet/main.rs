@@ -16,7 +16,7 @@ mod recorded;
 #[path = "../../../../fleet-zenoh/tests/loopback/relay.rs"]
 mod relay;
 mod reports;
-mod ros2_robot;
+mod ros2;
 mod says;
 mod secured;
 mod settings;

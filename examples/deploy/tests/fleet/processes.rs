@@ -166,6 +166,11 @@ impl Fleet {
 
     /// With certificates for all; `fleetctl` has that of the operator anna, unless it is told to take bob's, who observes.
     pub(crate) fn secured(name: &str, robots: usize) -> Self {
+        Fleet::secured_with(name, robots, "")
+    }
+
+    /// The same, with `more` at the end of its settings file.
+    pub(crate) fn secured_with(name: &str, robots: usize, more: &str) -> Self {
         let folder = folder(name);
         let certs = |arguments: &[&str]| {
             let mut command = program("fleetctl");
@@ -200,7 +205,7 @@ impl Fleet {
             )
             .unwrap();
         }
-        Fleet::begin(name, robots, &folder, "tls", "")
+        Fleet::begin(name, robots, &folder, "tls", more)
     }
 
     fn begin(name: &str, robots: usize, folder: &Path, protocol: &str, more: &str) -> Self {

@@ -174,3 +174,37 @@ fn certificates_are_issued_rotated_revoked_and_listed() {
         err(&output)
     );
 }
+
+#[test]
+fn a_program_with_gossip_warns_if_its_certificate_has_no_address() {
+    let folder = folder("gossip");
+    let authority = folder.join("authority");
+    assert!(certs(&authority, &["init"]).status.success());
+    fs::write(folder.join("router.toml"), "link.gossip = true").unwrap();
+    for (name, host, warns) in [
+        ("named", "hall_2.example", true),
+        ("numbered", "127.0.0.1", false),
+    ] {
+        let into = folder.join(name).display().to_string();
+        let issued = certs(
+            &authority,
+            &["issue", "router", name, "--host", host, "--into", &into],
+        );
+        assert!(issued.status.success(), "{}", err(&issued));
+        let mut router = program("router");
+        router
+            .current_dir(&folder)
+            .args(["--config", "router.toml", "--certs", name]);
+        let output = router
+            .args(["--listen", "tls/127.0.0.1:0", "--with-parent"])
+            .output()
+            .unwrap();
+        assert!(output.status.success(), "{}", err(&output));
+        assert_eq!(
+            err(&output).contains("names no IP address"),
+            warns,
+            "{}",
+            err(&output)
+        );
+    }
+}

@@ -1,0 +1,147 @@
+//! An action server with the keys, attachments and bytes of `rmw_zenoh`. It shares no code with the client, and the test
+//! decides what becomes of each goal.
+
+use std::collections::BTreeMap;
+use std::sync::mpsc::{Receiver, channel};
+use std::sync::{Arc, Mutex};
+
+use zenoh::query::Query;
+use zenoh::{Session, Wait};
+
+use super::client;
+use crate::processes::{LONG, until};
+
+pub(super) const SUCCEEDED: u8 = 4;
+pub(super) const CANCELED: u8 = 5;
+pub(super) const ABORTED: u8 = 6;
+
+/// Dropping it closes its session, as when its process dies.
+pub(super) struct Server {
+    session: Session,
+    pub(super) goals: Receiver<Query>,
+    cancels: Receiver<Query>,
+    /// The accepted goals, each with the requests for its result.
+    results: Arc<Mutex<BTreeMap<Vec<u8>, Vec<Query>>>>,
+}
+
+impl Server {
+    pub(super) fn new(endpoint: &str, action: &str) -> Self {
+        let session = client(endpoint);
+        let results = Arc::<Mutex<BTreeMap<_, Vec<_>>>>::default();
+        let known = results.clone();
+        let cancels = service(&session, &format!("{action}/_action/cancel_goal"));
+        serve(
+            &session,
+            &format!("{action}/_action/get_result"),
+            move |query| match known.lock().unwrap().get_mut(&id(&query)) {
+                Some(waiting) => waiting.push(query),
+                None => reply(&query, &outcome(0, "")),
+            },
+        );
+        Server {
+            goals: service(&session, &format!("{action}/_action/send_goal")),
+            cancels,
+            results,
+            session,
+        }
+    }
+
+    /// Answers the next goal, and returns its request.
+    #[track_caller]
+    pub(super) fn next(&self, accepts: bool) -> Vec<u8> {
+        let query = self.goals.recv_timeout(LONG).expect("a goal");
+        if accepts {
+            assert!(
+                self.results
+                    .lock()
+                    .unwrap()
+                    .insert(id(&query), Vec::new())
+                    .is_none()
+            );
+        }
+        reply(&query, &[u8::from(accepts), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+        request(&query)
+    }
+
+    /// Waits until the client asks for the result of a goal.
+    #[track_caller]
+    pub(super) fn result_request(&self, goal: &[u8]) -> Query {
+        until("the result is asked for", || {
+            self.results.lock().unwrap().get_mut(&goal[4..20])?.pop()
+        })
+    }
+
+    #[track_caller]
+    pub(super) fn end(&self, goal: &[u8], status: u8, why: &str) {
+        reply(&self.result_request(goal), &outcome(status, why));
+    }
+
+    /// Waits for the request to cancel a goal, agrees, and returns the request.
+    #[track_caller]
+    pub(super) fn agree_to_cancel(&self, goal: &[u8]) -> Vec<u8> {
+        let query = self.cancels.recv_timeout(LONG).expect("a cancellation");
+        assert_eq!(id(&query), goal[4..20]);
+        reply(
+            &query,
+            &[&[0, 0, 0, 0, 1, 0, 0, 0], &goal[4..20], &[0; 8]].concat(),
+        );
+        request(&query)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.session.close().wait();
+    }
+}
+
+/// The calls of a service of the robot.
+pub(super) fn service(session: &Session, name: &str) -> Receiver<Query> {
+    let (sender, calls) = channel();
+    serve(session, name, move |query| drop(sender.send(query)));
+    calls
+}
+
+fn serve(session: &Session, name: &str, on_call: impl Fn(Query) + Send + Sync + 'static) {
+    let queryable = session.declare_queryable(format!("0/robot_7/{name}/any::dds_::Type_/RIHS01_0"));
+    queryable
+        .complete(true)
+        .callback(on_call)
+        .background()
+        .wait()
+        .unwrap();
+}
+
+pub(super) fn request(query: &Query) -> Vec<u8> {
+    let attachment = query
+        .attachment()
+        .expect("a real server hangs without it")
+        .to_bytes();
+    assert_eq!((attachment.len(), attachment[16]), (33, 16));
+    query.payload().unwrap().to_bytes().into_owned()
+}
+
+fn id(query: &Query) -> Vec<u8> {
+    request(query)[4..20].to_vec()
+}
+
+pub(super) fn reply(query: &Query, fields: &[u8]) {
+    let payload = [&[0, 1, 0, 0], fields].concat();
+    query.reply(query.key_expr().clone(), payload).wait().unwrap();
+}
+
+/// A byte and a text: the result of an action, or the reply of a `Trigger`.
+pub(super) fn outcome(status: u8, why: &str) -> Vec<u8> {
+    let length = (why.len() as u32 + 1).to_le_bytes();
+    [&[status, 0, 0, 0], &length[..], why.as_bytes(), &[0]].concat()
+}
+
+/// x, y and the heading in degrees of a `NavigateToPose` goal in the frame `map`.
+pub(super) fn target(goal: &[u8]) -> [f64; 3] {
+    let number = |k: usize| f64::from_le_bytes(goal[36 + 8 * k..][..8].try_into().unwrap());
+    [
+        number(0),
+        number(1),
+        (2.0 * number(5).atan2(number(6))).to_degrees().round(),
+    ]
+}
