@@ -126,6 +126,13 @@ impl Action {
         }
     }
 
+    /// Returns for how long the server has given no sign of life while a goal is wanted.
+    pub(super) fn silence(&self, now: Instant) -> Duration {
+        self.wanted
+            .as_ref()
+            .map_or(Duration::ZERO, |_| now.duration_since(self.heard))
+    }
+
     /// Reads the replies, and sends what is due.
     pub(super) fn poll(&mut self, now: Instant) -> Progress {
         if let Some(mut sent) = self.sent.take() {

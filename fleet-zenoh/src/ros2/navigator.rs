@@ -1,7 +1,7 @@
 //! Drives a robot of ROS 2 with the action `NavigateToPose`, which Nav2 serves.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::action::{Action, Progress, with_reason};
 use super::cdr;
@@ -11,6 +11,8 @@ use super::message::{GoalState, Pose};
 
 /// Metres within which a robot keeps its heading. Nav2 stops up to so far from a goal, in any direction.
 const NEAR: f64 = 0.25;
+/// Silence of the server after which people should know of it.
+const WARNING: Duration = Duration::from_secs(5);
 
 /// How a [`Navigator`] gets on with its goal.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -111,11 +113,14 @@ impl Navigator {
             }
             Progress::Ended(_, reply) => with_reason("the robot gave up the drive", &reason(&reply)),
             Progress::Refused => "the robot does not accept the goal".into(),
-            Progress::Forgotten | Progress::NoServer => format!(
-                "no server of NavigateToPose answers at {}: check the namespace, and the domain or bridge",
-                state.action.key()
-            ),
+            Progress::Forgotten | Progress::NoServer => no_server(&state.action),
         })
+    }
+
+    /// Returns a warning for people while the server has not answered for five seconds. The drive has not failed yet.
+    pub fn warning(&self, now: Instant) -> Option<String> {
+        let action = &self.lock().action;
+        (action.silence(now) > WARNING).then(|| no_server(action))
     }
 
     fn read_feedback(&self, state: &mut State, now: Instant) {
@@ -130,6 +135,13 @@ impl Navigator {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn no_server(action: &Action) -> String {
+    let key = action.key();
+    format!(
+        "no server of NavigateToPose answers at {key}: check the router, the namespace, and the domain or bridge"
+    )
 }
 
 /// Why a drive ended, from its result. Humble sends no code and no text, and Iron no text.

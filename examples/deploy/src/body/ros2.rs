@@ -40,6 +40,7 @@ pub struct Ros2 {
     act: Act,
     pose: Pose,
     charge: Option<f64>,
+    has_warned: bool,
     _node: Ros2Node,
 }
 
@@ -93,7 +94,8 @@ impl Ros2 {
             navigator.set_pose(message::Pose::on_floor(at.x(), at.y(), robot.pose().heading()));
         }
         let action = action.map(|name| node.work_action(&name, patience));
-        let service = service.map(|name| node.work_service(&name, work_timeout));
+        // The call stays open a little longer, so that the failure names the timeout.
+        let service = service.map(|name| node.work_service(&name, work_timeout + Duration::from_secs(1)));
         Ok(Some(Ros2 {
             navigator,
             worker: action.or(service).transpose().map_err(wrong)?,
@@ -103,6 +105,7 @@ impl Ros2 {
             act: Act::Nothing,
             pose: robot.pose(),
             charge: None,
+            has_warned: false,
             _node: node,
         }))
     }
@@ -130,6 +133,14 @@ impl Ros2 {
             self.pose = Pose::new(place, pose.orientation.heading());
         }
         self.charge = self.sensors.new_charge(now).or(self.charge);
+    }
+
+    fn warn_of_silence(&mut self, now: Instant) {
+        let warning = self.navigator.warning(now);
+        if let (Some(warning), false) = (&warning, self.has_warned) {
+            warn!("ros2: {warning}");
+        }
+        self.has_warned = warning.is_some();
     }
 
     fn set_out(&mut self, Target { point, heading }: Target, now: Instant) {
@@ -180,6 +191,7 @@ impl Body for Ros2 {
         let drive = self.navigator.look(now);
         let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
         self.read_sensors(now);
+        self.warn_of_silence(now);
         let is_done = match (&self.act, drive, work) {
             (Act::Failed(why), ..) => return Doing::Failed(why.clone()),
             (Act::Working(_), _, Work::Done) => true,

@@ -36,7 +36,7 @@ expected = {
     "send_goal": send_goal,
     "get_result": joined(goal_id),
     "cancel_goal": joined(CancelGoal.Request(goal_info=GoalInfo(goal_id=goal_id))),
-    "trigger": joined(Trigger.Request()),
+    "trigger": joined(Trigger.Request())[: HEADER + 1],  # without three bytes of unset padding
 }
 for name, payload in expected.items():
     assert sent[name] == payload, f"{name}: sent {sent[name].hex()}, ROS has {payload.hex()}"

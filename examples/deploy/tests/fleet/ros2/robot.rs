@@ -302,3 +302,18 @@ fn a_wrong_setting_is_named_before_the_robot_waits_for_its_router() {
     let (code, said) = waiting.end();
     assert!(code == Some(0) && said.contains("waits for a router"), "{said}");
 }
+
+#[test]
+fn a_robot_in_another_domain_is_a_warning_and_then_a_failure() {
+    let site = Site::new(
+        "ros2-domain",
+        "ros2.domain = 5\nros2.patience = 7\nrobot.drain_within = 0",
+    );
+    let _server = Server::new(&site.endpoint, NAVIGATE);
+    submit(&site.fleet, "id,x,y\nt,1,0\n");
+    let why = until("it fails", || logged(&site.fleet, "failed", "why").pop());
+    assert!(why.contains("answers at 5/robot_7/navigate_to_pose"), "{why}");
+    site.robot.signal("TERM");
+    let (_, said) = site.robot.end();
+    assert!(said.contains(&format!("WARN ros2: {why}")), "{said}");
+}
