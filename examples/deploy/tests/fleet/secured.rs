@@ -177,7 +177,7 @@ fn certificates_are_issued_rotated_revoked_and_listed() {
 
 #[test]
 fn a_program_with_gossip_warns_if_its_certificate_has_no_address() {
-    let folder = folder("gossip");
+    let folder = folder("no-address");
     let authority = folder.join("authority");
     assert!(certs(&authority, &["init"]).status.success());
     fs::write(folder.join("router.toml"), "link.gossip = true").unwrap();
