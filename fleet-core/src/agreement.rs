@@ -17,7 +17,7 @@ use crate::message::Setting;
 /// A setting that has different values on two nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Difference {
-    /// The name of the setting: a field of [`Config`].
+    /// The name of the setting: a field of [`Config`], or `map`.
     pub key: String,
     /// The value on this node.
     pub here: String,
@@ -122,6 +122,36 @@ pub(crate) fn settings(config: &Config) -> Vec<Setting> {
         value: (shared.read)(config),
     };
     SHARED.iter().map(setting).collect()
+}
+
+/// The key under which a node tells the hash of its map.
+const MAP: &str = "map";
+
+/// The setting that tells the hash of a map.
+pub(crate) fn map_setting(hash: u64) -> Setting {
+    Setting {
+        key: MAP.to_string(),
+        value: encode(&hash),
+    }
+}
+
+/// The hash of the map in `theirs`, if they tell one.
+pub(crate) fn map_of(theirs: &[Setting]) -> Option<u64> {
+    decode(&theirs.iter().find(|setting| setting.key == MAP)?.value)
+}
+
+/// The difference between two maps. A node that tells nothing of its map agrees with all.
+pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Difference> {
+    let (here, there) = (here?, there?);
+    let show = |hash| match hash {
+        0 => "none".to_string(),
+        hash => format!("{hash:016x}"),
+    };
+    (here != there).then(|| Difference {
+        key: MAP.to_string(),
+        here: show(here),
+        there: show(there),
+    })
 }
 
 /// What `theirs` says under `key`, if this version knows it.

@@ -63,6 +63,20 @@ impl Node {
         self
     }
 
+    /// Tells the node the hash of the map that its [`Travel`] plans by, or 0 if it has no map. Call this after
+    /// [`joining`](Self::joining) or [`newcomer`](Self::newcomer), and again when a robot gets another map.
+    ///
+    /// The node is [kept out](Self::kept_out) while most witnesses have another hash. A node that was never told a hash
+    /// agrees with all others.
+    pub const fn set_map(&mut self, hash: u64) {
+        self.gate.map = Some(hash);
+    }
+
+    /// Returns the [hash of the map](Self::set_map) that a robot needs to take part. `None` if no witness has told one.
+    pub fn fleet_map(&self) -> Option<u64> {
+        self.gate.fleet_map(&self.config).map(|(_, hash)| hash)
+    }
+
     /// Returns whether the journal of this node is a [copy](Self::copied), and no other witness has answered yet. While
     /// this is true, call [`copied`](Self::copied) again at the next start.
     pub const fn is_copy(&self) -> bool {

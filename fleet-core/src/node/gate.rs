@@ -54,6 +54,8 @@ pub(super) struct Gate {
     pub(super) is_newcomer: bool,
     /// Whether its journal is a copy: the process that has the other one may have gone on.
     pub(super) copied: bool,
+    /// The hash of its map, if the application has told it.
+    pub(super) map: Option<u64>,
     /// When it began to ask; `None` before its first moment.
     begun: Option<Time>,
     /// Since when nobody has objected.
@@ -82,6 +84,7 @@ impl Gate {
             heard: None,
             is_newcomer: false,
             copied: false,
+            map: None,
             begun: None,
             calm: None,
             objected: None,
@@ -170,6 +173,8 @@ impl Gate {
         config: &Config,
         answer: Option<Admission>,
     ) -> Introduction {
+        let mut settings = agreement::settings(config);
+        settings.extend(self.map.map(agreement::map_setting));
         Introduction {
             process: self.process,
             boot,
@@ -177,7 +182,7 @@ impl Gate {
             ask,
             blank,
             versions: (crate::wire::VERSION, crate::wire::VERSION),
-            settings: agreement::settings(config),
+            settings,
             answer,
         }
     }
@@ -254,6 +259,19 @@ impl Gate {
             false => agreement::differs(config, settings),
         };
         (differs || self.is_newcomer).then_some(*teacher)
+    }
+
+    /// The map of most witnesses that take part and have answered, and one of these witnesses. In a tie this node's own
+    /// map wins.
+    pub(super) fn fleet_map(&self, config: &Config) -> Option<(NodeId, u64)> {
+        let knows = |node: &&NodeId| self.is_newcomer || config.is_witness(**node);
+        let told = self.answers.keys().filter(knows).filter_map(|node| {
+            let known = self.register.get(*node).filter(|known| known.inside)?;
+            Some((*node, agreement::map_of(&known.settings)?))
+        });
+        let votes = |hash| told.clone().filter(|(_, other)| *other == hash).count();
+        told.clone()
+            .max_by_key(|(_, hash)| (votes(*hash), Some(*hash) == self.map))
     }
 
     /// Whether somebody was not sure, a moment ago, that a former process of this name is gone.
@@ -343,7 +361,13 @@ impl Gate {
         if let Some(outside) = self.answers.iter().find_map(rival) {
             return Some(outside);
         }
-        if !config.is_witness(me) || planted::is(Bug::NoSettingsCheck) {
+        if !config.is_witness(me) {
+            let here = self.map?;
+            let (with, there) = self.fleet_map(config)?;
+            let differences = alloc::vec![agreement::map_conflict(Some(here), Some(there))?];
+            return Some(Outside::Settings { with, differences });
+        }
+        if planted::is(Bug::NoSettingsCheck) {
             return None;
         }
         // Those of the first version do not say how they are set up: they count as equal.
@@ -353,7 +377,11 @@ impl Gate {
             let Some(known) = self.register.get(*node) else {
                 continue;
             };
-            let conflicts = agreement::conflicts(config, &known.settings);
+            let mut conflicts = agreement::conflicts(config, &known.settings);
+            conflicts.extend(agreement::map_conflict(
+                self.map,
+                agreement::map_of(&known.settings),
+            ));
             match conflicts.is_empty() {
                 true => agree.push(*node),
                 false => against.push((*node, conflicts)),
