@@ -1,0 +1,174 @@
+//! The Layout Interchange Format of the VDMA.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::tree::Node;
+use super::{Options, nurbs};
+use crate::error::some_of;
+use crate::layout::Draft;
+
+struct Reader<'a> {
+    options: &'a Options,
+    draft: &'a mut Draft,
+    /// The vertex and the heading of each node; `None` if the vehicle may not go there.
+    nodes: BTreeMap<String, Option<(usize, Option<f64>)>>,
+    vehicles: BTreeSet<String>,
+}
+
+pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
+    let layouts = root.get("layouts").items()?;
+    let mut reader = Reader {
+        options,
+        draft,
+        nodes: BTreeMap::new(),
+        vehicles: BTreeSet::new(),
+    };
+    // Edges and stations may name the nodes of later layouts.
+    for layout in &layouts {
+        layout
+            .get("nodes")
+            .items()?
+            .iter()
+            .try_for_each(|node| reader.node(node, layout))?;
+    }
+    let of_nodes = std::mem::take(&mut reader.draft.layout.places);
+    for layout in &layouts {
+        layout
+            .get("edges")
+            .items()?
+            .iter()
+            .try_for_each(|edge| reader.edge(edge))?;
+        layout
+            .get("stations")
+            .items()?
+            .iter()
+            .try_for_each(|station| reader.station(station))?;
+    }
+    let vehicles = reader.vehicles;
+    // A station wins over a node of the same name.
+    let stations: BTreeSet<String> = draft
+        .layout
+        .places
+        .iter()
+        .map(|place| place.name.clone())
+        .collect();
+    draft.layout.places.extend(
+        of_nodes
+            .into_iter()
+            .filter(|place| !stations.contains(&place.name)),
+    );
+    match &options.vehicle {
+        Some(vehicle) if !vehicles.contains(vehicle) => {
+            return Err(format!(
+                "has no vehicle type '{vehicle}'; it has {}",
+                some_of(vehicles)
+            ));
+        }
+        None if vehicles.len() > 1 => draft.remark(format!(
+            "the edges of all vehicle types are used ({}): choose one with `vehicle` in a site file",
+            some_of(vehicles)
+        )),
+        _ => {}
+    }
+    Ok(())
+}
+
+impl Reader<'_> {
+    /// The entry of `list` for the chosen vehicle, or the first one if none is chosen.
+    fn properties<'n>(&mut self, list: &Node<'n>) -> Result<Option<Node<'n>>, String> {
+        let types: Vec<String> = list
+            .items()?
+            .iter()
+            .map(|entry| entry.get("vehicleTypeId").label())
+            .collect();
+        let chosen = self
+            .options
+            .vehicle
+            .as_ref()
+            .map_or(Some(0), |vehicle| types.iter().position(|other| other == vehicle));
+        self.vehicles
+            .extend(types.into_iter().filter(|name| !name.is_empty()));
+        Ok(chosen.map(|k| list.at(k)))
+    }
+
+    fn known(&self, id: &Node<'_>) -> Result<Option<(usize, Option<f64>)>, String> {
+        self.nodes
+            .get(&id.label())
+            .copied()
+            .ok_or_else(|| id.must_be("the id of a node"))
+    }
+
+    fn node(&mut self, node: &Node<'_>, layout: &Node<'_>) -> Result<(), String> {
+        let id = node.get("nodeId").text()?;
+        let mut entry = None;
+        if let Some(properties) = self.properties(&node.get("vehicleTypeNodeProperties"))? {
+            let level = Some(layout.get("layoutLevelId").label()).filter(|name| !name.is_empty());
+            let level = self
+                .draft
+                .level(&level.unwrap_or_else(|| node.get("mapId").label()))?;
+            let vertex = self.draft.vertex(level, node.get("nodePosition").point()?);
+            let theta = properties.get("theta");
+            let heading = theta.within(-6.3, 6.3).ok();
+            if heading.is_none() && theta.is_there() {
+                self.draft
+                    .remark("values of `theta` that are no angles in radians are ignored");
+            }
+            self.draft.name(&id, vertex, heading);
+            self.draft.name(&node.get("nodeName").label(), vertex, heading);
+            entry = Some((vertex, heading));
+        }
+        match self.nodes.insert(id, entry) {
+            Some(_) => Err(node.get("nodeId").must_be("different for each node")),
+            None => Ok(()),
+        }
+    }
+
+    fn edge(&mut self, edge: &Node<'_>) -> Result<(), String> {
+        let ends = self
+            .known(&edge.get("startNodeId"))?
+            .zip(self.known(&edge.get("endNodeId"))?);
+        let properties = self.properties(&edge.get("vehicleTypeEdgeProperties"))?;
+        let (Some(((mut from, _), (to, _))), Some(properties)) = (ends, properties) else {
+            return Ok(());
+        };
+        let draft = &mut *self.draft;
+        let (start, end) = (draft.layout.vertices[from], draft.layout.vertices[to]);
+        if start.level != end.level {
+            return draft.lane(from, to, Some(self.options.ride()));
+        }
+        let trajectory = properties.get("trajectory");
+        if trajectory.get("controlPoints").at(2).is_there() {
+            let mut points = nurbs::points(&trajectory).unwrap_or_else(|| {
+                draft.remark("edges whose `trajectory` is no valid NURBS curve count as straight");
+                Vec::new()
+            });
+            // Some files give both directions of an edge the same curve.
+            if let [first, .., last] = points[..]
+                && start.point.distance(last) + end.point.distance(first)
+                    < start.point.distance(first) + end.point.distance(last)
+            {
+                points.reverse();
+            }
+            for point in points {
+                let next = draft.vertex(start.level, point);
+                draft.lane(from, next, None)?;
+                from = next;
+            }
+        }
+        draft.lane(from, to, None)
+    }
+
+    /// A station names the first node from which the vehicle can serve it.
+    fn station(&mut self, station: &Node<'_>) -> Result<(), String> {
+        for id in station.get("interactionNodeIds").items()? {
+            if let Some((vertex, heading)) = self.known(&id)? {
+                self.draft
+                    .name(&station.get("stationId").text()?, vertex, heading);
+                self.draft
+                    .name(&station.get("stationName").label(), vertex, heading);
+                break;
+            }
+        }
+        Ok(())
+    }
+}

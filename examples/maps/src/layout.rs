@@ -1,0 +1,236 @@
+//! What all formats are read into. Nodes hash these types and send them to each other, so their fields must not change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fleet_core::{Point, limits};
+use serde::{Deserialize, Serialize};
+
+use crate::error::some_of;
+use crate::grid::Grid;
+
+const LEVELS: usize = 200;
+/// The most vertices, lanes and named places.
+const ITEMS: usize = 1_000_000;
+/// The largest coordinate, in metres. UTM coordinates fit.
+const COORDINATE: f64 = 1e8;
+
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub(crate) struct Layout {
+    pub(crate) levels: Vec<Level>,
+    /// The ends of lanes. On a level of cells, the stops of lifts.
+    pub(crate) vertices: Vec<Spot>,
+    pub(crate) lanes: Vec<Lane>,
+    /// Of several names for one spot, people are shown the first.
+    pub(crate) places: Vec<Named>,
+}
+
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub(crate) struct Level {
+    pub(crate) name: String,
+    /// Without cells, robots follow the lanes.
+    pub(crate) grid: Option<Grid>,
+    /// Only for pictures.
+    #[serde(skip)]
+    pub(crate) walls: Vec<[Point; 2]>,
+}
+
+/// A point in the coordinates of its level.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub(crate) struct Spot {
+    pub(crate) level: usize,
+    pub(crate) point: Point,
+}
+
+/// A straight way in one direction. Between two levels, a ride in a lift.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct Lane {
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+    pub(crate) metres: f64,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Named {
+    pub(crate) name: String,
+    pub(crate) spot: Spot,
+    pub(crate) heading: Option<f64>,
+}
+
+/// A layout that is being read.
+#[derive(Default)]
+pub(crate) struct Draft {
+    pub(crate) layout: Layout,
+    pub(crate) remarks: BTreeSet<String>,
+    /// How many vertices and places are at each spot.
+    taken: BTreeMap<Spot, u32>,
+}
+
+impl Draft {
+    /// The number of the level with this name, which is added if it is new.
+    pub(crate) fn level(&mut self, name: &str) -> Result<usize, String> {
+        let levels = &mut self.layout.levels;
+        if let Some(known) = levels.iter().position(|level| level.name == name) {
+            return Ok(known);
+        }
+        at_most("levels", levels.len() + 1, LEVELS)?;
+        levels.push(Level {
+            name: name.to_owned(),
+            ..Level::default()
+        });
+        Ok(levels.len() - 1)
+    }
+
+    /// A spot of its own at `point`. Tasks carry only points, so a micrometre tells two places at one position apart.
+    pub(crate) fn spot(&mut self, level: usize, point: Point) -> Spot {
+        let before = self.taken.entry(Spot { level, point }).or_default();
+        let point = Point::new(point.x(), point.y() + f64::from(*before) * 1e-6);
+        *before += 1;
+        Spot { level, point }
+    }
+
+    pub(crate) fn vertex(&mut self, level: usize, point: Point) -> usize {
+        let spot = self.spot(level, point);
+        self.layout.vertices.push(spot);
+        self.layout.vertices.len() - 1
+    }
+
+    /// Adds a lane of this length, or as long as the straight line.
+    pub(crate) fn lane(&mut self, from: usize, to: usize, metres: Option<f64>) -> Result<(), String> {
+        let Layout { vertices, lanes, .. } = &mut self.layout;
+        let metres = metres.unwrap_or_else(|| vertices[from].point.distance(vertices[to].point));
+        if from != to {
+            lanes.push(Lane { from, to, metres });
+        }
+        at_most("lanes", lanes.len(), ITEMS)
+    }
+
+    /// Adds a ride from each of these vertices to all that are on other levels.
+    pub(crate) fn lift(&mut self, stops: &[usize], metres: f64) -> Result<(), String> {
+        at_most("stops of one lift", stops.len(), 5 * LEVELS)?;
+        for &from in stops {
+            for &to in stops {
+                if self.layout.vertices[from].level != self.layout.vertices[to].level {
+                    self.lane(from, to, Some(metres))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Names a vertex, unless the name is empty.
+    pub(crate) fn name(&mut self, name: &str, vertex: usize, heading: Option<f64>) {
+        if !name.is_empty() {
+            let (name, spot) = (name.to_owned(), self.layout.vertices[vertex]);
+            self.layout.places.push(Named { name, spot, heading });
+        }
+    }
+
+    pub(crate) fn remark(&mut self, text: impl Into<String>) {
+        self.remarks.insert(text.into());
+    }
+
+    /// Makes names unique: with the level before them where that helps, and else by dropping them.
+    pub(crate) fn settle_names(&mut self) {
+        let Layout { places, levels, .. } = &mut self.layout;
+        let mut spots = BTreeMap::<String, BTreeMap<usize, BTreeSet<Point>>>::new();
+        places.retain(|Named { name, spot, .. }| {
+            spots
+                .entry(name.clone())
+                .or_default()
+                .entry(spot.level)
+                .or_default()
+                .insert(spot.point)
+        });
+        let mut dropped = BTreeSet::new();
+        places.retain_mut(|Named { name, spot, .. }| {
+            let by_level = &spots[name];
+            if by_level.len() > 1 {
+                *name = format!("{}/{name}", levels[spot.level].name);
+            }
+            let is_unique = by_level[&spot.level].len() == 1;
+            if !is_unique {
+                dropped.insert(name.clone());
+            }
+            is_unique
+        });
+        if !dropped.is_empty() {
+            self.remark(format!(
+                "tasks cannot use names that several places have: {}",
+                some_of(dropped)
+            ));
+        }
+    }
+}
+
+impl Layout {
+    /// Checks all that the search for ways relies on, also for a layout from the network.
+    pub(crate) fn check(&self) -> Result<(), String> {
+        at_most("levels", self.levels.len(), LEVELS)?;
+        at_most("vertices", self.vertices.len(), ITEMS)?;
+        at_most("lanes", self.lanes.len(), ITEMS)?;
+        at_most("named places", self.places.len(), ITEMS)?;
+        let grids = self.levels.iter().filter_map(|level| level.grid.as_ref());
+        at_most(
+            "cells",
+            grids.clone().map(|grid| grid.ground.len()).sum(),
+            limits::GRID_CELLS,
+        )?;
+        if self.vertices.is_empty() && grids.clone().next().is_none() {
+            return Err("has no lanes and no cells: robots could be nowhere".to_owned());
+        }
+        for grid in grids {
+            let cells = i64::from(grid.width) * i64::from(grid.height);
+            if grid.width < 1 || cells < 1 || cells != grid.ground.len() as i64 {
+                return Err("has another number of cells than its size tells".to_owned());
+            }
+            cell_size("cell size", grid.size)?;
+            within("radius", grid.radius, 0.0, 100.0)?;
+            in_range(grid.origin).and(in_range(grid.end()))?;
+        }
+        for spot in self
+            .vertices
+            .iter()
+            .chain(self.places.iter().map(|place| &place.spot))
+        {
+            self.levels
+                .get(spot.level)
+                .ok_or("has a place on a level that it lacks")?;
+            in_range(spot.point)?;
+        }
+        for lane in &self.lanes {
+            self.vertices
+                .get(lane.from.max(lane.to))
+                .ok_or("has a lane to a vertex that it lacks")?;
+            within("the length of a lane", lane.metres, 0.0, limits::ROAD_LENGTH)?;
+        }
+        Ok(())
+    }
+
+    /// The level of a lane; `None` for a ride in a lift.
+    pub(crate) fn level_of(&self, lane: &Lane) -> Option<usize> {
+        let level = self.vertices[lane.from].level;
+        (level == self.vertices[lane.to].level).then_some(level)
+    }
+}
+
+fn in_range(point: Point) -> Result<f64, String> {
+    within("x", point.x(), -COORDINATE, COORDINATE).and(within("y", point.y(), -COORDINATE, COORDINATE))
+}
+
+pub(crate) fn cell_size(key: &str, metres: f64) -> Result<f64, String> {
+    within(key, metres, 0.001, 1000.0)
+}
+
+pub(crate) fn within(key: &str, value: f64, least: f64, most: f64) -> Result<f64, String> {
+    match (least..=most).contains(&value) {
+        true => Ok(value),
+        false => Err(format!("{key}: must be from {least} to {most}, but is {value:?}")),
+    }
+}
+
+pub(crate) fn at_most(what: &str, count: usize, most: usize) -> Result<(), String> {
+    match count <= most {
+        true => Ok(()),
+        false => Err(format!("has more than the {most} {what} that can be read")),
+    }
+}

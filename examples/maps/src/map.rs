@@ -1,0 +1,259 @@
+//! A map that was read: its hash, its levels and its named places.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::io::Read;
+use std::path::Path;
+use std::sync::Arc;
+
+use flate2::Compression;
+use flate2::read::{ZlibDecoder, ZlibEncoder};
+use fleet_core::travel::PlaceError;
+use fleet_core::{Place, Point};
+use sha3::{Digest, Sha3_256};
+
+use crate::error::some_of;
+use crate::layout::{Layout, Spot};
+use crate::ways::Network;
+use crate::{Files, Format, MapError, MapTravel, Survey, formats};
+
+/// The most bytes of an unpacked map.
+const UNPACKED: u64 = 160 << 20;
+
+/// The map of a site. Clones share their memory.
+#[derive(Clone)]
+pub struct SiteMap(Arc<Content>);
+
+struct Content {
+    network: Network,
+    hash: u64,
+    format: Format,
+    remarks: Vec<String>,
+    by_name: BTreeMap<String, usize>,
+    by_point: BTreeMap<Point, usize>,
+}
+
+/// What a point of the fleet's plane is to people and to a robot's navigation.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Location<'a> {
+    /// The name of the level, if the map has several.
+    pub level: Option<&'a str>,
+    /// The position in the coordinates of that level.
+    pub point: Point,
+    /// The name of the place, if the map has one exactly there.
+    pub name: Option<&'a str>,
+    /// How a robot must stand there, in radians from the x axis, if the map tells.
+    pub heading: Option<f64>,
+}
+
+impl SiteMap {
+    /// Reads the map at `path`, and the files that it names. The content tells the [`Format`].
+    ///
+    /// # Errors
+    /// Names the file and what is wrong in it.
+    pub fn open(path: impl AsRef<Path>) -> Result<Self, MapError> {
+        Self::read(path.as_ref(), &formats::from_disk)
+    }
+
+    /// Like [`open`](Self::open), but takes the content of all files from `files`.
+    ///
+    /// # Errors
+    /// Names the file and what is wrong in it.
+    pub fn read(path: &Path, files: Files<'_>) -> Result<Self, MapError> {
+        formats::read(path, files)
+            .and_then(|(format, draft)| Self::new(draft.layout, format, draft.remarks.into_iter().collect()))
+            .map_err(|message| MapError::new(path, message))
+    }
+
+    fn new(layout: Layout, format: Format, remarks: Vec<String>) -> Result<Self, String> {
+        layout.check()?;
+        let digest = Sha3_256::digest(encode(&layout));
+        let hash = digest[..8]
+            .iter()
+            .fold(0, |hash, byte| hash << 8 | u64::from(*byte));
+        let network = Network::new(layout)?;
+        let (mut by_name, mut by_point) = (BTreeMap::new(), BTreeMap::new());
+        for (k, place) in network.layout.places.iter().enumerate() {
+            by_name.entry(place.name.clone()).or_insert(k);
+            by_point.entry(network.plane.point(place.spot)).or_insert(k);
+        }
+        Ok(SiteMap(Arc::new(Content {
+            network,
+            hash: hash.max(1),
+            format,
+            remarks,
+            by_name,
+            by_point,
+        })))
+    }
+
+    /// Returns the whole map as compressed bytes, for another node.
+    pub fn pack(&self) -> Vec<u8> {
+        let mut packed = Vec::new();
+        ZlibEncoder::new(&encode(&self.network().layout)[..], Compression::default())
+            .read_to_end(&mut packed)
+            .expect("memory can be read");
+        packed
+    }
+
+    /// Reads what [`pack`](Self::pack) has made.
+    ///
+    /// # Errors
+    /// If the bytes are damaged.
+    pub fn unpack(packed: &[u8]) -> Result<Self, String> {
+        let mut bytes = Vec::new();
+        let read = ZlibDecoder::new(packed).take(UNPACKED).read_to_end(&mut bytes);
+        read.map_err(|error| format!("is damaged: {error}"))?;
+        let layout = postcard::from_bytes(&bytes).map_err(|error| format!("is damaged: {error}"))?;
+        Self::new(layout, Format::Packed, Vec::new())
+    }
+
+    /// Returns the hash of what was read, for [`Node::set_map`](fleet_core::Node::set_map). It is never 0, and does not
+    /// depend on the names, encodings or comments of the files.
+    pub fn hash(&self) -> u64 {
+        self.0.hash
+    }
+
+    /// Returns the format of the file.
+    pub fn format(&self) -> Format {
+        self.0.format
+    }
+
+    /// Returns what people should know of how the files were read.
+    pub fn remarks(&self) -> &[String] {
+        &self.0.remarks
+    }
+
+    /// Returns a new [`Travel`](fleet_core::Travel) that plans by this map.
+    pub fn travel(&self) -> MapTravel {
+        MapTravel::new(self.clone())
+    }
+
+    /// Returns the map for a robot that cannot ride lifts. If there are lifts, this takes as long as reading the map.
+    #[must_use]
+    pub fn without_lifts(&self) -> Self {
+        let whole = &self.network().layout;
+        if whole.lanes.iter().all(|lane| whole.level_of(lane).is_some()) {
+            return self.clone();
+        }
+        let mut layout = whole.clone();
+        layout.lanes.retain(|lane| whole.level_of(lane).is_some());
+        Self::new(layout, self.format(), Vec::new()).expect("a map stays valid with fewer lanes")
+    }
+
+    /// Finds the connected parts of the map. O(cells + lanes).
+    pub fn survey(&self) -> Survey {
+        Survey::of(self.clone())
+    }
+
+    /// Returns all named places, with their points in the fleet's plane.
+    pub fn places(&self) -> impl Iterator<Item = (&str, Point)> {
+        let Network { layout, plane, .. } = self.network();
+        layout
+            .places
+            .iter()
+            .map(|place| (place.name.as_str(), plane.point(place.spot)))
+    }
+
+    /// Returns the point of a named place. Letter case counts only where two names differ in nothing else. On a MovingAI
+    /// map, the number of a cell is a name too.
+    ///
+    /// # Errors
+    /// If the map has no such place. The message lists similar names.
+    pub fn place(&self, name: &str) -> Result<Point, String> {
+        if let Some(point) = self.exactly(name.trim()) {
+            return Ok(point);
+        }
+        let lower = name.trim().to_lowercase();
+        let mut same = self.places().filter(|(other, _)| other.to_lowercase() == lower);
+        if let (Some((_, point)), None) = (same.next(), same.next()) {
+            return Ok(point);
+        }
+        let mut names: Vec<&str> = self.places().map(|(name, _)| name).collect();
+        names.sort_by_cached_key(|other| {
+            let other = other.to_lowercase();
+            let common = other
+                .chars()
+                .zip(lower.chars())
+                .take_while(|(a, b)| a == b)
+                .count();
+            std::cmp::Reverse((other.contains(&lower), common))
+        });
+        Err(format!(
+            "the map has no place '{name}'; it has {}",
+            some_of(names)
+        ))
+    }
+
+    fn exactly(&self, name: &str) -> Option<Point> {
+        let Network { layout, plane, .. } = self.network();
+        if let Some(k) = self.0.by_name.get(name) {
+            return Some(plane.point(layout.places[*k].spot));
+        }
+        let grid = layout.levels[0].grid.as_ref().filter(|grid| !grid.diagonal)?;
+        let number = name
+            .parse()
+            .ok()
+            .filter(|number| (0..grid.width * grid.height).contains(number))?;
+        Some(grid.centre((number % grid.width, grid.height - 1 - number / grid.width)))
+    }
+
+    /// Returns the point of `place`. A numbered place is the one with that number as its name.
+    pub fn point_of(&self, place: Place) -> Option<Point> {
+        match place {
+            Place::Point(point) => Some(point),
+            Place::Site(number) => self.exactly(&number.to_string()),
+        }
+    }
+
+    /// Converts a position on a level to the fleet's plane. Without a `level` it is the first one.
+    ///
+    /// # Errors
+    /// If the map has no such level, or the position is so far outside that it would be on another level.
+    pub fn point(&self, level: Option<&str>, point: Point) -> Result<Point, String> {
+        let Network { layout, plane, .. } = self.network();
+        let level = level.map_or(Ok(0), |name| formats::level_named(layout, name))?;
+        let shifted = plane.point(Spot { level, point });
+        match plane.spot(shifted).level == level {
+            true => Ok(shifted),
+            false => Err(format!("{point:?} is outside the map")),
+        }
+    }
+
+    /// Converts a point of the fleet's plane to its level, and adds what the map says of that place.
+    pub fn locate(&self, point: Point) -> Location<'_> {
+        let Network { layout, plane, .. } = self.network();
+        let place = self.0.by_point.get(&point).map(|k| &layout.places[*k]);
+        let spot = place.map_or_else(|| plane.spot(point), |place| place.spot);
+        Location {
+            level: (layout.levels.len() > 1).then(|| layout.levels[spot.level].name.as_str()),
+            point: spot.point,
+            name: place.map(|place| place.name.as_str()),
+            heading: place.and_then(|place| place.heading),
+        }
+    }
+
+    /// Checks that a task can be at `place`.
+    ///
+    /// # Errors
+    /// If it is on an obstacle, outside the cells, or more than 2 m from all lanes.
+    pub fn check(&self, place: Place) -> Result<(), PlaceError> {
+        let point = self.point_of(place).ok_or(PlaceError::Outside)?;
+        self.network().access(point)?.usable
+    }
+
+    pub(crate) fn network(&self) -> &Network {
+        &self.0.network
+    }
+}
+
+impl fmt::Debug for SiteMap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "SiteMap({:016x})", self.hash())
+    }
+}
+
+fn encode(layout: &Layout) -> Vec<u8> {
+    postcard::to_allocvec(layout).expect("a layout is plain data")
+}

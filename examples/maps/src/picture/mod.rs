@@ -1,0 +1,4 @@
+//! Pictures of a map.
+
+mod sketch;
+mod svg;

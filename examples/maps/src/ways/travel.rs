@@ -1,0 +1,190 @@
+//! The [`Travel`] of a map.
+
+use std::fmt;
+
+use fleet_core::travel::{DEFAULT_CACHE_BYTES, PlaceError};
+use fleet_core::{Place, Point, Travel};
+
+use super::known::{self, Known, PLACES};
+use super::network::Access;
+use super::{Length, Link, NONE, graph, metres};
+use crate::SiteMap;
+
+/// Finds the shortest ways on a [`SiteMap`].
+///
+/// The first distance from or to a place takes one search over the lanes and the corners of obstacles. A distance that was
+/// asked for before takes nanoseconds. Memory: up to 128 MiB for the distances between 4,096 places, and a budget for searches.
+pub struct MapTravel {
+    map: SiteMap,
+    known: Known,
+    /// By the numbers of `known`.
+    ends: Vec<End>,
+    /// Bytes for the fields of all ends.
+    budget: usize,
+    /// Counts the distances that were measured.
+    clock: u64,
+}
+
+/// A place as an end of ways. Each pair is for leaving it and for arriving at it.
+struct End {
+    access: Access,
+    links: [Vec<Link>; 2],
+    /// The lengths between the place and all vertices. Without one-way lanes, the first serves both directions.
+    fields: [Option<Vec<Length>>; 2],
+    /// How often a field of this place would have saved a search.
+    missed: u32,
+    /// The clock when a field was last used.
+    used: u64,
+}
+
+/// One straight piece of a way, or one ride in a lift.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Leg {
+    /// Where it ends, in the fleet's plane.
+    pub to: Point,
+    /// Its length. For a ride, the length that takes as long to drive.
+    pub metres: f64,
+    /// Whether it ends on another level.
+    pub by_lift: bool,
+}
+
+impl MapTravel {
+    pub(crate) fn new(map: SiteMap) -> Self {
+        MapTravel {
+            map,
+            known: Known::new(),
+            ends: Vec::new(),
+            budget: DEFAULT_CACHE_BYTES,
+            clock: 0,
+        }
+    }
+
+    /// Changes the budget for the results of searches from [`DEFAULT_CACHE_BYTES`] to `bytes`. Answers do not depend on it.
+    #[must_use]
+    pub fn with_cache_bytes(self, bytes: usize) -> Self {
+        MapTravel {
+            budget: bytes,
+            ..MapTravel::new(self.map)
+        }
+    }
+
+    fn number(&mut self, place: Place) -> Option<usize> {
+        self.known.number(place).or_else(|| {
+            let network = self.map.network();
+            let access = network.access(self.map.point_of(place)?).ok()?;
+            let links = network.links(&access);
+            self.ends.push(End {
+                access,
+                links,
+                fields: [None, None],
+                missed: 0,
+                used: 0,
+            });
+            Some(self.known.add(place))
+        })
+    }
+
+    #[cold]
+    fn measure(&mut self, from: Place, to: Place) -> Option<f64> {
+        if self.ends.len() + 2 > PLACES {
+            known::keep(&mut self.ends, &self.known.thin());
+        }
+        let (a, b) = (self.number(from)?, self.number(to)?);
+        let length = if a == b {
+            0
+        } else if self.ends[b].access.usable.is_err() {
+            NONE
+        } else {
+            let over = self.over_graph([a, b]);
+            let (start, end) = (&self.ends[a].access, &self.ends[b].access);
+            let between = self.map.network().direct(start, end, over).unwrap_or(over);
+            between.saturating_add(start.offset).saturating_add(end.offset)
+        };
+        let metres = if length == NONE {
+            f64::INFINITY
+        } else {
+            metres(length)
+        };
+        self.known.set(a, b, metres);
+        Some(metres)
+    }
+
+    /// The length of the shortest way between two feet that passes a vertex.
+    fn over_graph(&mut self, pair: [usize; 2]) -> Length {
+        let has_one_ways = self.map.network().backwards.is_some();
+        let slot = |side: usize| if has_one_ways { side } else { 0 };
+        let held = (0..2).find(|side| self.ends[pair[*side]].fields[slot(*side)].is_some());
+        let side = held.unwrap_or_else(|| {
+            self.make_room();
+            // Planners ask for one place against many. That one is soon missed more often than the others.
+            let missed = pair.map(|end| {
+                self.ends[end].missed = self.ends[end].missed.saturating_add(1);
+                self.ends[end].missed
+            });
+            usize::from(missed[1] >= missed[0])
+        });
+        let network = self.map.network();
+        let graph = network
+            .backwards
+            .as_ref()
+            .filter(|_| side == 1)
+            .unwrap_or(&network.forwards);
+        let [near, far] = self
+            .ends
+            .get_disjoint_mut([pair[side], pair[1 - side]])
+            .expect("the places differ");
+        self.clock += 1;
+        near.used = self.clock;
+        let field = near.fields[slot(side)].get_or_insert_with(|| graph.search(&near.links[side], |_, _| {}));
+        graph::best(field, &far.links[1 - side]).1
+    }
+
+    /// Drops the fields of the least recently used place, if one more would exceed the budget.
+    fn make_room(&mut self) {
+        let bytes = self.map.network().forwards.vertices() * size_of::<Length>();
+        let fields = |end: &End| end.fields.iter().flatten().count();
+        if (self.ends.iter().map(fields).sum::<usize>() + 1) * bytes > self.budget
+            && let Some(oldest) = self
+                .ends
+                .iter_mut()
+                .filter(|end| fields(end) > 0)
+                .min_by_key(|end| end.used)
+        {
+            (oldest.fields, oldest.missed) = ([None, None], 0);
+        }
+    }
+}
+
+impl SiteMap {
+    /// Returns the legs of a shortest way, or `None` if there is no way. Each call takes one search.
+    pub fn route(&self, from: Place, to: Place) -> Option<Vec<Leg>> {
+        self.network().route(self.point_of(from)?, self.point_of(to)?)
+    }
+}
+
+impl Travel for MapTravel {
+    #[inline]
+    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
+        let metres = self.known.get(from, to).or_else(|| self.measure(from, to))?;
+        (metres < f64::INFINITY).then_some(metres)
+    }
+
+    fn check(&self, place: Place) -> Result<(), PlaceError> {
+        self.map.check(place)
+    }
+
+    /// Returns `None` for a way with a lift, which is no line in the plane. [`SiteMap::route`] has those too.
+    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
+        let (start, legs) = (self.map.point_of(from)?, self.map.route(from, to)?);
+        let mut points = vec![start; if legs.is_empty() { 2 } else { 1 }];
+        points.extend(legs.iter().map(|leg| leg.to));
+        legs.iter().all(|leg| !leg.by_lift).then_some(points)
+    }
+}
+
+impl fmt::Debug for MapTravel {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("MapTravel").field(&self.map).finish()
+    }
+}
