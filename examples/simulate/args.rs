@@ -34,8 +34,8 @@ Exit codes:
 #[derive(Parser, Debug)]
 #[command(name = "simulate", version, max_term_width = 100, after_long_help = AFTER)]
 pub(crate) struct Args {
-    /// A scenario (.toml), a League of Robot Runners problem (.json), a MovingAI map (.map), or a routing problem that
-    /// `solve` reads [default: the bundled warehouse].
+    /// A scenario (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF), or a routing
+    /// problem that `solve` reads [default: the bundled warehouse].
     pub(crate) file: Option<PathBuf>,
 
     /// A bundled scenario, instead of a FILE [default: warehouse]. The others show one deployment pattern each.

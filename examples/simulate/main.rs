@@ -18,7 +18,7 @@ use fleet_examples::program::{check_writable, stop_on_signal};
 use fleet_examples::readers;
 use fleet_examples::report;
 use fleet_examples::run::{self, Choices, Recorder, Summary};
-use fleet_examples::scenario::{Reveal, Scenario};
+use fleet_examples::scenario::{Reveal, Scenario, Site};
 use watch::{Progress, Watcher};
 
 /// How long a run of a pool of tasks lasts if nothing says otherwise, in seconds.
@@ -39,9 +39,9 @@ type Failure = Box<dyn std::error::Error>;
 
 fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let stop = stop_on_signal()?;
-    let scenario = match &args.file {
-        Some(file) => readers::open(file, &args.options())?,
-        None => bundled(args)?,
+    let (scenario, site) = match &args.file {
+        Some(file) => readers::open_site(file, &args.options())?,
+        None => (bundled(args)?, None),
     };
     let choices = args.choices().or_scenario(&scenario)?;
     if !args.quiet {
@@ -53,7 +53,7 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     if let Some(trace) = &args.trace {
         check_writable("--trace", trace)?;
     }
-    let run = Run::new(args, &scenario, &choices)?.go(&stop)?;
+    let run = Run::new(args, &scenario, site.as_ref(), &choices)?.go(&stop)?;
     run.tell(args, &scenario, &choices)
 }
 
@@ -98,14 +98,23 @@ struct Run {
 }
 
 impl Run {
-    fn new(args: &Args, scenario: &Scenario, choices: &Choices) -> Result<Self, Failure> {
+    fn new(
+        args: &Args,
+        scenario: &Scenario,
+        site: Option<&Site>,
+        choices: &Choices,
+    ) -> Result<Self, Failure> {
         let pool =
             matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
         let until = args.duration.or(scenario.duration).or(pool);
         let show = !args.quiet && !args.json && std::io::stderr().is_terminal();
         let recorder = Recorder::new(scenario, !args.no_report);
+        let mut setup = choices.setup(scenario);
+        if let Some(site) = site {
+            setup.travel = site.travel(choices.cache_bytes);
+        }
         Ok(Run {
-            sim: Sim::new(choices.setup(scenario))?,
+            sim: Sim::new(setup)?,
             watcher: Watcher::new(recorder, args.trace.as_deref())?,
             until,
             last_planned: last_planned(scenario),

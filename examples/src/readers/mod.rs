@@ -5,6 +5,7 @@
 //! | `.toml` | a scenario of our own, see `docs/src/scenario-file.md` |
 //! | `.json` | a problem of the League of Robot Runners, with the map, agents and tasks that it names |
 //! | `.map` | a MovingAI grid map; robots and tasks are drawn |
+//! | by content | any other map that [`fleet_maps`] reads; robots and tasks are drawn |
 //! | else | a routing problem that `solve` reads, told from its content |
 
 mod error;
@@ -15,12 +16,14 @@ mod source;
 
 use std::path::Path;
 
+use fleet_maps::{Format as MapFormat, SiteMap};
+
 pub use error::{Origin, ReadError};
 
 pub(crate) use source::{Source, position, stem};
 
 use crate::instances::Format;
-use crate::scenario::{Scenario, TaskKind, read_toml};
+use crate::scenario::{Scenario, Site, TaskKind, read_toml};
 
 /// For what has no places.
 const TABLE: &str = "is a table of costs: `solve` reads it";
@@ -44,18 +47,47 @@ pub struct Options {
 /// The scenario in the file at `path`. The kind of file is told by its extension, else by how it begins.
 ///
 /// # Errors
-/// The first thing that is wrong: which file, where, and what.
+/// The first thing that is wrong: which file, where, and what. A scenario on the map of a site needs [`open_site`].
 pub fn open(path: impl AsRef<Path>, options: &Options) -> Result<Scenario, ReadError> {
+    match open_site(&path, options)? {
+        (scenario, None) => Ok(scenario),
+        (_, Some(_)) => {
+            Err(Origin::file(path.as_ref().display()).wrong("has the map of a site: use `open_site`"))
+        }
+    }
+}
+
+/// Like [`open`], but takes all kinds of maps. If there is a [`Site`], the simulation must use its [`travel`](Site::travel).
+///
+/// # Errors
+/// The first thing that is wrong: which file, where, and what.
+pub fn open_site(path: impl AsRef<Path>, options: &Options) -> Result<(Scenario, Option<Site>), ReadError> {
     let path = path.as_ref();
+    if matches!(extension(path).as_str(), "pgm" | "png") {
+        // The reader of maps tells which file is needed.
+        site_map(path)?;
+    }
     let source = Source::open(path)?;
-    match kind(path, &source.text) {
-        Some(Kind::Toml) => toml(path, &source, options),
+    let scenario = match kind(path, &source.text) {
+        Some(Kind::Toml) => return toml(path, &source, options),
+        Some(Kind::Site) => {
+            let (floor, site) = Site::new(site_map(path)?);
+            return Ok((
+                movingai::populate(&source, floor, Some(&site), options)?,
+                Some(site),
+            ));
+        }
         Some(Kind::Lorr) => lorr::read(path, &source, options),
         Some(Kind::Map) => movingai::read(&source, options),
         Some(Kind::Routes(Format::Assign)) => Err(source.origin().wrong(TABLE)),
         Some(Kind::Routes(format)) => routes::read(path, &source, format, options),
         None => Err(source.origin().wrong(unknown(path))),
-    }
+    };
+    Ok((scenario?, None))
+}
+
+fn site_map(path: &Path) -> Result<SiteMap, ReadError> {
+    SiteMap::open(path).map_err(|error| Origin::file(path.display()).wrong(error.message))
 }
 
 #[derive(Clone, Copy)]
@@ -63,6 +95,7 @@ enum Kind {
     Toml,
     Lorr,
     Map,
+    Site,
     Routes(Format),
 }
 
@@ -73,6 +106,10 @@ fn extension(path: &Path) -> String {
 
 fn kind(path: &Path, text: &str) -> Option<Kind> {
     match extension(path).as_str() {
+        "yaml" | "yml" | "geojson" | "lif" => Some(Kind::Site),
+        _ if MapFormat::of(text.as_bytes()).is_some_and(|format| format != MapFormat::MovingAi) => {
+            Some(Kind::Site)
+        }
         "toml" => Some(Kind::Toml),
         "json" => Some(Kind::Lorr),
         "map" => Some(Kind::Map),
@@ -87,12 +124,12 @@ fn unknown(path: &Path) -> &'static str {
     match extension(path).as_str() {
         "agents" | "tasks" => "is a part of a LoRR problem: open the .json file that names it",
         _ => {
-            "is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (.map) or a routing problem"
+            "is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF) or a routing problem"
         }
     }
 }
 
-fn toml(path: &Path, source: &Source, options: &Options) -> Result<Scenario, ReadError> {
+fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Option<Site>), ReadError> {
     if options.robots.is_some() || options.tasks.is_some() {
         let message =
             "a scenario file says itself how many robots and tasks there are: change its `count` keys";

@@ -5,7 +5,7 @@ use fleet_core::{Place, Point, Robot, RobotId, RobotSpec, Task, TaskId};
 
 use super::{NO_ROBOTS, Options, Origin, ReadError, Source};
 use crate::scenario::generate::Generator;
-use crate::scenario::{Area, Floor, NamedRobot, Regions, Scenario, TaskKind, TimedTask, generator};
+use crate::scenario::{Area, Floor, NamedRobot, Regions, Scenario, Site, TaskKind, TimedTask, generator};
 
 const ROBOTS: usize = 20;
 const TASKS: usize = 100;
@@ -14,6 +14,8 @@ const MOST_TASKS: usize = 200_000;
 
 /// The map in `bytes`, from the file called `name`.
 pub(crate) fn parse_map(name: &str, bytes: &[u8]) -> Result<GridMap, ReadError> {
+    let text = fleet_files::text::decode(bytes);
+    let bytes = text.as_ref().map_or(bytes, |text| text.text.as_bytes());
     GridMap::parse_bytes(bytes).map_err(|error| broken(name, &error))
 }
 
@@ -37,19 +39,34 @@ fn broken(name: &str, error: &MapError) -> ReadError {
     Origin { line, column, ..file }.wrong(message)
 }
 
-/// Robots of 1 m/s and tasks on the largest connected part of a map.
 pub(super) fn read(source: &Source, options: &Options) -> Result<Scenario, ReadError> {
     let floor = Floor::Map(parse_map(&source.name, source.text.as_bytes())?);
-    let regions = Regions::of(&floor);
+    populate(source, floor, None, options)
+}
+
+/// Robots of 1 m/s and tasks on the largest connected part of a map.
+pub(super) fn populate(
+    source: &Source,
+    floor: Floor,
+    site: Option<&Site>,
+    options: &Options,
+) -> Result<Scenario, ReadError> {
+    let regions = Regions::on(&floor, site);
     let area = Area::region(&regions, regions.largest());
     if area.is_empty() {
         return Err(source.origin().wrong("the map has no free cell"));
     }
     let seed = options.seed.unwrap_or(0);
-    let robots = robots(source, area.clone(), seed, options.robots.unwrap_or(ROBOTS))?;
+    let usual = match (&area, site) {
+        // A route graph may have only a few vertices.
+        (Area::Cells(points), Some(_)) => ROBOTS.min(points.len()),
+        _ => ROBOTS,
+    };
+    let robots = robots(source, area.clone(), seed, options.robots.unwrap_or(usual))?;
     let tasks = tasks(source, area, seed, options.tasks.unwrap_or(TASKS), options.kind)?;
     Ok(Scenario {
         seed,
+        notes: site.map(Site::notes).unwrap_or_default(),
         ..Scenario::calm(source.stem(), floor, robots, tasks)
     })
 }

@@ -59,6 +59,8 @@ impl Bundled {
             _ => Err(Origin::file(name).wrong("is not bundled")),
         };
         let (name, text) = self.file();
-        read_toml(name, text, seed, &map).expect("the bundled scenarios are tested")
+        read_toml(name, text, seed, &map)
+            .expect("the bundled scenarios are tested")
+            .0
     }
 }

@@ -53,6 +53,9 @@ pub(crate) enum Area {
 impl Area {
     /// All of one region.
     pub(crate) fn region(regions: &Regions<'_>, region: usize) -> Self {
+        if let Some(site) = regions.site {
+            return Area::Cells(site.points(region, |_| true));
+        }
         match regions.floor {
             Floor::Map(map) => {
                 let all = [0, 0, map.width() as usize - 1, map.height() as usize - 1];

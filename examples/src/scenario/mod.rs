@@ -12,6 +12,7 @@ mod floor;
 pub(crate) mod generate;
 mod links;
 mod regions;
+mod site;
 mod toml;
 mod wrong;
 
@@ -27,6 +28,7 @@ pub use faults::{Breakdown, Network, Partition};
 pub use floor::Floor;
 pub use generate::TaskKind;
 pub use links::{TOPOLOGIES, fading_name, topology_name};
+pub use site::Site;
 
 pub(crate) use check::check_tasks;
 pub(crate) use draw::{Area, generator};

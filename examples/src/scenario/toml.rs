@@ -18,7 +18,7 @@ use std::time::Duration;
 use self::document::Document;
 use self::keys::File;
 use self::names::Names;
-use super::{Floor, Regions, Reveal, Scenario, Setting, Settings, Wrong};
+use super::{Floor, Regions, Reveal, Scenario, Setting, Settings, Site, Wrong};
 use crate::readers::ReadError;
 
 /// Reads another file that the scenario names: its name in messages, and its bytes.
@@ -36,16 +36,23 @@ pub(crate) fn read(
     text: &str,
     seed: Option<u64>,
     fetch: Fetch<'_>,
-) -> Result<Scenario, ReadError> {
+) -> Result<(Scenario, Option<Site>), ReadError> {
     let document = Document::parse(name, text)?;
     let file: File = document.deserialize()?;
-    let floor = floor::read(&document, &file, fetch)?;
-    build(&document, &file, floor, seed).map_err(|wrong| document.wrong(wrong))
+    let (floor, site) = floor::read(&document, &file, fetch)?;
+    let scenario = build(&document, &file, floor, site.as_ref(), seed);
+    Ok((scenario.map_err(|wrong| document.wrong(wrong))?, site))
 }
 
-fn build(document: &Document<'_>, file: &File, floor: Floor, seed: Option<u64>) -> Result<Scenario, Wrong> {
+fn build(
+    document: &Document<'_>,
+    file: &File,
+    floor: Floor,
+    site: Option<&Site>,
+    seed: Option<u64>,
+) -> Result<Scenario, Wrong> {
     let seed = seed.unwrap_or(file.seed);
-    let regions = Regions::of(&floor);
+    let regions = Regions::on(&floor, site);
     let zones = floor::zones(&regions, &file.zones)?;
     let robots = robots::read(&file.robots, &zones, seed)?;
     let tasks = tasks::read(file, &zones, &robots, seed)?;
@@ -64,7 +71,7 @@ fn build(document: &Document<'_>, file: &File, floor: Floor, seed: Option<u64>) 
         breakdowns: faults::breakdowns(&file.breakdown, &names)?,
         seed,
         settings: settings(document, file)?,
-        notes: Vec::new(),
+        notes: site.map(Site::notes).unwrap_or_default(),
         robots,
         floor,
     })

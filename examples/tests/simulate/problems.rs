@@ -74,3 +74,31 @@ fn a_problem_for_400_robots() {
     assert!(all["tasks"]["done"].as_u64() > Some(400), "{}", all["tasks"]);
     assert_eq!(all["tasks"]["failed"], 0);
 }
+
+#[test]
+fn tasks_are_drawn_and_done_on_each_kind_of_map() {
+    for name in [
+        "hall.yaml",
+        "floors.toml",
+        "ring.geojson",
+        "roads.json",
+        "curve.lif.json",
+        "tower.building.yaml",
+        "tower.graph.yaml",
+    ] {
+        let all = summary(
+            name,
+            &[&data(&format!("../../maps/tests/data/{name}")), "--tasks", "12"],
+        );
+        assert_eq!(all["tasks"]["done"], 12, "{name}");
+    }
+}
+
+#[test]
+fn a_scenario_names_the_places_of_its_map_and_rides_the_lift() {
+    let all = summary("upstairs", &[&data("upstairs.toml")]);
+    assert_eq!(all["tasks"]["done"], 1);
+    // At 1 m/s: 1 m to the dock, 2 m to the lift, a ride of 7 m, and 3 m to the office.
+    let seconds = all["duration"].as_f64().expect("seconds");
+    assert!((13.0..16.0).contains(&seconds), "{all}");
+}

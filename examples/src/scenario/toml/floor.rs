@@ -1,33 +1,67 @@
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use fleet_core::travel::{Cell, GridMap};
 use fleet_core::{Place, Point, limits};
+use fleet_maps::{Format, SiteMap};
 
 use super::Fetch;
 use super::document::Document;
 use super::keys::{File, OpenFloor};
 use super::values::{Spot, number};
 use crate::readers::{ReadError, movingai};
-use crate::scenario::{Area, Floor, Regions, Wrong};
+use crate::scenario::{Area, Floor, Regions, Site, Wrong};
 
-pub(super) fn read(document: &Document<'_>, file: &File, fetch: Fetch<'_>) -> Result<Floor, ReadError> {
+pub(super) fn read(
+    document: &Document<'_>,
+    file: &File,
+    fetch: Fetch<'_>,
+) -> Result<(Floor, Option<Site>), ReadError> {
     let wrong = |key: &str, message: &str| Err(document.wrong(Wrong::new(key, message)));
     match (&file.map, &file.open_floor) {
-        (Some(map), None) => read_map(document, file, map, fetch).map(Floor::Map),
+        (Some(map), None) => read_map(document, file, map, fetch),
         (None, Some(_)) if file.cell_size.is_some() => {
             wrong("cell_size", "an open floor has no cells: leave it out")
         }
-        (None, Some(open)) => open_floor(open).map_err(|wrong| document.wrong(wrong)),
+        (None, Some(open)) => open_floor(open)
+            .map(|floor| (floor, None))
+            .map_err(|wrong| document.wrong(wrong)),
         (None, None) => wrong("map", "name a map file, or give an [open_floor]"),
         (Some(_), Some(_)) => wrong("open_floor", "there is a map already: leave one out"),
     }
 }
 
-fn read_map(document: &Document<'_>, file: &File, map: &str, fetch: Fetch<'_>) -> Result<GridMap, ReadError> {
+fn read_map(
+    document: &Document<'_>,
+    file: &File,
+    map: &str,
+    fetch: Fetch<'_>,
+) -> Result<(Floor, Option<Site>), ReadError> {
     let (name, bytes) = fetch(map).map_err(|error| document.origin("map").wrong(error))?;
+    let has_cells = Format::of(&bytes).map_or(map.ends_with(".map"), |format| format == Format::MovingAi);
+    if !has_cells {
+        let files = |path: &Path| {
+            fetch(&path.to_string_lossy())
+                .map(|(_, bytes)| bytes)
+                .map_err(|error| error.message)
+        };
+        let map =
+            SiteMap::read(Path::new(map), &files).map_err(|error| document.origin("map").wrong(error))?;
+        if file.cell_size.is_some() {
+            return Err(document.wrong(Wrong::new(
+                "cell_size",
+                "this map has its own scale: leave it out",
+            )));
+        }
+        let (floor, site) = Site::new(map);
+        return Ok((floor, Some(site)));
+    }
     let map = movingai::parse_map(&name, &bytes)?;
     let sized = map.with_cell_size(file.cell_size.unwrap_or(1.0));
-    sized.map_err(|invalid| document.wrong(invalid.into()))
+    Ok((
+        Floor::Map(sized.map_err(|invalid| document.wrong(invalid.into()))?),
+        None,
+    ))
 }
 
 fn open_floor(open: &OpenFloor) -> Result<Floor, Wrong> {
@@ -44,16 +78,26 @@ fn open_floor(open: &OpenFloor) -> Result<Floor, Wrong> {
 }
 
 pub(super) fn chargers(regions: &Regions<'_>, spots: &[Spot]) -> Result<Vec<Point>, Wrong> {
-    let one = |(k, spot): (usize, &Spot)| place(regions, &format!("chargers[{k}]"), *spot);
+    let one = |(k, spot): (usize, &Spot)| place(regions, &format!("chargers[{k}]"), spot);
     spots.iter().enumerate().map(one).collect()
 }
 
 /// The point that `spot` means, if a robot can be there.
-pub(super) fn place(regions: &Regions<'_>, key: &str, spot: Spot) -> Result<Point, Wrong> {
-    let point = match (spot, regions.floor) {
-        (Spot::Point { x, y }, _) => Point::new(x, y),
-        (Spot::Cell(cell), Floor::Map(map)) => centre(map, key, cell)?,
-        (Spot::Cell(_), Floor::Open { .. }) => {
+pub(super) fn place(regions: &Regions<'_>, key: &str, spot: &Spot) -> Result<Point, Wrong> {
+    let wrong = |message| Wrong::new(key, message);
+    let point = match (spot, regions.floor, regions.site) {
+        (Spot::Named(name), _, Some(site)) => site.place(name).map_err(wrong)?,
+        (Spot::Named(_), _, None) => return Err(Wrong::new(key, "this floor has no named places")),
+        (&Spot::Point { x, y }, _, Some(site)) => site.point(Point::new(x, y)).map_err(wrong)?,
+        (&Spot::Point { x, y }, _, None) => Point::new(x, y),
+        (Spot::Cell(_), _, Some(_)) => {
+            return Err(Wrong::new(
+                key,
+                "this map counts in metres: write { x = ..., y = ... }",
+            ));
+        }
+        (Spot::Cell(cell), Floor::Map(map), None) => centre(map, key, *cell)?,
+        (Spot::Cell(_), Floor::Open { .. }, None) => {
             return Err(Wrong::new(
                 key,
                 "an open floor has no cells: write { x = ..., y = ... }",
@@ -94,7 +138,8 @@ pub(super) fn zones<'z>(
                 "this name means the whole floor: choose another",
             ));
         }
-        for (k, rectangle) in rectangles.iter().enumerate() {
+        // On the map of a site, a wrong rectangle shows as a zone without places.
+        for (k, rectangle) in rectangles.iter().enumerate().filter(|_| regions.site.is_none()) {
             check_rectangle(regions.floor, &format!("zones.{name}[{k}]"), rectangle)?;
         }
     }
@@ -142,6 +187,14 @@ impl Zones<'_> {
                 format_args!("there is no zone {name:?} under [zones]"),
             ));
         };
+        if let Some(site) = self.regions.site {
+            let inside = |point: Point| {
+                rectangles.iter().any(|&[left, bottom, right, top]| {
+                    (left..=right).contains(&point.x()) && (bottom..=top).contains(&point.y())
+                })
+            };
+            return Ok(Area::Cells(site.points(region, inside)));
+        }
         Ok(match self.regions.floor {
             Floor::Open { .. } => Area::Rectangles(rectangles.clone()),
             Floor::Map(_) => {

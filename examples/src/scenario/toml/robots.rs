@@ -73,7 +73,7 @@ fn places(
 ) -> Result<Vec<Point>, Wrong> {
     let zone = match &group.at {
         At::Spots(spots) => {
-            let one = |(k, spot): (usize, &Spot)| place(zones.regions, &format!("at[{k}]"), *spot);
+            let one = |(k, spot): (usize, &Spot)| place(zones.regions, &format!("at[{k}]"), spot);
             return spots.iter().enumerate().map(one).collect();
         }
         At::Zone(zone) => Some(zone.as_str()),

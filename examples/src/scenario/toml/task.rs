@@ -75,7 +75,7 @@ fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Stop>, Wrong> {
 
 fn read_stop(stop: &StopKeys, service: f64, zones: &Zones<'_>, k: usize) -> Result<Stop, Wrong> {
     let key = format!("stops[{k}]");
-    let point = place(zones.regions, &key, stop.spot)?;
+    let point = place(zones.regions, &key, &stop.spot)?;
     let service = match stop.service {
         Some(service) => values::seconds(&format!("{key}.service"), service)?,
         None => values::seconds("service", service)?,

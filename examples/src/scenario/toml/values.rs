@@ -44,10 +44,11 @@ impl<'de> Visitor<'de> for SpanVisitor {
     }
 }
 
-/// A place: `[column, row]` or `{ x = 1.5, y = 2.0 }`.
-#[derive(Clone, Copy)]
+/// A place: `[column, row]`, `{ x = 1.5, y = 2.0 }` or its name on the map.
+#[derive(Clone)]
 pub(super) enum Spot {
     Cell([u32; 2]),
+    Named(String),
     Point { x: f64, y: f64 },
 }
 
@@ -70,7 +71,11 @@ impl<'de> Visitor<'de> for SpotVisitor {
     type Value = Spot;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("[column, row] or { x, y }")
+        f.write_str("[column, row] or { x, y }, or the name of a place")
+    }
+
+    fn visit_str<E: Error>(self, name: &str) -> Result<Spot, E> {
+        Ok(Spot::Named(name.to_owned()))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<Spot, A::Error> {
@@ -95,6 +100,7 @@ struct StopTable {
     x: Option<f64>,
     y: Option<f64>,
     cell: Option<[u32; 2]>,
+    site: Option<String>,
     service: Option<f64>,
 }
 
@@ -113,6 +119,12 @@ impl<'de> Visitor<'de> for StopVisitor {
         f.write_str("[column, row], { x, y, service } or { cell = [column, row], service }")
     }
 
+    fn visit_str<E: Error>(self, name: &str) -> Result<StopKeys, E> {
+        SpotVisitor
+            .visit_str(name)
+            .map(|spot| StopKeys { spot, service: None })
+    }
+
     fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<StopKeys, A::Error> {
         let spot = SpotVisitor.visit_seq(items)?;
         Ok(StopKeys { spot, service: None })
@@ -123,17 +135,26 @@ impl<'de> Visitor<'de> for StopVisitor {
         let spot = match table {
             StopTable {
                 cell: Some(cell),
+                site: None,
                 x: None,
                 y: None,
                 ..
             } => Spot::Cell(cell),
             StopTable {
                 cell: None,
+                site: None,
                 x: Some(x),
                 y: Some(y),
                 ..
             } => Spot::Point { x, y },
-            _ => return Err(A::Error::custom("a stop needs either x and y, or cell")),
+            StopTable {
+                site: Some(name),
+                cell: None,
+                x: None,
+                y: None,
+                ..
+            } => Spot::Named(name),
+            _ => return Err(A::Error::custom("a stop needs either x and y, or cell, or site")),
         };
         Ok(StopKeys {
             spot,

@@ -1,0 +1,105 @@
+//! The map of a site as the floor of a simulation.
+
+use fleet_core::travel::PlaceError;
+use fleet_core::{Place, Point, Travel};
+use fleet_maps::{MapTravel, SiteMap, Survey};
+
+use super::Floor;
+
+/// Robots and tasks are drawn from at most so many points.
+const POINTS: usize = 200_000;
+
+/// The map that a [`Scenario`](super::Scenario) plays on. The scenario's [`Floor`] is then only a picture of it.
+///
+/// Floors begin at the origin. So the points of the scenario count from the lower left corner of that picture.
+pub struct Site {
+    map: SiteMap,
+    survey: Survey,
+    corner: Point,
+}
+
+impl Site {
+    pub(crate) fn new(map: SiteMap) -> (Floor, Self) {
+        let ((picture, corner), survey) = (map.sketch(), map.survey());
+        (Floor::Map(picture), Site { map, survey, corner })
+    }
+
+    /// The ways between the points of the scenario, with a cache of so many bytes or of the usual size.
+    pub fn travel(&self, cache_bytes: Option<usize>) -> Box<dyn Travel> {
+        let bytes = cache_bytes.unwrap_or(fleet_core::travel::DEFAULT_CACHE_BYTES);
+        Box::new(Shifted {
+            travel: self.map.travel().with_cache_bytes(bytes),
+            corner: self.corner,
+        })
+    }
+
+    /// What people should know of how the map was read.
+    pub(crate) fn notes(&self) -> Vec<String> {
+        let shift = format!(
+            "positions in the report and the trace count from {:?} on the map",
+            self.corner
+        );
+        self.map.remarks().iter().cloned().chain([shift]).collect()
+    }
+
+    /// The point of the scenario for a position on the first level.
+    pub(crate) fn point(&self, point: Point) -> Result<Point, String> {
+        Ok(on_floor(self.corner, self.map.point(None, point)?))
+    }
+
+    /// The point of the scenario for a named place.
+    pub(crate) fn place(&self, name: &str) -> Result<Point, String> {
+        Ok(on_floor(self.corner, self.map.place(name)?))
+    }
+
+    pub(crate) fn part(&self, place: Place) -> Result<usize, PlaceError> {
+        let point = self.map.point_of(on_map(self.corner, place));
+        self.survey.part(point.ok_or(PlaceError::Outside)?)
+    }
+
+    /// Points of a connected part whose positions on their levels are `wanted`.
+    pub(crate) fn points(&self, part: usize, wanted: impl Fn(Point) -> bool) -> Vec<Point> {
+        let points = self.survey.points(part, POINTS).into_iter();
+        points
+            .filter(|point| wanted(self.map.locate(*point).point))
+            .map(|point| on_floor(self.corner, point))
+            .collect()
+    }
+}
+
+fn on_floor(corner: Point, point: Point) -> Point {
+    Point::new(point.x() - corner.x(), point.y() - corner.y())
+}
+
+fn on_map(corner: Point, place: Place) -> Place {
+    place.point().map_or(place, |point| {
+        Place::at(point.x() + corner.x(), point.y() + corner.y())
+    })
+}
+
+struct Shifted {
+    travel: MapTravel,
+    corner: Point,
+}
+
+impl Travel for Shifted {
+    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
+        self.travel
+            .distance(on_map(self.corner, from), on_map(self.corner, to))
+    }
+
+    fn check(&self, place: Place) -> Result<(), PlaceError> {
+        self.travel.check(on_map(self.corner, place))
+    }
+
+    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
+        let path = self
+            .travel
+            .path(on_map(self.corner, from), on_map(self.corner, to))?;
+        Some(
+            path.into_iter()
+                .map(|point| on_floor(self.corner, point))
+                .collect(),
+        )
+    }
+}
