@@ -29,7 +29,7 @@ ELSEWHERE = {
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
     r"--config (orchestrator|robot)|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
-    r"10\.0\.0\.|/var/fleet|certs/\*/|site\.toml": "needs a site",
+    r"10\.0\.0\.|/var/fleet|certs/\*/|site\.toml|depot\.yaml": "needs a site",
     r"^ros2|--ros2|--body ros2": "needs ROS 2",
     r"\.txt|FOLDER|^pip ": "needs published problems, or packages",
     r"--kill-leader": "takes minutes; examples/deploy/tests does it with fewer kills",

@@ -5,7 +5,7 @@
 //! | `orchestrator` | coordinator and witness, one of the fleet's centre; answers what people ask |
 //! | `robot` | a robot's node, with a [body](body::Body) |
 //! | `router` | passes on what programs say to each other that have no link |
-//! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates |
+//! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
 //! | `demo` | all of them on one machine |
 
 #![forbid(unsafe_code)]
@@ -19,6 +19,7 @@ pub mod demo;
 mod folder;
 pub mod links;
 pub mod log;
+pub mod map;
 pub mod names;
 pub mod node;
 pub mod orchestrator;

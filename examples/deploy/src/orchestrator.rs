@@ -6,7 +6,6 @@ use std::thread;
 use std::time::Duration;
 
 use fleet_core::drive::Driver;
-use fleet_core::travel::Euclidean;
 use fleet_core::{Event, Node};
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::link::Metered;
@@ -15,6 +14,7 @@ use tracing::warn;
 
 use crate::folder::Folder;
 use crate::links::Neighbours;
+use crate::map::{self, Planner};
 use crate::node::Calendar;
 use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
@@ -35,11 +35,15 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let (at, id) = settings.as_orchestrator()?;
     let name = names::node(id);
     let topics = Topics::of_orchestrator(settings, id)?;
+    let map = map::open(settings)?;
+    map.iter()
+        .try_for_each(|map| map::check_config(map, &settings.config))?;
     let (journal, kept) = node::journal(&settings.data, &name)?;
     let (boot, entries) = (kept.boot, kept.entries.len());
     let clock = monotonic();
     let machine = Node::coordinator(settings.config.clone(), id, boot);
     let mut machine = node::restored(machine, kept.entries, clock())?;
+    machine.set_map(map::hash(map.as_ref()));
     let folder = Folder::of(&settings.data, &name);
     if folder.is_copy() {
         machine = machine.copied();
@@ -52,6 +56,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         let data = settings.data.display();
         warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
     }
+    map.iter().for_each(map::announce);
     let reports = Reports::start(settings, &name, "audit", &path, || true)?;
     warn_of_missing_address(&session);
     let session = session.open_unless(|| {
@@ -60,17 +65,22 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     });
     let session = session.map_err(|error| format!("link: {error}"))?;
     let (fleet, witnesses) = (&settings.fleet, settings.config.witnesses.iter().copied());
+    let _map = map
+        .as_ref()
+        .map(|map| map::serve(&session, fleet, map))
+        .transpose()?;
     let neighbours = Neighbours::of(&session, fleet, id, witnesses)?.and_all(&session, fleet, id)?;
     let transport =
         ZenohTransport::join(&session, Seat::node(fleet.clone(), id)).map_err(|error| error.to_string())?;
     let transport = Metered::new(transport, neighbours.meter());
-    let opening = requests::opening(scribe);
+    let opening = requests::opening(scribe).with_map(map.clone());
     let inbox = opening.inbox();
     let driver = Driver::with_journal(machine, transport, journal);
     let (mut teller, mut reader) = say::channel();
     let joined = Arc::new(AtomicU32::new(0));
     let join = joined.clone();
-    let runner = Runner::spawn(driver, Euclidean, clock, move |event: Event, turn| {
+    let planner = Planner::new(map.as_ref());
+    let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
         if let Event::Joined { boot, .. } = event {
             join.store(boot, Ordering::Relaxed);
             if folder.is_copy() && !turn.node.is_copy() {

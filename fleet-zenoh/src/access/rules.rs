@@ -85,14 +85,17 @@ const NODE: &[Grant] = &[
 const ROBOT: &[Grant] = &[
     from_it(SUBSCRIBE, &["robots/**", "near/**"]),
     to_it(PUT, &["robots/**", "near/**"]),
+    from_it(QUERY, &["map/*/*/{id}"]),
+    to_it(QUERYABLE, &["map/**"]),
+    to_it(REPLY, &["map/*/*/{id}"]),
 ];
 
 /// And an orchestrator.
 const ORCHESTRATOR: &[Grant] = &[
     from_it(SUBSCRIBE, &["near/**", "news/**", "current/**"]),
-    from_it(ANSWER, &["ask/**"]),
+    from_it(ANSWER, &["ask/**", "map/**"]),
     to_it(PUT, &["near/**", "news/**", "current/**"]),
-    to_it(QUERY, &["ask/**"]),
+    to_it(QUERY, &["ask/**", "map/**"]),
 ];
 
 /// What people may, whoever they are.

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use fleet_deploy::body::{Ros2, Simulated};
+use fleet_deploy::map::RobotMap;
 use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings};
 use fleet_deploy::{exit, robot, say, stop};
 
@@ -20,6 +21,18 @@ struct Args {
     /// Where it is at first, in metres
     #[arg(long, value_name = "X,Y", value_parser = place, allow_hyphen_values = true)]
     at: Option<[f64; 2]>,
+    /// The level of the map that it is on at first
+    #[arg(
+        id = "map-level",
+        long = "level",
+        value_name = "LEVEL",
+        env = "ROBOT_LEVEL",
+        allow_hyphen_values = true
+    )]
+    level: Option<String>,
+    /// The named place of the map where it is at first
+    #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
+    site: Option<String>,
     /// What moves: nothing, or a robot of ROS 2
     #[arg(long, value_enum)]
     body: Option<BodyKind>,
@@ -60,7 +73,16 @@ fn run(args: &Args) -> Result<(), String> {
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());
     table.log = args.log.clone().or(table.log.take());
-    table.at = args.at.or(table.at);
+    // A place on the command line replaces that of the file, in whichever way that is written.
+    table.at = args.at.or(table.at.filter(|_| args.site.is_none()));
+    table.level = args
+        .level
+        .clone()
+        .or(table.level.take().filter(|_| args.site.is_none()));
+    table.site = args
+        .site
+        .clone()
+        .or(table.site.take().filter(|_| args.at.is_none()));
     table.speed = args.speed.or(table.speed);
     table.body = args.body.or(table.body);
     if table.body == Some(BodyKind::Ros2) {
@@ -70,14 +92,20 @@ fn run(args: &Args) -> Result<(), String> {
         ros2.namespace = args.namespace.clone().or(ros2.namespace.take());
     }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
+    let map = RobotMap::open(&settings)?;
     let stop = stop::when_told(args.with_parent)?;
     match settings.robot.body.unwrap_or_default() {
-        BodyKind::Simulated => robot::run(&settings, |now| Simulated::new(&robot, charging, now), &stop),
+        BodyKind::Simulated => {
+            let body = |now| Simulated::new(&robot, charging, now).with_map(map.clone());
+            robot::run_on(&settings, &map, body, &stop)
+        }
         BodyKind::Ros2 => {
             let Some(body) = Ros2::open(settings.ros2.get_or_insert_default(), &robot, &stop)? else {
                 return Ok(());
             };
-            robot::run(&settings, |_| body, &stop)
+            let places = map.clone();
+            let body = body.with_places(move |place| places.target(place));
+            robot::run_on(&settings, &map, |_| body, &stop)
         }
     }
 }

@@ -1,13 +1,16 @@
 //! What a robot's node moves: [`Simulated`] needs no robot, and [`Ros2`] drives one of ROS 2. Other robots need a [`Body`] of
 //! their own.
 
+mod on_map;
 mod ros2;
 mod simulated;
+mod way;
 
 use std::time::Instant;
 
 use fleet_core::{Place, Pose, Stop, Task};
 
+pub(crate) use on_map::OnMap;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 
@@ -27,6 +30,12 @@ pub trait Body: Send {
     fn pose(&self) -> Pose;
     /// The charge of its battery, from 0 to 1, if it has one.
     fn battery(&self) -> Option<f64>;
+    /// Whether it gets from one level of a map to another. By default it does not: it then gets only tasks on its own level,
+    /// and `drive` and `pose` have the coordinates of that level. Otherwise they have those of the
+    /// [fleet's plane](fleet_maps#levels), as the stops of tasks always do.
+    fn rides_lifts(&self) -> bool {
+        false
+    }
 }
 
 /// How a body gets on.

@@ -1,11 +1,12 @@
 use std::time::{Duration, Instant};
 
-use fleet_core::travel::{Euclidean, Travel};
 use fleet_core::{Battery, Place, Pose, Robot, Stop, Task};
 
+use super::way::Way;
 use super::{Body, Doing};
+use crate::map::RobotMap;
 
-/// A body that exists only here: it drives in straight lines at the robot's speed, works for as long as the task says, and
+/// A body that exists only here: it drives at the robot's speed, works for as long as the task says, and
 /// uses and takes up charge.
 #[derive(Clone, Debug)]
 pub struct Simulated {
@@ -15,6 +16,9 @@ pub struct Simulated {
     /// From empty to full.
     charging_time: Duration,
     doing: Act,
+    way: Option<Way>,
+    /// The map, and its hash when it was last looked at. Without one, ways are straight.
+    map: Option<(RobotMap, u64)>,
     /// When it was last looked at.
     seen: Instant,
 }
@@ -22,7 +26,7 @@ pub struct Simulated {
 #[derive(Clone, Copy, Debug)]
 enum Act {
     Nothing,
-    Driving(Place),
+    Driving,
     Working(Duration),
     Charging(f64),
 }
@@ -36,8 +40,18 @@ impl Simulated {
             battery: robot.battery().copied(),
             charging_time: charging_time.max(Duration::from_secs(1)),
             doing: Act::Nothing,
+            way: None,
+            map: None,
             seen: now,
         }
+    }
+
+    /// Lets it drive around the walls of this map, and ride its lifts.
+    #[must_use]
+    pub fn with_map(mut self, map: RobotMap) -> Self {
+        self.map = Some((map, 0));
+        self.follow_map();
+        self
     }
 
     fn act(&mut self, doing: Act, now: Instant) {
@@ -51,34 +65,43 @@ impl Simulated {
         }
     }
 
-    fn drive_for(&mut self, to: Place, seconds: f64) -> Doing {
-        let Some(left) = Euclidean.distance(self.place, to) else {
+    fn drive_for(&mut self, seconds: f64) -> Doing {
+        let Some(way) = &mut self.way else {
             return Doing::Failed("there is no way there".into());
         };
-        let metres = (self.speed * seconds).min(left);
-        if let (Place::Point(from), Place::Point(at)) = (self.place, to)
-            && metres < left
-        {
-            let share = metres / left;
-            let (x, y) = (
-                from.x() + (at.x() - from.x()) * share,
-                from.y() + (at.y() - from.y()) * share,
-            );
-            self.place = Place::at(x, y);
+        let metres = way.advance(&mut self.place, self.speed * seconds);
+        let doing = if way.is_done() {
+            Doing::Finished
         } else {
-            self.place = to;
-        }
+            Doing::Busy
+        };
         self.use_up(metres, 0.0);
-        match metres < left {
-            true => Doing::Busy,
-            false => Doing::Finished,
+        doing
+    }
+
+    /// On a new map the body goes to its start, unless it has driven to a place that is still free.
+    fn follow_map(&mut self) {
+        let Some((map, seen)) = self.map.as_mut().filter(|(map, seen)| map.hash() != *seen) else {
+            return;
+        };
+        if let Some(placed) = map
+            .placed()
+            .filter(|placed| self.way.is_none() || placed.map.check(self.place).is_err())
+        {
+            self.place = placed.start.into();
+        }
+        *seen = map.hash();
+        if matches!(self.doing, Act::Driving) {
+            self.way = None;
         }
     }
 }
 
 impl Body for Simulated {
     fn drive(&mut self, to: Place, now: Instant) {
-        self.act(Act::Driving(to), now);
+        self.act(Act::Driving, now);
+        let map = self.map.as_ref().and_then(|(map, _)| map.get());
+        self.way = Way::find(map.as_ref(), self.place, to);
     }
 
     fn execute(&mut self, _task: &Task, stop: &Stop, now: Instant) {
@@ -94,6 +117,7 @@ impl Body for Simulated {
     }
 
     fn look(&mut self, now: Instant) -> Doing {
+        self.follow_map();
         let passed = now.saturating_duration_since(self.seen);
         self.seen = now;
         let seconds = passed.as_secs_f64();
@@ -101,8 +125,8 @@ impl Body for Simulated {
         let flat = self.battery.is_some_and(|battery| battery.level() <= 0.0);
         let doing = match self.doing {
             Act::Nothing => Doing::Finished,
-            Act::Driving(_) | Act::Working(_) if flat => Doing::Failed("the battery is empty".into()),
-            Act::Driving(to) => self.drive_for(to, seconds),
+            Act::Driving | Act::Working(_) if flat => Doing::Failed("the battery is empty".into()),
+            Act::Driving => self.drive_for(seconds),
             Act::Working(left) if left > passed => {
                 self.doing = Act::Working(left - passed);
                 Doing::Busy
@@ -127,6 +151,10 @@ impl Body for Simulated {
 
     fn pose(&self) -> Pose {
         self.place.into()
+    }
+
+    fn rides_lifts(&self) -> bool {
+        self.map.is_some()
     }
 
     fn battery(&self) -> Option<f64> {

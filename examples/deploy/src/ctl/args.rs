@@ -51,6 +51,9 @@ pub enum Verb {
         #[arg(long)]
         until_done: bool,
     },
+    /// Check a map; asks nobody
+    #[command(subcommand)]
+    Map(super::map::Map),
     /// Call tasks off
     Cancel {
         /// The tasks

@@ -4,6 +4,7 @@ mod args;
 mod asker;
 mod certs;
 mod drain;
+mod map;
 mod rests;
 mod show;
 mod submit;
@@ -18,6 +19,7 @@ use asker::Asker;
 use crate::ask::{AskError, Client, Verb};
 use crate::out::outln;
 use crate::settings::Settings;
+use crate::tasks::places::Written;
 use crate::{Wrong, answers};
 
 /// Why a command did not succeed. Each has an exit code.
@@ -78,12 +80,23 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if let Command::Certs(certs) = &args.verb {
         return certs::run(certs, &args.common, args.json);
     }
+    if let Command::Map(command) = &args.verb {
+        return map::run(command, &args.common, args.json);
+    }
+    let mut places = Written::default();
     let tasks = match &args.verb {
         Command::Submit(submit) => {
-            let calendar = Calendar::today(Settings::read(&args.common)?.zone);
-            let tasks = submit::read(submit, &calendar)?; // before anybody is asked
+            let settings = Settings::read(&args.common)?;
+            match crate::map::open(&settings) {
+                Ok(map) => places.map = map,
+                Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
+                // The settings may be those of an orchestrator on another machine.
+                Err(wrong) => eprintln!("places are not checked here: {wrong}"),
+            }
+            let calendar = Calendar::today(settings.zone);
+            let tasks = submit::read(submit, &calendar, &mut places)?; // before anybody is asked
             if submit.dry_run {
-                submit::show(&tasks, &calendar, args.json);
+                submit::show(&tasks, &places, &calendar, args.json);
                 return Ok(());
             }
             Some(tasks)
@@ -93,7 +106,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let asker = Asker::open(args)?;
     let json = args.json;
     match (&args.verb, tasks) {
-        (Command::Submit(_), Some(tasks)) => submit::submit(&asker, tasks, json),
+        (Command::Submit(_), Some(tasks)) => submit::submit(&asker, tasks, &places, json),
         (Command::List { phases }, _) => show::tasks(&asker.tasks(phases)?, json),
         (Command::Cancel { tasks }, _) => cancel(&asker, tasks, json),
         (Command::Drain(drain), _) => drain::drain(&asker, drain, json),
@@ -104,7 +117,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Explain { task }, _) => explain(&asker, task, json),
         (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
         (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
-        (Command::Completions { .. } | Command::Certs(_) | Command::Submit(_), _) => Ok(()),
+        (Command::Completions { .. } | Command::Certs(_) | Command::Map(_) | Command::Submit(_), _) => Ok(()),
     }
 }
 

@@ -61,7 +61,11 @@ pub(super) fn tasks(tasks: &[Value], json: bool) -> Result<(), Failure> {
 /// The places of a task.
 pub(super) fn stops(task: &Value) -> String {
     let stops = answers::items(&task["stops"]).map(|stop| match stop.get("site") {
+        Some(Value::String(name)) => name.clone(),
         Some(site) => format!("#{site}"),
+        None if !stop["level"].is_null() => {
+            format!("({}, {}, {})", stop["x"], stop["y"], plain(&stop["level"]))
+        }
         None => format!("({}, {})", stop["x"], stop["y"]),
     });
     stops.collect::<Vec<_>>().join(" ")
@@ -129,6 +133,10 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
             (true, halt) => halt.map_or_else(|| plain(&robot["activity"]), str::to_owned),
             (false, None) => "gone".to_owned(),
             (false, Some(halt)) => format!("gone, {halt}"),
+        };
+        let there = match robot["level"].as_str() {
+            Some(level) => format!("{there}, on {level}"),
+            None => there,
         };
         let columns = ["x", "y", "battery", "tasks", "drain"].map(|field| plain(&robot[field]));
         [

@@ -12,6 +12,7 @@ use super::{Failure, nothing_refused, refusals, show};
 use crate::answers;
 use crate::ask::{TASKS, Verb};
 use crate::out::outln;
+use crate::tasks::places::Written;
 use crate::tasks::{self, NewIds};
 
 /// Bytes of a file at most.
@@ -21,11 +22,13 @@ const FILE: u64 = 256 << 20;
 const PART: usize = crate::ask::QUESTION - 64;
 
 /// The tasks of a file; all of them, or with `keep_going` the good ones. Says how the file was read, and which ids were made.
-pub(super) fn read(submit: &Submit, calendar: &Calendar) -> Result<Vec<Task>, Failure> {
+pub(super) fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Vec<Task>, Failure> {
     let name = submit.file.display();
     let bytes = bytes(&submit.file).map_err(|error| Failure::Input(format!("{name}: {error}")))?;
     let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
-    let found = tasks::read(&bytes, submit.format, &mut ids, calendar);
+    let found = tasks::read_placed(&bytes, submit.format, &mut ids, calendar, &mut |task| {
+        places.set_aside(task)
+    });
     found
         .remarks
         .iter()
@@ -54,13 +57,16 @@ pub(super) fn read(submit: &Submit, calendar: &Calendar) -> Result<Vec<Task>, Fa
 }
 
 /// Shows what was read, and asks nobody.
-pub(super) fn show(tasks: &[Task], calendar: &Calendar, json: bool) {
+pub(super) fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     if json {
-        return outln!("{}", tasks.iter().map(tasks::json).collect::<Value>());
+        return outln!(
+            "{}",
+            tasks.iter().map(|task| places.json(task)).collect::<Value>()
+        );
     }
     let moment = |moment: Option<UtcTime>| moment.map(|moment| calendar.show(moment.as_micros()));
     let row = |task: &Task| {
-        let value = tasks::json(task);
+        let value = places.json(task);
         let list = |field: &str| answers::texts(&value[field]).collect::<Vec<_>>().join(" ");
         [
             show::plain(&value["id"]),
@@ -102,10 +108,10 @@ fn bytes(path: &Path) -> io::Result<Vec<u8>> {
 }
 
 /// Submits tasks, in as few questions as will do.
-pub(super) fn submit(asker: &Asker, tasks: Vec<Task>, json: bool) -> Result<(), Failure> {
+pub(super) fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Result<(), Failure> {
     let mut sum = json!({ "accepted": [], "refused": [], "ended": [] });
     let mut result = Ok(());
-    for part in parts(&tasks) {
+    for part in parts(&tasks, places) {
         match asker.seek(Verb::Submit, &json!({ "tasks": part }), nothing_refused) {
             Ok(mut answer) => {
                 for field in ["accepted", "refused", "ended"] {
@@ -131,10 +137,10 @@ pub(super) fn submit(asker: &Asker, tasks: Vec<Task>, json: bool) -> Result<(), 
     result.and_then(|()| refusals(&sum))
 }
 
-fn parts(tasks: &[Task]) -> Vec<Vec<Value>> {
+fn parts(tasks: &[Task], places: &Written) -> Vec<Vec<Value>> {
     let (mut parts, mut bytes) = (Vec::<Vec<Value>>::new(), 0);
     for task in tasks {
-        let value = tasks::json(task);
+        let value = places.json(task);
         let length = value.to_string().len() + 1;
         match parts.last_mut() {
             Some(part) if part.len() < TASKS && bytes + length <= PART => part.push(value),

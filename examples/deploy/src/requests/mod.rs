@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, NodeId, RobotId, TaskId};
 use fleet_files::moment::TimeZone;
+use fleet_maps::SiteMap;
 use fleet_zenoh::{FleetId, Handle, Turn};
 use serde_json::Value;
 use zenoh::pubsub::Publisher;
@@ -107,6 +108,7 @@ fn busy() -> Refusal {
 /// A request server that has yet to open: what comes for it waits.
 pub struct Opening {
     inbox: Inbox,
+    map: Option<SiteMap>,
     from: Receiver<Item>,
 }
 
@@ -141,6 +143,7 @@ pub struct RequestServer {
 
 struct Worker {
     me: Identity,
+    map: Option<SiteMap>,
     node: Handle,
     from: Receiver<Item>,
     lost: Arc<AtomicU64>,
@@ -169,10 +172,17 @@ pub fn opening(scribe: Scribe) -> Opening {
             scribe,
         },
         from,
+        map: None,
     }
 }
 
 impl Opening {
+    /// Lets tasks name the places and levels of this map.
+    #[must_use]
+    pub fn with_map(self, map: Option<SiteMap>) -> Self {
+        Opening { map, ..self }
+    }
+
     /// The way to it.
     pub fn inbox(&self) -> Inbox {
         self.inbox.clone()
@@ -206,6 +216,7 @@ impl Opening {
             .map_err(|error| format!("questions cannot be taken: {error}"))?;
         let mut worker = Worker {
             me,
+            map: self.map,
             node,
             from: self.from,
             lost: self.inbox.lost,

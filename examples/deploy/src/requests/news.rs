@@ -95,6 +95,7 @@ impl Worker {
             if let Some(fields) = value.as_object_mut() {
                 fields.remove("tasks"); // that is in the news of tasks
             }
+            crate::tasks::places::describe(&mut value, self.map.as_ref());
             if self.told.get(&robot) != Some(&value) {
                 self.told.insert(robot, value.clone());
                 (value["what"], value["at"]) = ("state".into(), node::utc().as_secs_f64().into());

@@ -7,13 +7,14 @@ use fleet_core::ledger::{Phase, TaskRecord};
 use fleet_core::message::Drain;
 use fleet_core::{Node, RobotId, SubmitError, Task, TaskId};
 use fleet_files::moment::Calendar;
+use fleet_maps::SiteMap;
 use serde_json::{Value, json};
 use zenoh::query::Query;
 
 use super::Worker;
 use super::waiting::{Want, push};
 use crate::ask::{Refusal, TASKS};
-use crate::tasks::{Fields, predecessors_first, submittable, task_in};
+use crate::tasks::{Fields, places, predecessors_first, submittable, task_in};
 use crate::{Wrong, names, say};
 
 type Later = Result<Option<Value>, Refusal>;
@@ -30,7 +31,7 @@ impl Worker {
 
     /// Takes `tasks`, all that are written well or none.
     pub(super) fn submit(&mut self, value: &Value, query: &Query) -> Later {
-        let tasks = read(value, &Calendar::today(self.me.zone.clone()))?;
+        let tasks = read(value, &Calendar::today(self.me.zone.clone()), self.map.as_ref())?;
         let content = tasks.clone();
         let taken = self.ask(move |turn| {
             let take = |task: Task| {
@@ -146,7 +147,7 @@ pub(super) fn refused(task: TaskId, message: &str) -> Value {
     json!({ "id": names::task(task), "field": field.replace(".place", ""), "message": message })
 }
 
-fn read(value: &Value, calendar: &Calendar) -> Result<Vec<Task>, Wrong> {
+fn read(value: &Value, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {
     let fields = Fields::of(value)?;
     fields.only(&["tasks"])?;
     let list = fields.list("tasks")?;
@@ -162,7 +163,8 @@ fn read(value: &Value, calendar: &Calendar) -> Result<Vec<Task>, Wrong> {
         if let Value::Object(task) = &mut value {
             submittable(task);
         }
-        tasks.push(task_in(&value, calendar).map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?);
+        let task = places::resolve(&mut value, map).and_then(|()| task_in(&value, calendar));
+        tasks.push(task.map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?);
     }
     // Where that is not possible each task is refused by itself.
     let _ = predecessors_first(&mut tasks, |task| task);

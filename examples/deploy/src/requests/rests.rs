@@ -3,6 +3,7 @@
 use fleet_core::ledger::Phase;
 use fleet_core::membership::Member;
 use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
+use fleet_maps::SiteMap;
 use fleet_zenoh::Turn;
 use serde_json::{Value, json};
 
@@ -32,11 +33,15 @@ impl Worker {
     /// Lets tasks and robots rest, or go on. Robots are told at once; `status` says which have confirmed it.
     pub(super) fn rest(&mut self, verb: Verb, value: &Value) -> Result<Value, Refusal> {
         let whom = whom(value)?;
+        let map = self.map.clone();
         let rest = verb != Verb::Resume;
         let (tasks, robots, knows_tasks) = self.ask(move |turn| {
             let mut robots = whom.robots;
             if let Some(group) = &whom.group {
-                let members = turn.node.members().filter(|member| group.has(member));
+                let members = turn
+                    .node
+                    .members()
+                    .filter(|member| group.has(member, map.as_ref()));
                 robots.extend(members.map(|member| member.robot().id()));
             }
             robots.sort_unstable();
@@ -91,9 +96,11 @@ impl Worker {
 }
 
 impl Group {
-    fn has(&self, member: &Member) -> bool {
+    fn has(&self, member: &Member, map: Option<&SiteMap>) -> bool {
         let inside = |[x1, y1, x2, y2]: [f64; 4]| {
             let point = member.robot().pose().place.point();
+            // A region holds on all levels.
+            let point = point.map(|point| map.map_or(point, |map| map.locate(point).point));
             let between = |value: f64, a: f64, b: f64| (a.min(b)..=a.max(b)).contains(&value);
             point.is_some_and(|point| between(point.x(), x1, x2) && between(point.y(), y1, y2))
         };

@@ -27,6 +27,13 @@ const PHASES: [&str; 7] = [
 ];
 
 impl Worker {
+    /// A task with its places as the map names them.
+    fn described(&self, seen: &Seen) -> Value {
+        let mut value = record(seen);
+        tasks::places::describe(&mut value, self.map.as_ref());
+        value
+    }
+
     /// Tasks by id, a page at a time.
     pub(super) fn list(&self, value: &Value) -> Result<Value, Refusal> {
         let (wanted, after, limit) = filter(value)?;
@@ -40,7 +47,7 @@ impl Worker {
             (page, turn.leads())
         })?;
         let more = page.len() > limit;
-        let tasks: Value = page.iter().take(limit).map(record).collect();
+        let tasks: Value = page.iter().take(limit).map(|seen| self.described(seen)).collect();
         Ok(json!({ "tasks": tasks, "more": more, "leads": leads }))
     }
 
@@ -79,6 +86,7 @@ impl Worker {
             .map(|link| (names::node(link.node), links::json(&link)))
             .collect();
         for robot in &mut robots {
+            tasks::places::describe(robot, self.map.as_ref());
             robot["link"] = robot["robot"].as_str().and_then(|name| links.remove(name)).into();
         }
         let kept_out = outside.map(|outside| say::kept_out(&names::node(self.me.id), &outside));
@@ -86,7 +94,7 @@ impl Worker {
             "kept_out": kept_out, "ready": ready,
             "fleet": self.me.fleet.to_string(), "orchestrator": names::node(self.me.id), "boot": boot,
             "leads": leads, "strategy": strategy, "size": self.me.size, "tasks": counts, "robots": robots,
-            "links": links,
+            "links": links, "map": self.map.as_ref().map(|map| format!("{:016x}", map.hash())),
             "frames_dropped": dropped, "frames_dropped_by": drops, "news_dropped": self.lost.load(std::sync::atomic::Ordering::Relaxed),
         }))
     }
@@ -102,7 +110,7 @@ impl Worker {
             let message = format!("{} is no task's that this orchestrator keeps", names::task(task));
             return Err(Wrong::new("id", message).into());
         };
-        let mut answer = record(&found);
+        let mut answer = self.described(&found);
         answer["leads"] = leads.into();
         let auction = self.auctions.get(&task);
         answer["award"] = auction

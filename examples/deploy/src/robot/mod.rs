@@ -8,14 +8,14 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use fleet_core::drive::Driver;
-use fleet_core::travel::Euclidean;
-use fleet_core::{Event, Node, NodeId, Report};
+use fleet_core::{Event, Node, NodeId, Place, Report};
 use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Runner, Seat, ZenohTransport, monotonic};
 
-use crate::body::Body;
+use crate::body::{Body, OnMap};
 use crate::links::{Following, Neighbours};
 use crate::log::Log;
+use crate::map::{self, Follower, Planner, RobotMap};
 use crate::node::Calendar;
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
@@ -39,7 +39,21 @@ pub fn run<B: Body>(
     body: impl FnOnce(Instant) -> B,
     stop: &AtomicBool,
 ) -> Result<(), String> {
+    run_on(settings, &RobotMap::open(settings)?, body, stop)
+}
+
+/// Like [`run`], for a body that looks at the map itself: give it a clone of `map`.
+///
+/// # Errors
+/// As [`run`], and if the orchestrators' map lacks the robot's `site` or `level`.
+pub fn run_on<B: Body>(
+    settings: &Settings,
+    map: &RobotMap,
+    body: impl FnOnce(Instant) -> B,
+    stop: &AtomicBool,
+) -> Result<(), String> {
     say::begin();
+    map.get().iter().for_each(map::announce);
     let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
     let (id, name) = (robot.id(), names::robot(robot.id()));
     let topics = Topics::of_robot(settings, id.node())?;
@@ -51,6 +65,12 @@ pub fn run<B: Body>(
     let mut machine = node::restored(machine, kept.entries, clock())?;
     if !settings.names_orchestrators {
         machine = machine.newcomer(node::process());
+    }
+    machine.set_map(map.hash());
+    if let Some(placed) = map.placed() {
+        machine
+            .moved(Place::Point(placed.start).into())
+            .map_err(|invalid| invalid.to_string())?;
     }
     let session = settings.session_of_robot(id.node())?;
     warn_of_missing_address(&session);
@@ -70,8 +90,11 @@ pub fn run<B: Body>(
     let (tell, told) = channel();
     let driver = Driver::with_journal(machine, transport, journal);
     let (mut teller, mut reader) = say::channel();
-    let runner = Runner::spawn(driver, Euclidean, clock, move |event: Event, turn| {
-        teller.tell(&event, turn);
+    let planner = Planner::of_robot(map.clone());
+    let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
+        if !map::is_about_map(&event) {
+            teller.tell(&event, turn);
+        }
         drop(tell.send(event));
     });
     let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
@@ -82,14 +105,15 @@ pub fn run<B: Body>(
     log.process("up");
     let mut work = Work::new(
         runner.handle(),
-        body(Instant::now()),
+        OnMap::new(body(Instant::now()), map.clone()),
         log,
         settings.config.charge_to.0,
     );
     let (mut drain, mut is_ready) = (Drain::default(), false);
     let mut calendar = Calendar::default();
     let mut following = Following::new(neighbours);
-    loop {
+    let (mut follower, mut has_map) = (Follower::new(map, &session, settings, id), Ok(()));
+    while has_map.is_ok() {
         match told.recv_timeout(LOOK) {
             Ok(Event::Joined { boot, .. }) => {
                 work.join(&links);
@@ -97,11 +121,17 @@ pub fn run<B: Body>(
                     say::milestone(format_args!("{name}: ready, start {boot}"));
                 }
             }
+            Ok(event) if map::is_about_map(&event) => follower.wake(),
             Ok(event) => work.obey(event),
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => break,
         }
         work.go_on();
+        match follower.keep(&runner.handle()) {
+            Ok(true) => work.change_map(map.hash()),
+            Ok(false) => {}
+            Err(error) => has_map = Err(error),
+        }
         current.announce(work.task());
         reader.say(&runner.handle());
         calendar.keep(&runner.handle());
@@ -118,7 +148,7 @@ pub fn run<B: Body>(
     if let Some(reports) = reports {
         reports.end();
     }
-    node?;
+    node.and(has_map)?;
     match (ended, clear) {
         (true, _) => Err("the node has ended by itself".to_owned()),
         (false, false) => Err(format!(

@@ -79,6 +79,17 @@ impl<B: Body> Work<B> {
         }
     }
 
+    /// The robot has another map. The node learns where the body is on it before it takes tasks again.
+    pub(super) fn change_map(&mut self, hash: u64) {
+        self.body.look(Instant::now());
+        let pose = self.body.pose();
+        // A node that has ended is noticed elsewhere.
+        let _ = self.node.post(move |turn| {
+            let _ = turn.moved(pose);
+            turn.node.set_map(hash);
+        });
+    }
+
     /// Does what the node wants.
     pub(super) fn obey(&mut self, event: Event) {
         let now = Instant::now();

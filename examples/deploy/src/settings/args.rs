@@ -69,6 +69,9 @@ pub struct Common {
     /// The folder for what nodes must not forget
     #[arg(long, value_name = "FOLDER", env = "FLEET_DATA_DIR", global = true)]
     pub data: Option<PathBuf>,
+    /// The site's map; robots without one get that of the orchestrators
+    #[arg(long, value_name = "FILE", env = "FLEET_MAP", global = true)]
+    pub map: Option<PathBuf>,
     /// The site's time zone, as Europe/Berlin, for moments without one; by default that of this machine
     #[arg(long, value_name = "ZONE", env = "FLEET_ZONE", global = true)]
     pub zone: Option<String>,
@@ -86,6 +89,7 @@ impl Common {
         or(&self.algorithm, &mut file.algorithm);
         or(&self.priority, &mut file.priority);
         or(&self.data, &mut file.data);
+        or(&self.map, &mut file.map);
         or(&self.zone, &mut file.zone);
         if let Some(folder) = self.certs.clone() {
             file.tls = Some(TlsTable { folder });

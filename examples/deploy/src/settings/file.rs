@@ -35,6 +35,8 @@ pub struct File {
     pub data: Option<PathBuf>,
     /// The site's time zone, as `Europe/Berlin`; by default that of the machine.
     pub zone: Option<String>,
+    /// The file of the site's map.
+    pub map: Option<PathBuf>,
     /// Where robots can charge.
     pub chargers: Vec<[f64; 2]>,
     /// Where robots wait that must not stay where they are.
@@ -201,6 +203,10 @@ pub struct RobotTable {
     pub speed: Option<f64>,
     /// Where it is at first.
     pub at: Option<[f64; 2]>,
+    /// The level of the map that it is on at first.
+    pub level: Option<String>,
+    /// The named place where it is at first, in place of `at` and `level`.
+    pub site: Option<String>,
     /// What it can do.
     pub abilities: Abilities,
     /// What it can carry.
@@ -224,7 +230,14 @@ impl File {
         let wrong = |error: &dyn std::fmt::Display| Wrong::new(path.display().to_string(), error);
         let bytes = std::fs::read(path).map_err(|error| wrong(&error))?;
         let text = text::decode(&bytes).map_err(|error| wrong(&error))?;
-        File::parse(&text.text).map_err(|error| wrong(&error.message))
+        let mut file = File::parse(&text.text).map_err(|error| wrong(&error.message))?;
+        let beside = file
+            .map
+            .as_ref()
+            .zip(path.parent())
+            .map(|(map, folder)| folder.join(map));
+        file.map = beside.filter(|map| map.exists()).or(file.map);
+        Ok(file)
     }
 
     /// Reads `text`.

@@ -40,6 +40,8 @@ pub struct Settings {
     pub data: PathBuf,
     /// The site's time zone, for moments that are written without one.
     pub zone: TimeZone,
+    /// The file of the site's map, if there is one.
+    pub map: Option<PathBuf>,
     /// Which orchestrator this is, if it is one.
     pub orchestrator: Option<String>,
     /// The robot, if this is one.
@@ -88,6 +90,7 @@ impl Settings {
             config,
             link: file.link,
             tls: file.tls,
+            map: file.map,
             data: file.data.unwrap_or_else(|| "fleet-data".into()),
             zone: moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?,
             orchestrator: file.orchestrator,

@@ -8,7 +8,7 @@ use super::{BadLine, Row, Rows};
 use crate::Wrong;
 
 /// Columns of the first stop. The second one has them with `to_` before their names.
-const STOP: [&str; 4] = ["x", "y", "site", "service"];
+const STOP: [&str; 5] = ["x", "y", "site", "level", "service"];
 /// Columns with several values, which spaces, commas or semicolons separate.
 const LISTS: [&str; 3] = ["needs", "after", "team"];
 /// What is taken up at the first stop, and put down at the second.
@@ -19,10 +19,12 @@ const COLUMNS: Columns<'_> = Columns {
         "x",
         "y",
         "site",
+        "level",
         "service",
         "to_x",
         "to_y",
         "to_site",
+        "to_level",
         "to_service",
         "load",
         "priority",
@@ -42,7 +44,7 @@ const COLUMNS: Columns<'_> = Columns {
 };
 
 fn is_number(column: &str) -> bool {
-    column == LOAD || STOP.contains(&column.strip_prefix("to_").unwrap_or(column))
+    [LOAD, "x", "y", "service"].contains(&column.strip_prefix("to_").unwrap_or(column))
 }
 
 pub(super) fn of_spreadsheet(bytes: &[u8]) -> Result<Rows, BadLine> {
@@ -99,10 +101,16 @@ fn value<'a>(cells: impl Iterator<Item = (&'static str, &'a str)>, decimal: Deci
     let mut load = None;
     for (name, cell) in cells {
         let number = || decimal.number(cell).map_err(|message| Wrong::new(name, message));
+        let of_stop = || match cell.parse::<u32>() {
+            _ if is_number(name) => number().map(Value::from),
+            // `007` is a name.
+            Ok(whole) if whole.to_string() == cell => Ok(whole.into()),
+            _ => Ok(cell.into()),
+        };
         if let Some(field) = name.strip_prefix("to_") {
-            to.insert(field.to_owned(), number()?.into());
+            to.insert(field.to_owned(), of_stop()?);
         } else if STOP.contains(&name) {
-            from.insert(name.to_owned(), number()?.into());
+            from.insert(name.to_owned(), of_stop()?);
         } else if name == LOAD {
             load = Some(number()?);
         } else if LISTS.contains(&name) {

@@ -27,6 +27,18 @@ pub(crate) fn submittable(task: &mut Map<String, Value>) {
         return;
     }
     ADDED.iter().for_each(|field| drop(task.remove(*field)));
+    // A list has both the name and the position of a place.
+    let stops = task
+        .get_mut("stops")
+        .and_then(Value::as_array_mut)
+        .into_iter()
+        .flatten();
+    for stop in stops
+        .filter_map(Value::as_object_mut)
+        .filter(|stop| stop.contains_key("site"))
+    {
+        stop.retain(|field, _| !["x", "y", "level"].contains(&field.as_str()));
+    }
     // In a list `robot` is the one that has the task.
     if let Some(robot) = task.remove("only_for") {
         task.insert("robot".to_owned(), robot);

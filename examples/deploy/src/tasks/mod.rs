@@ -5,6 +5,7 @@ mod ids;
 mod json;
 mod lines;
 mod listed;
+pub(crate) mod places;
 mod read;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -86,6 +87,22 @@ pub fn parse_with(text: &str, format: Format, ids: &mut NewIds) -> (Vec<(usize, 
 /// All tasks of a file, however it was saved: JSON, text with separators, or a spreadsheet. Without a `format`, the content
 /// tells. Moments without a zone or a day are those of `calendar`.
 pub fn read(bytes: &[u8], format: Option<Format>, ids: &mut NewIds, calendar: &Calendar) -> Found {
+    read_placed(bytes, format, ids, calendar, &mut |task| {
+        places::resolve(task, None)
+    })
+}
+
+/// Changes the names and levels in a task to what a [`Task`] can hold.
+type Placer<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), Wrong>;
+
+/// Like [`read`], for tasks whose places need a map.
+pub(crate) fn read_placed(
+    bytes: &[u8],
+    format: Option<Format>,
+    ids: &mut NewIds,
+    calendar: &Calendar,
+    place: Placer<'_>,
+) -> Found {
     let mut found = Found::default();
     let Rows {
         rows,
@@ -103,7 +120,7 @@ pub fn read(bytes: &[u8], format: Option<Format>, ids: &mut NewIds, calendar: &C
     for (k, row) in rows.into_iter().enumerate() {
         let good = row.and_then(|row| {
             let (line, written) = (row.line, row.value["id"].as_str().map(str::to_owned));
-            let task = checked(row.value, || ids.of(k), calendar).and_then(|task| {
+            let task = checked(row.value, || ids.of(k), calendar, place).and_then(|task| {
                 let Some(other) = lines.insert(task.id(), line) else {
                     return Ok(task);
                 };
@@ -206,12 +223,18 @@ fn circle(error: PrecedenceError) -> Wrong {
 }
 
 /// The task that `value` describes, with a new id if it has none.
-fn checked(mut value: Value, id: impl FnOnce() -> TaskId, calendar: &Calendar) -> Result<Task, Wrong> {
+fn checked(
+    mut value: Value,
+    id: impl FnOnce() -> TaskId,
+    calendar: &Calendar,
+    place: Placer<'_>,
+) -> Result<Task, Wrong> {
     if let Value::Object(map) = &mut value {
         submittable(map);
         if map.get("id").is_none_or(Value::is_null) {
             map.insert("id".to_owned(), names::task(id()).into());
         }
     }
+    place(&mut value)?;
     task_in(&value, calendar)
 }

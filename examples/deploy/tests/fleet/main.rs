@@ -7,6 +7,7 @@ mod commands;
 mod demo;
 mod drains;
 mod majority;
+mod maps;
 mod namespaces;
 mod orders;
 mod patterns;

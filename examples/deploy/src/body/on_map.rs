@@ -1,0 +1,105 @@
+//! Between the fleet's plane, in which all levels lie side by side, and the coordinates of a body's own level.
+
+use std::time::{Duration, Instant};
+
+use fleet_core::{Place, Pose, Stop, Task};
+use tracing::warn;
+
+use super::{Body, Doing};
+use crate::map::RobotMap;
+
+/// Time between two checks that the body is on the map.
+const CHECK: Duration = Duration::from_secs(3);
+
+pub(crate) struct OnMap<B> {
+    body: B,
+    map: RobotMap,
+    /// Whether the body was last sent to a level that it cannot reach.
+    refused: bool,
+    checked: Instant,
+    is_off_map: bool,
+}
+
+impl<B: Body> OnMap<B> {
+    pub(crate) fn new(body: B, map: RobotMap) -> Self {
+        map.set_rides_lifts(body.rides_lifts());
+        OnMap {
+            body,
+            map,
+            refused: false,
+            checked: Instant::now(),
+            is_off_map: false,
+        }
+    }
+
+    /// The place in the body's coordinates; `None` if it is on another level.
+    fn for_body(&self, place: Place) -> Option<Place> {
+        let Some(placed) = self.map.placed().filter(|_| !self.body.rides_lifts()) else {
+            return Some(place);
+        };
+        let location = placed.map.locate(placed.map.point_of(place)?);
+        (location.level == placed.level()).then_some(location.point.into())
+    }
+
+    fn check_position(&mut self) {
+        let (Some(map), Place::Point(point)) = (self.map.get(), self.pose().place) else {
+            return;
+        };
+        let is_off_map = map.route(point.into(), point.into()).is_none();
+        if is_off_map && !self.is_off_map {
+            let point = map.locate(point).point;
+            warn!(
+                "map: the robot is at {point:?}, where the map has no free floor, so it gets no tasks: check its position"
+            );
+        }
+        self.is_off_map = is_off_map;
+    }
+}
+
+impl<B: Body> Body for OnMap<B> {
+    fn drive(&mut self, to: Place, now: Instant) {
+        let to = self.for_body(to);
+        self.refused = to.is_none();
+        match to {
+            Some(to) => self.body.drive(to, now),
+            None => self.body.halt(now),
+        }
+    }
+
+    fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
+        self.body.execute(task, stop, now);
+    }
+
+    fn charge(&mut self, to: f64, now: Instant) {
+        self.body.charge(to, now);
+    }
+
+    fn halt(&mut self, now: Instant) {
+        self.refused = false;
+        self.body.halt(now);
+    }
+
+    fn look(&mut self, now: Instant) -> Doing {
+        let doing = self.body.look(now);
+        if now >= self.checked + CHECK {
+            self.checked = now;
+            self.check_position();
+        }
+        if self.refused {
+            Doing::Failed("the place is not on the robot's level".into())
+        } else {
+            doing
+        }
+    }
+
+    fn pose(&self) -> Pose {
+        let pose = self.body.pose();
+        let placed = self.map.placed().filter(|_| !self.body.rides_lifts());
+        let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
+        point.map_or(pose, |point| Pose::new(point.into(), pose.heading()))
+    }
+
+    fn battery(&self) -> Option<f64> {
+        self.body.battery()
+    }
+}

@@ -1,0 +1,47 @@
+//! The way that a simulated body follows.
+
+use std::collections::VecDeque;
+
+use fleet_core::{Place, Point};
+use fleet_maps::SiteMap;
+
+/// The legs that are left: where each ends, its metres, and whether it is a ride in a lift.
+#[derive(Clone, Debug)]
+pub(super) struct Way(VecDeque<(Point, f64, bool)>);
+
+impl Way {
+    /// The shortest way on `map`, or a straight line without one.
+    pub(super) fn find(map: Option<&SiteMap>, from: Place, to: Place) -> Option<Self> {
+        Some(Way(match map {
+            Some(map) => map
+                .route(from, to)?
+                .iter()
+                .map(|leg| (leg.to, leg.metres, leg.by_lift))
+                .collect(),
+            None => [(to.point()?, from.point()?.distance(to.point()?), false)].into(),
+        }))
+    }
+
+    pub(super) fn is_done(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Moves `place` along the way by up to `most` metres. Returns how far it went.
+    pub(super) fn advance(&mut self, place: &mut Place, most: f64) -> f64 {
+        let mut gone = 0.0;
+        while let Some((to, metres, by_lift)) = self.0.pop_front() {
+            let left = (most - gone).max(0.0);
+            if metres > left {
+                if let Some(from) = place.point().filter(|_| !by_lift) {
+                    let between = |from: f64, to: f64| from + (to - from) * left / metres;
+                    *place = Place::at(between(from.x(), to.x()), between(from.y(), to.y()));
+                }
+                self.0.push_front((to, metres - left, by_lift));
+                return most;
+            }
+            gone += metres;
+            *place = to.into();
+        }
+        gone
+    }
+}

@@ -1,0 +1,195 @@
+//! `fleetctl map`: shows what the programs read from a map. It asks nobody.
+
+use std::fs;
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use fleet_core::{Point, Travel};
+use fleet_maps::{LevelFacts, SiteMap, Survey};
+use serde_json::{Value, json};
+
+use super::{Failure, show};
+use crate::out::outln;
+use crate::settings::{Common, Settings};
+use crate::{Wrong, answers};
+
+/// Items of a list that people are shown. The JSON has all.
+const SHOWN: usize = 20;
+
+/// What can be done with a map.
+#[derive(Subcommand)]
+pub enum Map {
+    /// Show what is read from a map, in numbers and as a picture
+    Check(Check),
+}
+
+/// The flags of `map check`.
+#[derive(Args)]
+pub struct Check {
+    /// A Nav2 map or route graph, LIF, an Open-RMF building or graph, a MovingAI map, a road map, or a site file; by default
+    /// the map of the settings
+    file: Option<PathBuf>,
+    /// The SVG file to write
+    #[arg(long, value_name = "FILE", default_value = "fleet-map.svg")]
+    picture: PathBuf,
+    /// Write no picture
+    #[arg(long, conflicts_with = "picture")]
+    no_picture: bool,
+    /// Where robots start: a name, X,Y or X,Y,LEVEL; by default in the largest connected part
+    #[arg(long, value_name = "PLACE", allow_hyphen_values = true)]
+    from: Option<String>,
+    /// Measure and draw the shortest way to this place
+    #[arg(long, value_name = "PLACE", allow_hyphen_values = true, requires = "from")]
+    to: Option<String>,
+}
+
+pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Result<(), Failure> {
+    let file = match &check.file {
+        Some(file) => file.clone(),
+        None => Settings::read(common)?
+            .map
+            .ok_or_else(|| Wrong::new("map", "is missing: name a file"))?,
+    };
+    if !check
+        .picture
+        .extension()
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("svg"))
+    {
+        return Err(Wrong::new("--picture", "the picture is SVG: give a name that ends in .svg").into());
+    }
+    let map = SiteMap::open(file).map_err(|error| Failure::Input(error.to_string()))?;
+    let given = |flag, text: &Option<String>| {
+        text.as_ref()
+            .map(|text| place(&map, text))
+            .transpose()
+            .map_err(|error| Wrong::new(flag, error))
+    };
+    let (from, to) = (given("--from", &check.from)?, given("--to", &check.to)?);
+    let survey = map.survey();
+    let reached = from.and_then(|from| survey.part(from).ok()).unwrap_or(0);
+    let (mut facts, mut way) = (facts(&map, &survey, reached), Vec::from_iter(from));
+    if let Some((from, to)) = from.zip(to) {
+        facts["distance"] = map.travel().distance(from.into(), to.into()).into();
+        way.extend(
+            map.route(from.into(), to.into())
+                .iter()
+                .flatten()
+                .map(|leg| leg.to),
+        );
+    }
+    if !check.no_picture {
+        let name = check.picture.display();
+        fs::write(&check.picture, survey.svg(reached, &way))
+            .map_err(|error| Wrong::new("--picture", format_args!("{name}: {error}")))?;
+        facts["picture"] = name.to_string().into();
+    }
+    show::answer(&facts, json, |facts| print(facts, &survey));
+    Ok(())
+}
+
+fn place(map: &SiteMap, text: &str) -> Result<Point, String> {
+    let mut words = text.splitn(3, ',').map(str::trim);
+    let point = match [words.next(), words.next()].map(|word| word?.parse().ok()) {
+        [Some(x), Some(y)] => map.point(words.next(), Point::new(x, y))?,
+        _ => map.place(text)?,
+    };
+    map.check(point.into())
+        .map(|()| point)
+        .map_err(|error| format!("{text} {error}"))
+}
+
+fn facts(map: &SiteMap, survey: &Survey, reached: usize) -> Value {
+    let (start, mut travel) = (survey.points(reached, 1).pop(), map.travel());
+    let (mut places, mut unreached) = (Vec::new(), Vec::new());
+    for (name, point) in map.places() {
+        let (at, part) = (map.locate(point), survey.part(point));
+        places.push(json!({
+            "name": name, "level": at.level, "x": at.point.x(), "y": at.point.y(), "heading": at.heading, "part": part.ok(),
+        }));
+        let why = match part {
+            Ok(part) if part == reached => continue,
+            Ok(_)
+                if start
+                    .and_then(|start| travel.distance(start.into(), point.into()))
+                    .is_some() =>
+            {
+                "no way leads back".to_owned()
+            }
+            Ok(_) => "no way leads there".to_owned(),
+            Err(error) => format!("it {error}"),
+        };
+        unreached.push(json!({ "name": name, "why": why }));
+    }
+    json!({
+        "format": map.format().to_string(), "hash": format!("{:016x}", map.hash()), "levels": survey.levels(),
+        "parts": survey.parts(), "places": places, "unreached": unreached, "remarks": map.remarks(),
+    })
+}
+
+fn print(facts: &Value, survey: &Survey) {
+    outln!(
+        "{}, hash {}",
+        show::plain(&facts["format"]),
+        show::plain(&facts["hash"])
+    );
+    survey.levels().iter().for_each(print_level);
+    let sizes = survey.parts().iter().map(|part| match part.vertices {
+        _ if part.area > 0.0 => format!("{:.2} m²", part.area),
+        1 => "1 vertex".to_owned(),
+        vertices => format!("{vertices} vertices"),
+    });
+    print_list("connected parts", sizes, ", ");
+    let name = |place: &Value| show::plain(&place["name"]).replace(char::is_control, " ");
+    print_list("named places", answers::items(&facts["places"]).map(name), ", ");
+    let unreached = answers::items(&facts["unreached"])
+        .map(|place| format!("{}: {}", name(place), show::plain(&place["why"])));
+    print_list("places that no robot reaches", unreached, "\n  ");
+    match facts.get("distance").map(Value::as_f64) {
+        Some(Some(metres)) => outln!("shortest way: {metres:.2} m"),
+        Some(None) => outln!("shortest way: there is none"),
+        None => {}
+    }
+    answers::texts(&facts["remarks"]).for_each(|remark| outln!("note: {remark}"));
+    if let Some(picture) = facts["picture"].as_str() {
+        outln!("picture: {picture}");
+    }
+}
+
+fn print_level(level: &LevelFacts) {
+    let [(left, bottom), (right, top)] = level.bounds.map(|point| (point.x(), point.y()));
+    let title = if level.name.is_empty() {
+        "size".to_owned()
+    } else {
+        format!("level {}", level.name)
+    };
+    outln!(
+        "{title}: {:.2} x {:.2} m, from ({left:.2}, {bottom:.2}) to ({right:.2}, {top:.2})",
+        right - left,
+        top - bottom
+    );
+    match (level.cells, level.cell_size, level.radius) {
+        (Some([columns, rows]), Some(size), Some(radius)) => {
+            outln!("  {columns} x {rows} cells of {size} m, for robots with a radius of {radius} m")
+        }
+        _ => outln!(
+            "  vertices: {}, lanes (each direction counts): {}",
+            level.vertices,
+            level.lanes
+        ),
+    }
+    if level.rides > 0 {
+        outln!("  rides by lift from here: {}", level.rides);
+    }
+}
+
+fn print_list(title: &str, items: impl Iterator<Item = String>, separator: &str) {
+    let mut items: Vec<String> = items.collect();
+    outln!("{title}: {}", items.len());
+    if items.len() > SHOWN {
+        items.truncate(SHOWN);
+        items.push("... (--json has all)".to_owned());
+    }
+    if !items.is_empty() {
+        outln!("  {}", items.join(separator));
+    }
+}

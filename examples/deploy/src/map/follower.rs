@@ -1,0 +1,111 @@
+//! Keeps a robot's map the same as that of its orchestrators. Until it is, the node keeps the robot out of the fleet.
+
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use fleet_core::output::Outside;
+use fleet_core::{Event, RobotId};
+use fleet_maps::SiteMap;
+use fleet_zenoh::{FleetId, Handle};
+use tracing::{info, warn};
+use zenoh::Session;
+
+use super::{RobotMap, transfer};
+use crate::settings::Settings;
+
+/// Time between two tries, and how long the node may take to answer.
+const RETRY: Duration = Duration::from_secs(1);
+
+/// Whether the event says that the orchestrators have another map.
+pub(crate) fn is_about_map(event: &Event) -> bool {
+    matches!(event, Event::KeptOut(Outside::Settings { differences, .. }) if differences.iter().all(|one| one.key == "map"))
+}
+
+pub(crate) struct Follower {
+    map: RobotMap,
+    session: Session,
+    fleet: FleetId,
+    robot: RobotId,
+    /// Whether the robot's settings name a map.
+    has_own: bool,
+    /// When to ask the node for the fleet's map; `None` while the maps are the same.
+    due: Option<Instant>,
+    fetching: Option<JoinHandle<Result<SiteMap, String>>>,
+    /// The last warning, which is not repeated.
+    warned: String,
+}
+
+impl Follower {
+    pub(crate) fn new(map: &RobotMap, session: &Session, settings: &Settings, robot: RobotId) -> Self {
+        Follower {
+            map: map.clone(),
+            session: session.clone(),
+            fleet: settings.fleet.clone(),
+            robot,
+            has_own: settings.map.is_some(),
+            due: None,
+            fetching: None,
+            warned: String::new(),
+        }
+    }
+
+    /// The node has noticed that the orchestrators have another map.
+    pub(crate) fn wake(&mut self) {
+        self.due = Some(Instant::now());
+    }
+
+    /// Takes the next step. Returns whether the robot now has another map, which its node must be told.
+    pub(crate) fn keep(&mut self, node: &Handle) -> Result<bool, String> {
+        if let Some(thread) = self.fetching.take_if(|thread| thread.is_finished()) {
+            match thread
+                .join()
+                .unwrap_or_else(|_| Err("it cannot be read".to_owned()))
+            {
+                Ok(map) => return self.adopt(Some(map)),
+                Err(why) => self.warn(format!(
+                    "waits for the orchestrators' map, and takes no tasks: {why}"
+                )),
+            }
+        }
+        if self.fetching.is_some() || self.due.is_none_or(|due| Instant::now() < due) {
+            return Ok(false);
+        }
+        self.due = Some(Instant::now() + RETRY);
+        match node.ask(|turn| turn.node.fleet_map()).wait(RETRY).ok().flatten() {
+            None => {}
+            Some(hash) if hash == self.map.hash() => self.due = None,
+            Some(0) if self.has_own => {
+                self.warn("this robot has a map and the orchestrators have none, so it takes no tasks: start them with --map".to_owned());
+            }
+            Some(0) => return self.adopt(None),
+            Some(hash) => {
+                let (session, fleet, robot) = (self.session.clone(), self.fleet.clone(), self.robot);
+                let thread = thread::Builder::new()
+                    .name("map".to_owned())
+                    .spawn(move || transfer::fetch(&session, &fleet, robot, hash));
+                self.fetching = Some(thread.map_err(|error| format!("no thread could be started: {error}"))?);
+            }
+        }
+        Ok(false)
+    }
+
+    fn adopt(&mut self, map: Option<SiteMap>) -> Result<bool, String> {
+        self.map.adopt(map)?;
+        match self.map.hash() {
+            0 => info!("map: the orchestrators have none, so this robot plans in straight lines"),
+            hash if self.has_own => {
+                warn!("map: plans by the orchestrators' map {hash:016x}, in place of its own")
+            }
+            hash => info!("map: plans by the orchestrators' map {hash:016x}"),
+        }
+        self.warned.clear();
+        Ok(true)
+    }
+
+    fn warn(&mut self, text: String) {
+        if text != self.warned {
+            warn!("map: {text}");
+            self.warned = text;
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! The map that a robot has now, shared by its node and its body.
+
+use std::fs;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use fleet_core::{Place, Point};
+use fleet_maps::SiteMap;
+use tracing::warn;
+
+use crate::body::Target;
+use crate::settings::{RobotTable, Settings};
+use crate::{Wrong, names};
+
+/// The map of a robot. It changes when the orchestrators have another one. Clones see the same map.
+#[derive(Clone, Debug)]
+pub struct RobotMap(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    table: RobotTable,
+    /// Where the orchestrators' map is kept for the next start.
+    kept: PathBuf,
+    current: Mutex<Option<Placed>>,
+    hash: AtomicU64,
+    rides_lifts: AtomicBool,
+}
+
+/// A map, and where the robot begins on it.
+#[derive(Clone, Debug)]
+pub(crate) struct Placed {
+    pub(crate) map: SiteMap,
+    /// Made in advance, as the node's thread must not wait for it.
+    pub(crate) without_lifts: SiteMap,
+    /// In the fleet's plane.
+    pub(crate) start: Point,
+}
+
+impl Placed {
+    pub(crate) fn level(&self) -> Option<&str> {
+        self.map.locate(self.start).level
+    }
+}
+
+impl RobotMap {
+    /// Reads the map that the settings name, or else the one that the robot got from the orchestrators before.
+    ///
+    /// # Errors
+    /// If the map of the settings cannot be read, or lacks the robot's `site` or `level`.
+    pub fn open(settings: &Settings) -> Result<Self, Wrong> {
+        let table = settings.robot.clone();
+        if table.site.is_some() && (table.at.is_some() || table.level.is_some()) {
+            return Err(Wrong::new("robot.site", "goes without robot.at and robot.level"));
+        }
+        let kept = settings
+            .data
+            .join(format!("{}.map", names::robot(settings.as_robot()?.id())));
+        let (current, hash, rides_lifts) = Default::default();
+        let map = RobotMap(Arc::new(Shared {
+            table,
+            kept,
+            current,
+            hash,
+            rides_lifts,
+        }));
+        match super::open(settings)? {
+            Some(own) => map.set(Some(own))?,
+            // If the kept one is damaged or outdated, the orchestrators send theirs.
+            None => drop(
+                map.set(
+                    fs::read(&map.0.kept)
+                        .ok()
+                        .and_then(|bytes| SiteMap::unpack(&bytes).ok()),
+                ),
+            ),
+        }
+        Ok(map)
+    }
+
+    /// Returns the map, if the robot has one now.
+    pub fn get(&self) -> Option<SiteMap> {
+        self.placed().map(|placed| placed.map)
+    }
+
+    /// Returns the position and the heading for a place that [`Body::drive`](crate::body::Body::drive) has named to a body
+    /// that stays on its level. `None` without a map.
+    pub fn target(&self, place: Place) -> Option<Target> {
+        let (placed, point) = (self.placed()?, place.point()?);
+        let heading = placed
+            .map
+            .locate(placed.map.point(placed.level(), point).ok()?)
+            .heading;
+        Some(Target { point, heading })
+    }
+
+    pub(crate) fn placed(&self) -> Option<Placed> {
+        self.0
+            .current
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
+    }
+
+    pub(crate) fn hash(&self) -> u64 {
+        self.0.hash.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn rides_lifts(&self) -> bool {
+        self.0.rides_lifts.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_rides_lifts(&self, rides: bool) {
+        self.0.rides_lifts.store(rides, Ordering::Relaxed);
+    }
+
+    /// Takes over the map of the orchestrators, and keeps it for the next start.
+    pub(super) fn adopt(&self, map: Option<SiteMap>) -> Result<(), Wrong> {
+        if let Err(error) = fs::write(&self.0.kept, map.as_ref().map(SiteMap::pack).unwrap_or_default()) {
+            warn!("data: {}: {error}", self.0.kept.display());
+        }
+        self.set(map)
+    }
+
+    fn set(&self, map: Option<SiteMap>) -> Result<(), Wrong> {
+        let hash = super::hash(map.as_ref());
+        let placed = map
+            .map(|map| {
+                start(&map, &self.0.table).map(|start| Placed {
+                    without_lifts: map.without_lifts(),
+                    map,
+                    start,
+                })
+            })
+            .transpose()?;
+        *self.0.current.lock().unwrap_or_else(PoisonError::into_inner) = placed;
+        self.0.hash.store(hash, Ordering::Release);
+        Ok(())
+    }
+}
+
+/// Where the settings put the robot. If they name no position: the reachable point of its level that is nearest to the origin.
+fn start(map: &SiteMap, table: &RobotTable) -> Result<Point, Wrong> {
+    if let Some(site) = &table.site {
+        return map.place(site).map_err(|error| Wrong::new("robot.site", error));
+    }
+    let (survey, level) = (map.survey(), table.level.as_deref());
+    let corner = map
+        .point(level, survey.levels()[0].bounds[0])
+        .map_err(|error| Wrong::new("robot.level", error))?;
+    if let Some([x, y]) = table.at {
+        return map
+            .point(level, Point::new(x, y))
+            .map_err(|error| Wrong::new("robot.at", error));
+    }
+    let far = |point: &Point| map.locate(*point).point.distance(Point::default());
+    let points = survey.points(0, 10_000).into_iter();
+    let here = points.filter(|point| map.locate(*point).level == map.locate(corner).level);
+    Ok(here.min_by(|a, b| far(a).total_cmp(&far(b))).unwrap_or(corner))
+}

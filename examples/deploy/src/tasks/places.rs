@@ -1,0 +1,148 @@
+//! Places as people write them, by `site` or with a `level`, and as tasks hold them: points of the fleet's plane.
+
+use fleet_core::{Point, Task};
+use fleet_maps::SiteMap;
+use serde_json::{Map, Value};
+
+use super::Fields;
+use crate::Wrong;
+
+/// The fields of a stop that say where it is.
+const FIELDS: [&str; 4] = ["x", "y", "level", "site"];
+
+/// Calls `change` with each stop of a task, and puts the path of the stop before its error.
+fn each_stop(task: &mut Value, mut change: impl FnMut(&mut Value) -> Result<(), Wrong>) -> Result<(), Wrong> {
+    let stops = task
+        .get_mut("stops")
+        .and_then(Value::as_array_mut)
+        .into_iter()
+        .flatten();
+    stops
+        .enumerate()
+        .try_for_each(|(k, stop)| change(stop).map_err(|wrong| wrong.within(format_args!("stops[{k}]"))))
+}
+
+fn take_place(stop: &mut Value) -> Map<String, Value> {
+    FIELDS
+        .iter()
+        .filter_map(|field| stop.as_object_mut()?.remove_entry(*field))
+        .collect()
+}
+
+/// The point that a stop names on `map`. `None` without a map, and for a stop that lacks its place.
+fn point(stop: &Value, map: Option<&SiteMap>) -> Result<Option<Point>, Wrong> {
+    let fields = Fields::of(stop)?;
+    let name = |field| match &stop[field] {
+        Value::Number(number) => Ok(Some(number.to_string().trim_end_matches(".0").to_owned())),
+        _ => fields.text(field).map(|text| text.map(String::from)),
+    };
+    let (field, point) = match (
+        name("site")?,
+        name("level")?,
+        fields.number("x")?,
+        fields.number("y")?,
+    ) {
+        (Some(site), level, None, None) => ("site", map.map(|map| named(map, &site, level.as_deref()))),
+        (Some(_), ..) => return Err(Wrong::new("site", "goes without x and y")),
+        (None, level, Some(x), Some(y)) => (
+            if level.is_some() { "level" } else { "x" },
+            map.map(|map| map.point(level.as_deref(), Point::new(x, y))),
+        ),
+        (None, Some(_), ..) => return Err(Wrong::new("level", "needs x and y")),
+        (None, None, ..) => return Ok(None),
+    };
+    point.transpose().map_err(|error| Wrong::new(field, error))
+}
+
+fn named(map: &SiteMap, site: &str, level: Option<&str>) -> Result<Point, String> {
+    let Some(level) = level else {
+        return map.place(site);
+    };
+    let point = map
+        .place(&format!("{level}/{site}"))
+        .or_else(|_| map.place(site))?;
+    match map.locate(point).level {
+        Some(other) if !other.eq_ignore_ascii_case(level) => {
+            Err(format!("'{site}' is on level {other}, not on {level}"))
+        }
+        _ => Ok(point),
+    }
+}
+
+/// Replaces the names and levels in a task by points.
+pub(crate) fn resolve(task: &mut Value, map: Option<&SiteMap>) -> Result<(), Wrong> {
+    const NO_MAP: &str = "needs a map: start the orchestrators with --map";
+    each_stop(task, |stop| match point(stop, map)? {
+        Some(point) => {
+            take_place(stop);
+            (stop["x"], stop["y"]) = (point.x().into(), point.y().into());
+            Ok(())
+        }
+        None if stop["site"].is_string() => Err(Wrong::new("site", NO_MAP)),
+        None if !stop["level"].is_null() => Err(Wrong::new("level", NO_MAP)),
+        None => Ok(()),
+    })
+}
+
+/// Rewrites the position of a robot, or those of the stops of a task, for people: on its level, and with its name.
+pub(crate) fn describe(value: &mut Value, map: Option<&SiteMap>) {
+    let stops = value.get_mut("stops").and_then(Value::as_array_mut);
+    stops.into_iter().flatten().for_each(|stop| describe(stop, map));
+    if let (Some(map), Some(x), Some(y)) = (map, value["x"].as_f64(), value["y"].as_f64()) {
+        let location = map.locate(Point::new(x, y));
+        value["x"] = location.point.x().into();
+        for (field, text) in [("level", location.level), ("site", location.name)] {
+            if let Some(text) = text {
+                value[field] = text.into();
+            }
+        }
+    }
+}
+
+/// The places of a task list as they were written. Only the orchestrators are sure to have the map, so they get the names.
+/// Meanwhile the tasks hold numbers in their place.
+#[derive(Default)]
+pub(crate) struct Written {
+    /// If there is one, mistakes are found before anybody is asked.
+    pub(crate) map: Option<SiteMap>,
+    places: Vec<Map<String, Value>>,
+}
+
+impl Written {
+    /// Replaces the places that need a map by numbers.
+    pub(crate) fn set_aside(&mut self, task: &mut Value) -> Result<(), Wrong> {
+        each_stop(task, |stop| {
+            let has_site = !stop["site"].is_null();
+            if let (Some(point), Some(map)) = (point(stop, self.map.as_ref())?, &self.map) {
+                let wrong = |error| {
+                    Wrong::new(
+                        if has_site { "site" } else { "x" },
+                        format_args!("{:?} {error}", map.locate(point).point),
+                    )
+                };
+                map.check(point.into()).map_err(wrong)?;
+            }
+            if has_site || !stop["level"].is_null() {
+                self.places.push(take_place(stop));
+                stop["site"] = (self.places.len() - 1).into();
+            }
+            Ok(())
+        })
+    }
+
+    /// The task as JSON, with its places as they were written.
+    pub(crate) fn json(&self, task: &Task) -> Value {
+        let mut value = super::json(task);
+        for stop in value["stops"]
+            .as_array_mut()
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_object_mut)
+        {
+            if let Some(number) = stop.remove("site").and_then(|number| number.as_u64()) {
+                stop.extend(self.places[number as usize].clone());
+            }
+        }
+        value
+    }
+}
