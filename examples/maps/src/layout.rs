@@ -129,7 +129,7 @@ impl Draft {
         self.remarks.insert(text.into());
     }
 
-    /// Makes names unique: with the level before them where that helps, and else by dropping them.
+    /// Makes names unique: with the level before them where that helps, and else with a number behind.
     pub(crate) fn settle_names(&mut self) {
         let Layout { places, levels, .. } = &mut self.layout;
         let mut spots = BTreeMap::<String, BTreeMap<usize, BTreeSet<Point>>>::new();
@@ -141,23 +141,21 @@ impl Draft {
                 .or_default()
                 .insert(spot.point)
         });
-        let mut dropped = BTreeSet::new();
-        places.retain_mut(|Named { name, spot, .. }| {
+        let mut repeated = BTreeMap::<String, usize>::new();
+        for Named { name, spot, .. } in places {
             let by_level = &spots[name];
             if by_level.len() > 1 {
                 *name = format!("{}/{name}", levels[spot.level].name);
             }
-            let is_unique = by_level[&spot.level].len() == 1;
-            if !is_unique {
-                dropped.insert(name.clone());
+            if by_level[&spot.level].len() > 1 {
+                let count = repeated.entry(name.clone()).or_default();
+                *count += 1;
+                *name = format!("{name}#{count}");
             }
-            is_unique
-        });
-        if !dropped.is_empty() {
-            self.remark(format!(
-                "tasks cannot use names that several places have: {}",
-                some_of(dropped)
-            ));
+        }
+        if !repeated.is_empty() {
+            let names = some_of(repeated.keys());
+            self.remark(format!("names that several places have get #1, #2, ...: {names}"));
         }
     }
 }

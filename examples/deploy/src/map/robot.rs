@@ -94,6 +94,13 @@ impl RobotMap {
         Some(Target { point, heading })
     }
 
+    /// Warns if the settings place the robot on a map that it does not have.
+    pub(crate) fn warn_if_missing(&self) {
+        if self.hash() == 0 && (self.0.table.site.is_some() || self.0.table.level.is_some()) {
+            warn!("robot.site and robot.level have no effect until the orchestrators send a map");
+        }
+    }
+
     pub(crate) fn placed(&self) -> Option<Placed> {
         self.0
             .current

@@ -117,6 +117,7 @@ pub fn run_on<B: Body>(
         match told.recv_timeout(LOOK) {
             Ok(Event::Joined { boot, .. }) => {
                 work.join(&links);
+                map.warn_if_missing();
                 if !std::mem::replace(&mut is_ready, true) {
                     say::milestone(format_args!("{name}: ready, start {boot}"));
                 }

@@ -245,7 +245,10 @@ impl File {
     /// # Errors
     /// Names the line and field that are wrong.
     pub fn parse(text: &str) -> Result<Self, Wrong> {
-        toml::from_str(text).map_err(|error| Wrong::new("", error))
+        // Settings that were copied from a web page have no-break spaces, which nobody can see.
+        toml::from_str(text)
+            .or_else(|_| toml::from_str(&text.replace('\u{a0}', " ")))
+            .map_err(|error| Wrong::new("", error))
     }
 }
 

@@ -229,6 +229,7 @@ mod tests {
             unknown.contains("centralized") && unknown.contains("hybrid"),
             "{unknown}"
         );
+        assert!(refused("size\u{a0}= 0").starts_with("size: "));
         assert!(refused("size = 0").starts_with("size: "));
         assert!(refused("orchestrators = ['a', 'a']").starts_with("witnesses: "));
         assert!(refused("timing.heartbeat = -1.0").starts_with("timing.heartbeat: "));

@@ -155,6 +155,13 @@ fn a_building_and_its_navigation_graph_have_the_same_ways() {
 }
 
 #[test]
+fn places_with_one_name_are_numbered() {
+    let map = parse(&text("tower.graph.yaml").replace("door", "cabin"));
+    assert_near(between(&map, "ground/cabin#1", "ground/cabin#2"), Some(10.0));
+    assert!(map.place("ground/cabin").is_err());
+}
+
+#[test]
 fn a_site_file_joins_levels_by_lifts() {
     let map = parse(&text("floors.toml"));
     assert_near(between(&map, "dock", "BÜRO"), Some(2.0 + 7.0 + 3.0));
