@@ -131,6 +131,19 @@ fn the_fleet_knows_the_pose_at_rest_and_the_charge_and_stops_the_robot_at_the_en
 }
 
 #[test]
+fn the_goal_for_a_named_place_has_its_heading_and_the_coordinates_of_its_level() {
+    let map = concat!(env!("CARGO_MANIFEST_DIR"), "/../maps/tests/data/floors.toml");
+    let site = Site::new("ros2-map", &format!("map = {map:?}\nrobot.level = 'upper'"));
+    let server = Server::new(&site.endpoint, NAVIGATE);
+    submit(&site.fleet, "id,site\nt,Büro\n");
+    let goal = server.next(true);
+    let [x, y, degrees] = target(&goal);
+    assert_eq!([x, y, degrees.round()], [-4.25, 0.75, -115.0]);
+    server.end(&goal, SUCCEEDED, "");
+    wait_for_phase(&site.fleet, "t", "done");
+}
+
+#[test]
 fn an_action_does_the_work_at_each_stop() {
     let site = Site::new("ros2-action", "ros2.work_action = 'work'");
     let [drive, work] = [NAVIGATE, "work"].map(|action| Server::new(&site.endpoint, action));
