@@ -26,7 +26,8 @@ impl SiteMap {
             point: plane.high,
         });
         let (wide, tall) = (high.x() + BORDER - low.x(), high.y() + BORDER - low.y());
-        let size = wide.max(tall) / PIXELS;
+        // Whole centimetres: a report rounds its numbers, which would stretch the picture.
+        let size = (wide.max(tall) / PIXELS * 100.0).ceil() / 100.0;
         let (width, height) = ((wide / size) as usize + 1, (tall / size) as usize + 1);
         let mut pixels = vec![Ground::Unknown; width * height];
         let mut paint = |level, point, half: f64, ground: Ground| {
