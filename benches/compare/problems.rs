@@ -25,6 +25,10 @@ pub(crate) enum Family {
     Vrptw,
     /// Solomon's, for the fewest robots, and then the least distance.
     VrptwRobots,
+    /// Gehring & Homberger's with 200 customers, for the least distance.
+    Homberger,
+    /// The same with 1,000 customers.
+    HombergerLarge,
     /// Li & Lim's, for the fewest robots, and then the least distance.
     Pdptw,
     /// Tasks with deadlines.
@@ -59,7 +63,9 @@ impl Family {
     /// What its solutions are judged by.
     pub(crate) fn goal(self) -> Goal {
         match self {
-            Family::Mdvrp | Family::Vrptw | Family::Open => Goal::Distance,
+            Family::Mdvrp | Family::Vrptw | Family::Homberger | Family::HombergerLarge | Family::Open => {
+                Goal::Distance
+            }
             Family::VrptwRobots | Family::Pdptw => Goal::Robots,
             Family::Taptc => Goal::Served,
             Family::Makespan | Family::MakespanLarge => Goal::Makespan,
@@ -71,6 +77,8 @@ impl Family {
         match self {
             Family::Mdvrp => self.published(data, "mdvrp/cordeau", Format::Mdvrp),
             Family::Vrptw | Family::VrptwRobots => self.published(data, "vrptw/solomon", Format::Vrptw),
+            Family::Homberger => self.published(data, "vrptw/homberger_200", Format::Vrptw),
+            Family::HombergerLarge => self.published(data, "vrptw/homberger_1000", Format::Vrptw),
             Family::Pdptw => self.published(data, "pdptw/li_lim_100", Format::Pdptw),
             Family::Taptc => self.published(data, "taptc/group1", Format::Taptc),
             Family::Open => Ok(drawn(drawn::open, LARGE)),
@@ -85,8 +93,12 @@ impl Family {
         let data = data.ok_or_else(|| format!("the problems of {self} are read from --data"))?;
         let folder = data.join(folder);
         let best = best_known(&folder)?;
-        // Solomon's have one best length for any number of robots, and another for the fewest.
-        let suffix = if self == Family::Vrptw { "_distance" } else { "" };
+        // These have one best length for any number of robots, and another for the fewest.
+        let suffix = if format == Format::Vrptw && self.goal() == Goal::Distance {
+            "_distance"
+        } else {
+            ""
+        };
         let mut known = Vec::new();
         for file in files(&folder)? {
             let instance = Instance::read(&file, format)?;

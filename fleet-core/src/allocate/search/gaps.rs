@@ -1,7 +1,7 @@
 //! What one more stop, or a pickup and its delivery, costs in each gap of a route.
 
 use super::model::{Flat, Model, NONE, begin};
-use super::route::{Route, TOLERANCE, View, leaving, pause, waiting};
+use super::route::{Route, Spot, TOLERANCE, View, leaving, pause, waiting};
 use super::ways::Row;
 use crate::load::Load;
 
@@ -117,6 +117,14 @@ impl<'a, R: Row<'a>> Guest<'a, R> {
     #[inline]
     pub(super) fn way_from(&self, place: u32) -> f64 {
         self.to.way(place)
+    }
+
+    /// Whether this stop may fit into a gap for less than `price`, for any robot. A quick test that spares most gaps
+    /// the full one.
+    #[inline]
+    pub(super) fn may_undercut(&self, spot: &Spot, least_rate: f64, price: f64) -> bool {
+        let added = self.to.way(spot.leave) + way_to(self.from, spot.at) + self.metres - spot.leg;
+        (added < 0.0 || least_rate * added < price) && self.open <= spot.latest + TOLERANCE
     }
 
     /// The shorter one of the ways to another stop and from there.

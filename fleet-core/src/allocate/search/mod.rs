@@ -4,7 +4,8 @@
 //! (*ruin and recreate*). It takes out strings of stops that follow each other, in routes that are near each other. It
 //! keeps the new plan if that costs less. It also keeps some plans that cost a little more, fewer of them as the
 //! *temperature* falls. The method is slack induction by string removals with simulated annealing (Christiaens & Vanden
-//! Berghe 2020, "Slack induction by string removals for vehicle routing problems", Transportation Science 54).
+//! Berghe 2020, "Slack induction by string removals for vehicle routing problems", Transportation Science 54). In
+//! many rounds, two routes also exchange their tails where stops were taken out.
 //!
 //! A [`Model`] describes the problem. Places, robots and tasks have numbers, from 0 on.
 //!
@@ -20,7 +21,7 @@
 //! All random choices follow from the seed: with the same number of rounds, a search gives the same result on every
 //! machine.
 //!
-//! A round puts about ten tasks back. With up to 160 stops the search looks at all gaps of all routes for each task.
+//! A round puts about ten tasks back. With up to 256 stops the search looks at all gaps of all routes for each task.
 //! With more stops it looks only at the gaps beside the 40 nearest stops. So a round costs about the same in all larger
 //! problems. The total time grows with the number of tasks times the rounds that each task needs. For thousands of
 //! tasks, or for several processors, use the [`Partwise`] search.
@@ -64,6 +65,7 @@ mod route;
 mod ruin;
 mod spec;
 mod state;
+mod tails;
 mod team;
 mod ways;
 
@@ -178,7 +180,7 @@ impl<'a> Search<'a> {
         state.mark(model);
         state.removed = state.absent.len();
         let before = state.cost(model);
-        recreate(&mut state, model, &mut orders, &mut random);
+        recreate(&mut state, model, &mut orders, f64::INFINITY, &mut random);
         if !state.holds(model) || state.cost(model) > before {
             state.undo(model); // what was left out is better left out
         }
@@ -282,12 +284,13 @@ impl<'a> Search<'a> {
     }
 
     fn round(&mut self, temperature: f64) {
-        if !self.change() {
+        let limit = self.current + temperature * self.random.exponential();
+        if !self.change_below(limit) {
             return;
         }
         let cost = self.state.cost(self.model);
         let counted = self.counted(cost);
-        if counted < self.current + temperature * self.random.exponential() {
+        if counted < limit {
             self.current = counted;
             if cost < self.best.cost - 1e-9 {
                 self.keep(cost);
@@ -299,12 +302,16 @@ impl<'a> Search<'a> {
 
     /// Takes some tasks out and puts them back; `false`, and nothing is changed, if that breaks a rule.
     fn change(&mut self) -> bool {
+        self.change_below(f64::INFINITY)
+    }
+
+    /// The same, but gives up as soon as the routes cost `limit` or more.
+    fn change_below(&mut self, limit: f64) -> bool {
         self.rounds += 1;
         let (state, model) = (&mut self.state, self.model);
         state.mark(model);
         ruin(state, model, &self.orders.near, &mut self.random);
-        recreate(state, model, &mut self.orders, &mut self.random);
-        let holds = state.holds(model);
+        let holds = recreate(state, model, &mut self.orders, limit, &mut self.random) && state.holds(model);
         if !holds {
             state.undo(model);
         }

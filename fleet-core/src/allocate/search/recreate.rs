@@ -19,13 +19,15 @@ const BLINK: f64 = 0.01;
 /// Of the tasks that were absent before a round, it tries to put back this many.
 const SOME: usize = 15;
 /// With more stops than this only gaps beside near stops are looked at.
-const ALL_GAPS: usize = 160;
+const ALL_GAPS: usize = 256;
 /// The number of near stops beside which gaps are looked at.
 const NEAR: usize = 40;
 /// The number of near stops known for each stop, to take out stops that are near each other.
 const KNOWN: usize = 100;
 /// The number of near robots with stops that are looked at, at the beginning and the end of their routes.
 const NEAR_ROBOTS: usize = 8;
+/// The most robots of one depot whose first and last gaps are looked at.
+const DEPOT_ROBOTS: usize = 128;
 /// The number of near places where robots begin that are looked at for each stop.
 const NEAR_STARTS: usize = 64;
 
@@ -196,8 +198,15 @@ fn nearest_ends(model: &Model) -> Vec<f64> {
     model.tasks.iter().map(nearest).collect()
 }
 
-/// Puts absent tasks back where they fit.
-pub(super) fn recreate(state: &mut State, model: &Model, orders: &mut Orders, random: &mut Random) {
+/// Puts absent tasks back where they fit. Returns `false` as soon as the routes cost `limit` or more, because further
+/// tasks make them no cheaper. Then the caller must undo the round.
+pub(super) fn recreate(
+    state: &mut State,
+    model: &Model,
+    orders: &mut Orders,
+    limit: f64,
+    random: &mut Random,
+) -> bool {
     let mut tasks = core::mem::take(&mut state.absent);
     // Of the many that were absent before, some at a time.
     let ruined = state.removed.min(tasks.len());
@@ -225,7 +234,12 @@ pub(super) fn recreate(state: &mut State, model: &Model, orders: &mut Orders, ra
     };
     let mut blink = Blink::new(random);
     let mut left = 0;
+    let spare = limit - state.routes.iter().map(|route| route.cost).sum::<f64>() + state.added_cost();
     for k in 0..tasks.len() {
+        if state.added_cost() >= spare {
+            state.absent = tasks;
+            return false;
+        }
         let task = tasks[k];
         if !place(state, model, orders, task, generous, &mut blink) {
             tasks[left] = task;
@@ -240,6 +254,7 @@ pub(super) fn recreate(state: &mut State, model: &Model, orders: &mut Orders, ra
     }
     state.absent = tasks;
     state.take_deprived(model);
+    true
 }
 
 /// Puts a task where it costs least, unless it is better left out.
@@ -410,6 +425,7 @@ impl<'a, 'b, 'c, R: Row<'a>> Look<'a, 'b, 'c, R> {
         }
         if self.second.is_none() {
             self.beside_near(orders);
+            self.at_depot(orders);
         } else {
             self.in_near_routes(orders);
         }
@@ -451,8 +467,42 @@ impl<'a, 'b, 'c, R: Row<'a>> Look<'a, 'b, 'c, R> {
             let robot = state.route_of[*near as usize];
             if robot != NONE {
                 let at = state.index_of[*near as usize] as usize;
-                self.at(robot, (at, at + 1));
+                self.at_gap(robot, at);
+                self.at_gap(robot, at + 1);
             }
+        }
+    }
+
+    /// Looks at the first and the last gap of routes that begin at the nearest depot. These gaps are long, so a task
+    /// can lie on the way though no stop of the route is near it.
+    fn at_depot(&mut self, orders: &Orders) {
+        let first = self.model.tasks[self.task as usize].first;
+        let Some(start) = orders.near_starts.of(first).first() else {
+            return;
+        };
+        for robot in orders.starts[*start as usize]
+            .1
+            .iter()
+            .take(DEPOT_ROBOTS)
+            .skip(NEAR_ROBOTS)
+        {
+            let stops = self.state.routes[*robot as usize].stops.len();
+            if stops > 0 {
+                self.at_gap(*robot, 0);
+                self.at_gap(*robot, stops);
+            }
+        }
+    }
+
+    /// Looks at one gap for a task of one stop.
+    #[inline(always)]
+    fn at_gap(&mut self, robot: u32, gap: usize) {
+        let spot = &self.state.routes[robot as usize].spots[gap];
+        if self
+            .first
+            .may_undercut(spot, self.model.least_rate, self.best.price)
+        {
+            self.at(robot, (gap, gap));
         }
     }
 
@@ -489,8 +539,8 @@ impl<'a, 'b, 'c, R: Row<'a>> Look<'a, 'b, 'c, R> {
                 } else if used < NEAR_ROBOTS {
                     used += 1;
                     if terms.second == NONE {
-                        self.at(robot, (0, 0));
-                        self.at(robot, (stops, stops));
+                        self.at_gap(robot, 0);
+                        self.at_gap(robot, stops);
                     } else if orders.is_first_look(robot) {
                         self.at(robot, (0, usize::MAX));
                     }

@@ -7,6 +7,7 @@ use super::model::{Model, NONE};
 use super::near::Near;
 use super::random::Random;
 use super::state::State;
+use super::tails::{self, Hole};
 
 /// Stops that are taken out on average.
 const REMOVED: f64 = 10.0;
@@ -15,7 +16,11 @@ const LONGEST: f64 = 10.0;
 /// How often a string keeps some stops in its middle.
 const SPLIT: f64 = 0.5;
 /// How often it keeps one more of them.
-const MORE_KEPT: f64 = 0.01;
+const MORE_KEPT: f64 = 0.9;
+/// How often two of the routes exchange their tails.
+const EXCHANGE: f64 = 0.5;
+/// How often an unused robot gets the tail of one.
+const HAND_OVER: f64 = 0.05;
 
 /// Takes some tasks out of some routes.
 pub(super) fn ruin(state: &mut State, model: &Model, near: &Near, random: &mut Random) {
@@ -34,25 +39,34 @@ pub(super) fn ruin(state: &mut State, model: &Model, near: &Near, random: &mut R
     let most = 4.0 * REMOVED / (1.0 + longest) - 1.0;
     let mut strings = (random.unit() * most + 1.0) as usize;
     let seed = random.below(model.stops.len()) as u32;
-    let mut ruined = [NONE; 64];
+    let mut holes = [Hole::default(); 32];
     let mut count = 0;
     for &stop in core::iter::once(&seed).chain(near.of(seed)) {
-        if strings == 0 || count == ruined.len() {
-            return;
+        if strings == 0 || count == holes.len() {
+            break;
         }
         let route = state.route_of[stop as usize];
-        if route == NONE || ruined[..count].contains(&route) {
+        if route == NONE || holes[..count].iter().any(|hole| hole.route == route) {
             continue;
         }
-        ruined[count] = route;
+        let gap = cut(state, model, random, route, stop, longest);
+        holes[count] = Hole { route, gap };
         count += 1;
         strings -= 1;
-        cut(state, model, random, route, stop, longest);
+    }
+    // Appointments and docks tie a route to others, so its tail cannot move alone.
+    if count > 0 && model.links.is_empty() && !model.has_chargers() {
+        let draw = random.unit();
+        if draw < HAND_OVER {
+            tails::hand_over(state, model, holes[0]);
+        } else if draw < HAND_OVER + EXCHANGE {
+            tails::exchange(state, model, &holes[..count], random);
+        }
     }
 }
 
-/// Takes a string with `stop` in it out of its route.
-fn cut(state: &mut State, model: &Model, random: &mut Random, route: u32, stop: u32, longest: f64) {
+/// Takes a string with `stop` in it out of its route. Returns the gap where the string began.
+fn cut(state: &mut State, model: &Model, random: &mut Random, route: u32, stop: u32, longest: f64) -> usize {
     let size = state.routes[route as usize].stops.len();
     let at = state.index_of[stop as usize] as usize;
     let most = longest.min(size as f64);
@@ -70,4 +84,5 @@ fn cut(state: &mut State, model: &Model, random: &mut Random, route: u32, stop: 
     let begin = first + random.below(last - first + 1);
     let hole = begin + 1 + random.below(length.max(2) - 1);
     state.take(model, route, begin..begin + whole, hole..hole + kept);
+    begin
 }

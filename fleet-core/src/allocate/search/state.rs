@@ -362,6 +362,14 @@ impl State {
         self.undo.routes[..self.undo.used].iter().map(|(route, _)| *route)
     }
 
+    /// How much more the routes cost than at the last mark.
+    pub(super) fn added_cost(&self) -> f64 {
+        let saved = self.undo.routes[..self.undo.used].iter();
+        saved
+            .map(|(route, before)| self.routes[*route as usize].cost - before.cost)
+            .sum()
+    }
+
     /// Whether the routes that were changed since the last mark keep all rules.
     pub(super) fn is_kept(&self, model: &Model) -> bool {
         self.touched()
