@@ -97,6 +97,11 @@ pub(crate) struct Args {
     #[arg(long, help_heading = "Storm")]
     pub(crate) plan_based: bool,
 
+    /// Robots that are asked for one task. A larger fleet of robots that choose for themselves gets shortlists
+    /// [default: 64].
+    #[arg(long, value_name = "COUNT", value_parser = up_to(ROBOTS), help_heading = "Storm")]
+    pub(crate) invited: Option<u64>,
+
     /// Let nodes ask before they take part, and let people lose data folders, start a robot or a witness twice, write
     /// other settings into a file, or run nodes of several versions.
     #[arg(long, help_heading = "Storm")]
@@ -262,6 +267,7 @@ impl Args {
             ("witnesses", self.witnesses),
             ("tasks", self.tasks),
             ("teams", self.teams),
+            ("invited", self.invited),
         ];
         for (name, count) in counts {
             command += &count.map_or(String::new(), |count| format!(" --{name} {count}"));

@@ -76,6 +76,7 @@ impl Soak<'_> {
         Plan {
             scale: self.args.scale(),
             scheduling: self.args.scheduling(),
+            invited: self.args.invited,
             astray: self.args.broken_assumptions,
             from,
             count,
@@ -203,6 +204,7 @@ impl Soak<'_> {
             teams: plan.scale.teams,
             strategy: plan.scale.strategy,
             plan_based: self.args.plan_based,
+            invited: plan.invited,
             broken_assumptions: plan.astray,
             plant: plan.plant.map(|bug| bug.name()),
             from: plan.from,

@@ -36,6 +36,8 @@ pub(crate) struct Outcome {
 pub(crate) struct Plan<'a> {
     pub(crate) scale: Scale,
     pub(crate) scheduling: Scheduling,
+    /// `limits.invited`, if it is not the default.
+    pub(crate) invited: Option<u64>,
     /// Whether what is assumed of nodes is broken.
     pub(crate) astray: bool,
     pub(crate) from: u64,
@@ -50,6 +52,9 @@ impl Plan<'_> {
     pub(crate) fn storm(&self, seed: u64) -> Astray {
         let mut storm = Storm::draw(seed, self.scale);
         storm.config.scheduling = self.scheduling;
+        if let Some(invited) = self.invited {
+            storm.config.limits.invited = invited as usize;
+        }
         let storm = match self.astray {
             true => Astray::draw(storm),
             false => storm.into(),

@@ -59,6 +59,8 @@ pub(crate) struct Summary {
     pub(crate) teams: u32,
     pub(crate) strategy: Strategy,
     pub(crate) plan_based: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) invited: Option<u64>,
     pub(crate) broken_assumptions: bool,
     pub(crate) plant: Option<&'static str>,
     pub(crate) from: u64,

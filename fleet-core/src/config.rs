@@ -187,6 +187,9 @@ pub struct Limits {
     ///
     /// If more are able, it asks those that can be there first. If none takes the task, it asks twice as many next
     /// time.
+    ///
+    /// Where robots choose their tasks themselves, all of them hear of all tasks in a fleet up to this size. In a
+    /// larger fleet, the leading witness sends each robot a shortlist of tasks near it.
     pub invited: usize,
     /// The most tasks in the plan of one robot. Default: 32.
     pub plan: usize,
@@ -404,6 +407,17 @@ impl Config {
     /// Returns whether `node` is a witness, or becomes one in the present change of witnesses.
     pub fn is_witness(&self, node: NodeId) -> bool {
         self.witnesses.contains(&node) || self.successors.contains(&node)
+    }
+
+    /// Whether `witness` comes before `other` in the order in which witnesses lead.
+    pub(crate) fn ranks_before(&self, witness: NodeId, other: NodeId) -> bool {
+        let rank = |node| {
+            self.witnesses
+                .iter()
+                .chain(&self.successors)
+                .position(|one| *one == node)
+        };
+        rank(witness) < rank(other)
     }
 
     /// How long a robot leaves a task to others that it failed at, after so many failures in all: longer each time.

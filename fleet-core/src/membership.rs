@@ -117,6 +117,11 @@ pub(crate) enum Arrival {
 pub(crate) const FIRST_ASK: u32 = 1 << 30;
 
 impl Members {
+    /// Returns the number of robots, with the lost ones.
+    pub(crate) fn len(&self) -> usize {
+        self.members.len()
+    }
+
     pub(crate) fn get(&self, robot: RobotId) -> Option<&Member> {
         self.members.get(&robot)
     }

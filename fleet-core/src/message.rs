@@ -3,6 +3,8 @@
 //! No message contains a reading of a node's monotonic clock. A message that is lost, repeated or late does no harm:
 //! nodes repeat what matters until the receiver has confirmed it.
 
+mod shortlist;
+
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -482,6 +484,9 @@ pub struct Sign {
     /// The sender's restart count.
     pub boot: u32,
     /// The number of this sign, counted from the sender's start.
+    ///
+    /// With 0, the leading witness of a large fleet confirms the receiver's [shortlist](Scope::SHORTLIST). Then the
+    /// second digest is that of the shortlist, and `near` names the robots that the receiver sends its bids to.
     pub number: u32,
     /// A sum over all bundles that the sender knows, and one over all live tasks. A neighbour with other sums asks for
     /// the difference.
@@ -514,6 +519,11 @@ pub struct Posting {
     pub lapsed: Epoch,
     /// Whether the task's team has begun. From then on, the task counts as one without a team.
     pub begun: bool,
+}
+
+impl Posting {
+    /// The most bytes of the posting of a live task in a frame, without its content.
+    pub(crate) const BYTES: usize = 160;
 }
 
 /// What a node knows or lacks, so that a neighbour can tell it the rest.

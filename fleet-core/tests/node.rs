@@ -51,6 +51,8 @@ mod regimes;
 mod replicas;
 #[path = "node/restart.rs"]
 mod restart;
+#[path = "node/shortlists.rs"]
+mod shortlists;
 #[path = "node/teams.rs"]
 mod teams;
 #[path = "node/turns.rs"]

@@ -6,6 +6,8 @@
 
 #[path = "sim/determinism.rs"]
 mod determinism;
+#[path = "sim/large.rs"]
+mod large;
 #[path = "sim/one_frame.rs"]
 mod one_frame;
 #[path = "sim/regressions.rs"]
@@ -108,6 +110,15 @@ fn run_astray(scale: Scale, seed: u64) {
     }
 }
 
+/// The same in a fleet that counts as large, so that its robots get shortlists.
+fn run_shortlisted(scale: Scale, seed: u64) {
+    let mut storm = Storm::draw(seed, scale);
+    storm.config.limits.invited = 3;
+    if let Some(violation) = run_storm_with(&storm, &mut Trace).violation {
+        panic!("{violation}");
+    }
+}
+
 /// What a seed breaks, if anything.
 fn failure(run: fn(Scale, u64), scale: Scale, seed: u64) -> Option<String> {
     let panic = catch_unwind(AssertUnwindSafe(|| run(scale, seed))).err()?;
@@ -194,6 +205,13 @@ fn robots_that_choose_for_themselves_keep_the_promises() {
 #[test]
 fn robots_that_choose_for_themselves_and_are_the_witnesses_keep_the_promises() {
     every_seed(SEEDS[4].0, SEEDS[4].1);
+}
+
+#[test]
+fn robots_with_shortlists_keep_the_promises() {
+    for (scale, _) in [SEEDS[3], SEEDS[7]] {
+        every_seed_of(run_shortlisted, scale, 12);
+    }
 }
 
 #[test]

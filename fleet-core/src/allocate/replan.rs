@@ -1,16 +1,17 @@
 //! A plan that is kept up while robots work.
 
+mod groups;
 mod room;
 mod team;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 use core::hash::{Hash, Hasher};
 
 use ordered_float::OrderedFloat;
 
 use super::auction::{Auction, Rule};
-use super::improve::Cluster;
 use super::search::Budget;
 use crate::bid::Decline;
 use crate::ids::{RobotId, TaskId};
@@ -24,8 +25,10 @@ use crate::task::Task;
 use crate::time::UtcTime;
 use crate::travel::{Travel, way};
 
-/// Rounds of search on one group of robots, if there are more.
-const ROUNDS: u64 = 1_000;
+/// An auction with more pairs of a robot and a task than this begins with a round among near robots.
+const MANY_PAIRS: usize = 50_000;
+/// So many robots bid for each task in that round.
+const NEAR_BIDDERS: usize = 12;
 
 /// The settings of a [`Replanner`].
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -110,6 +113,8 @@ pub struct Change {
 pub struct Replanner {
     settings: Replanning,
     seats: Vec<Seat>,
+    /// The index of each robot in `seats`.
+    places: BTreeMap<RobotId, usize>,
     /// By the number that schedules know them by.
     tasks: BTreeMap<u32, KnownTask>,
     numbers: BTreeMap<TaskId, u32>,
@@ -155,6 +160,7 @@ impl Replanner {
         Replanner {
             settings,
             seats: Vec::new(),
+            places: BTreeMap::new(),
             tasks: BTreeMap::new(),
             numbers: BTreeMap::new(),
             next: 0,
@@ -165,7 +171,7 @@ impl Replanner {
     }
 
     fn seat(&mut self, robot: RobotId) -> Option<&mut Seat> {
-        self.seats.iter_mut().find(|seat| seat.robot.id() == robot)
+        self.seats.get_mut(*self.places.get(&robot)?)
     }
 
     /// To change its schedule.
@@ -180,7 +186,7 @@ impl Replanner {
     /// # Errors
     /// If the plan already has a robot with this id.
     pub fn join(&mut self, robot: Robot, now: UtcTime) -> Result<(), Invalid> {
-        if self.seats.iter().any(|seat| seat.robot.id() == robot.id()) {
+        if self.places.contains_key(&robot.id()) {
             return Err(Invalid::new(
                 "robot.id",
                 Problem::Duplicate(alloc::format!("{}", robot.id())),
@@ -188,6 +194,7 @@ impl Replanner {
         }
         let start = Start::new(robot.pose().place, now);
         let schedule = Schedule::new(&robot, self.settings.objective, start);
+        self.places.insert(robot.id(), self.seats.len());
         self.seats.push(Seat {
             robot,
             schedule,
@@ -201,10 +208,14 @@ impl Replanner {
     /// Removes a robot. All its tasks wait for another one, even those that have begun. Returns `false` if the plan
     /// does not have the robot.
     pub fn leave(&mut self, robot: RobotId) -> bool {
-        let Some(place) = self.seats.iter().position(|seat| seat.robot.id() == robot) else {
+        let Some(place) = self.places.remove(&robot) else {
             return false;
         };
         let seat = self.seats.remove(place);
+        self.places
+            .values_mut()
+            .filter(|later| **later > place)
+            .for_each(|later| *later -= 1);
         self.waiting.extend(seat.schedule.keys());
         true
     }
@@ -327,6 +338,36 @@ impl Replanner {
         if let Ok(place) = seat.schedule.best_insertion(&job, travel) {
             seat.schedule.insert(&job, &place);
             self.waiting.remove(&number);
+        }
+    }
+
+    /// Gives tasks to this robot as [`give`](Self::give) does. Keeps their order if that is cheaper, and is sure to
+    /// break no rule: cheapest insertion alone would lose what an earlier search has found.
+    pub(crate) fn give_route<T: Travel + ?Sized>(
+        &mut self,
+        tasks: &[TaskId],
+        robot: RobotId,
+        travel: &mut T,
+    ) {
+        tasks.iter().for_each(|task| self.give(*task, robot, travel));
+        let Some(place) = self.places.get(&robot) else {
+            return;
+        };
+        let schedule = &mut self.seats[*place].schedule;
+        let keys = tasks.iter().filter_map(|task| self.numbers.get(task));
+        let keys = keys.filter(|key| schedule.keys().any(|own| own == **key));
+        let jobs: Vec<&Job> = keys.map(|key| &self.tasks[key].job).collect();
+        let is_free = |job: &&Job| job.urgency() == jobs[0].urgency() && job.load == Load::ZERO;
+        let is_same = schedule.keys().eq(jobs.iter().map(|job| job.key()));
+        if is_same || jobs.len() != schedule.not_begun() || !jobs.iter().all(is_free) {
+            return;
+        }
+        if let Some(other) = schedule.rebuilt(&jobs, travel)
+            && other.missed().next().is_none()
+            && !other.overdrawn()
+            && other.terms().total() < schedule.terms().total()
+        {
+            *schedule = other;
         }
     }
 
@@ -506,13 +547,50 @@ impl Replanner {
 
     /// A sequential auction of all that is open.
     fn auction_off<T: Travel + ?Sized>(&mut self, travel: &mut T) {
+        let mut open = self.open();
+        if open.len() * self.seats.len() > MANY_PAIRS {
+            // One urgency after the other, or less urgent tasks would take the room that distant urgent ones need.
+            let urgency = |key: &u32| self.tasks[key].job.urgency();
+            open.sort_by_key(|key| Reverse(urgency(key)));
+            let classes = open
+                .chunk_by(|a, b| urgency(a) == urgency(b))
+                .map(<[u32]>::to_vec);
+            for mut class in classes.collect::<Vec<_>>() {
+                self.auction_among(NEAR_BIDDERS, &class, travel);
+                class.retain(|key| self.waiting.contains(key));
+                self.auction_among(usize::MAX, &class, travel);
+            }
+        } else {
+            self.auction_among(usize::MAX, &open, travel);
+        }
+    }
+
+    /// Returns the `most` robots that start nearest to a task.
+    fn nearest<T: Travel + ?Sized>(&self, key: u32, most: usize, travel: &mut T) -> Vec<usize> {
+        if most >= self.seats.len() {
+            return (0..self.seats.len()).collect();
+        }
+        let first = self.tasks[&key].job.first();
+        let metres = |seat: &Seat| way(travel, seat.schedule.start().place, first).unwrap_or(f64::INFINITY);
+        let mut robots: Vec<_> = self.seats.iter().map(metres).map(OrderedFloat).zip(0..).collect();
+        robots.select_nth_unstable(most);
+        robots[..most].iter().map(|(_, robot)| *robot).collect()
+    }
+
+    /// A sequential auction of the tasks `keys`, each among so many `bidders`.
+    fn auction_among<T: Travel + ?Sized>(&mut self, bidders: usize, keys: &[u32], travel: &mut T) {
         let mut auction = Auction::new(Rule::LowestBid);
         let mut lots: BTreeMap<usize, u32> = BTreeMap::new();
-        for key in self.open() {
-            lots.insert(auction.open(self.tasks[&key].job.urgency()), key);
+        let mut invited: Vec<Vec<(usize, u32)>> = alloc::vec![Vec::new(); self.seats.len()];
+        for key in keys {
+            let lot = auction.open(self.tasks[key].job.urgency());
+            lots.insert(lot, *key);
+            for robot in self.nearest(*key, bidders, travel) {
+                invited[robot].push((lot, *key));
+            }
         }
-        for robot in 0..self.seats.len() {
-            self.bid(robot, &mut auction, &lots, travel);
+        for (robot, own) in invited.iter().enumerate() {
+            self.bid(robot, &mut auction, own, travel);
         }
         while let Some(award) = auction.next() {
             let Some(key) = lots.remove(&award.lot) else { break };
@@ -525,14 +603,15 @@ impl Replanner {
                 self.waiting.remove(&key);
             }
             self.waiting.extend(&displaced);
-            let mut again = BTreeMap::new();
+            invited[award.robot].retain(|(lot, key)| lots.get(lot) == Some(key));
+            self.bid(award.robot, &mut auction, &invited[award.robot], travel);
             for key in displaced {
-                again.insert(auction.open(self.tasks[&key].job.urgency()), key);
-            }
-            lots.extend(&again);
-            self.bid(award.robot, &mut auction, &lots, travel);
-            for robot in (0..self.seats.len()).filter(|robot| *robot != award.robot && !again.is_empty()) {
-                self.bid(robot, &mut auction, &again, travel);
+                let lot = auction.open(self.tasks[&key].job.urgency());
+                lots.insert(lot, key);
+                for (robot, own) in invited.iter_mut().enumerate() {
+                    own.push((lot, key));
+                    self.bid(robot, &mut auction, &[(lot, key)], travel);
+                }
             }
         }
     }
@@ -541,7 +620,7 @@ impl Replanner {
         &self,
         robot: usize,
         auction: &mut Auction,
-        lots: &BTreeMap<usize, u32>,
+        lots: &[(usize, u32)],
         travel: &mut T,
     ) {
         let seat = &self.seats[robot];
@@ -559,105 +638,6 @@ impl Replanner {
             );
         }
         auction.renewed(robot);
-    }
-
-    /// Searches one group of robots after the other, those first that were changed.
-    fn search<T: Travel + ?Sized>(&mut self, budget: &mut dyn Budget, travel: &mut T) {
-        let whole = self.seats.iter().map(|seat| seat.schedule.len()).sum::<usize>() <= self.settings.group;
-        let most = if whole { u64::MAX } else { ROUNDS };
-        let (mut rounds, mut searched) = (0, 0);
-        while budget.spent(rounds) < 1.0 && searched < self.seats.len() {
-            let group = self.group(travel);
-            searched += group.len();
-            let before = rounds;
-            let mut spent = |own: u64| {
-                rounds = before + own;
-                budget
-                    .spent(rounds)
-                    .max(if whole { 0.0 } else { own as f64 / most as f64 })
-            };
-            let found = self.search_group(&group, &mut spent, travel);
-            for (place, robot) in group.iter().enumerate() {
-                let seat = &mut self.seats[*robot];
-                seat.changed = false;
-                if let Some(schedules) = &found {
-                    seat.schedule = schedules[place].clone();
-                }
-            }
-            let routed = self.seats.iter().flat_map(|seat| seat.schedule.keys());
-            let routed: BTreeSet<u32> = routed.collect();
-            self.waiting = self
-                .tasks
-                .keys()
-                .copied()
-                .filter(|key| !routed.contains(key))
-                .collect();
-            rounds = rounds.max(before + 1);
-        }
-    }
-
-    fn search_group<T: Travel + ?Sized>(
-        &self,
-        group: &[usize],
-        spent: &mut dyn FnMut(u64) -> f64,
-        travel: &mut T,
-    ) -> Option<Vec<Schedule>> {
-        let able = |place: usize, key: u32| {
-            let (seat, known) = (&self.seats[group[place]], &self.tasks[&key]);
-            // What is of a team stays where it is: the others of it are elsewhere.
-            let stays = !known.bound || seat.schedule.keys().any(|own| own == key);
-            stays && unable(seat, known).is_none()
-        };
-        let waiting = self.open().into_iter().take(self.settings.group);
-        let cluster = Cluster {
-            schedules: group.iter().map(|robot| &self.seats[*robot].schedule).collect(),
-            waiting: waiting.map(|key| self.tasks[&key].job.clone()).collect(),
-            able: &able,
-            room: &|place| {
-                let seat = &self.seats[group[place]];
-                seat.room.max(seat.schedule.not_begun()) // teams may have made it more
-            },
-            objective: &self.settings.objective,
-            stay: &|key| {
-                if self.tasks[&key].settled {
-                    self.settings.stay
-                } else {
-                    0.0
-                }
-            },
-            seed: self.settings.seed,
-            warm: !self.is_new,
-        };
-        let mut budget = |rounds: u64| spent(rounds);
-        cluster.improve(&mut budget, travel)
-    }
-
-    /// A robot that was changed, or whose turn it is, and those nearest to it, with as many tasks as a group has.
-    fn group<T: Travel + ?Sized>(&mut self, travel: &mut T) -> Vec<usize> {
-        let count = self.seats.len();
-        let turns = (0..count).map(|k| (self.turn + k) % count);
-        let middle = turns
-            .clone()
-            .find(|robot| self.seats[*robot].changed)
-            .unwrap_or(self.turn % count);
-        self.turn = (middle + 1) % count;
-        let from = self.seats[middle].schedule.start().place;
-        let mut near: Vec<(f64, usize)> = Vec::with_capacity(count);
-        for (robot, seat) in self.seats.iter().enumerate() {
-            let far = way(travel, from, seat.schedule.start().place).unwrap_or(f64::INFINITY);
-            near.push((if robot == middle { -1.0 } else { far }, robot));
-        }
-        near.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
-        let mut tasks = 0;
-        let mut group = Vec::new();
-        for (_, robot) in near {
-            tasks += self.seats[robot].schedule.len();
-            if tasks > self.settings.group && group.len() > 1 {
-                break;
-            }
-            group.push(robot);
-        }
-        group
     }
 }
 

@@ -85,7 +85,7 @@ impl Sums {
             self.add(place, old.wrapping_neg(), -1);
         }
         if let Some(record) = record {
-            let hash = hash(record);
+            let hash = fingerprint(record);
             self.hashes.insert((place, task), hash);
             self.add(place, hash, 1);
         }
@@ -137,7 +137,8 @@ impl Sums {
     }
 }
 
-fn hash<R: Hash>(record: &R) -> u64 {
+/// Returns a hash that is the same on every machine.
+pub(crate) fn fingerprint<R: Hash>(record: &R) -> u64 {
     let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
     record.hash(&mut hasher);
     scramble(hasher.0)

@@ -48,7 +48,7 @@ mod sync;
 mod witness;
 
 pub use claimant::{Claimant, Lease};
-pub(crate) use digest::{Differences, Sums};
+pub(crate) use digest::{Differences, Sums, fingerprint};
 pub use entry::{Entry, EntryError};
 pub use lease::LeaseTerms;
 pub use store::{Known, Ledger, Promise};

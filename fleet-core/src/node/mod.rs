@@ -46,7 +46,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::ledger::{Entry, EntryError, TaskRecord};
 use crate::membership::Member;
-use crate::message::{Drain, Message};
+use crate::message::{Compare, Drain, Message};
 use crate::output::{Event, Outbox, Output};
 use crate::place::Pose;
 use crate::regime::Regime;
@@ -611,6 +611,11 @@ impl Parts<'_> {
             | Message::Release(_) => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.handle_message(from.robot(), message, cx);
+                }
+            }
+            Message::Compare(question) if question == Compare::shortlist() => {
+                if let Some(coordinator) = self.coordinator {
+                    coordinator.repeat_shortlist(from, cx);
                 }
             }
             Message::Sign(_)

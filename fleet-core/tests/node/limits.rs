@@ -44,6 +44,25 @@ fn epoch(count: u32) -> Epoch {
 }
 
 #[test]
+fn a_backlog_is_offered_bit_by_bit_and_an_urgent_task_passes_it() {
+    let mut fleet = Fleet::of((1..=3).map(|k| robot(k, k as f64)));
+    fleet.work_by_themselves(1.0);
+    fleet.run(3.0);
+    (1..1_200).for_each(|k| fleet.submit(task(k, (k % 10) as f64)));
+    fleet.run(10.0);
+    let announced = |(_, message): &(_, Message)| match message {
+        Message::Announce(lots) => lots.len(),
+        _ => 0,
+    };
+    let lots: usize = fleet.said.iter().map(announced).sum();
+    assert!((72..300).contains(&lots), "{lots} lots");
+    let mut urgent = task(1_200, 5.0);
+    urgent.priority = fleet_core::Priority::Critical;
+    fleet.submit(urgent);
+    fleet.wait(5.0, |fleet| fleet.is_owned(1_200));
+}
+
+#[test]
 fn a_flood_of_lots_pushes_out_the_oldest() {
     let mut config = Config::new(CHIEF);
     config.limits.lots = 100;

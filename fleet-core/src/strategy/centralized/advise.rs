@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 use super::fleet::{Fleet, ROLL_CALL};
-use super::plan::{Holder, Move, Planner, Work};
+use super::plan::{GROUP, Holder, Move, Planner, STEP, Work};
 use super::tasks::Row;
 use super::timers::Timer;
 use crate::config::Config;
@@ -30,10 +30,15 @@ use crate::transport::Class;
 /// So often bids give a task to another robot than the plan, and the plan asks for the task back; then that robot keeps it.
 const OUTBID: u32 = 2;
 
+/// A new part with so many tasks for sale is sent twice. If it is lost, the robot has bid before the next heartbeat.
+const WORTH_A_COPY: usize = 4;
+
 /// With more robots and tasks than this a plan would keep the coordinator too long from what is urgent: bids have to do alone.
-const MOST: usize = 500;
+const MOST: usize = 2_500;
+/// The same for each robot, beyond one [`GROUP`]: long routes take longer to search.
+const MOST_PER_ROBOT: usize = 13;
 /// The time that a plan takes grows with the square of the robots and tasks, and so does the pause after it, from this number
-/// on.
+/// on. Beyond one [`GROUP`], both grow linearly.
 const FEW: usize = 100;
 
 /// The plan, and what of it was told.
@@ -50,11 +55,16 @@ pub(super) struct Advisor {
 }
 
 impl Advisor {
+    /// Whether a mostly new plan is being searched, and robots do not know their parts yet.
+    pub(super) fn is_drafting(&self) -> bool {
+        self.planner.is_draft()
+    }
+
     /// Plans anew, and tells each robot what it should do next.
     pub(super) fn advise(&mut self, fleet: &mut Fleet, cx: &mut Context<'_>) {
         fleet.replans = false;
         if !fleet.may_advise(cx.config) {
-            return;
+            return self.planner.stop_searching();
         }
         let now = cx.now.time;
         let bidders = fleet.advises_bidders(cx.config);
@@ -62,7 +72,8 @@ impl Advisor {
         if due && lasts {
             self.repeat_later(fleet, cx);
         }
-        let few = fleet.members.iter().count() + fleet.tasks.len() <= MOST;
+        let robots = fleet.members.len();
+        let few = robots + fleet.tasks.len() <= (robots * MOST_PER_ROBOT).clamp(GROUP, MOST);
         let advises = (bidders && few) || fleet.strategy == Strategy::Hybrid;
         let to_all = advises && fleet.may_award(now);
         let waits = match bidders {
@@ -74,7 +85,7 @@ impl Advisor {
             if bidders && !few {
                 take_back(told, cx);
             }
-            return;
+            return self.planner.stop_searching();
         }
         if waits {
             return;
@@ -83,9 +94,19 @@ impl Advisor {
         if bidders {
             self.leave_to_bids(&mut work, fleet);
             let size = (work.len() + work.robots.len()) as f64 / FEW as f64;
-            fleet.plans_from = now + cx.config.retry.mul_f64((size * size).max(1.0));
+            fleet.plans_from = now
+                + cx.config
+                    .retry
+                    .mul_f64((size * size.min(GROUP as f64 / FEW as f64)).max(1.0));
         }
         self.plan(&work, to_all, fleet, cx);
+        if self.planner.is_draft() {
+            self.held = work.held;
+            return fleet.timers.set(now + STEP, Timer::Advise);
+        }
+        if self.planner.is_unfinished() {
+            fleet.advise_soon(cx);
+        }
         for step in self.planner.moves(&work.held) {
             if let Move::Return(task, robot, epoch) = step {
                 fleet.call_back(task, robot, epoch, cx);
@@ -102,9 +123,16 @@ impl Advisor {
         for (robot, tasks) in parts {
             let again = !bidders || fleet.adrift.contains(robot);
             // Bids fit the plan only if robots know their part: they are told again until they have what is for sale.
-            let for_sale = bidders && tasks.iter().any(|task| !self.held.contains_key(task));
-            sells |= for_sale;
-            if due && (again || for_sale) || told.get(robot) != Some(tasks) {
+            let unsold = tasks
+                .iter()
+                .filter(|task| bidders && !self.held.contains_key(task))
+                .count();
+            let is_news = told.get(robot) != Some(tasks);
+            sells |= unsold > 0;
+            if due && (again || unsold > 0) || is_news {
+                tell(*robot, tasks.clone(), idle, cx);
+            }
+            if is_news && unsold >= WORTH_A_COPY {
                 tell(*robot, tasks.clone(), idle, cx);
             }
         }
@@ -164,7 +192,9 @@ impl Advisor {
         }
         let mut outdated = self.planner.is_outdated(work);
         for (task, holder) in &work.held {
-            outdated |= !self.had(*task, holder.robot) && self.planner.took(*task, holder.robot);
+            if !self.had(*task, holder.robot) && self.planner.took(*task, holder.robot) {
+                self.planner.stir([holder.robot]);
+            }
         }
         self.planner.forget_others(work);
         let barred = |(robot, tasks): &(RobotId, Vec<TaskId>)| {
@@ -172,8 +202,9 @@ impl Advisor {
             tasks.any(|task| fleet.is_barred(*task, *robot, cx.now.time))
         };
         outdated |= self.planner.parts().iter().any(barred);
-        outdated |= core::mem::take(&mut fleet.stirred);
-        if outdated {
+        self.planner.stir(core::mem::take(&mut fleet.stirred));
+        self.planner.stir(self.planner.newcomers(work));
+        if outdated || self.planner.is_unfinished() {
             self.planner.plan(work, to_all, fleet, cx);
         }
     }
@@ -242,7 +273,7 @@ impl Fleet {
         for (robot, tasks) in parts {
             for task in tasks {
                 if let Some(row) = self.tasks.get_mut(*task).filter(|row| row.lot().is_none()) {
-                    row.planned = Some(*robot);
+                    self.relists |= row.planned.replace(*robot) != Some(*robot);
                 }
             }
         }

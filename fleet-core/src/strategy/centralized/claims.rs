@@ -42,7 +42,9 @@ impl Coordinator {
             .timers
             .set(cx.now.time + cx.config.lease.guard(), Timer::Silent(robot));
         fleet.offer_unsold(cx);
-        fleet.plan_soon(cx);
+        fleet.plan_soon(robot, cx);
+        fleet.relists = true;
+        self.shortlists.start(fleet, cx);
     }
 
     pub(super) fn heartbeat(&mut self, from: RobotId, beat: &Heartbeat, cx: &mut Context<'_>) {

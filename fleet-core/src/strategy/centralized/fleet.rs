@@ -51,10 +51,12 @@ pub(super) struct Fleet {
     pub(super) adrift: BTreeSet<RobotId>,
     /// Whether a plan for the fleet has become out of date, and will be made anew soon.
     pub(super) replans: bool,
-    /// Whether robots have changed since tasks were last given by plan.
-    pub(super) stirred: bool,
+    /// The robots that have joined, or have run out of work, since the last plan.
+    pub(super) stirred: BTreeSet<RobotId>,
     /// When there may be another plan for robots that bid.
     pub(super) plans_from: Time,
+    /// Whether a shortlist may lack a task, or a robot its shortlist.
+    pub(super) relists: bool,
 }
 
 impl Fleet {
@@ -73,8 +75,9 @@ impl Fleet {
             decisions: VecDeque::new(),
             adrift: BTreeSet::new(),
             replans: false,
-            stirred: false,
+            stirred: BTreeSet::new(),
             plans_from: Time::ZERO,
+            relists: false,
         }
     }
 
@@ -129,6 +132,12 @@ impl Fleet {
     /// Whether a robot is there and takes tasks, silent for a moment or not.
     pub(super) fn takes_work(&self, robot: RobotId, member: &Member) -> bool {
         member.is_alive() && self.services.serves(robot) && member.activity() != Activity::Charging
+    }
+
+    /// The robots that [take work](Self::takes_work), in the order of their ids.
+    pub(super) fn working(&self) -> impl Iterator<Item = &Member> {
+        let members = self.members.iter();
+        members.filter_map(|(robot, member)| self.takes_work(robot, member).then_some(member))
     }
 
     /// The robots that are not asked for a task, and why: they lack an ability, or failed at it a while ago.

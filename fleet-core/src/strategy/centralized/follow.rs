@@ -198,7 +198,7 @@ impl Coordinator {
                 .get(owner)
                 .is_some_and(|member| member.holds.is_empty())
             {
-                fleet.plan_soon(cx);
+                fleet.plan_soon(owner, cx);
             }
         }
         tell(task, state, None, cx);

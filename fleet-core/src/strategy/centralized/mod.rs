@@ -12,6 +12,7 @@
 //! | task table | `tasks`, `queue`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
 //! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
 //! | planner | `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
 //! | inputs | `intake`, `orders`, `claims`, `recall` | what people, robots and other witnesses say |
@@ -21,6 +22,7 @@
 //! → `Awards::bids` → `close_answered` → `award` → `offer_to` → `send_award`.
 
 mod advise;
+mod audience;
 mod awards;
 mod choice;
 mod claims;
@@ -36,6 +38,7 @@ mod post;
 mod queue;
 mod recall;
 mod services;
+mod shortlists;
 mod tasks;
 mod team;
 mod team_award;
@@ -49,9 +52,10 @@ use advise::Advisor;
 use awards::Awards;
 use fleet::Fleet;
 pub use intake::SubmitError;
-use plan::Planner;
+use plan::{Planner, STEP};
 use recall::Recall;
 use services::Services;
+use shortlists::Shortlists;
 use timers::Timer;
 
 use crate::config::Config;
@@ -74,6 +78,7 @@ pub(crate) struct Coordinator {
     planner: Planner,
     /// What it would have robots do, where they bid or choose.
     advisor: Advisor,
+    shortlists: Shortlists,
     /// Work that was done twice, as far as it was told, until the task is forgotten.
     duplicates: BTreeSet<(TaskId, RobotId)>,
     /// What robots tell, if it began without the memory of a former start.
@@ -91,6 +96,7 @@ impl Coordinator {
             awards: Awards::new(boot, config.rule),
             planner: Planner::default(),
             advisor: Advisor::default(),
+            shortlists: Shortlists::default(),
             duplicates: BTreeSet::new(),
             recall: None,
         }
@@ -118,6 +124,7 @@ impl Coordinator {
         let sells = !strategy.robots_choose();
         (self.advisor, fleet.replans) = (Advisor::default(), false);
         fleet.timers.set(cx.now.time, Timer::Advise);
+        self.shortlists.start(fleet, cx);
         if sells != before.robots_choose() {
             return;
         }
@@ -211,6 +218,11 @@ impl Coordinator {
         self.fleet.post_ended(tasks);
     }
 
+    /// A node has missed its shortlist.
+    pub(crate) fn repeat_shortlist(&self, to: NodeId, cx: &mut Context<'_>) {
+        self.shortlists.send_again(to, &self.fleet, cx);
+    }
+
     /// What has changed of tasks since this was last asked.
     pub(crate) fn take_postings(&mut self) -> Vec<Posting> {
         self.fleet.take_postings()
@@ -240,7 +252,11 @@ impl Coordinator {
                 if fleet.replans && fleet.advises_bidders(cx.config) && cx.now.time >= fleet.plans_from {
                     self.advisor.advise(fleet, cx);
                 }
-                awards.lots.announce(fleet, cx);
+                // Bids fit the plan only if robots know their parts first.
+                match self.advisor.is_drafting() {
+                    true => fleet.timers.set(cx.now.time + STEP, Timer::Gather),
+                    false => awards.lots.announce(fleet, cx),
+                }
                 fleet.look_at_queue_again(cx);
             }
             Timer::Repeat { from, until } => awards.lots.repeat((from, until), fleet, cx),
@@ -260,6 +276,10 @@ impl Coordinator {
             Timer::Services => fleet.tell_services(cx),
             Timer::Halts => fleet.repeat_halts(cx),
             Timer::Advise => self.advisor.advise(fleet, cx),
+            Timer::Shortlists => {
+                let ready = !self.is_recalling();
+                self.shortlists.tick(ready, &mut self.fleet, cx);
+            }
             Timer::Team(task) => fleet.see_team(task, cx),
         }
     }

@@ -33,8 +33,14 @@ use crate::time::Time;
 const NEW: usize = 20;
 /// A plan for few tasks is as good after so many rounds for each of them.
 const MOST_ROUNDS: u64 = 10;
-/// So many tasks are searched together.
-const GROUP: usize = 1_000;
+/// So many visits are searched together. A larger plan is searched in steps, one group of near robots in each.
+pub(super) const GROUP: usize = 500;
+/// The size of these groups where a large plan is only mended.
+const SMALL_GROUP: usize = 150;
+/// One step adds so many new tasks for each robot at most, or one [`GROUP`].
+const NEW_PER_ROBOT: usize = 12;
+/// The pause between two steps. In it the coordinator answers heartbeats, so that no lease runs out.
+pub(super) const STEP: Duration = Duration::from_millis(20);
 /// A robot may always have so many tasks.
 const LEAST_ROOM: usize = 2;
 
@@ -88,9 +94,35 @@ impl Work {
 pub(super) struct Planner {
     /// The tasks of each robot, in order.
     parts: Vec<(RobotId, Vec<TaskId>)>,
+    /// The robots around which the search has yet to look.
+    unsearched: BTreeSet<RobotId>,
+    /// The robots that have yet to be searched before a mostly new plan is told.
+    draft: BTreeSet<RobotId>,
+    /// Where tasks are given by plan: the earliest time for the next step.
+    rests_until: Time,
 }
 
 impl Planner {
+    /// Whether the plan is mostly new, and too rough to be told yet.
+    pub(super) fn is_draft(&self) -> bool {
+        !self.draft.is_empty()
+    }
+
+    /// Whether further steps of search are to come.
+    pub(super) fn is_unfinished(&self) -> bool {
+        self.is_draft() || !self.unsearched.is_empty()
+    }
+
+    /// Drops the steps that are still to come.
+    pub(super) fn stop_searching(&mut self) {
+        (self.draft, self.unsearched) = Default::default();
+    }
+
+    /// The next steps are to search around these robots.
+    pub(super) fn stir(&mut self, robots: impl IntoIterator<Item = RobotId>) {
+        self.unsearched.extend(robots);
+    }
+
     pub(super) fn parts(&self) -> &[(RobotId, Vec<TaskId>)] {
         &self.parts
     }
@@ -103,16 +135,51 @@ impl Planner {
         }
     }
 
+    /// Returns the robots of `work` that the plan does not have.
+    pub(super) fn newcomers(&self, work: &Work) -> Vec<RobotId> {
+        let is_new = |robot: &RobotId| {
+            self.parts
+                .binary_search_by_key(robot, |(known, _)| *known)
+                .is_err()
+        };
+        work.robots.iter().copied().filter(is_new).collect()
+    }
+
     /// Whether robots have come or gone since, or there are new tasks.
     pub(super) fn is_outdated(&self, work: &Work) -> bool {
         let robots = self.parts.iter().map(|(robot, _)| robot);
-        !robots.eq(&work.robots) || self.new_of(work) > 0
+        !robots.eq(&work.robots) || self.new_of(&work.open) > 0
     }
 
-    /// How many open tasks were not planned before.
-    fn new_of(&self, work: &Work) -> usize {
-        let planned: BTreeSet<TaskId> = self.parts.iter().flat_map(|(_, tasks)| tasks).copied().collect();
-        work.open.iter().filter(|task| !planned.contains(task)).count()
+    fn planned(&self) -> BTreeSet<TaskId> {
+        self.parts.iter().flat_map(|(_, tasks)| tasks).copied().collect()
+    }
+
+    /// How many of `tasks` were not planned before.
+    fn new_of(&self, tasks: &[TaskId]) -> usize {
+        let planned = self.planned();
+        tasks.iter().filter(|task| !planned.contains(task)).count()
+    }
+
+    /// Returns the open tasks that the next plan has room and time for.
+    fn admit(&self, work: &Work, fleet: &Fleet, cx: &Context<'_>) -> Vec<TaskId> {
+        let is_for_later = |task: &TaskId| fleet.is_for_later(*task, cx.now.utc);
+        let most = work.robots.len() * work.room(cx.config);
+        // What robots have for later takes no room from what can begin now.
+        let for_now = work.held.keys().filter(|task| !is_for_later(task)).count();
+        let (mut room_now, mut room_later) =
+            (most.saturating_sub(for_now), most.saturating_sub(work.held.len()));
+        let (planned, mut room_new) = (self.planned(), GROUP.max(work.robots.len() * NEW_PER_ROBOT));
+        let admitted = work.open.iter().copied().filter(|task| {
+            let (later, new) = (is_for_later(task), !planned.contains(task));
+            let has_room = if later { room_later > 0 } else { room_now > 0 };
+            let fits = has_room && (!new || room_new > 0);
+            room_new -= usize::from(fits && new);
+            room_now -= usize::from(fits && !later);
+            room_later = room_later.saturating_sub(usize::from(fits));
+            fits
+        });
+        admitted.collect()
     }
 
     /// Plans anew where tasks are given by plan, and tells what follows.
@@ -124,19 +191,34 @@ impl Planner {
         if !fleet.may_award(now) || now < fleet.complete_from {
             return Vec::new(); // former leases may run, or robots are still joining
         }
+        // Many timers may ring close together. In a large fleet, each plan takes a while.
+        if now < self.rests_until {
+            fleet.timers.set(self.rests_until, Timer::Gather);
+            return Vec::new();
+        }
         let work = Work {
             robots: fleet.planned_robots(cx.config),
             held: fleet.held(&fleet.claimed(), |task| fleet.is_planned(task, cx.config)),
             open: fleet.open_by_plan(cx),
         };
-        // A task that was given back because it was planned for another robot is no reason to search again.
-        let changed = core::mem::take(&mut fleet.stirred) || self.new_of(&work) > 0;
-        let plan = self.plan(&work, changed, fleet, cx);
+        self.stir(core::mem::take(&mut fleet.stirred));
+        let plan = self.plan(&work, true, fleet, cx);
+        if self.is_draft() {
+            self.rests_until = now + STEP;
+            fleet.timers.set(self.rests_until, Timer::Gather);
+            return Vec::new();
+        }
+        if work.len() > GROUP {
+            self.rests_until = now + cx.config.retry;
+        }
+        if self.is_unfinished() {
+            fleet.timers.set(now + cx.config.retry, Timer::Gather);
+        }
         fleet.put_off(&plan, &work.held, cx);
         self.moves(&work.held)
     }
 
-    /// Plans anew; `searches` for something better, or only gives what is new to somebody.
+    /// Gives new tasks to robots. If it `searches`, it then takes one step of search where something has changed.
     pub(super) fn plan(
         &mut self,
         work: &Work,
@@ -144,49 +226,82 @@ impl Planner {
         fleet: &Fleet,
         cx: &mut Context<'_>,
     ) -> Replanner {
-        let new = self.new_of(work);
-        let mut plan = self.begin(work, fleet, cx);
-        plan.set_new(new * 2 > work.len());
-        let rounds = match searches {
-            true => (new / NEW).max(1) as u64,
-            false => 0,
-        };
-        let most = MOST_ROUNDS * work.len() as u64;
-        let rounds = (cx.config.limits.search * rounds).min(most);
-        plan.replan(cx.now.utc, &mut Rounds(rounds), cx.travel);
+        let open = self.admit(work, fleet, cx);
+        let new = self.new_of(&open);
+        if new * 2 > work.held.len() + open.len() && !self.is_draft() {
+            self.draft = work.robots.iter().copied().collect();
+        }
+        let mut plan = self.begin(work, &open, fleet, cx);
+        let changes = plan.replan(cx.now.utc, &mut Rounds(0), cx.travel);
+        self.stir(changes.iter().filter_map(|change| change.to));
+        if new > 0 && self.unsearched.is_empty() {
+            // The auction found no place for the new tasks, but the search may make one.
+            self.stir(work.robots.first().copied());
+        }
+        for robots in [&mut self.draft, &mut self.unsearched] {
+            robots.retain(|robot| searches && work.robots.binary_search(robot).is_ok());
+        }
+        self.search_step(&mut plan, new, work, cx);
         self.parts = plan.parts(usize::MAX);
         plan
     }
 
+    /// Searches one group of robots, after `new` tasks have come.
+    fn search_step(&mut self, plan: &mut Replanner, new: usize, work: &Work, cx: &mut Context<'_>) {
+        let Some(middle) = self.draft.first().or(self.unsearched.first()).copied() else {
+            return;
+        };
+        let (is_draft, search) = (self.is_draft(), cx.config.limits.search);
+        let rounds = |tasks: usize| {
+            let new = if is_draft { tasks } else { new };
+            search
+                .saturating_mul((new / NEW).max(1) as u64)
+                .min(MOST_ROUNDS * tasks as u64)
+        };
+        plan.set_new(is_draft);
+        let mut group = plan.search_around(middle, rounds, cx.travel);
+        if group.len() < work.robots.len() {
+            // Robots at the edge of the group have neighbours outside it, and get another turn.
+            group.truncate(group.len() * 3 / 4);
+        }
+        for robot in group.iter().chain([&middle]) {
+            self.draft.remove(robot);
+            self.unsearched.remove(robot);
+        }
+    }
+
     /// The plan to begin with: each task is where it was planned to be, or with the robot that has it.
-    fn begin(&self, work: &Work, fleet: &Fleet, cx: &mut Context<'_>) -> Replanner {
+    fn begin(&self, work: &Work, open: &[TaskId], fleet: &Fleet, cx: &mut Context<'_>) -> Replanner {
         let room = work.room(cx.config);
-        let mut plan = fleet.plan_without_tasks(work, cx);
+        let group = match self.is_draft() || work.len() <= GROUP {
+            true => GROUP,
+            false => SMALL_GROUP,
+        };
+        let mut plan = fleet.plan_without_tasks(work, group, cx);
         let mut has = BTreeMap::<RobotId, (usize, bool)>::new();
-        let mut for_now = 0;
         for (task, holder) in &work.held {
             let later = fleet.is_for_later(*task, cx.now.utc);
             let (tasks, yields) = has.entry(holder.robot).or_default();
             (*tasks, *yields) = (*tasks + 1, *yields || later);
-            for_now += usize::from(!later);
         }
+        // The average falls as work gets done. That is no reason to cut a planned route short, but a new robot is.
+        let stay: BTreeSet<&TaskId> = work.held.keys().chain(open).collect();
+        let kept = if self.newcomers(work).is_empty() {
+            &self.parts[..]
+        } else {
+            &[]
+        };
+        let length = |part: &[TaskId]| part.iter().filter(|task| stay.contains(task)).count();
+        let planned: BTreeMap<RobotId, usize> =
+            kept.iter().map(|(robot, part)| (*robot, length(part))).collect();
         for robot in &work.robots {
+            let room = room
+                .max(planned.get(robot).copied().unwrap_or(0))
+                .min(cx.config.limits.plan);
             let (tasks, yields) = has.get(robot).copied().unwrap_or_default();
             // What a robot has already it may keep, however few tasks are left. What it has for later makes room for more.
             plan.set_room(*robot, room.max(tasks + usize::from(yields)));
         }
-        let most = work.robots.len() * room;
-        // What robots have for later takes no room from what can begin now.
-        let (mut room_now, mut room_later) =
-            (most.saturating_sub(for_now), most.saturating_sub(work.held.len()));
-        let open = work.open.iter().filter(|task| {
-            let later = fleet.is_for_later(**task, cx.now.utc);
-            let fits = if later { room_later > 0 } else { room_now > 0 };
-            room_now -= usize::from(fits && !later);
-            room_later = room_later.saturating_sub(usize::from(fits));
-            fits
-        });
-        let open: Vec<&TaskId> = open.collect();
         for task in work.held.keys().chain(open) {
             let Some(record) = fleet.record(*task) else {
                 continue;
@@ -202,7 +317,7 @@ impl Planner {
             }
         }
         for (robot, tasks) in &self.parts {
-            tasks.iter().for_each(|task| plan.give(*task, *robot, cx.travel));
+            plan.give_route(tasks, *robot, cx.travel);
         }
         for (task, holder) in &work.held {
             plan.give(*task, holder.robot, cx.travel);
@@ -212,6 +327,10 @@ impl Planner {
 
     /// This robot took a task, whatever was planned. Whether it was planned for another one.
     pub(super) fn took(&mut self, task: TaskId, robot: RobotId) -> bool {
+        let own = self.parts.binary_search_by_key(&robot, |(known, _)| *known);
+        if own.is_ok_and(|place| self.parts[place].1.contains(&task)) {
+            return false;
+        }
         let mut changed = false;
         for (other, tasks) in &mut self.parts {
             let has = tasks.contains(&task);
@@ -257,13 +376,13 @@ impl Fleet {
         self.gives_by_plan(config) && !self.is_bound(task) && !self.tasks.get(task).is_some_and(by_bids)
     }
 
-    /// Robots have come, or have nothing left to do: perhaps there is a better plan.
-    pub(super) fn plan_soon(&mut self, cx: &Context<'_>) {
+    /// A robot has come, or has nothing left to do: perhaps there is a better plan.
+    pub(super) fn plan_soon(&mut self, robot: RobotId, cx: &Context<'_>) {
         if self.gives_by_plan(cx.config) {
-            self.stirred = true;
+            self.stirred.insert(robot);
             self.timers.set(cx.now.time + cx.config.gather, Timer::Gather);
         } else if self.advises_bidders(cx.config) {
-            self.stirred = true;
+            self.stirred.insert(robot);
             self.advise_soon(cx);
         }
     }
@@ -278,16 +397,14 @@ impl Fleet {
 
     /// The robots that take part in the plan.
     pub(super) fn planned_robots(&self, config: &Config) -> Vec<RobotId> {
-        let members = self.members.iter();
-        let robots = members.filter(|(robot, member)| self.takes_work(*robot, member));
-        let robots = robots.map(|(robot, _)| robot);
+        let robots = self.working().map(|member| member.robot().id());
         robots.take(config.limits.robots).collect()
     }
 
     /// The robots of a plan, with nothing to do yet.
-    fn plan_without_tasks(&self, work: &Work, cx: &mut Context<'_>) -> Replanner {
+    fn plan_without_tasks(&self, work: &Work, group: usize, cx: &mut Context<'_>) -> Replanner {
         let mut plan = Replanner::new(Replanning {
-            group: GROUP,
+            group,
             ..Replanning::new(cx.config.objective.breaking_ties())
         });
         let waiting = self.waiting_for_teams();

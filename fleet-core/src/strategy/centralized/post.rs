@@ -57,7 +57,7 @@ impl Fleet {
         }
     }
 
-    fn posting(&self, task: TaskId) -> Option<Posting> {
+    pub(super) fn posting(&self, task: TaskId) -> Option<Posting> {
         let record = self.record(task).filter(|record| record.state.is_accepted())?;
         let row = self.tasks.get(task);
         let team = record.task.team();

@@ -15,6 +15,7 @@ use crate::waiting::Obstacle;
 impl Fleet {
     /// Puts an open task on the list of the next announcement, together with its team.
     pub(super) fn offer(&mut self, task: TaskId, cx: &Context<'_>) {
+        self.relists = true;
         self.advise_soon(cx);
         for task in self.team_of(task).into_iter().chain([task]) {
             if !self.is_for_sale(task) || self.tasks.queue().contains_key(&task) {

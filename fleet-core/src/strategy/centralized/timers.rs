@@ -37,6 +37,8 @@ pub(super) enum Timer {
     Team(TaskId),
     /// Tell robots again to stand still, or to go on, that have not confirmed it.
     Halts,
+    /// Send the robots of a large fleet their shortlists.
+    Shortlists,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]

@@ -61,9 +61,7 @@ impl Distributed {
         idle: bool,
         cx: &mut Context<'_>,
     ) {
-        let quorum = cx.config.quorum();
-        let rank = |node: NodeId| quorum.all().iter().position(|witness| *witness == node);
-        let better = |(adviser, _): (NodeId, Time)| rank(adviser) < rank(from);
+        let better = |(adviser, _): (NodeId, Time)| cx.config.ranks_before(adviser, from);
         if self.cells.is_none() || self.advice.from.is_some_and(better) {
             return;
         }
@@ -73,7 +71,7 @@ impl Distributed {
             .copied()
             .filter(|task| self.board.get(*task).is_none());
         let unknown: Vec<TaskId> = unknown.collect();
-        if !unknown.is_empty() {
+        if !unknown.is_empty() && self.shortlist.is_none() {
             let question = Message::Compare(Compare::Content(unknown));
             cx.out.send(from, Class::Control, question);
         }

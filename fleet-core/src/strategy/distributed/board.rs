@@ -1,6 +1,6 @@
 //! The tasks that a node has heard of, and how they stand: what witnesses say, passed on from neighbour to neighbour.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::Hash;
@@ -184,6 +184,43 @@ impl Board {
             false if after && !posting.state.phase.is_terminal() => Heard::Ended,
             false => Heard::Known,
         }
+    }
+
+    /// Takes over how a task stands, even if that is less than was known. The content stays.
+    pub(super) fn replace(&mut self, posting: &Posting, now: Time, limit: usize) -> Heard {
+        if self.posting(posting.task, false).as_ref() == Some(posting) {
+            return Heard::Known;
+        }
+        let content = self.forget(posting.task).and_then(|post| post.content);
+        self.join(
+            &Posting {
+                content,
+                ..posting.clone()
+            },
+            now,
+            limit,
+        )
+    }
+
+    /// Forgets all live tasks but `tasks`, and returns the forgotten ones.
+    pub(super) fn keep_only(&mut self, tasks: &BTreeSet<TaskId>) -> Vec<TaskId> {
+        let others: Vec<TaskId> = self
+            .live(Scope::ALL)
+            .filter(|task| !tasks.contains(task))
+            .collect();
+        for task in &others {
+            self.forget(*task);
+        }
+        others
+    }
+
+    fn forget(&mut self, task: TaskId) -> Option<Post> {
+        self.sums.set::<()>(task, None);
+        let post = self.posts.remove(&task)?;
+        if post.has_ended() {
+            self.ended.retain(|(_, ended)| *ended != task);
+        }
+        Some(post)
     }
 
     /// A task has ended, nobody knows how any more. Whether that is news.

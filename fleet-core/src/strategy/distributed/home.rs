@@ -24,7 +24,10 @@ impl Distributed {
             return;
         }
         self.cells = cells.then(|| Cells::new(self.me, self.boot));
-        self.advice = Advice::expected(cx.now.time + cx.config.commit);
+        self.advice = match cells {
+            true => Advice::expected(cx.now.time + cx.config.commit),
+            false => Advice::default(),
+        };
         self.see_circle();
         self.next_sign = Time::ZERO;
         self.stir(cx);
@@ -54,7 +57,7 @@ impl Distributed {
     }
 
     pub(super) fn hear_of_cells(&mut self, from: NodeId, said: message::Cells, cx: &mut Context<'_>) {
-        let heard = self.is_heard_by_all(from);
+        let heard = said.beacons.is_empty() || self.is_heard_by_all(from);
         if let Some(cells) = &mut self.cells {
             cells.hear(from, said, heard, cx.now.time, cx.config.limits.robots);
         }
@@ -65,7 +68,6 @@ impl Distributed {
         if self.cells.is_none() {
             return;
         }
-        self.forget_old_advice(cx);
         let body = robot.map(|robot| self.body(robot, cx));
         let passes = self.passes(cx);
         let Some(cells) = &mut self.cells else { return };
@@ -159,6 +161,9 @@ impl Distributed {
     /// coordinator that may still think of some, and it is left to its cell.
     /// A robot that has nothing else to do takes what has been open for very long.
     pub(super) fn is_left_to_it(&self, task: &Task, cx: &mut Context<'_>) -> bool {
+        if self.shortlist.as_ref().is_some_and(|list| !list.has(task.id())) {
+            return false;
+        }
         let Some(cells) = &self.cells else { return true };
         if self.bidding.is_stray(task.id()) {
             return true;
@@ -171,7 +176,7 @@ impl Distributed {
                 let home = cells.home(id, place, cx);
                 home.is_none_or(|home| home == leader)
             }
-            (None, None) => !cells.circle().is_empty(),
+            (None, None) => self.shortlist.is_some() || !cells.circle().is_empty(),
         }
     }
 }

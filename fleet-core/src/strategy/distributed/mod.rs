@@ -9,6 +9,8 @@
 //!
 //! The hybrid strategy is the same in [cells]: robots choose together with those of their cell only, and each task is
 //! left to one cell. While a coordinator of all cells is heard, its [advice](advice) is followed instead.
+//!
+//! In a large fleet, a [shortlist] from the leading witness replaces the neighbours and the cell of each robot.
 
 mod advice;
 mod bid;
@@ -16,6 +18,7 @@ mod board;
 mod cells;
 mod home;
 mod neighbours;
+mod shortlist;
 mod talk;
 mod team;
 
@@ -27,6 +30,7 @@ use bid::Bidding;
 use board::{Board, Heard};
 use cells::Cells;
 use neighbours::Neighbours;
+use shortlist::Shortlist;
 
 use crate::allocate::consensus::{Consensus, Gossip};
 use crate::config::Config;
@@ -71,6 +75,8 @@ pub(crate) struct Distributed {
     /// Where robots choose in cells.
     cells: Option<Cells>,
     advice: Advice,
+    /// In a large fleet, while a leading witness is heard.
+    shortlist: Option<Shortlist>,
     /// Whether all robots choose, whether the one on this node does, and whether this node tells others of tasks.
     all_choose: bool,
     chooses: bool,
@@ -121,6 +127,7 @@ impl Distributed {
             floods: Gossip::new(),
             cells: None,
             advice: Advice::default(),
+            shortlist: None,
             all_choose: strategy.robots_choose(),
             chooses: strategy.robots_choose(),
             called: false,
@@ -178,6 +185,7 @@ impl Distributed {
         self.to_look_at.extend(self.board.iter().map(|(task, _)| task));
         self.tell(cx);
         self.leave_cell(cx);
+        self.shortlist = None;
         (self.next_sign, self.next_thought) = (Time::ZERO, Time::NEVER);
     }
 
@@ -200,14 +208,27 @@ impl Distributed {
         let now = cx.now.time;
         let mut robot = robot;
         if now >= self.next_sign {
-            self.look_around(robot.as_deref_mut(), cx);
-            self.give_sign(cx);
+            self.next_sign = now + cx.config.heartbeat;
+            self.forget_old_shortlist(cx);
+            self.forget_old_advice(cx);
+            self.board.tidy(now, cx.config.remember);
+            if self.shortlist.is_some() {
+                self.renew_bundles(cx);
+            } else {
+                self.look_around(robot.as_deref_mut(), cx);
+                self.give_sign(cx);
+            }
+            self.stir(cx);
         }
         if let Some(robot) = robot.as_deref_mut() {
             self.see_claims(robot, cx);
         }
         if now >= self.next_thought {
             self.next_thought = Time::NEVER;
+            if self.awaits_shortlist(cx) {
+                return;
+            }
+            self.ask_for_missing(cx);
             self.think(robot, cx);
             self.tell(cx);
         }
@@ -263,11 +284,9 @@ impl Distributed {
                 self.consensus.set_absent(node.robot(), absent);
             }
         }
-        self.board.tidy(now, cx.config.remember);
         if self.all_choose {
             self.doubt(cx);
         }
-        self.stir(cx);
     }
 
     /// Sees which tasks their owners do not seem to know of. Where a coordinator sells them, owners say nothing here.
@@ -311,7 +330,7 @@ impl Distributed {
 
     /// Whether this node chooses together with another one.
     fn is_together_with(&self, node: NodeId) -> bool {
-        self.cells.as_ref().is_none_or(|cells| cells.includes(node))
+        self.shortlist.is_some() || self.cells.as_ref().is_none_or(|cells| cells.includes(node))
     }
 
     /// Whether all neighbours hear `node` directly.
@@ -349,7 +368,6 @@ impl Distributed {
             true => cx.out.neighbours(Class::State, &sign),
             false => self.tell_the_circle(Class::State, sign, cx),
         }
-        self.next_sign = cx.now.time + cx.config.heartbeat;
         self.tell_again(cx);
     }
 
@@ -389,11 +407,18 @@ impl Distributed {
     /// Tells all neighbours what is new.
     fn tell(&mut self, cx: &mut Context<'_>) {
         let tasks = core::mem::take(&mut self.to_tell);
+        if self.shortlist.is_some() {
+            return self.tell_rivals(cx);
+        }
         let postings = tasks.into_iter();
         let postings = postings.filter_map(|(task, whole)| self.board.posting(task, whole));
         for tasks in talk::batches(postings, &cx.config.limits) {
-            cx.out
-                .neighbours(Class::Control, &Message::Tasks { tasks, scope: None });
+            let news = Message::Tasks { tasks, scope: None };
+            match self.all_choose || self.neighbours.are_many() {
+                true => cx.out.neighbours(Class::Control, &news),
+                // Only a few robots have lost the leader. All others would drop the news.
+                false => cx.out.send_each(self.neighbours.nodes(), Class::Control, news),
+            }
         }
         self.see_neighbours();
         let mut news = self.gossip.tell(&self.consensus);

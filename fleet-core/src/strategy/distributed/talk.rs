@@ -15,7 +15,7 @@ use crate::transport::Class;
 pub(super) fn batches(postings: impl Iterator<Item = Posting>, limits: &Limits) -> Vec<Vec<Posting>> {
     limits.batches(postings, |posting| {
         let content = posting.content.as_ref();
-        160 + content.map_or(0, |(task, _)| task.size_bound())
+        Posting::BYTES + content.map_or(0, |(task, _)| task.size_bound())
     })
 }
 
@@ -42,8 +42,20 @@ impl Distributed {
         if !self.takes_part() {
             return;
         }
+        let is_listed = self.shortlist.is_some();
         match message {
+            Message::Sign(sign) if sign.is_of_shortlist() => self.take_rivals(from, sign, cx),
+            Message::Tasks {
+                tasks,
+                scope: Some(Scope::SHORTLIST),
+            } => self.take_shortlist(from, &tasks, cx),
+            Message::Sign(sign) if is_listed => self.answer_sign(from, &sign, cx),
+            Message::Tasks { tasks, .. } if is_listed && !cx.config.is_witness(self.me) => {
+                self.take_contents(tasks, cx)
+            }
+            Message::Cells(_) if is_listed => {}
             Message::Sign(sign) => self.sign(from, sign, cx),
+            Message::Bundles(_) if self.awaits_shortlist(cx) => {}
             Message::Bundles(news) => self.bundles(from, &news, cx),
             Message::Tasks { tasks, scope } => self.tasks(from, &tasks, scope, cx),
             Message::Compare(compare) => self.compare(from, compare, cx),
@@ -109,14 +121,17 @@ impl Distributed {
             if !known && self.consensus.bundles().count() >= cx.config.limits.robots {
                 continue;
             }
-            // Its robot will be absent one day, though no sign of it was ever heard.
-            self.neighbours.note(
-                news.robot.node(),
-                news.boot,
-                0,
-                cx.now.time,
-                cx.config.limits.robots,
-            );
+            let (robot, now) = (news.robot, cx.now.time);
+            if let Some(list) = &mut self.shortlist {
+                list.hear_bundle(robot, now);
+                if robot.node() != self.me {
+                    self.consensus.set_absent(robot, false);
+                }
+            } else {
+                // The robot will be absent one day, though no sign of it was ever heard.
+                self.neighbours
+                    .note(robot.node(), news.boot, 0, now, cx.config.limits.robots);
+            }
             match self.gossip.learn(from, news, &mut self.consensus) {
                 Followed::Changed { .. } => changed = true,
                 Followed::Known => {}

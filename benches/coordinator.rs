@@ -1,0 +1,83 @@
+//! How long one call keeps the coordinator of a working fleet busy, while new tasks arrive.
+//!
+//! The fleet is simulated. Each robot has ten tasks from the start. Then one more task arrives in each half second. The
+//! longest call of the coordinator in that half second counts as its decision.
+
+use std::time::{Duration, Instant};
+
+use fleet_benches::{robot, task};
+use fleet_core::sim::{Arrivals, Happening, Observer, Setup, Sim};
+use fleet_core::travel::Euclidean;
+use fleet_core::{Config, NodeId, Scheduling, Strategy, Time};
+use rand::SeedableRng;
+use rand::rngs::Xoshiro256PlusPlus;
+
+const COORDINATOR: NodeId = NodeId::from_u128(1 << 64);
+/// By then the first tasks are awarded.
+const START: Duration = Duration::from_secs(5);
+const APART: Duration = Duration::from_millis(500);
+const ARRIVALS: u32 = 100;
+
+#[derive(Default)]
+struct Stopwatch {
+    entered: Option<Instant>,
+    longest: Duration,
+}
+
+impl Observer for Stopwatch {
+    fn observe(&mut self, _: Time, _: &Happening<'_>) {}
+
+    fn enter(&mut self, node: NodeId) {
+        self.entered = (node == COORDINATOR).then(Instant::now);
+    }
+
+    fn leave(&mut self, _: NodeId) {
+        if let Some(entered) = self.entered.take() {
+            self.longest = self.longest.max(entered.elapsed());
+        }
+    }
+}
+
+fn fleet(config: Config, size: u32) -> Sim {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(1);
+    let robots = (1..=size).map(|id| robot(id.into(), &mut rng)).collect();
+    let first = (0..10 * size).map(|_| Duration::ZERO);
+    let times = first.chain((0..ARRIVALS).map(|k| START + APART * k));
+    let tasks = times.zip(1..).map(|(at, id)| (at, task(id, &mut rng))).collect();
+    let setup = Setup::new(config, Box::new(Euclidean), robots, Arrivals::Timed(tasks));
+    Sim::new(setup).expect("the settings are valid")
+}
+
+/// Runs the fleet until `end`, and returns the longest call of the coordinator in milliseconds.
+fn longest_call(sim: &mut Sim, end: Duration) -> f64 {
+    let mut stopwatch = Stopwatch::default();
+    sim.run(Time::ZERO + end, &mut stopwatch);
+    stopwatch.longest.as_secs_f64() * 1e3
+}
+
+fn main() {
+    let is_test = std::env::args().any(|argument| argument == "--test");
+    let sizes: &[u32] = if is_test { &[5] } else { &[50, 200, 500] };
+    println!("milliseconds    robots  first plan    median      99 %");
+    for (name, strategy, scheduling) in [
+        ("auction-based", Strategy::Centralized, Scheduling::AuctionBased),
+        ("plan-based", Strategy::Centralized, Scheduling::PlanBased),
+        ("hybrid", Strategy::Hybrid, Scheduling::AuctionBased),
+    ] {
+        for size in sizes {
+            let config = Config {
+                strategy,
+                scheduling,
+                ..Config::new(COORDINATOR)
+            };
+            let mut sim = fleet(config, *size);
+            let first = longest_call(&mut sim, START);
+            let mut calls: Vec<f64> = (1..=ARRIVALS)
+                .map(|k| longest_call(&mut sim, START + APART * k))
+                .collect();
+            calls.sort_by(f64::total_cmp);
+            let [median, most] = [50, 99].map(|percent| calls[calls.len() * percent / 100 - 1]);
+            println!("{name:<15} {size:>6} {first:>11.1} {median:>9.1} {most:>9.1}");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! The search of a large plan, one group of neighbouring robots at a time.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::{Replanner, unable};
+use crate::allocate::improve::Cluster;
+use crate::allocate::search::Budget;
+use crate::ids::RobotId;
+use crate::schedule::Schedule;
+use crate::travel::{Travel, way};
+
+/// Rounds of search on one group of robots, if there are more.
+const ROUNDS: u64 = 1_000;
+
+impl Replanner {
+    /// Searches the group around the robot `middle`, and no other. `rounds` gives the budget for a group with so many
+    /// tasks. Returns the robots of the group, the nearest to `middle` first.
+    pub(crate) fn search_around<T: Travel + ?Sized>(
+        &mut self,
+        middle: RobotId,
+        rounds: impl Fn(usize) -> u64,
+        travel: &mut T,
+    ) -> Vec<RobotId> {
+        let Some(middle) = self.places.get(&middle) else {
+            return Vec::new();
+        };
+        let group = self.group_around(*middle, travel);
+        let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
+        let rounds = rounds(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
+        if rounds > 0 {
+            self.improve_group(&group, &mut |own| own as f64 / rounds as f64, travel);
+            self.disband(travel);
+        }
+        group.iter().map(|robot| self.seats[*robot].robot.id()).collect()
+    }
+
+    /// Searches one group of robots after the other, those first that were changed.
+    pub(super) fn search<T: Travel + ?Sized>(&mut self, budget: &mut dyn Budget, travel: &mut T) {
+        let whole = self.seats.iter().map(|seat| seat.schedule.len()).sum::<usize>() <= self.settings.group;
+        let most = if whole { u64::MAX } else { ROUNDS };
+        let (mut rounds, mut searched) = (0, 0);
+        while budget.spent(rounds) < 1.0 && searched < self.seats.len() {
+            let group = self.group(travel);
+            searched += group.len();
+            let before = rounds;
+            let mut spent = |own: u64| {
+                rounds = before + own;
+                budget
+                    .spent(rounds)
+                    .max(if whole { 0.0 } else { own as f64 / most as f64 })
+            };
+            self.improve_group(&group, &mut spent, travel);
+            rounds = rounds.max(before + 1);
+        }
+    }
+
+    /// Searches one group, and takes over a better plan for it.
+    fn improve_group<T: Travel + ?Sized>(
+        &mut self,
+        group: &[usize],
+        spent: &mut dyn FnMut(u64) -> f64,
+        travel: &mut T,
+    ) {
+        group.iter().for_each(|robot| self.seats[*robot].changed = false);
+        let Some(schedules) = self.search_group(group, spent, travel) else {
+            return;
+        };
+        let routed: BTreeSet<u32> = schedules.iter().flat_map(Schedule::keys).collect();
+        for (robot, schedule) in group.iter().zip(schedules) {
+            let before = core::mem::replace(&mut self.seats[*robot].schedule, schedule);
+            self.waiting.extend(before.keys());
+        }
+        self.waiting.retain(|key| !routed.contains(key));
+    }
+
+    fn search_group<T: Travel + ?Sized>(
+        &self,
+        group: &[usize],
+        spent: &mut dyn FnMut(u64) -> f64,
+        travel: &mut T,
+    ) -> Option<Vec<Schedule>> {
+        let able = |place: usize, key: u32| {
+            let (seat, known) = (&self.seats[group[place]], &self.tasks[&key]);
+            // What is of a team stays where it is: the others of it are elsewhere.
+            let stays = !known.bound || seat.schedule.keys().any(|own| own == key);
+            stays && unable(seat, known).is_none()
+        };
+        let waiting = self.open().into_iter().take(self.settings.group);
+        let cluster = Cluster {
+            schedules: group.iter().map(|robot| &self.seats[*robot].schedule).collect(),
+            waiting: waiting.map(|key| self.tasks[&key].job.clone()).collect(),
+            able: &able,
+            room: &|place| {
+                let seat = &self.seats[group[place]];
+                seat.room.max(seat.schedule.not_begun()) // teams may have made it more
+            },
+            objective: &self.settings.objective,
+            stay: &|key| {
+                if self.tasks[&key].settled {
+                    self.settings.stay
+                } else {
+                    0.0
+                }
+            },
+            seed: self.settings.seed,
+            warm: !self.is_new,
+        };
+        let mut budget = |rounds: u64| spent(rounds);
+        cluster.improve(&mut budget, travel)
+    }
+
+    /// A robot that was changed, or whose turn it is, and those nearest to it, with as many tasks as a group has.
+    fn group<T: Travel + ?Sized>(&mut self, travel: &mut T) -> Vec<usize> {
+        let count = self.seats.len();
+        let turns = (0..count).map(|k| (self.turn + k) % count);
+        let middle = turns
+            .clone()
+            .find(|robot| self.seats[*robot].changed)
+            .unwrap_or(self.turn % count);
+        self.turn = (middle + 1) % count;
+        self.group_around(middle, travel)
+    }
+
+    fn group_around<T: Travel + ?Sized>(&self, middle: usize, travel: &mut T) -> Vec<usize> {
+        let from = self.seats[middle].schedule.start().place;
+        let mut near: Vec<(f64, usize)> = Vec::with_capacity(self.seats.len());
+        for (robot, seat) in self.seats.iter().enumerate() {
+            let far = way(travel, from, seat.schedule.start().place).unwrap_or(f64::INFINITY);
+            near.push((if robot == middle { -1.0 } else { far }, robot));
+        }
+        near.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+        let mut tasks = 0;
+        let mut group = Vec::new();
+        for (_, robot) in near {
+            tasks += self.seats[robot].schedule.len();
+            if tasks > self.settings.group && group.len() > 1 {
+                break;
+            }
+            group.push(robot);
+        }
+        group
+    }
+}

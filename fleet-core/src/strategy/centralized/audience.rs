@@ -1,0 +1,209 @@
+//! Which robots of a large fleet are told of an open task: its audience.
+//!
+//! An audience begins with a few robots near the task. While the task stays open, idle robots are added, twice as many
+//! each time. So a task that only a distant robot can do reaches that robot in O(log robots) steps.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use ordered_float::OrderedFloat;
+
+use super::fleet::Fleet;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::{RobotId, TaskId};
+use crate::membership::Member;
+use crate::regime::Strategy;
+use crate::task::Task;
+use crate::time::Time;
+use crate::travel::way;
+
+/// The first size of an audience where bids decide.
+const BIDDERS: usize = 10;
+/// The first size of an audience where a plan decides. These robots stand in for the planned one.
+const SUBSTITUTES: usize = 2;
+/// Tasks that have an audience at a time, for each robot of the fleet. Further tasks wait.
+const TASKS_PER_ROBOT: usize = 12;
+/// One of so many of these tasks is chosen because it has waited, however urgent others are.
+const WAITED: usize = 4;
+/// An audience grows after so many times [`Config::commit`].
+const GROWTH: u32 = 2;
+/// After so many steps of growth, a task that no robot takes makes room for one that has waited.
+const STEPS_PER_TURN: u32 = 4;
+/// The most audiences that one robot is in.
+const MOST_PER_ROBOT: usize = 192;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Audience {
+    robots: Vec<RobotId>,
+    /// How often robots were added.
+    steps: u32,
+    /// When robots are added next.
+    grows: Time,
+}
+
+/// The audiences of all open tasks.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Audiences(BTreeMap<TaskId, Audience>);
+
+/// A robot that takes work, and the number of audiences that it is in.
+struct Listener<'a> {
+    member: &'a Member,
+    audiences: usize,
+}
+
+type Listeners<'a> = BTreeMap<RobotId, Listener<'a>>;
+
+impl Audiences {
+    /// Brings all audiences up to date and returns them, those of the most urgent tasks first. O(robots) for each
+    /// audience that is new or grows.
+    pub(super) fn update(&mut self, fleet: &Fleet, cx: &mut Context<'_>) -> Vec<(TaskId, &[RobotId])> {
+        let now = cx.now.time;
+        let mut listeners: Listeners<'_> = fleet
+            .working()
+            .map(|member| (member.robot().id(), Listener { member, audiences: 0 }))
+            .collect();
+        let shown = self.select(listeners.len() * TASKS_PER_ROBOT, fleet, cx);
+        // Substitutes take a task that they have known for long. So the planned robot has to know it first.
+        let grows = match fleet.strategy {
+            Strategy::Hybrid => now + cx.config.commit,
+            _ => now,
+        };
+        for task in &shown {
+            let audience = self.0.entry(*task).or_insert(Audience {
+                grows,
+                ..Audience::default()
+            });
+            let before = audience.robots.len();
+            audience.robots.retain(|robot| {
+                let listener = listeners.get_mut(robot);
+                let listener = listener.filter(|listener| listener.audiences < MOST_PER_ROBOT);
+                listener.map(|listener| listener.audiences += 1).is_some()
+            });
+            let is_deserted = before > 0 && audience.robots.is_empty();
+            if let Some(record) = fleet
+                .record(*task)
+                .filter(|_| is_deserted || now >= audience.grows)
+            {
+                audience.grow(&record.task, &mut listeners, fleet, cx);
+            }
+        }
+        let audience = |task| (task, &self.0[&task].robots[..]);
+        shown.into_iter().map(audience).collect()
+    }
+
+    /// Returns the open tasks that get an audience, `most` at most. The others lose theirs.
+    fn select(&mut self, most: usize, fleet: &Fleet, cx: &Context<'_>) -> Vec<TaskId> {
+        self.0.retain(|task, _| fleet.is_free(*task));
+        let turns = |task: &TaskId| self.0.get(task).map_or(0, |known| known.steps / STEPS_PER_TURN);
+        let mut open: Vec<TaskId> = fleet.tasks.ids().filter(|task| fleet.is_free(*task)).collect();
+        open.sort_by_cached_key(|task| {
+            let later = fleet.is_for_later(*task, cx.now.utc);
+            (later, Reverse(fleet.urgency(*task, cx)), turns(task))
+        });
+        if open.len() > most {
+            open[most - most / WAITED..].sort_by_cached_key(turns);
+            for task in open.split_off(most) {
+                if let Some(audience) = self.0.get_mut(&task) {
+                    (audience.robots, audience.grows) = (Vec::new(), Time::ZERO);
+                }
+            }
+        }
+        open
+    }
+}
+
+impl Audience {
+    /// Adds robots until enough of them have room in their plans. From the second step on, adds idle robots too.
+    fn grow(&mut self, task: &Task, listeners: &mut Listeners<'_>, fleet: &Fleet, cx: &mut Context<'_>) {
+        let (now, config) = (cx.now.time, cx.config);
+        let size = first_size(fleet.strategy, config) + task.team().len();
+        let has_room = |member: &Member| {
+            let mut holds = member.holds.iter();
+            holds.len() < config.limits.plan || holds.any(|held| fleet.is_for_later(*held, cx.now.utc))
+        };
+        let with_room = self
+            .robots
+            .iter()
+            .filter(|robot| has_room(listeners[robot].member));
+        let missing = size.saturating_sub(with_room.count());
+        let candidates: Vec<&Member> = listeners
+            .values()
+            .filter(|listener| listener.audiences < MOST_PER_ROBOT)
+            .map(|listener| listener.member)
+            .filter(|member| member.holds.is_empty() || (missing > 0 && has_room(member)))
+            .filter(|member| member.robot().lacks(task.needs()).is_none())
+            .filter(|member| !self.robots.contains(&member.robot().id()))
+            .collect();
+        let mut candidates = measure(&candidates, task, cx);
+        let barred = fleet.barred(task.id(), now);
+        candidates.retain(|candidate| !barred.contains(&candidate.robot));
+        // Near robots make short routes, and robots that are free soon make short waits.
+        let mut new = take_best(&mut candidates, missing / 2, |candidate| candidate.metres);
+        new.extend(take_best(&mut candidates, missing.div_ceil(2), |candidate| {
+            candidate.seconds
+        }));
+        if let Some(doublings) = self.steps.checked_sub(1) {
+            candidates.retain(|candidate| candidate.is_idle);
+            let more = size.saturating_mul(2_usize.saturating_pow(doublings));
+            new.extend(take_best(&mut candidates, more, |candidate| candidate.seconds));
+        }
+        for robot in &new {
+            listeners
+                .entry(*robot)
+                .and_modify(|listener| listener.audiences += 1);
+        }
+        self.robots.extend(new);
+        self.steps = self.steps.saturating_add(1);
+        self.grows = match self.robots.is_empty() {
+            true => now + config.heartbeat,
+            false => now + (config.commit * GROWTH).max(config.heartbeat),
+        };
+    }
+}
+
+fn first_size(strategy: Strategy, config: &Config) -> usize {
+    let size = match strategy {
+        Strategy::Hybrid => SUBSTITUTES,
+        _ => BIDDERS,
+    };
+    size.min(config.limits.invited)
+}
+
+/// A robot that could join an audience.
+struct Candidate {
+    robot: RobotId,
+    /// The way to the task from where the robot is, or from where its plan ends if that is shorter.
+    metres: f64,
+    /// The time until the robot could be at the task, after its plan.
+    seconds: f64,
+    is_idle: bool,
+}
+
+/// Returns those of `members` that have a way to `task`.
+fn measure(members: &[&Member], task: &Task, cx: &mut Context<'_>) -> Vec<Candidate> {
+    let first = task.stops()[0].place;
+    cx.travel.prepare(first);
+    let candidate = |member: &&Member| {
+        let (robot, (end, busy)) = (member.robot(), member.free(cx.now.time));
+        let from_end = way(cx.travel, end, first)?;
+        let from_here = way(cx.travel, robot.pose().place, first).unwrap_or(from_end);
+        Some(Candidate {
+            robot: robot.id(),
+            metres: from_here.min(from_end),
+            seconds: busy.as_secs_f64() + from_end / robot.speed(),
+            is_idle: member.holds.is_empty(),
+        })
+    };
+    members.iter().filter_map(candidate).collect()
+}
+
+/// Removes and returns the `count` candidates of the lowest `cost`.
+fn take_best(candidates: &mut Vec<Candidate>, count: usize, cost: fn(&Candidate) -> f64) -> Vec<RobotId> {
+    if count < candidates.len() {
+        candidates.select_nth_unstable_by_key(count, |one| (OrderedFloat(cost(one)), one.robot));
+    }
+    let best = candidates.drain(..count.min(candidates.len()));
+    best.map(|candidate| candidate.robot).collect()
+}

@@ -1,0 +1,218 @@
+//! In a large fleet of robots that choose for themselves, the leading witness sends each robot a shortlist.
+//!
+//! A shortlist has the tasks that the robot holds or is advised to do, and the open tasks whose
+//! [audience](super::audience) it is in. Robots whose shortlists share an open task are rivals. Each robot sends its
+//! bids only to its rivals. So the bytes for one task do not depend on the size of the fleet.
+//!
+//! The witness sends a list when it changes, and its digest and the rivals with each heartbeat.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use super::audience::Audiences;
+use super::fleet::Fleet;
+use super::timers::Timer;
+use crate::context::Context;
+use crate::ids::{NodeId, TaskId};
+use crate::ledger::fingerprint;
+use crate::message::{Message, Posting, Scope, Sign};
+use crate::regime::Strategy;
+use crate::time::Time;
+use crate::transport::Class;
+
+/// The most rivals of one robot. If robots that are no rivals claim the same task, the witnesses refuse one of them.
+const MOST_RIVALS: usize = 32;
+
+/// What one node was sent last.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Sent {
+    /// Ordered by task.
+    postings: Vec<Posting>,
+    digest: u64,
+    rivals: Vec<NodeId>,
+}
+
+impl Sent {
+    fn send_list(&self, to: NodeId, cx: &mut Context<'_>) {
+        let (tasks, scope) = (self.postings.clone(), Some(Scope::SHORTLIST));
+        cx.out.send(to, Class::Control, Message::Tasks { tasks, scope });
+    }
+
+    fn send_sign(&self, to: NodeId, fleet: &Fleet, cx: &mut Context<'_>) {
+        let sign = Sign::of_shortlist(fleet.witness.boot(), self.digest, self.rivals.clone());
+        cx.out.send(to, Class::State, Message::Sign(sign));
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Shortlists {
+    audiences: Audiences,
+    sent: BTreeMap<NodeId, Sent>,
+    /// When all nodes get their digests again.
+    next_round: Time,
+    /// Whether the timer is set.
+    runs: bool,
+}
+
+impl Shortlists {
+    /// Starts the timer if the fleet needs shortlists.
+    pub(super) fn start(&mut self, fleet: &mut Fleet, cx: &Context<'_>) {
+        if are_needed(fleet, cx) && !core::mem::replace(&mut self.runs, true) {
+            fleet.timers.set(cx.now.time, Timer::Shortlists);
+        }
+    }
+
+    /// Sends what is due. A witness that is not `ready` still learns tasks from the robots, which must not forget any.
+    pub(super) fn tick(&mut self, ready: bool, fleet: &mut Fleet, cx: &mut Context<'_>) {
+        let now = cx.now.time;
+        self.runs = are_needed(fleet, cx);
+        if self.runs {
+            let pause = cx.config.retry.min(cx.config.heartbeat);
+            fleet.timers.set(now + pause, Timer::Shortlists);
+        }
+        if !(self.runs && ready && fleet.leading) {
+            (self.audiences, self.sent) = Default::default();
+            return;
+        }
+        let is_round = now >= self.next_round;
+        if is_round {
+            self.next_round = now + cx.config.heartbeat;
+        }
+        if core::mem::take(&mut fleet.relists) || is_round {
+            let lists = self.draw_up(fleet, cx);
+            self.send_news(&lists, is_round, fleet, cx);
+        }
+    }
+
+    /// A node has missed its list or its sign.
+    pub(super) fn send_again(&self, to: NodeId, fleet: &Fleet, cx: &mut Context<'_>) {
+        if let Some(sent) = self.sent.get(&to) {
+            sent.send_list(to, cx);
+            sent.send_sign(to, fleet, cx);
+        }
+    }
+
+    fn draw_up(&mut self, fleet: &Fleet, cx: &mut Context<'_>) -> Lists {
+        let mut lists = Lists::new(fleet, cx);
+        for (task, robot) in fleet.claimed() {
+            lists.add(task, [robot.node()], fleet);
+        }
+        if fleet.strategy == Strategy::Hybrid {
+            for (task, row) in fleet.tasks.iter() {
+                lists.add(task, row.planned.map(|robot| robot.node()), fleet);
+            }
+        }
+        // While the fleet gathers, the first few robots would be the audience of all tasks.
+        if cx.now.time >= fleet.complete_from {
+            for (task, robots) in self.audiences.update(fleet, cx) {
+                lists.add(task, robots.iter().map(|robot| robot.node()), fleet);
+            }
+        }
+        lists
+    }
+
+    /// Sends the lists that have a new task to bid for. In a round, sends all digests, and all lists that changed.
+    fn send_news(&mut self, lists: &Lists, is_round: bool, fleet: &Fleet, cx: &mut Context<'_>) {
+        self.sent.retain(|node, _| lists.of_node.contains_key(node));
+        for (node, tasks) in &lists.of_node {
+            let listed: Vec<&Listed> = tasks.iter().map(|task| &lists.tasks[task]).collect();
+            let digest = listed.iter().map(|one| one.digest).fold(0, u64::wrapping_add);
+            let is_stranger = !self.sent.contains_key(node);
+            let sent = self.sent.entry(*node).or_default();
+            let is_news = |one: &&Listed| {
+                let place = sent
+                    .postings
+                    .binary_search_by_key(&one.posting.task, |old| old.task);
+                one.is_open && !place.is_ok_and(|place| sent.postings[place] == one.posting)
+            };
+            let differs = sent.digest != digest;
+            if !(is_round || is_stranger || (differs && listed.iter().any(is_news))) {
+                continue;
+            }
+            if differs {
+                sent.postings = listed.iter().map(|one| one.posting.clone()).collect();
+                sent.send_list(*node, cx);
+            }
+            (sent.digest, sent.rivals) = (digest, rivals(*node, &listed));
+            sent.send_sign(*node, fleet, cx);
+        }
+    }
+}
+
+/// Lost robots count too, so that a fleet near the limit does not change back and forth.
+fn are_needed(fleet: &Fleet, cx: &Context<'_>) -> bool {
+    fleet.strategy.robots_choose() && fleet.members.len() > cx.config.limits.invited
+}
+
+/// A task that is on some shortlists.
+struct Listed {
+    posting: Posting,
+    digest: u64,
+    is_open: bool,
+    readers: Vec<NodeId>,
+}
+
+/// The shortlists of all nodes, as they should be now.
+struct Lists {
+    of_node: BTreeMap<NodeId, BTreeSet<TaskId>>,
+    tasks: BTreeMap<TaskId, Listed>,
+    /// The most tasks of a list: it is sent in one frame.
+    longest: usize,
+}
+
+impl Lists {
+    /// Creates empty lists. Witnesses get one too, which stops them telling all robots of all tasks.
+    fn new(fleet: &Fleet, cx: &Context<'_>) -> Self {
+        let alive = fleet.members.iter().filter(|(_, member)| member.is_alive());
+        let witnesses = cx.config.witnesses.iter().chain(&cx.config.successors);
+        let nodes = alive.map(|(robot, _)| robot.node()).chain(witnesses.copied());
+        Lists {
+            of_node: nodes.map(|node| (node, BTreeSet::new())).collect(),
+            tasks: BTreeMap::new(),
+            longest: cx.config.limits.frame / Posting::BYTES,
+        }
+    }
+
+    /// Puts `task` and the rest of its team on the lists of `nodes`, as far as these have room.
+    fn add(&mut self, task: TaskId, nodes: impl IntoIterator<Item = NodeId> + Clone, fleet: &Fleet) {
+        for task in [task].into_iter().chain(fleet.team_of(task)) {
+            let Some(mut listed) = self.tasks.remove(&task).or_else(|| Listed::of(task, fleet)) else {
+                continue;
+            };
+            for node in nodes.clone() {
+                let list = self.of_node.get_mut(&node);
+                if list.is_some_and(|list| list.len() < self.longest && list.insert(task)) {
+                    listed.readers.push(node);
+                }
+            }
+            self.tasks.insert(task, listed);
+        }
+    }
+}
+
+impl Listed {
+    /// Returns `None` for a task that has ended or is not accepted.
+    fn of(task: TaskId, fleet: &Fleet) -> Option<Self> {
+        let mut posting = fleet.posting(task)?;
+        posting.content = None;
+        (!posting.state.phase.is_terminal()).then(|| Listed {
+            digest: fingerprint(&posting),
+            posting,
+            is_open: fleet.is_free(task),
+            readers: Vec::new(),
+        })
+    }
+}
+
+/// Returns the nodes that share the most open tasks with `node`.
+fn rivals(node: NodeId, list: &[&Listed]) -> Vec<NodeId> {
+    let open = list.iter().filter(|one| one.is_open);
+    // The first readers of a task are the nearest ones, and so the likely winners.
+    let readers = open.flat_map(|one| one.readers.iter().take(MOST_RIVALS));
+    let mut others: Vec<NodeId> = readers.copied().filter(|other| *other != node).collect();
+    others.sort_unstable();
+    let mut shares: Vec<&[NodeId]> = others.chunk_by(PartialEq::eq).collect();
+    shares.sort_by_key(|share| Reverse(share.len()));
+    shares.iter().take(MOST_RIVALS).map(|share| share[0]).collect()
+}
