@@ -6,6 +6,7 @@ mod start;
 mod trace;
 
 use alloc::collections::VecDeque;
+use alloc::vec::Vec;
 
 #[cfg(feature = "std")]
 pub use start::StartError;
@@ -21,6 +22,8 @@ use crate::travel::Travel;
 
 /// Frames handled in one [`step`](Driver::step) at most, so that a flood does not keep the application waiting.
 const FRAMES: usize = 1_024;
+/// So many frames share one sync of the journal. Their answers wait for it.
+const FRAMES_PER_SYNC: usize = 32;
 /// A journal longer than this, in bytes, may be worth writing anew.
 const LONG: u64 = 1 << 20;
 
@@ -154,14 +157,17 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     pub fn step(&mut self, now: Time, travel: &mut dyn Travel) {
         self.mend();
         self.flush();
-        for _ in 0..FRAMES {
+        for count in 1..=FRAMES {
             let Some(incoming) = self.transport.recv() else {
                 break;
             };
             self.node
                 .handle_frame(now, incoming.from, &incoming.frame, travel);
-            self.flush();
+            if count.is_multiple_of(FRAMES_PER_SYNC) {
+                self.flush();
+            }
         }
+        self.flush();
         if self.node.poll_timeout().is_some_and(|timeout| timeout <= now) {
             self.node.handle_timeout(now, travel);
             self.flush();
@@ -236,7 +242,10 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     }
 
     fn flush(&mut self) {
-        while let Some(output) = self.node.poll_output() {
+        let mut outputs: Vec<Output> = core::iter::from_fn(|| self.node.poll_output()).collect();
+        // Entries first, so that one sync covers all. To write early does no harm, but to speak early would.
+        outputs.sort_by_key(|output| !matches!(output, Output::Store(_)));
+        for output in outputs {
             match output {
                 Output::Store(entry) => self.append(&entry),
                 Output::Send(outgoing) if self.is_durable() => {

@@ -1,7 +1,7 @@
 //! A node with a journal: nothing is said before it is durable, and a node whose journal fails falls silent.
 
 use fleet_core::drive::{Driver, JournalFailure};
-use fleet_core::journal::{Journal, MemoryStorage};
+use fleet_core::journal::{Journal, MemoryStorage, Storage};
 use fleet_core::transport::{MemoryNetwork, MemoryTransport};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
@@ -149,4 +149,46 @@ fn a_robot_stands_still_when_told_though_its_journal_fails() {
     let told: Vec<Event> = std::iter::from_fn(|| robot.next_event()).collect();
     assert!(robot.journal_failure().is_some());
     assert_eq!(told, [Event::Halted]);
+}
+
+/// Stores nothing, and counts its syncs.
+struct Syncs(usize);
+
+impl Storage for Syncs {
+    type Error = std::convert::Infallible;
+
+    fn read(&mut self) -> Result<Vec<u8>, Self::Error> {
+        Ok(Vec::new())
+    }
+
+    fn append(&mut self, _: &[u8]) -> Result<(), Self::Error> {
+        Ok(())
+    }
+
+    fn sync(&mut self) -> Result<(), Self::Error> {
+        self.0 += 1;
+        Ok(())
+    }
+
+    fn replace(&mut self, _: &[u8]) -> Result<(), Self::Error> {
+        Ok(())
+    }
+}
+
+#[test]
+fn frames_that_arrive_together_share_a_sync() {
+    let network = MemoryNetwork::new();
+    let mut first = open(WITNESSES[0], MemoryStorage::new(), &network);
+    let (journal, kept) = Journal::open(Syncs(0)).unwrap();
+    let node = Node::coordinator(config(), WITNESSES[1], kept.boot).unwrap();
+    let mut second = Driver::with_journal(node, network.join(WITNESSES[1]), journal);
+    for k in 0..100 {
+        first.node_mut().submit(at(0), task(k), &mut Euclidean).unwrap();
+    }
+    first.step(at(0), &mut Euclidean);
+    second.step(at(0), &mut Euclidean);
+    first.step(at(1), &mut Euclidean);
+    assert_eq!(accepted(&mut first).len(), 100);
+    let syncs = second.into_journal().unwrap().into_storage().0;
+    assert!((1..10).contains(&syncs), "{syncs} syncs");
 }

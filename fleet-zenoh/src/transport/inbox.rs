@@ -83,11 +83,18 @@ impl Inbox {
 
     /// The next frames of the most urgent class, at most [`HANDFUL`]. Keys that were not seen before are added to
     /// `new_keys`.
+    ///
+    /// A full handful of `Control` is followed by one of `State`. Otherwise a burst of tasks would keep heartbeats
+    /// unread until all leases had run out.
     pub(super) fn take(&self, frames: &mut VecDeque<Incoming>, new_keys: &mut Vec<String>) {
         let mut state = self.lock();
         new_keys.append(&mut state.new_keys);
-        if let Some(queue) = state.queues.iter_mut().find(|queue| !queue.frames.is_empty()) {
-            frames.extend(iter::from_fn(|| queue.take()).take(HANDFUL));
+        let Some(rank) = state.queues.iter().position(|queue| !queue.frames.is_empty()) else {
+            return;
+        };
+        let is_burst = rank == quality::rank(Class::Control) && state.queues[rank].frames.len() >= HANDFUL;
+        for rank in iter::once(rank).chain(is_burst.then(|| quality::rank(Class::State))) {
+            frames.extend(iter::from_fn(|| state.queues[rank].take()).take(HANDFUL));
         }
     }
 
@@ -182,6 +189,14 @@ mod tests {
             all.extend(take(inbox, &mut Vec::new()));
         }
         all
+    }
+
+    #[test]
+    fn a_burst_of_control_frames_does_not_keep_heartbeats_waiting() {
+        let inbox = Inbox::new(Room::default());
+        (0..1_000).for_each(|_| inbox.put("key", Class::Control, incoming(0, 1)));
+        inbox.put("key", Class::State, incoming(1, 1));
+        assert_eq!(drain(&inbox).iter().position(|k| *k == 1), Some(HANDFUL));
     }
 
     #[test]
