@@ -90,6 +90,12 @@ pub fn run(args: &Args) -> Result<(), String> {
     if !(1..=500).contains(&robots) {
         return Err(format!("--size: must be from 1 to 500 robots, but is {robots}"));
     }
+    if args.common.map.is_some() {
+        return Err(
+            "--map: the demo draws its tasks on an open floor; give the map to `orchestrator` or `simulate`"
+                .into(),
+        );
+    }
     for (flag, is) in [("--service", args.service), ("--side", args.side)] {
         if !(0.0..=3600.0).contains(&is) {
             return Err(format!("{flag}: must be from 0 to 3600, but is {is}"));
