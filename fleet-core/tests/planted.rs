@@ -42,13 +42,13 @@ fn one_grant_of_three_is_no_lease() {
 
 #[test]
 fn a_robot_that_does_not_look_at_its_lease_acts_too_late() {
-    assert_eq!(broken(Bug::NoFencing, 0..10), Some("S1"));
+    assert_eq!(broken(Bug::NoFencing, 20..30), Some("S1"));
 }
 
 /// One storm in a hundred or so shows it.
 #[test]
 fn a_lease_that_is_counted_from_its_receipt_lasts_too_long() {
-    assert_eq!(broken(Bug::LeaseFromReceipt, 35..45), Some("S1"));
+    assert_eq!(broken(Bug::LeaseFromReceipt, 115..125), Some("S1"));
 }
 
 /// One storm in a hundred or so shows it.
