@@ -12,6 +12,9 @@ use crate::message::Forfeit;
 
 /// Rounds of search for a better order, for each task.
 const ROUNDS: u64 = 20;
+/// A round takes time with the square of the tasks. So a plan with more tasks than this gets fewer rounds, and takes no
+/// longer. Each new task continues the search.
+const LONG: u64 = 10;
 
 impl Agent {
     /// Looks for a better order of what has not begun, if it is not the same as before.
@@ -30,7 +33,8 @@ impl Agent {
             seed: 0,
             warm: true,
         };
-        let rounds = ROUNDS * self.schedule.not_begun() as u64;
+        let tasks = self.schedule.not_begun() as u64;
+        let rounds = (ROUNDS * tasks).min(ROUNDS * LONG.pow(3) / tasks.pow(2));
         let better = cluster.improve(&mut Rounds(rounds), cx.travel);
         if let Some(schedule) = better.and_then(|mut schedules| schedules.pop()) {
             self.schedule = schedule;
