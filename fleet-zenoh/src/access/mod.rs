@@ -21,6 +21,7 @@
 //! | `fleet/<fleet>/probe/<node>/<sender>/*` | [probes](crate::link), allowed like frames to one node |
 //! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `pause`, `resume`, `halt`, `list`, `status`, `explain` |
 //! | `fleet/<fleet>/news/<what>/<node>/*` | what a node reports to operators, observers and orchestrators |
+//! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
 //! | `fleet/<fleet>/map/<hash>/<piece>/<robot>` | a robot asks the orchestrators for a piece of their map |
 //! | `fleet/<fleet>/alive/<node>/*` | the liveliness token of a node |
 

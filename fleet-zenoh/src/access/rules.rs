@@ -85,9 +85,10 @@ const NODE: &[Grant] = &[
 const ROBOT: &[Grant] = &[
     from_it(SUBSCRIBE, &["robots/**", "near/**"]),
     to_it(PUT, &["robots/**", "near/**"]),
-    from_it(QUERY, &["map/*/*/{id}"]),
+    // All robots read the same map, so they share these rules.
+    from_it(QUERY, &["map/**"]),
     to_it(QUERYABLE, &["map/**"]),
-    to_it(REPLY, &["map/*/*/{id}"]),
+    to_it(REPLY, &["map/**"]),
 ];
 
 /// And an orchestrator.
