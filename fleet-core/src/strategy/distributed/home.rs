@@ -90,7 +90,7 @@ impl Distributed {
         let said = Message::Cells(cells.say(body));
         match cells.leader() {
             Some(leader) if !(to_all || relays) => cx.out.send(leader.node(), Class::State, said),
-            _ => cx.out.neighbours(Class::State, &said),
+            _ => self.tell_neighbours(Class::State, said, cx),
         }
     }
 

@@ -390,6 +390,15 @@ impl Distributed {
         }
     }
 
+    /// To all neighbours that choose for themselves.
+    fn tell_neighbours(&self, class: Class, message: Message, cx: &mut Context<'_>) {
+        match self.all_choose || self.neighbours.are_many() {
+            true => cx.out.neighbours(class, &message),
+            // Only a few robots have lost the leader. All others would drop the message.
+            false => cx.out.send_each(self.neighbours.nodes(), class, message),
+        }
+    }
+
     /// To all neighbours that choose together with this node.
     fn tell_the_circle(&self, class: Class, message: Message, cx: &mut Context<'_>) {
         let Some(cells) = &self.cells else {
@@ -413,12 +422,7 @@ impl Distributed {
         let postings = tasks.into_iter();
         let postings = postings.filter_map(|(task, whole)| self.board.posting(task, whole));
         for tasks in talk::batches(postings, &cx.config.limits) {
-            let news = Message::Tasks { tasks, scope: None };
-            match self.all_choose || self.neighbours.are_many() {
-                true => cx.out.neighbours(Class::Control, &news),
-                // Only a few robots have lost the leader. All others would drop the news.
-                false => cx.out.send_each(self.neighbours.nodes(), Class::Control, news),
-            }
+            self.tell_neighbours(Class::Control, Message::Tasks { tasks, scope: None }, cx);
         }
         self.see_neighbours();
         let mut news = self.gossip.tell(&self.consensus);
