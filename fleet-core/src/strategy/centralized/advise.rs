@@ -11,6 +11,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::ops::RangeInclusive;
 
 use super::fleet::{Fleet, ROLL_CALL};
 use super::plan::{GROUP, Holder, Move, Planner, STEP, Work};
@@ -35,8 +36,9 @@ const WORTH_A_COPY: usize = 4;
 
 /// With more robots and tasks than this a plan would keep the coordinator too long from what is urgent: bids have to do alone.
 const MOST: usize = 2_500;
-/// The same for each robot, beyond one [`GROUP`]: long routes take longer to search.
-const MOST_PER_ROBOT: usize = 13;
+/// Beyond one [`GROUP`], bidders get a plan only with so many tasks for each robot. With fewer, routes are too short to
+/// repay the search. With more, the search takes too long.
+const TASKS_PER_ROBOT: RangeInclusive<usize> = 4..=12;
 /// The time that a plan takes grows with the square of the robots and tasks, and so does the pause after it, from this number
 /// on. Beyond one [`GROUP`], both grow linearly.
 const FEW: usize = 100;
@@ -72,8 +74,7 @@ impl Advisor {
         if due && lasts {
             self.repeat_later(fleet, cx);
         }
-        let robots = fleet.members.len();
-        let few = robots + fleet.tasks.len() <= (robots * MOST_PER_ROBOT).clamp(GROUP, MOST);
+        let few = is_worth_a_plan(fleet.members.len(), fleet.tasks.len());
         let advises = (bidders && few) || fleet.strategy == Strategy::Hybrid;
         let to_all = advises && fleet.may_award(now);
         let waits = match bidders {
@@ -208,6 +209,12 @@ impl Advisor {
             self.planner.plan(work, to_all, fleet, cx);
         }
     }
+}
+
+/// Whether so many robots that bid for so many tasks get a plan.
+fn is_worth_a_plan(robots: usize, tasks: usize) -> bool {
+    let size = robots + tasks;
+    size <= GROUP || (size <= MOST && TASKS_PER_ROBOT.contains(&tasks.div_ceil(robots.max(1))))
 }
 
 /// Tells a robot its part of the plan, and whether some robot has nothing to do.
