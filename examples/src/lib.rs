@@ -7,4 +7,6 @@ pub mod readers;
 pub mod report;
 pub mod run;
 pub mod scenario;
+pub mod simulate;
+pub mod solve;
 pub mod warehouse;

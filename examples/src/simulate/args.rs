@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::program::{fading, seconds, topology};
+use crate::readers::Options;
+use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
+use crate::scenario::{Bundled, TaskKind};
 use clap::{Parser, ValueEnum};
 use fleet_core::sim::{Fading, Topology};
-use fleet_examples::program::{fading, seconds, topology};
-use fleet_examples::readers::Options;
-use fleet_examples::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
-use fleet_examples::scenario::{Bundled, TaskKind};
 
 const AFTER: &str = "\
 Examples:

@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
+use crate::report::{Fact, SummaryGroup};
+use crate::run::{Summary, clock, rows};
 use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
-use fleet_examples::report::{Fact, SummaryGroup};
-use fleet_examples::run::{Summary, clock, rows};
 
-use crate::args::Args;
+use super::args::Args;
 
 pub(crate) fn print(args: &Args, summary: &Summary) -> io::Result<()> {
     let mut out = io::stdout().lock();

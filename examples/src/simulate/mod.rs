@@ -10,21 +10,27 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::program::{check_writable, stop_on_signal};
+use crate::readers;
+use crate::report;
+use crate::run::{self, Choices, Recorder, Summary};
+use crate::scenario::{Reveal, Scenario, Site};
 use args::Args;
 use clap::Parser;
 use fleet_core::sim::Sim;
 use fleet_core::{Time, UtcTime};
-use fleet_examples::program::{check_writable, stop_on_signal};
-use fleet_examples::readers;
-use fleet_examples::report;
-use fleet_examples::run::{self, Choices, Recorder, Summary};
-use fleet_examples::scenario::{Reveal, Scenario, Site};
 use watch::{Progress, Watcher};
 
 /// How long a run of a pool of tasks lasts if nothing says otherwise, in seconds.
 const POOL_DURATION: u64 = 1000;
 
-fn main() -> ExitCode {
+/// The command line, for man pages and completions.
+pub fn command() -> clap::Command {
+    <Args as clap::CommandFactory>::command()
+}
+
+/// Runs the program with the arguments of this process.
+pub fn main() -> ExitCode {
     let args = Args::parse();
     match simulate(&args) {
         Ok(code) => code,

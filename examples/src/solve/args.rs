@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use crate::instances::{Format, Goal, Method};
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
-use fleet_examples::instances::{Format, Goal, Method};
 
 const AFTER: &str = "\
 Examples:

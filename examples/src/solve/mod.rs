@@ -9,18 +9,24 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
+use crate::instances::{Format, Instance, Table, check};
+use crate::program::stop_on_signal;
 use answer::Answer;
 use args::Args;
 use clap::Parser;
 use fleet_core::Invalid;
 use fleet_core::allocate::assignment;
 use fleet_core::allocate::search::best_of;
-use fleet_examples::instances::{Format, Instance, Table, check};
-use fleet_examples::program::stop_on_signal;
 
 type Error = Box<dyn std::error::Error>;
 
-fn main() -> ExitCode {
+/// The command line, for man pages and completions.
+pub fn command() -> clap::Command {
+    <Args as clap::CommandFactory>::command()
+}
+
+/// Runs the program with the arguments of this process.
+pub fn main() -> ExitCode {
     let args = Args::parse();
     let stop = match stop_on_signal() {
         Ok(stop) => stop,

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use crate::instances::{Checked, Goal, Instance, Table};
 use comfy_table::{CellAlignment, LineStyle, Table as Printed, TableStyle};
 use fleet_core::Invalid;
 use fleet_core::allocate::Assignment;
 use fleet_core::allocate::search::{Reason, Solution};
-use fleet_examples::instances::{Checked, Goal, Instance, Table};
 use serde::Serialize;
 
 /// What was found for one file.

@@ -5,10 +5,10 @@ use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use crate::run::{Recorder, Trace, clock};
+use crate::scenario::{Reveal, Scenario};
 use fleet_core::sim::{Happening, Observer, Sim};
 use fleet_core::{NodeId, Time};
-use fleet_examples::run::{Recorder, Trace, clock};
-use fleet_examples::scenario::{Reveal, Scenario};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 /// The recorder and, if asked for, a trace.

@@ -1,0 +1,5 @@
+//! `simulate`, built without Zenoh. The code is in `src/simulate`, so that the package `fleet-deploy` can install it too.
+
+fn main() -> std::process::ExitCode {
+    fleet_examples::simulate::main()
+}
