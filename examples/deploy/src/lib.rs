@@ -24,6 +24,7 @@ pub mod names;
 pub mod node;
 pub mod orchestrator;
 mod out;
+pub mod realtime;
 pub mod reports;
 pub mod requests;
 pub mod robot;

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{Parser, Subcommand};
 use fleet_deploy::body::{Ros2, Simulated};
 use fleet_deploy::map::RobotMap;
+use fleet_deploy::realtime::{RealTime, doctor};
 use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings};
 use fleet_deploy::{exit, robot, say, stop};
 
@@ -52,6 +53,18 @@ struct Args {
     with_parent: bool,
     #[command(flatten)]
     say: say::Options,
+    #[command(flatten)]
+    realtime: RealTime,
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// Check this machine for real-time work, and print the commands that mend it; changes nothing
+    ///
+    /// Run the doctor as the robot's user. Exit codes: 0 nothing to mend; 1 something to mend; 2 wrong input.
+    Doctor(doctor::Args),
 }
 
 fn place(text: &str) -> Result<[f64; 2], String> {
@@ -64,7 +77,10 @@ fn place(text: &str) -> Result<[f64; 2], String> {
 fn main() -> ExitCode {
     let args = Args::parse();
     say::choose(&args.say);
-    exit(run(&args))
+    match &args.command {
+        Some(Command::Doctor(options)) => doctor::run(options, &args.realtime),
+        None => exit(args.realtime.apply().and_then(|()| run(&args))),
+    }
 }
 
 fn run(args: &Args) -> Result<(), String> {

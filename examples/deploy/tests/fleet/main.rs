@@ -5,6 +5,8 @@ mod chaos;
 mod clocks;
 mod commands;
 mod demo;
+#[cfg(target_os = "linux")]
+mod doctor;
 mod drains;
 mod majority;
 mod maps;
@@ -13,6 +15,8 @@ mod orders;
 mod patterns;
 mod processes;
 mod python;
+#[cfg(target_os = "linux")]
+mod realtime;
 mod recorded;
 #[path = "../../../../fleet-zenoh/tests/loopback/relay.rs"]
 mod relay;
