@@ -21,6 +21,8 @@ mod settings;
 pub mod spool;
 #[cfg(feature = "tls")]
 mod tls;
+#[cfg(feature = "tls")]
+mod tls_fix;
 mod transport;
 
 #[cfg(feature = "tls")]
@@ -33,4 +35,6 @@ pub use runner::{Answer, AskError, Handle, PostError, Runner, StopError, Turn};
 pub use settings::{Mode, SettingsError, ZenohSettings};
 #[cfg(feature = "tls")]
 pub use tls::Tls;
+#[cfg(feature = "tls")]
+pub use tls_fix::has_tls_fix;
 pub use transport::{Counts, JoinError, Received, Room, Seat, ZenohTransport};

@@ -202,6 +202,10 @@ impl ZenohSettings {
         if self.mode == Mode::Client && self.connect.is_empty() && !self.multicast {
             return Err(SettingsError::Nobody);
         }
+        #[cfg(feature = "tls")]
+        if self.is_secure() {
+            crate::tls_fix::report_if_missing();
+        }
         loop {
             let opened = self.try_to_open()?;
             if opened.is_ok() || self.mode != Mode::Client || ends() {

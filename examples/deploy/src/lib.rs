@@ -7,6 +7,7 @@
 //! | `router` | passes on what programs say to each other that have no link |
 //! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
 //! | `demo` | all of them on one machine |
+//! | `simulate`, `solve` | the simulator and the planner of `fleet-examples` |
 
 #![forbid(unsafe_code)]
 
@@ -14,6 +15,7 @@ pub mod answers;
 pub mod ask;
 pub mod body;
 pub mod choices;
+pub mod cli;
 pub mod ctl;
 pub mod demo;
 mod folder;

@@ -16,7 +16,7 @@ struct Program {
 }
 
 fn main() -> ExitCode {
-    let args = Program::parse();
+    let args: Program = fleet_deploy::cli::parse("demo");
     say::choose(&args.say);
     exit(demo::run(&args.demo))
 }

@@ -2,11 +2,10 @@
 
 use std::process::ExitCode;
 
-use clap::Parser;
 use fleet_deploy::ctl::{Args, run};
 
 fn main() -> ExitCode {
-    match run(&Args::parse()) {
+    match run(&fleet_deploy::cli::parse::<Args>("fleetctl")) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             eprintln!("error: {failure}");

@@ -25,7 +25,7 @@ struct Args {
 }
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let args: Args = fleet_deploy::cli::parse("orchestrator");
     say::choose(&args.say);
     exit(run(&args))
 }

@@ -75,7 +75,7 @@ fn place(text: &str) -> Result<[f64; 2], String> {
 }
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let args: Args = fleet_deploy::cli::parse("robot");
     say::choose(&args.say);
     match &args.command {
         Some(Command::Doctor(options)) => doctor::run(options, &args.realtime),

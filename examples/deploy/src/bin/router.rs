@@ -20,7 +20,7 @@ struct Args {
 }
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let args: Args = fleet_deploy::cli::parse("router");
     say::choose(&args.say);
     exit(run(&args))
 }

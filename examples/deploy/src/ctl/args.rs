@@ -6,7 +6,6 @@ use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 use fleet_core::TaskId;
 
-use crate::out::outln;
 use crate::settings::Common;
 use crate::tasks::Format;
 
@@ -234,7 +233,5 @@ fn seconds(text: &str) -> Result<Duration, String> {
 }
 
 pub(super) fn completions(shell: Shell) {
-    let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Args::command(), "fleetctl", &mut script);
-    outln!("{}", String::from_utf8_lossy(&script));
+    crate::cli::print_completions(shell, Args::command());
 }

@@ -126,7 +126,7 @@ impl Children {
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         command.spawn().map_err(|error| {
             format!(
-                "{}: {error}: build it with cargo build -p fleet-deploy",
+                "{}: {error}: install all programs into one folder, or build them with cargo build -p fleet-deploy",
                 path.display()
             )
         })

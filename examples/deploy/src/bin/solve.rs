@@ -1,0 +1,8 @@
+//! `solve`, installed with the programs of a site.
+
+use fleet_examples::solve;
+
+fn main() -> std::process::ExitCode {
+    fleet_deploy::cli::matches(solve::command());
+    solve::main()
+}

@@ -1,0 +1,72 @@
+//! Gives the command line of each program `--completions` and `--man-pages`.
+
+use std::path::PathBuf;
+use std::{env, fs, process};
+
+use clap::{ArgMatches, Args, Command, FromArgMatches, Parser};
+use clap_complete::Shell;
+
+use crate::out::outln;
+
+// No doc comment: clap would take it for the description of the program.
+#[derive(Parser)]
+#[command(next_help_heading = "Installation")]
+struct Generate {
+    /// Print completions for a shell, and end
+    #[arg(long, value_name = "SHELL")]
+    completions: Option<Shell>,
+    /// Write the man pages into a folder, and end
+    #[arg(long, value_name = "FOLDER")]
+    man_pages: Option<PathBuf>,
+}
+
+/// Parses the arguments of the program `name`. Ends the process after help, completions, man pages or a mistake.
+pub fn parse<P: Parser>(name: &'static str) -> P {
+    FromArgMatches::from_arg_matches(&matches(P::command().name(name))).unwrap_or_else(|error| error.exit())
+}
+
+/// Like [`parse`], for a program that gives only its `Command`.
+pub fn matches(command: Command) -> ArgMatches {
+    let mut command = Generate::augment_args(command);
+    if !fleet_zenoh::has_tls_fix() {
+        command = command.version(concat!(
+            env!("CARGO_PKG_VERSION"),
+            " (lacks the fix for TLS links)"
+        ));
+    }
+    // These flags are parsed apart, so that they work without the arguments that the program requires.
+    let mut flags = env::args_os().skip(1).take_while(|arg| arg != "--");
+    if !flags.any(|arg| {
+        matches!(
+            arg.to_string_lossy().split('=').next(),
+            Some("--completions" | "--man-pages")
+        )
+    }) {
+        return command.get_matches();
+    }
+    if let Err(error) = Generate::parse().run(command) {
+        eprintln!("error: {error}");
+        process::exit(1);
+    }
+    process::exit(0)
+}
+
+impl Generate {
+    fn run(&self, command: Command) -> Result<(), String> {
+        if let Some(shell) = self.completions {
+            print_completions(shell, command.clone());
+        }
+        let Some(folder) = &self.man_pages else {
+            return Ok(());
+        };
+        fs::create_dir_all(folder)
+            .and_then(|()| clap_mangen::generate_to(command, folder))
+            .map_err(|error| format!("--man-pages {}: {error}", folder.display()))
+    }
+}
+
+pub(crate) fn print_completions(shell: Shell, mut command: Command) {
+    let (name, mut script) = (command.get_name().to_owned(), Vec::new());
+    clap_complete::generate(shell, &mut command, name, &mut script);
+    outln!("{}", String::from_utf8_lossy(&script));
+}
