@@ -1,0 +1,139 @@
+//! An HTTP server on a thread of its own, for programs that have no async runtime.
+
+use std::future::ready;
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
+use std::sync::Arc;
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
+
+use axum::Router;
+use hyper::server::conn::http1;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Semaphore, oneshot};
+use tokio::time::{sleep, timeout};
+
+/// Open connections at most. Further ones wait.
+const CONNECTIONS: usize = 256;
+/// How long a client may take for the handshake, and for the head of a request.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// Time before the next try when the system refuses a connection, for example for lack of file descriptors.
+const RETRY: Duration = Duration::from_millis(100);
+
+/// Reads `HOST:PORT`, or a port alone, which is one of the loopback interface.
+///
+/// # Errors
+/// If the text is neither, or the host is unknown.
+pub fn address(text: &str) -> Result<SocketAddr, String> {
+    if let Ok(port) = text.parse::<u16>() {
+        return Ok((Ipv4Addr::LOCALHOST, port).into());
+    }
+    let found = text.to_socket_addrs().ok();
+    found
+        .and_then(|addresses| addresses.min_by_key(SocketAddr::is_ipv6))
+        .ok_or_else(|| {
+            format!("'{text}' is no address: write a port, as 8080, or ADDRESS:PORT, as 0.0.0.0:8080")
+        })
+}
+
+/// A running server. Dropping it closes the port and all connections.
+#[derive(Debug)]
+pub struct Server {
+    address: SocketAddr,
+    running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
+}
+
+impl Server {
+    /// Serves `router` at `address`. All handlers share one thread, so they must not block.
+    ///
+    /// # Errors
+    /// If the program cannot listen there.
+    pub fn start(address: SocketAddr, router: Router) -> Result<Self, String> {
+        Self::spawn(address, router, |stream| ready(Ok(stream))).map_err(|error| explain(address, &error))
+    }
+
+    /// Like [`start`](Self::start), with HTTPS.
+    ///
+    /// # Errors
+    /// If the program cannot listen there.
+    #[cfg(feature = "tls")]
+    pub fn start_tls(
+        address: SocketAddr,
+        router: Router,
+        config: tokio_rustls::rustls::ServerConfig,
+    ) -> Result<Self, String> {
+        let acceptor = tokio_rustls::TlsAcceptor::from(Arc::new(config));
+        Self::spawn(address, router, move |stream| acceptor.accept(stream))
+            .map_err(|error| explain(address, &error))
+    }
+
+    /// Returns where the server listens, with the port that the system chose for port 0.
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    fn spawn<F, S>(
+        address: SocketAddr,
+        router: Router,
+        handshake: impl Fn(TcpStream) -> F + Send + 'static,
+    ) -> io::Result<Self>
+    where
+        F: Future<Output = io::Result<S>> + Send + 'static,
+        S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    {
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()?;
+        let listener = runtime.block_on(TcpListener::bind(address))?;
+        let address = listener.local_addr()?;
+        runtime.spawn(async move {
+            let room = Arc::new(Semaphore::new(CONNECTIONS));
+            while let Ok(permit) = room.clone().acquire_owned().await {
+                let Ok((stream, _)) = listener.accept().await else {
+                    sleep(RETRY).await;
+                    continue;
+                };
+                let _ = stream.set_nodelay(true); // only a matter of speed
+                let (stream, router) = (timeout(PATIENCE, handshake(stream)), router.clone());
+                tokio::spawn(async move {
+                    if let Ok(Ok(stream)) = stream.await {
+                        answer(stream, router).await;
+                    }
+                    drop(permit);
+                });
+            }
+        });
+        let (stop, stopped) = oneshot::channel();
+        let thread = thread::Builder::new().name("http".to_owned()).spawn(move || {
+            let _ = runtime.block_on(stopped);
+            runtime.shutdown_background();
+        })?;
+        let running = Some((stop, thread));
+        Ok(Server { address, running })
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        if let Some((stop, thread)) = self.running.take() {
+            drop(stop);
+            let _ = thread.join(); // a panic was reported when it happened
+        }
+    }
+}
+
+async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static, router: Router) {
+    let mut http = http1::Builder::new();
+    http.timer(TokioTimer::new()).header_read_timeout(PATIENCE);
+    // Clients go away at any time, which is no error of the program.
+    let _ = http
+        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router))
+        .await;
+}
+
+fn explain(address: SocketAddr, error: &io::Error) -> String {
+    format!("cannot listen on {address}: {error}: choose another address or port")
+}

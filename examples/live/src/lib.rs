@@ -1,0 +1,3 @@
+//! The HTTP server of the programs.
+
+pub mod http;
