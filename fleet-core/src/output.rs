@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 pub use crate::agreement::Difference;
+use crate::allocate::PlanRequest;
 use crate::bid::{Bid, Decline};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -213,6 +214,9 @@ pub enum Event {
         /// Why the task is open again. `None` if it is not open, or if this witness does not know the reason.
         reopened: Option<Reopened>,
     },
+    /// The coordinator wants a scheduler to search for a better plan. Only after
+    /// [`use_scheduler`](crate::Node::use_scheduler).
+    PlanRequested(Box<PlanRequest>),
 }
 
 /// Why a node is kept out of the fleet.

@@ -51,6 +51,8 @@ mod regimes;
 mod replicas;
 #[path = "node/restart.rs"]
 mod restart;
+#[path = "node/scheduler.rs"]
+mod scheduler;
 #[path = "node/shortlists.rs"]
 mod shortlists;
 #[path = "node/teams.rs"]

@@ -1,34 +1,31 @@
 //! A plan that is kept up while robots work.
 
+mod auction;
 mod groups;
 mod room;
+mod snapshot;
 mod team;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 use core::hash::{Hash, Hasher};
 
 use ordered_float::OrderedFloat;
 
-use super::auction::{Auction, Rule};
+pub(crate) use self::groups::Effort;
+pub(crate) use self::snapshot::{RobotInPlan, Routes, Snapshot, TaskInPlan};
 use super::search::Budget;
 use crate::bid::Decline;
 use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::load::Load;
-use crate::objective::{Cost, Objective};
+use crate::objective::Objective;
 use crate::robot::Robot;
 use crate::schedule::{Job, Schedule, Start};
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::UtcTime;
-use crate::travel::{Travel, way};
-
-/// An auction with more pairs of a robot and a task than this begins with a round among near robots.
-const MANY_PAIRS: usize = 50_000;
-/// So many robots bid for each task in that round.
-const NEAR_BIDDERS: usize = 12;
+use crate::travel::Travel;
 
 /// The settings of a [`Replanner`].
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -322,13 +319,14 @@ impl Replanner {
     }
 
     /// Gives a task to this robot, where it costs least, if the task waits and fits.
-    pub(crate) fn give<T: Travel + ?Sized>(&mut self, task: TaskId, robot: RobotId, travel: &mut T) {
+    fn give<T: Travel + ?Sized>(&mut self, task: TaskId, robot: RobotId, travel: &mut T) {
         let number = self.numbers.get(&task).copied();
         let Some(number) = number.filter(|number| self.waiting.contains(number)) else {
             return;
         };
         let known = &self.tasks[&number];
-        if known.barred.contains(&robot) {
+        let seat = self.places.get(&robot).map(|place| &self.seats[*place]);
+        if seat.is_none_or(|seat| unable(seat, known).is_some()) {
             return;
         }
         let job = known.job.clone();
@@ -343,12 +341,7 @@ impl Replanner {
 
     /// Gives tasks to this robot as [`give`](Self::give) does. Keeps their order if that is cheaper, and is sure to
     /// break no rule: cheapest insertion alone would lose what an earlier search has found.
-    pub(crate) fn give_route<T: Travel + ?Sized>(
-        &mut self,
-        tasks: &[TaskId],
-        robot: RobotId,
-        travel: &mut T,
-    ) {
+    fn give_route<T: Travel + ?Sized>(&mut self, tasks: &[TaskId], robot: RobotId, travel: &mut T) {
         tasks.iter().for_each(|task| self.give(*task, robot, travel));
         let Some(place) = self.places.get(&robot) else {
             return;
@@ -368,25 +361,6 @@ impl Replanner {
             && other.terms().total() < schedule.terms().total()
         {
             *schedule = other;
-        }
-    }
-
-    /// Whether the plan is mostly new, and not a good one that is only to be mended.
-    pub(crate) const fn set_new(&mut self, is_new: bool) {
-        self.is_new = is_new;
-    }
-
-    /// Whether the robot that has this task by the plan knows that it has it. If not, another one may get it as well.
-    pub(crate) fn set_settled(&mut self, task: TaskId, settled: bool) {
-        if let Some(known) = self.known(task) {
-            known.settled = settled;
-        }
-    }
-
-    /// Robots that are not to get a task, though they are able to do it.
-    pub(crate) fn set_barred(&mut self, task: TaskId, robots: BTreeSet<RobotId>) {
-        if let Some(known) = self.known(task) {
-            known.barred = robots;
         }
     }
 
@@ -433,11 +407,11 @@ impl Replanner {
         self.seats.iter().map(|seat| (&seat.robot, &seat.schedule))
     }
 
-    /// The first tasks of each robot, so many at most, in order.
-    pub(crate) fn parts(&self, most: usize) -> Vec<(RobotId, Vec<TaskId>)> {
+    /// Returns the tasks of each robot, in order.
+    pub(crate) fn routes(&self) -> Routes {
         let part = |schedule: &Schedule| {
             let tasks = schedule.keys().filter_map(|key| self.task(key));
-            tasks.map(Task::id).take(most).collect()
+            tasks.map(Task::id).collect()
         };
         let schedules = self.schedules();
         schedules
@@ -543,101 +517,6 @@ impl Replanner {
             known.is_some_and(|known| known.after.is_empty() && !known.bound)
         };
         self.waiting.iter().copied().filter(open).collect()
-    }
-
-    /// A sequential auction of all that is open.
-    fn auction_off<T: Travel + ?Sized>(&mut self, travel: &mut T) {
-        let mut open = self.open();
-        if open.len() * self.seats.len() > MANY_PAIRS {
-            // One urgency after the other, or less urgent tasks would take the room that distant urgent ones need.
-            let urgency = |key: &u32| self.tasks[key].job.urgency();
-            open.sort_by_key(|key| Reverse(urgency(key)));
-            let classes = open
-                .chunk_by(|a, b| urgency(a) == urgency(b))
-                .map(<[u32]>::to_vec);
-            for mut class in classes.collect::<Vec<_>>() {
-                self.auction_among(NEAR_BIDDERS, &class, travel);
-                class.retain(|key| self.waiting.contains(key));
-                self.auction_among(usize::MAX, &class, travel);
-            }
-        } else {
-            self.auction_among(usize::MAX, &open, travel);
-        }
-    }
-
-    /// Returns the `most` robots that start nearest to a task.
-    fn nearest<T: Travel + ?Sized>(&self, key: u32, most: usize, travel: &mut T) -> Vec<usize> {
-        if most >= self.seats.len() {
-            return (0..self.seats.len()).collect();
-        }
-        let first = self.tasks[&key].job.first();
-        let metres = |seat: &Seat| way(travel, seat.schedule.start().place, first).unwrap_or(f64::INFINITY);
-        let mut robots: Vec<_> = self.seats.iter().map(metres).map(OrderedFloat).zip(0..).collect();
-        robots.select_nth_unstable(most);
-        robots[..most].iter().map(|(_, robot)| *robot).collect()
-    }
-
-    /// A sequential auction of the tasks `keys`, each among so many `bidders`.
-    fn auction_among<T: Travel + ?Sized>(&mut self, bidders: usize, keys: &[u32], travel: &mut T) {
-        let mut auction = Auction::new(Rule::LowestBid);
-        let mut lots: BTreeMap<usize, u32> = BTreeMap::new();
-        let mut invited: Vec<Vec<(usize, u32)>> = alloc::vec![Vec::new(); self.seats.len()];
-        for key in keys {
-            let lot = auction.open(self.tasks[key].job.urgency());
-            lots.insert(lot, *key);
-            for robot in self.nearest(*key, bidders, travel) {
-                invited[robot].push((lot, *key));
-            }
-        }
-        for (robot, own) in invited.iter().enumerate() {
-            self.bid(robot, &mut auction, own, travel);
-        }
-        while let Some(award) = auction.next() {
-            let Some(key) = lots.remove(&award.lot) else { break };
-            let (seat, known) = (&mut self.seats[award.robot], &self.tasks[&key]);
-            let mut displaced = Vec::new();
-            if let Ok(quote) = seat.schedule.quote(&known.job, travel) {
-                displaced.clone_from(&quote.displaced);
-                seat.schedule.accept(&known.job, quote);
-                seat.changed = true;
-                self.waiting.remove(&key);
-            }
-            self.waiting.extend(&displaced);
-            invited[award.robot].retain(|(lot, key)| lots.get(lot) == Some(key));
-            self.bid(award.robot, &mut auction, &invited[award.robot], travel);
-            for key in displaced {
-                let lot = auction.open(self.tasks[&key].job.urgency());
-                lots.insert(lot, key);
-                for (robot, own) in invited.iter_mut().enumerate() {
-                    own.push((lot, key));
-                    self.bid(robot, &mut auction, &[(lot, key)], travel);
-                }
-            }
-        }
-    }
-
-    fn bid<T: Travel + ?Sized>(
-        &self,
-        robot: usize,
-        auction: &mut Auction,
-        lots: &[(usize, u32)],
-        travel: &mut T,
-    ) {
-        let seat = &self.seats[robot];
-        let has_room = seat.schedule.not_begun() < seat.room;
-        for (lot, key) in lots {
-            let known = &self.tasks[key];
-            let quote = match unable(seat, known) {
-                None if has_room => seat.schedule.quote(&known.job, travel).ok(),
-                _ => None,
-            };
-            auction.bid(
-                *lot,
-                robot,
-                quote.and_then(|quote| Cost::new(quote.terms.total())),
-            );
-        }
-        auction.renewed(robot);
     }
 }
 

@@ -99,6 +99,9 @@ impl<'a> Line<'a> {
             Event::Together(task) => Line::debug("the team is complete").task(*task).robot(me),
             Event::Charge { at } => Line::debug("go and charge").robot(me).detail(at),
             Event::Retreat { at } => Line::debug("go to a refuge").robot(me).detail(at),
+            Event::PlanRequested(request) => {
+                Line::debug("a scheduler is to search this plan").detail(request)
+            }
             Event::Halted => Line::warn("people ordered this robot to stand still").robot(me),
             Event::Resumed => Line::info("people ordered this robot to go on").robot(me),
             Event::Mode { before, now } => {

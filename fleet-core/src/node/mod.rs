@@ -23,6 +23,7 @@ mod mode;
 mod orders;
 mod regime;
 mod register;
+mod scheduler;
 pub(crate) mod turn;
 mod waiting;
 

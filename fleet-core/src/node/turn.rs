@@ -1,8 +1,10 @@
 //! One turn of a control loop: a node, with the time and the map that its commands need.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::{Node, Report, ReportError};
+use crate::allocate::PlanReply;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::Invalid;
@@ -176,6 +178,17 @@ impl Turn<'_> {
     /// does not know it. Ask the witness that leads, which knows most.
     pub fn why_waiting(&self, task: TaskId) -> Option<Waiting> {
         self.node.why_waiting(self.now, task)
+    }
+
+    /// Makes this witness leave the search for better plans to a scheduler that replies within `patience`, or search by
+    /// itself (`None`). See [`Node::use_scheduler`].
+    pub fn use_scheduler(&mut self, patience: Option<Duration>) {
+        self.node.use_scheduler(patience);
+    }
+
+    /// Gives this witness a scheduler's reply to [`Event::PlanRequested`](crate::Event::PlanRequested).
+    pub fn handle_plan(&mut self, reply: PlanReply) {
+        self.node.handle_plan(reply);
     }
 
     /// Returns whether this node is the witness that leads: the one that gives tasks to robots.

@@ -8,7 +8,7 @@ use fleet_core::message::{Compare, Message};
 use fleet_core::{Config, NodeId, Strategy};
 
 use crate::distributed::choosing;
-use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task};
+use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task, task_id};
 
 /// One witness, and robots in two places far from each other, so many in each, who do by themselves what they start.
 fn two_groups(robots: u128) -> Fleet {
@@ -154,4 +154,21 @@ fn a_robot_gives_back_what_the_coordinator_plans_for_one_that_has_come_nearer() 
     fleet.join(robot(2, 200.0), 1);
     fleet.wait(10.0, |fleet| fleet.owner(1) == Some(2));
     assert!(fleet.count("return") > 0);
+}
+
+#[test]
+fn tasks_that_no_robot_can_do_do_not_keep_others_out_of_the_plan() {
+    let mut fleet = two_groups(1);
+    fleet.run(5.0);
+    fleet.robot(1).take_tasks(false);
+    fleet.robot(2).take_tasks(false);
+    for k in 1..=100 {
+        let mut impossible = task(k, 5.0);
+        impossible.needs = serde_json::from_str(r#"["fly"]"#).unwrap();
+        fleet.submit(impossible);
+    }
+    fleet.submit(task(101, 5.0));
+    fleet.run(3.0);
+    let advises = |(_, message): &(_, Message)| matches!(message, Message::Advice { tasks, .. } if *tasks == [task_id(101)]);
+    assert!(fleet.said.iter().any(advises));
 }

@@ -3,6 +3,8 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
 use super::{Replanner, unable};
 use crate::allocate::improve::Cluster;
 use crate::allocate::search::Budget;
@@ -12,25 +14,55 @@ use crate::travel::{Travel, way};
 
 /// Rounds of search on one group of robots, if there are more.
 const ROUNDS: u64 = 1_000;
+/// The usual rounds of search are spent on a group for every so many new tasks, and at least once.
+const NEW: usize = 20;
+/// A plan for few tasks is as good after so many rounds for each of them.
+const MOST_ROUNDS: u64 = 10;
+
+/// How long one group of a coordinator's plan is searched.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Effort {
+    /// The usual number of rounds.
+    pub(crate) rounds: u64,
+    /// How many tasks have come since the last search.
+    pub(crate) new: usize,
+    /// Whether the plan is mostly new, so that all its tasks count as new.
+    pub(crate) is_draft: bool,
+    /// A factor on the result.
+    pub(crate) times: u64,
+}
+
+impl Effort {
+    fn rounds_for(self, tasks: usize) -> u64 {
+        let new = if self.is_draft { tasks } else { self.new };
+        let rounds = self.rounds.saturating_mul((new / NEW).max(1) as u64);
+        rounds.min(MOST_ROUNDS * tasks as u64) * self.times
+    }
+}
 
 impl Replanner {
-    /// Searches the group around the robot `middle`, and no other. `rounds` gives the budget for a group with so many
-    /// tasks. Returns the robots of the group, the nearest to `middle` first.
+    /// Searches the group around the robot `middle`, and no other. Returns the robots that need no further search,
+    /// which include `middle`.
     pub(crate) fn search_around<T: Travel + ?Sized>(
         &mut self,
         middle: RobotId,
-        rounds: impl Fn(usize) -> u64,
+        effort: Effort,
         travel: &mut T,
     ) -> Vec<RobotId> {
         let Some(middle) = self.places.get(&middle) else {
-            return Vec::new();
+            return alloc::vec![middle];
         };
-        let group = self.group_around(*middle, travel);
+        let mut group = self.group_around(*middle, travel);
         let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
-        let rounds = rounds(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
+        let rounds = effort.rounds_for(planned.sum::<usize>() + self.waiting.len().min(self.settings.group));
         if rounds > 0 {
+            self.is_new = effort.is_draft;
             self.improve_group(&group, &mut |own| own as f64 / rounds as f64, travel);
             self.disband(travel);
+        }
+        if group.len() < self.seats.len() {
+            // Robots at the edge of the group have neighbours outside it, and get another turn.
+            group.truncate((group.len() * 3 / 4).max(1));
         }
         group.iter().map(|robot| self.seats[*robot].robot.id()).collect()
     }

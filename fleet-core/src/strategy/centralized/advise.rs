@@ -15,6 +15,7 @@ use core::ops::RangeInclusive;
 
 use super::fleet::{Fleet, ROLL_CALL};
 use super::plan::{GROUP, Holder, Move, Planner, STEP, Work};
+use super::scheduler::robots_of;
 use super::tasks::Row;
 use super::timers::Timer;
 use crate::config::Config;
@@ -161,10 +162,7 @@ impl Advisor {
     /// Where bids give a task again to another robot than the plan, that robot keeps the task: robots know their costs
     /// better than the coordinator does.
     fn leave_to_bids(&mut self, work: &mut Work, fleet: &mut Fleet) {
-        let planned = self.planner.parts().iter();
-        let planned: BTreeMap<TaskId, RobotId> = planned
-            .flat_map(|(robot, tasks)| tasks.iter().map(|task| (*task, *robot)))
-            .collect();
+        let planned = robots_of(self.planner.parts());
         work.held.retain(|task, holder| {
             let (Some(row), Some(planned)) = (fleet.tasks.get_mut(*task), planned.get(task)) else {
                 return true;
@@ -205,7 +203,11 @@ impl Advisor {
         outdated |= self.planner.parts().iter().any(barred);
         self.planner.stir(core::mem::take(&mut fleet.stirred));
         self.planner.stir(self.planner.newcomers(work));
-        if outdated || self.planner.is_unfinished() {
+        let is_due = match self.planner.awaits_scheduler(fleet, cx.now.time) {
+            true => outdated && !self.planner.is_draft(),
+            false => outdated || self.planner.is_unfinished(),
+        };
+        if is_due {
             self.planner.plan(work, to_all, fleet, cx);
         }
     }

@@ -8,6 +8,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::post::Posts;
+use super::scheduler::Scheduler;
 use super::services::Services;
 use super::tasks::{Row, Tasks};
 use super::timers::{Timer, Timers};
@@ -37,6 +38,7 @@ pub(super) struct Fleet {
     pub(super) members: Members,
     pub(super) services: Services,
     pub(super) timers: Timers,
+    pub(super) scheduler: Scheduler,
     /// What robots that choose for themselves are told of tasks.
     pub(super) posts: Posts,
     pub(super) strategy: Strategy,
@@ -67,6 +69,7 @@ impl Fleet {
             members: Members::default(),
             services: Services::default(),
             timers: Timers::default(),
+            scheduler: Scheduler::default(),
             posts: Posts::default(),
             strategy,
             leading: false,

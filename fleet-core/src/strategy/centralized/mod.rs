@@ -11,7 +11,7 @@
 //! | knowledge | `fleet`, `team`, `services`, `post`, `waiting` | what is known of tasks, robots and orders |
 //! | task table | `tasks`, `queue`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
 //! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
-//! | planner | `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | planner | `scheduler`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
@@ -37,6 +37,7 @@ mod plan;
 mod post;
 mod queue;
 mod recall;
+mod scheduler;
 mod services;
 mod shortlists;
 mod tasks;
@@ -47,6 +48,7 @@ mod waiting;
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use advise::Advisor;
 use awards::Awards;
@@ -58,6 +60,7 @@ use services::Services;
 use shortlists::Shortlists;
 use timers::Timer;
 
+use crate::allocate::PlanReply;
 use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -151,6 +154,14 @@ impl Coordinator {
                     .set(now.time + deadline.since(now.utc), Timer::Deadline(task));
             }
         }
+    }
+
+    pub(crate) fn use_scheduler(&mut self, patience: Option<Duration>) {
+        self.fleet.scheduler.patience = patience;
+    }
+
+    pub(crate) fn handle_plan(&mut self, reply: PlanReply) {
+        self.fleet.scheduler.receive(reply);
     }
 
     pub(crate) fn record(&self, task: TaskId) -> Option<&TaskRecord> {

@@ -15,24 +15,21 @@ use core::cmp::Reverse;
 use core::time::Duration;
 
 use super::fleet::Fleet;
+use super::scheduler::{Pending, robots_of};
 use super::tasks::Row;
 use super::timers::Timer;
 use crate::allocate::search::Rounds;
-use crate::allocate::{Replanner, Replanning};
+use crate::allocate::{Effort, Replanner, RobotInPlan, Routes, Snapshot, TaskInPlan};
 use crate::config::{Config, Scheduling};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::membership::Member;
-use crate::schedule::Start;
+use crate::place::Place;
 use crate::task::Task;
-use crate::time::Time;
+use crate::time::{Time, UtcTime};
 
-/// The usual rounds of search are spent on a plan for every so many new tasks, and at least once.
-const NEW: usize = 20;
-/// A plan for few tasks is as good after so many rounds for each of them.
-const MOST_ROUNDS: u64 = 10;
 /// So many visits are searched together. A larger plan is searched in steps, one group of near robots in each.
 pub(super) const GROUP: usize = 500;
 /// The size of these groups where a large plan is only mended.
@@ -93,7 +90,11 @@ impl Work {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Planner {
     /// The tasks of each robot, in order.
-    parts: Vec<(RobotId, Vec<TaskId>)>,
+    parts: Routes,
+    /// Open tasks for which a plan had no place, with the time of the last attempt.
+    left_out: BTreeMap<TaskId, Time>,
+    /// The search that a scheduler is doing.
+    pending: Option<Pending>,
     /// The robots around which the search has yet to look.
     unsearched: BTreeSet<RobotId>,
     /// The robots that have yet to be searched before a mostly new plan is told.
@@ -110,12 +111,19 @@ impl Planner {
 
     /// Whether further steps of search are to come.
     pub(super) fn is_unfinished(&self) -> bool {
-        self.is_draft() || !self.unsearched.is_empty()
+        self.is_draft() || !self.unsearched.is_empty() || self.pending.is_some()
+    }
+
+    /// Whether a scheduler is searching this plan.
+    pub(super) fn awaits_scheduler(&self, fleet: &Fleet, now: Time) -> bool {
+        self.pending
+            .as_ref()
+            .is_some_and(|pending| fleet.scheduler.is_busy_with(pending, now))
     }
 
     /// Drops the steps that are still to come.
     pub(super) fn stop_searching(&mut self) {
-        (self.draft, self.unsearched) = Default::default();
+        (self.draft, self.unsearched, self.pending) = Default::default();
     }
 
     /// The next steps are to search around these robots.
@@ -145,33 +153,29 @@ impl Planner {
         work.robots.iter().copied().filter(is_new).collect()
     }
 
-    /// Whether robots have come or gone since, or there are new tasks.
+    /// Whether robots have come or gone since, or an open task has no robot.
     pub(super) fn is_outdated(&self, work: &Work) -> bool {
         let robots = self.parts.iter().map(|(robot, _)| robot);
-        !robots.eq(&work.robots) || self.new_of(&work.open) > 0
+        let planned = robots_of(&self.parts);
+        !robots.eq(&work.robots) || work.open.iter().any(|task| !planned.contains_key(task))
     }
 
-    fn planned(&self) -> BTreeSet<TaskId> {
-        self.parts.iter().flat_map(|(_, tasks)| tasks).copied().collect()
-    }
-
-    /// How many of `tasks` were not planned before.
-    fn new_of(&self, tasks: &[TaskId]) -> usize {
-        let planned = self.planned();
-        tasks.iter().filter(|task| !planned.contains(task)).count()
-    }
-
-    /// Returns the open tasks that the next plan has room and time for.
-    fn admit(&self, work: &Work, fleet: &Fleet, cx: &Context<'_>) -> Vec<TaskId> {
+    /// Returns the open tasks that the next plan has room and time for, and how many of them are new.
+    fn admit(&self, work: &Work, fleet: &Fleet, cx: &Context<'_>) -> (Vec<TaskId>, usize) {
         let is_for_later = |task: &TaskId| fleet.is_for_later(*task, cx.now.utc);
         let most = work.robots.len() * work.room(cx.config);
         // What robots have for later takes no room from what can begin now.
         let for_now = work.held.keys().filter(|task| !is_for_later(task)).count();
         let (mut room_now, mut room_later) =
             (most.saturating_sub(for_now), most.saturating_sub(work.held.len()));
-        let (planned, mut room_new) = (self.planned(), GROUP.max(work.robots.len() * NEW_PER_ROBOT));
+        let most_new = GROUP.max(work.robots.len() * NEW_PER_ROBOT);
+        let (planned, retried, mut room_new) = (robots_of(&self.parts), self.to_retry(), most_new);
         let admitted = work.open.iter().copied().filter(|task| {
-            let (later, new) = (is_for_later(task), !planned.contains(task));
+            // Tasks that no robot can do must not take the room of the tasks behind them.
+            if self.left_out.contains_key(task) {
+                return retried.contains(task);
+            }
+            let (later, new) = (is_for_later(task), !planned.contains_key(task));
             let has_room = if later { room_later > 0 } else { room_now > 0 };
             let fits = has_room && (!new || room_new > 0);
             room_new -= usize::from(fits && new);
@@ -179,7 +183,32 @@ impl Planner {
             room_later = room_later.saturating_sub(usize::from(fits));
             fits
         });
-        admitted.collect()
+        (admitted.collect(), most_new - room_new)
+    }
+
+    /// Returns one [`GROUP`] of the tasks that were left out. They take turns.
+    fn to_retry(&self) -> BTreeSet<TaskId> {
+        let mut tasks: Vec<_> = self
+            .left_out
+            .iter()
+            .map(|(task, tried)| (*tried, *task))
+            .collect();
+        tasks.sort_unstable();
+        tasks.into_iter().take(GROUP).map(|(_, task)| task).collect()
+    }
+
+    /// Notes which of the tasks that were `admitted` have no place in `plan`.
+    fn note_left_out(&mut self, plan: &Replanner, admitted: &[TaskId], work: &Work, now: Time) {
+        if !self.left_out.is_empty() {
+            let mut untried: BTreeSet<&TaskId> = work.open.iter().collect();
+            for task in admitted {
+                untried.remove(task);
+            }
+            self.left_out.retain(|task, _| untried.contains(task));
+        }
+        // A team is planned as a whole, so its tasks cannot take turns.
+        let alone = plan.waiting().filter(|task| task.team().is_empty());
+        self.left_out.extend(alone.map(|task| (task.id(), now)));
     }
 
     /// Plans anew where tasks are given by plan, and tells what follows.
@@ -190,6 +219,9 @@ impl Planner {
         }
         if !fleet.may_award(now) || now < fleet.complete_from {
             return Vec::new(); // former leases may run, or robots are still joining
+        }
+        if self.is_draft() && self.awaits_scheduler(fleet, now) && now >= self.rests_until {
+            self.rests_until = now + STEP;
         }
         // Many timers may ring close together. In a large fleet, each plan takes a while.
         if now < self.rests_until {
@@ -223,15 +255,23 @@ impl Planner {
         &mut self,
         work: &Work,
         searches: bool,
-        fleet: &Fleet,
+        fleet: &mut Fleet,
         cx: &mut Context<'_>,
     ) -> Replanner {
-        let open = self.admit(work, fleet, cx);
-        let new = self.new_of(&open);
-        if new * 2 > work.held.len() + open.len() && !self.is_draft() {
+        let was_draft = self.is_draft();
+        if let Some(pending) = self
+            .pending
+            .take_if(|pending| !fleet.scheduler.is_busy_with(pending, cx.now.time))
+        {
+            let unsearched = fleet.scheduler.finish(pending, &mut self.parts);
+            self.draft.retain(|robot| unsearched.contains(robot));
+            self.stir(unsearched);
+        }
+        let (open, new) = self.admit(work, fleet, cx);
+        if new * 2 > work.held.len() + open.len() && !was_draft {
             self.draft = work.robots.iter().copied().collect();
         }
-        let mut plan = self.begin(work, &open, fleet, cx);
+        let mut plan = self.snapshot(work, &open, fleet, cx).into_plan(cx.travel);
         let changes = plan.replan(cx.now.utc, &mut Rounds(0), cx.travel);
         self.stir(changes.iter().filter_map(|change| change.to));
         if new > 0 && self.unsearched.is_empty() {
@@ -241,43 +281,75 @@ impl Planner {
         for robots in [&mut self.draft, &mut self.unsearched] {
             robots.retain(|robot| searches && work.robots.binary_search(robot).is_ok());
         }
-        self.search_step(&mut plan, new, work, cx);
-        self.parts = plan.parts(usize::MAX);
+        let effort = Effort {
+            rounds: cx.config.limits.search,
+            new,
+            is_draft: self.is_draft(),
+            times: 1,
+        };
+        let has_scheduler = fleet.scheduler.patience.is_some();
+        if !has_scheduler {
+            self.search_step(&mut plan, effort, cx);
+        }
+        self.parts = plan.routes();
+        self.note_left_out(&plan, &open, work, cx.now.time);
+        if has_scheduler && self.pending.is_none() && self.is_unfinished() {
+            let snapshot = self.snapshot(work, &open, fleet, cx);
+            let unsearched = &core::mem::take(&mut self.unsearched) | &self.draft;
+            self.pending = Some(fleet.scheduler.request(snapshot, unsearched, effort, cx));
+        }
         plan
     }
 
-    /// Searches one group of robots, after `new` tasks have come.
-    fn search_step(&mut self, plan: &mut Replanner, new: usize, work: &Work, cx: &mut Context<'_>) {
+    /// Searches one group of robots.
+    fn search_step(&mut self, plan: &mut Replanner, effort: Effort, cx: &mut Context<'_>) {
         let Some(middle) = self.draft.first().or(self.unsearched.first()).copied() else {
             return;
         };
-        let (is_draft, search) = (self.is_draft(), cx.config.limits.search);
-        let rounds = |tasks: usize| {
-            let new = if is_draft { tasks } else { new };
-            search
-                .saturating_mul((new / NEW).max(1) as u64)
-                .min(MOST_ROUNDS * tasks as u64)
-        };
-        plan.set_new(is_draft);
-        let mut group = plan.search_around(middle, rounds, cx.travel);
-        if group.len() < work.robots.len() {
-            // Robots at the edge of the group have neighbours outside it, and get another turn.
-            group.truncate(group.len() * 3 / 4);
-        }
-        for robot in group.iter().chain([&middle]) {
-            self.draft.remove(robot);
-            self.unsearched.remove(robot);
+        for robot in plan.search_around(middle, effort, cx.travel) {
+            self.draft.remove(&robot);
+            self.unsearched.remove(&robot);
         }
     }
 
-    /// The plan to begin with: each task is where it was planned to be, or with the robot that has it.
-    fn begin(&self, work: &Work, open: &[TaskId], fleet: &Fleet, cx: &mut Context<'_>) -> Replanner {
+    /// Returns the present plan, with the held tasks and the `open` ones.
+    fn snapshot(&self, work: &Work, open: &[TaskId], fleet: &Fleet, cx: &mut Context<'_>) -> Snapshot {
+        let waiting = fleet.waiting_for_teams();
+        let robots = work.robots.iter().zip(self.rooms(work, open, fleet, cx));
+        let robots = robots.filter_map(|(robot, room)| {
+            let member = fleet.members.get(*robot)?;
+            Some(RobotInPlan {
+                robot: member.robot().clone(),
+                free: fleet.start_of(member, &work.held, cx),
+                waits_for_team: waiting.contains(robot),
+                room,
+            })
+        });
+        let robots = robots.collect();
+        let tasks = work.held.keys().chain(open).filter_map(|task| {
+            let record = fleet.record(*task)?;
+            Some(TaskInPlan {
+                task: record.task.clone(),
+                standing: cx.scheme.standing(&record.task, record.submitted, cx.now.utc),
+                bound: fleet.is_bound(*task),
+                holder: work.held.get(task).map(|holder| holder.robot),
+                barred: fleet.barred(*task, cx.now.time),
+            })
+        });
+        let is_mended = !self.is_draft() && work.len() > GROUP;
+        Snapshot {
+            now: cx.now.utc,
+            objective: cx.config.objective.breaking_ties(),
+            group: if is_mended { SMALL_GROUP } else { GROUP },
+            robots,
+            tasks: tasks.collect(),
+            routes: self.parts.clone(),
+        }
+    }
+
+    /// Returns how many tasks each robot of `work` may get.
+    fn rooms(&self, work: &Work, open: &[TaskId], fleet: &Fleet, cx: &Context<'_>) -> Vec<usize> {
         let room = work.room(cx.config);
-        let group = match self.is_draft() || work.len() <= GROUP {
-            true => GROUP,
-            false => SMALL_GROUP,
-        };
-        let mut plan = fleet.plan_without_tasks(work, group, cx);
         let mut has = BTreeMap::<RobotId, (usize, bool)>::new();
         for (task, holder) in &work.held {
             let later = fleet.is_for_later(*task, cx.now.utc);
@@ -294,35 +366,15 @@ impl Planner {
         let length = |part: &[TaskId]| part.iter().filter(|task| stay.contains(task)).count();
         let planned: BTreeMap<RobotId, usize> =
             kept.iter().map(|(robot, part)| (*robot, length(part))).collect();
-        for robot in &work.robots {
+        let room_of = |robot: &RobotId| {
             let room = room
                 .max(planned.get(robot).copied().unwrap_or(0))
                 .min(cx.config.limits.plan);
             let (tasks, yields) = has.get(robot).copied().unwrap_or_default();
             // What a robot has already it may keep, however few tasks are left. What it has for later makes room for more.
-            plan.set_room(*robot, room.max(tasks + usize::from(yields)));
-        }
-        for task in work.held.keys().chain(open) {
-            let Some(record) = fleet.record(*task) else {
-                continue;
-            };
-            let standing = cx.scheme.standing(&record.task, record.submitted, cx.now.utc);
-            if plan.submit((*record.task).clone(), standing, cx.travel).is_ok() {
-                record.task.after().iter().for_each(|before| plan.done(*before));
-                if !fleet.is_bound(*task) {
-                    plan.begun(*task);
-                }
-                plan.set_settled(*task, work.held.contains_key(task));
-                plan.set_barred(*task, fleet.barred(*task, cx.now.time));
-            }
-        }
-        for (robot, tasks) in &self.parts {
-            plan.give_route(tasks, *robot, cx.travel);
-        }
-        for (task, holder) in &work.held {
-            plan.give(*task, holder.robot, cx.travel);
-        }
-        plan
+            room.max(tasks + usize::from(yields))
+        };
+        work.robots.iter().map(room_of).collect()
     }
 
     /// This robot took a task, whatever was planned. Whether it was planned for another one.
@@ -401,25 +453,6 @@ impl Fleet {
         robots.take(config.limits.robots).collect()
     }
 
-    /// The robots of a plan, with nothing to do yet.
-    fn plan_without_tasks(&self, work: &Work, group: usize, cx: &mut Context<'_>) -> Replanner {
-        let mut plan = Replanner::new(Replanning {
-            group,
-            ..Replanning::new(cx.config.objective.breaking_ties())
-        });
-        let waiting = self.waiting_for_teams();
-        for robot in &work.robots {
-            let Some(member) = self.members.get(*robot) else {
-                continue;
-            };
-            if plan.join(member.robot().clone(), cx.now.utc).is_ok() {
-                plan.restart(*robot, self.start_of(member, &work.held, cx), cx.travel);
-                plan.set_waiting(*robot, waiting.contains(robot));
-            }
-        }
-        plan
-    }
-
     /// What the plan gives to no robot is offered again later.
     fn put_off(&mut self, plan: &Replanner, held: &BTreeMap<TaskId, Holder>, cx: &mut Context<'_>) {
         let left = plan.waiting().map(Task::id);
@@ -466,10 +499,15 @@ impl Fleet {
     }
 
     /// Where a robot will be when it is through with what is not to be planned.
-    fn start_of(&self, member: &Member, planned: &BTreeMap<TaskId, Holder>, cx: &mut Context<'_>) -> Start {
+    fn start_of(
+        &self,
+        member: &Member,
+        planned: &BTreeMap<TaskId, Holder>,
+        cx: &mut Context<'_>,
+    ) -> (Place, UtcTime) {
         if !member.holds.iter().any(|task| planned.contains_key(task)) {
             let (place, busy) = member.free(cx.now.time);
-            return Start::new(place, cx.now.utc + busy);
+            return (place, cx.now.utc + busy);
         }
         let (mut place, mut busy) = (member.robot().pose().place, 0.0);
         let speed = member.robot().speed();
@@ -490,6 +528,6 @@ impl Fleet {
             }
         }
         let busy = Duration::try_from_secs_f64(busy).unwrap_or(Duration::MAX); // a robot may say that it hardly moves
-        Start::new(place, cx.now.utc + busy)
+        (place, cx.now.utc + busy)
     }
 }

@@ -1,0 +1,96 @@
+//! A plan as plain data, from which a coordinator or a scheduler builds a [`Replanner`].
+
+use alloc::collections::BTreeSet;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Replanner, Replanning};
+use crate::ids::{RobotId, TaskId};
+use crate::objective::Objective;
+use crate::place::Place;
+use crate::robot::Robot;
+use crate::schedule::Start;
+use crate::standing::Standing;
+use crate::task::Task;
+use crate::time::UtcTime;
+use crate::travel::Travel;
+
+/// The tasks of each robot, in order.
+pub(crate) type Routes = Vec<(RobotId, Vec<TaskId>)>;
+
+/// The robots and tasks of a plan at one moment.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Snapshot {
+    pub(crate) now: UtcTime,
+    pub(crate) objective: Objective,
+    /// How many visits are searched together.
+    pub(crate) group: usize,
+    pub(crate) robots: Vec<RobotInPlan>,
+    pub(crate) tasks: Vec<TaskInPlan>,
+    /// The routes that were planned before.
+    pub(crate) routes: Routes,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct RobotInPlan {
+    pub(crate) robot: Robot,
+    /// Where and when the robot ends the work that is not part of this plan.
+    pub(crate) free: (Place, UtcTime),
+    pub(crate) waits_for_team: bool,
+    /// How many tasks the robot may get.
+    pub(crate) room: usize,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct TaskInPlan {
+    pub(crate) task: Arc<Task>,
+    pub(crate) standing: Standing,
+    /// Whether the task belongs to a team that has not begun.
+    pub(crate) bound: bool,
+    pub(crate) holder: Option<RobotId>,
+    /// The robots that failed at the task.
+    pub(crate) barred: BTreeSet<RobotId>,
+}
+
+impl Snapshot {
+    /// Builds the plan: each task is on its former route if it fits there, or else with its holder, or waits.
+    pub(crate) fn into_plan<T: Travel + ?Sized>(self, travel: &mut T) -> Replanner {
+        let mut plan = Replanner::new(Replanning {
+            group: self.group,
+            ..Replanning::new(self.objective)
+        });
+        for one in self.robots {
+            let (id, (place, at)) = (one.robot.id(), one.free);
+            if plan.join(one.robot, self.now).is_ok() {
+                plan.restart(id, Start::new(place, at), travel);
+                plan.set_waiting(id, one.waits_for_team);
+                plan.set_room(id, one.room);
+            }
+        }
+        let mut held = Vec::new();
+        for one in self.tasks {
+            let id = one.task.id();
+            if plan.submit((*one.task).clone(), one.standing, travel).is_err() {
+                continue;
+            }
+            if !one.bound {
+                plan.begun(id);
+            }
+            if let Some(known) = plan.known(id) {
+                // A coordinator plans a task only after its predecessors are done.
+                known.after.clear();
+                (known.settled, known.barred) = (one.holder.is_some(), one.barred);
+            }
+            held.extend(one.holder.map(|robot| (id, robot)));
+        }
+        for (robot, tasks) in &self.routes {
+            plan.give_route(tasks, *robot, travel);
+        }
+        for (task, robot) in held {
+            plan.give(task, robot, travel);
+        }
+        plan
+    }
+}

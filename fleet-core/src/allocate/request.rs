@@ -1,0 +1,128 @@
+//! The search for a better plan, as a request that another thread or machine can answer.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+use core::fmt;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::replan::{Effort, Routes, Snapshot};
+use super::search::{Budget, Rounds};
+use crate::ids::RobotId;
+use crate::invalid::{Invalid, Problem};
+use crate::travel::Travel;
+
+/// The first byte of an encoded request or reply.
+const FORMAT: u8 = 1;
+/// A scheduler renews no leases, so it can search this many times as long as a coordinator.
+const EXTRA_EFFORT: u64 = 4;
+
+/// A coordinator's plan, with everything that a scheduler needs to improve it except the map.
+///
+/// See [`Node::use_scheduler`](crate::Node::use_scheduler).
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PlanRequest {
+    pub(crate) number: u64,
+    pub(crate) snapshot: Snapshot,
+    /// The robots around which the plan has changed.
+    pub(crate) unsearched: BTreeSet<RobotId>,
+    pub(crate) effort: Effort,
+}
+
+/// A scheduler's answer to a [`PlanRequest`], for [`Node::handle_plan`](crate::Node::handle_plan).
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct PlanReply {
+    pub(crate) number: u64,
+    pub(crate) routes: Routes,
+    /// The robots for which the budget did not last.
+    pub(crate) unsearched: BTreeSet<RobotId>,
+}
+
+impl PlanRequest {
+    /// Searches for a better plan, one group of neighbouring robots after the other. `travel` must be the coordinator's
+    /// map.
+    ///
+    /// One round of `budget` is one group. The first group is always searched. The coordinator asks again for the groups
+    /// that are left.
+    pub fn solve<T: Travel + ?Sized>(self, budget: &mut dyn Budget, travel: &mut T) -> PlanReply {
+        let (now, mut unsearched) = (self.snapshot.now, self.unsearched);
+        let mut plan = self.snapshot.into_plan(travel);
+        plan.replan(now, &mut Rounds(0), travel);
+        let effort = Effort {
+            times: EXTRA_EFFORT,
+            ..self.effort
+        };
+        let mut groups = 0;
+        while let Some(middle) = unsearched.first().copied() {
+            for robot in plan.search_around(middle, effort, travel) {
+                unsearched.remove(&robot);
+            }
+            groups += 1;
+            if budget.spent(groups) >= 1.0 {
+                break;
+            }
+        }
+        PlanReply {
+            number: self.number,
+            routes: plan.routes(),
+            unsearched,
+        }
+    }
+
+    /// Returns the request as bytes, to send to another machine.
+    pub fn encode(&self) -> Vec<u8> {
+        encode(self)
+    }
+
+    /// Reads what [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    /// If the bytes are damaged, or have another version of the format.
+    pub fn decode(bytes: &[u8]) -> Result<Self, Invalid> {
+        let request: Self = decode("request", bytes)?;
+        request.snapshot.objective.check()?;
+        Ok(request)
+    }
+}
+
+/// Shows only the size, since events get logged and a request may have thousands of tasks.
+impl fmt::Debug for PlanRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PlanRequest")
+            .field("number", &self.number)
+            .field("robots", &self.snapshot.robots.len())
+            .field("tasks", &self.snapshot.tasks.len())
+            .finish_non_exhaustive()
+    }
+}
+
+impl PlanReply {
+    /// Returns the reply as bytes, to send to another machine.
+    pub fn encode(&self) -> Vec<u8> {
+        encode(self)
+    }
+
+    /// Reads what [`encode`](Self::encode) wrote.
+    ///
+    /// # Errors
+    /// If the bytes are damaged, or have another version of the format.
+    pub fn decode(bytes: &[u8]) -> Result<Self, Invalid> {
+        decode("reply", bytes)
+    }
+}
+
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, alloc::vec![FORMAT]).expect("plain data is serialisable")
+}
+
+fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T, Invalid> {
+    let problem = match bytes {
+        [FORMAT, body @ ..] => match postcard::take_from_bytes(body) {
+            Ok((value, [])) => return Ok(value),
+            _ => "is damaged",
+        },
+        _ => "has an unknown format: run the same release as coordinator and scheduler",
+    };
+    Err(Invalid::new(what, Problem::Other(problem)))
+}

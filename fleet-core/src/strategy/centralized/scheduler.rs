@@ -1,0 +1,106 @@
+//! The coordinator's side of a scheduler: one search at a time, done elsewhere and taken as advice.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crate::allocate::{Effort, PlanReply, PlanRequest, Routes, Snapshot};
+use crate::context::Context;
+use crate::ids::{RobotId, TaskId};
+use crate::output::Event;
+use crate::time::Time;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Scheduler {
+    /// How long a reply may take. `None` if the coordinator searches by itself.
+    pub(super) patience: Option<Duration>,
+    /// The number of the latest request.
+    number: u64,
+    reply: Option<PlanReply>,
+}
+
+/// A request that has gone out.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Pending {
+    deadline: Time,
+    unsearched: BTreeSet<RobotId>,
+    /// The tasks that the scheduler may move, each with the robot that it was planned for.
+    movable: BTreeMap<TaskId, Option<RobotId>>,
+}
+
+impl Scheduler {
+    pub(super) fn request(
+        &mut self,
+        snapshot: Snapshot,
+        unsearched: BTreeSet<RobotId>,
+        effort: Effort,
+        cx: &mut Context<'_>,
+    ) -> Pending {
+        (self.number, self.reply) = (self.number + 1, None);
+        let robots = robots_of(&snapshot.routes);
+        let alone = snapshot
+            .tasks
+            .iter()
+            .filter(|one| !one.bound)
+            .map(|one| one.task.id());
+        let pending = Pending {
+            deadline: cx.now.time + self.patience.unwrap_or_default(),
+            unsearched: unsearched.clone(),
+            movable: alone.map(|task| (task, robots.get(&task).copied())).collect(),
+        };
+        cx.out.event(Event::PlanRequested(Box::new(PlanRequest {
+            number: self.number,
+            snapshot,
+            unsearched,
+            effort,
+        })));
+        pending
+    }
+
+    pub(super) fn receive(&mut self, reply: PlanReply) {
+        if reply.number == self.number {
+            self.reply = Some(reply);
+        }
+    }
+
+    /// Whether the reply may still come.
+    pub(super) fn is_busy_with(&self, pending: &Pending, now: Time) -> bool {
+        self.patience.is_some() && self.reply.is_none() && now < pending.deadline
+    }
+
+    /// Ends a request: takes the reply into `routes`, or gives up on the scheduler. Returns the robots that have yet to
+    /// be searched.
+    pub(super) fn finish(&mut self, pending: Pending, routes: &mut Routes) -> BTreeSet<RobotId> {
+        // A reply without progress would keep a new plan from the robots for ever.
+        let has_progress = |reply: &PlanReply| !pending.unsearched.is_subset(&reply.unsearched);
+        let Some(reply) = self.reply.take().filter(has_progress) else {
+            self.patience = None;
+            return pending.unsearched;
+        };
+        merge(routes, reply.routes, &pending.movable);
+        &pending.unsearched & &reply.unsearched
+    }
+}
+
+/// Returns the robot of each planned task.
+pub(super) fn robots_of(routes: &[(RobotId, Vec<TaskId>)]) -> BTreeMap<TaskId, RobotId> {
+    let pairs = routes
+        .iter()
+        .flat_map(|(robot, tasks)| tasks.iter().map(|task| (*task, *robot)));
+    pairs.collect()
+}
+
+/// Takes `proposed` into `routes`. A task that has come or changed its robot during the search stays where it is now.
+fn merge(routes: &mut Routes, proposed: Routes, movable: &BTreeMap<TaskId, Option<RobotId>>) {
+    let current = robots_of(routes);
+    let is_unchanged = |task: &TaskId| movable.get(task) == Some(&current.get(task).copied());
+    let mut proposed: BTreeMap<RobotId, Vec<TaskId>> = proposed.into_iter().collect();
+    let mut placed = BTreeSet::new();
+    for (robot, tasks) in routes {
+        let mut route = proposed.remove(robot).unwrap_or_default();
+        route.retain(|task| is_unchanged(task) && placed.insert(*task));
+        route.extend(tasks.iter().filter(|task| !is_unchanged(task)));
+        *tasks = route;
+    }
+}
