@@ -5,6 +5,7 @@
 //! | `orchestrator` | coordinator and witness, one of the fleet's centre; answers what people ask |
 //! | `robot` | a robot's node, with a [body](body::Body) |
 //! | `router` | passes on what programs say to each other that have no link |
+//! | `scheduler` | searches for better plans, for the orchestrator that leads |
 //! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
 //! | `demo` | all of them on one machine |
 //! | `simulate`, `solve` | the simulator and the planner of `fleet-examples` |
@@ -33,6 +34,7 @@ pub mod robot;
 mod ros2;
 pub mod router;
 pub mod say;
+pub mod scheduler;
 pub mod settings;
 pub mod stop;
 pub mod tasks;

@@ -20,7 +20,7 @@ use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
 use crate::ros2::Topics;
 use crate::settings::{Settings, warn_of_missing_address};
-use crate::{names, node, say};
+use crate::{names, node, say, scheduler};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
@@ -80,6 +80,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let joined = Arc::new(AtomicU32::new(0));
     let join = joined.clone();
     let planner = Planner::new(map.as_ref());
+    let (plans, schedulers) = scheduler::client(&session, fleet, map::hash(map.as_ref()));
     let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
         if let Event::Joined { boot, .. } = event {
             join.store(boot, Ordering::Relaxed);
@@ -89,9 +90,11 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         }
         teller.tell(&event, turn);
         inbox.tell(&event, turn);
+        plans.tell(event);
     });
     let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
     let handle = runner.handle();
+    schedulers.start(handle.clone())?;
     let presence = Presence::hint(&session, fleet, handle.clone());
     let _presence = presence.map_err(|error| format!("link: {error}"))?;
     let (fleet, size) = (fleet.clone(), settings.size);

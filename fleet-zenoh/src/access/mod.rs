@@ -23,6 +23,7 @@
 //! | `fleet/<fleet>/news/<what>/<node>/*` | what a node reports to operators, observers and orchestrators |
 //! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
 //! | `fleet/<fleet>/map/<hash>/<piece>/<robot>` | a robot asks the orchestrators for a piece of their map |
+//! | `fleet/<fleet>/plan/<scheduler>/<verb>` | an orchestrator asks a scheduler for its `map`, or to `search` a plan |
 //! | `fleet/<fleet>/alive/<node>/*` | the liveliness token of a node |
 
 mod rules;

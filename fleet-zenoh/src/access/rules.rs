@@ -35,6 +35,7 @@ const QUERY: &[&str] = &["query"];
 const REPLY: &[&str] = &["reply"];
 const ANSWER: &[&str] = &["declare_queryable", "reply"];
 const QUERYABLE: &[&str] = &["declare_queryable"];
+const EXCHANGE: &[&str] = &["query", "declare_queryable", "reply"];
 const TOKEN: &[&str] = &["liveliness_token"];
 /// Asking who is alive.
 const WHO: &[&str] = &["declare_liveliness_subscriber", "liveliness_query"];
@@ -93,6 +94,9 @@ const ROBOT: &[Grant] = &[
 
 /// And an orchestrator.
 const ORCHESTRATOR: &[Grant] = &[
+    // Schedulers have this role too, so requests for plans go both ways.
+    from_it(EXCHANGE, &["plan/**"]),
+    to_it(EXCHANGE, &["plan/**"]),
     from_it(SUBSCRIBE, &["near/**", "news/**", "current/**"]),
     from_it(ANSWER, &["ask/**", "map/**"]),
     to_it(PUT, &["near/**", "news/**", "current/**"]),

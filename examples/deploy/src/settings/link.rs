@@ -122,6 +122,30 @@ impl Settings {
         Ok(settings)
     }
 
+    /// Returns the session of a scheduler, which has a certificate of the role orchestrator.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn session_of_scheduler(&self) -> Result<ZenohSettings, Wrong> {
+        if self.link.connect.is_empty() && !self.link.multicast {
+            let missing = "is missing: give --connect, or FLEET_CONNECT, with all orchestrators";
+            return Err(Wrong::new("link.connect", missing));
+        }
+        let tls = self.certificate()?;
+        if let Some(is) = tls
+            .as_ref()
+            .map(Tls::identity)
+            .filter(|is| is.role() != Role::Orchestrator)
+        {
+            let message = format!("has the certificate of {is}: fleetctl certs issue orchestrator scheduler");
+            return Err(Wrong::new("tls.folder", message));
+        }
+        let mut settings = self.link.zenoh(&self.link.connect, tls)?;
+        // A scheduler may share the settings file of an orchestrator, but not its port.
+        settings.listen.clear();
+        Ok(settings)
+    }
+
     /// The session of a router.
     ///
     /// # Errors

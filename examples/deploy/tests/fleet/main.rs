@@ -23,6 +23,7 @@ mod relay;
 mod reports;
 mod ros2;
 mod says;
+mod scheduler;
 mod secured;
 mod settings;
 mod site;

@@ -187,6 +187,7 @@ impl Fleet {
         let nodes = robots_named.iter().map(|name| ("robot", name.as_str(), ""));
         let others = [
             ("orchestrator", "orchestrator-1", "--host=127.0.0.1"),
+            ("orchestrator", "scheduler", ""),
             ("operator", "anna", ""),
             ("observer", "bob", ""),
         ];

@@ -1,0 +1,107 @@
+//! The task scheduler: a program that searches for better plans, for the orchestrator that leads.
+//!
+//! A scheduler keeps no state and grants nothing. It answers two queries below `fleet/<fleet>/plan/<scheduler>/`:
+//!
+//! | verb | payload | answer |
+//! |---|---|---|
+//! | `map` | none | the hash of the scheduler's map |
+//! | `search` | a [`PlanRequest`] | a [`PlanReply`](fleet_core::allocate::PlanReply) |
+
+mod client;
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+pub(crate) use client::client;
+use fleet_core::allocate::PlanRequest;
+use tracing::{debug, warn};
+use zenoh::Wait;
+use zenoh::handlers::RingChannel;
+use zenoh::query::Query;
+
+use crate::map::{self, Planner};
+use crate::settings::Settings;
+use crate::{node, say};
+
+/// Time between two looks at the flag.
+const LOOK: Duration = Duration::from_millis(50);
+/// After this time a search begins no further group of robots.
+const BUDGET: Duration = Duration::from_millis(400);
+/// How many queries may wait. Older ones are dropped.
+const QUEUE: usize = 16;
+
+/// Answers orchestrators until `stop`.
+///
+/// # Errors
+/// If the settings or the map are wrong, or the link cannot be opened or closed.
+pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
+    say::begin();
+    let map = map::open(settings)?;
+    map.iter().for_each(map::announce);
+    let session = settings.session_of_scheduler()?.open_unless(|| {
+        say::wait_for(&settings.link.connect);
+        stop.load(Ordering::Relaxed)
+    });
+    let session = session.map_err(|error| format!("link: {error}"))?;
+    let name = format!("{:016x}", node::process());
+    let mut scheduler = Scheduler {
+        key: format!("fleet/{}/plan/{name}", settings.fleet),
+        map: map::hash(map.as_ref()),
+        travel: Planner::new(map.as_ref()),
+        searches: 0,
+    };
+    let link = |error: zenoh::Error| format!("link: {error}");
+    let queries = session.declare_queryable(format!("{}/*", scheduler.key));
+    let queries = queries.with(RingChannel::new(QUEUE)).wait().map_err(link)?;
+    say::milestone(format_args!("scheduler: ready as {name}"));
+    while !stop.load(Ordering::Relaxed) {
+        // One thread answers both verbs, so no orchestrator chooses a scheduler whose search hangs.
+        if let Some(query) = queries.recv_timeout(LOOK).map_err(link)? {
+            scheduler.answer(&query);
+        }
+    }
+    session.close().wait().map_err(link)?;
+    say::milestone(format_args!(
+        "scheduler: stopped after {} searches",
+        scheduler.searches
+    ));
+    Ok(())
+}
+
+struct Scheduler {
+    key: String,
+    map: u64,
+    travel: Planner,
+    searches: u64,
+}
+
+impl Scheduler {
+    fn answer(&mut self, query: &Query) {
+        let verb = query.key_expr().rsplit('/').next().unwrap_or_default();
+        let answer = match (verb, query.payload()) {
+            ("map", _) => Ok(self.map.to_be_bytes().to_vec()),
+            ("search", Some(request)) => self.search(&request.to_bytes()),
+            _ => Err("a scheduler answers only `map`, and `search` with a request".to_owned()),
+        };
+        // If the answer is lost, the orchestrator searches by itself.
+        let _ = match answer {
+            Ok(bytes) => query.reply(format!("{}/{verb}", self.key), bytes).wait(),
+            Err(error) => {
+                warn!("scheduler: {error}");
+                query.reply_err(error).wait()
+            }
+        };
+    }
+
+    fn search(&mut self, request: &[u8]) -> Result<Vec<u8>, String> {
+        let request = PlanRequest::decode(request).map_err(|error| error.to_string())?;
+        let began = Instant::now();
+        let reply = request.solve(
+            &mut |_| began.elapsed().div_duration_f64(BUDGET),
+            &mut self.travel,
+        );
+        self.searches += 1;
+        debug!("scheduler: searched a plan in {:.0?}", began.elapsed());
+        Ok(reply.encode())
+    }
+}

@@ -1,0 +1,102 @@
+//! Schedulers beside an orchestrator: used, hung, killed, and set up wrongly.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{Receiver, channel};
+use std::{fs, thread};
+
+use serde_json::{Value, json};
+
+use crate::processes::{Fleet, Process, err, outside_of_fleets, until};
+
+fn scheduler(fleet: &Fleet, certificate: &str) -> Command {
+    let mut command = outside_of_fleets(Command::new(env!("CARGO_BIN_EXE_scheduler")));
+    command.arg("--config").arg(fleet.folder.join("fleet.toml"));
+    command.args(["--certs", &fleet.certs(certificate)]);
+    command
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped());
+    command
+}
+
+/// What the orchestrator says, line by line.
+struct Log(Receiver<String>);
+
+impl Log {
+    fn of(fleet: &mut Fleet) -> Self {
+        let stderr = fleet.orchestrator.as_mut().unwrap().0.stderr.take().unwrap();
+        let (sender, lines) = channel();
+        thread::spawn(move || {
+            BufReader::new(stderr)
+                .lines()
+                .map_while(Result::ok)
+                .try_for_each(|line| sender.send(line))
+        });
+        Log(lines)
+    }
+
+    #[track_caller]
+    fn wait_for(&self, text: &str) {
+        until(text, || self.0.try_iter().find(|line| line.contains(text)));
+    }
+}
+
+/// Submits the next ten tasks, and waits until all are done.
+#[track_caller]
+fn work(fleet: &Fleet, round: u64) {
+    let task = |k: u64| json!({ "id": format!("t{round}-{k}"), "stops": [{ "x": k * 7 % 10, "y": k }] });
+    let tasks: Value = (0..10).map(task).collect();
+    assert!(fleet.ctl_with(&["submit"], &tasks.to_string()).status.success());
+    until("all tasks are done", || {
+        (fleet.json(&["status"])[0]["tasks"]["done"] == round * 10).then_some(())
+    });
+}
+
+#[test]
+fn the_fleet_uses_a_scheduler_and_outlives_it() {
+    let mut fleet = Fleet::secured_with("scheduler", 2, "algorithm = 'plan-based'");
+    let log = Log::of(&mut fleet);
+    let start = || Process(scheduler(&fleet, "scheduler").spawn().unwrap());
+
+    let first = start();
+    log.wait_for("searches the plans");
+    let second = start();
+    first.signal("STOP");
+    work(&fleet, 1);
+    log.wait_for("searches by itself");
+
+    log.wait_for("searches the plans");
+    work(&fleet, 2);
+    second.signal("TERM");
+    let (code, said) = second.end();
+    assert_eq!(code, Some(0), "{said}");
+    assert!(
+        said.contains("stopped after") && !said.contains("after 0 "),
+        "{said}"
+    );
+    work(&fleet, 3);
+}
+
+#[test]
+fn a_scheduler_with_another_map_or_role_is_refused() {
+    let mut fleet = Fleet::secured("wrong-scheduler", 0);
+    let log = Log::of(&mut fleet);
+    let output = scheduler(&fleet, "anna").output().unwrap();
+    assert!(
+        err(&output).contains("certs issue orchestrator scheduler"),
+        "{}",
+        err(&output)
+    );
+
+    let map = fleet.folder.join("other.map");
+    fs::write(&map, "type octile\nheight 1\nwidth 2\nmap\n..\n").unwrap();
+    let _other = Process(
+        scheduler(&fleet, "scheduler")
+            .arg("--map")
+            .arg(map)
+            .spawn()
+            .unwrap(),
+    );
+    log.wait_for("has another map");
+}
