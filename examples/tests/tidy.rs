@@ -25,12 +25,12 @@ const LAYERS: &[&[&str]] = &[
     ],
     &["bid", "bundle", "waiting"],
     &["message", "wire", "transport", "journal"],
-    &["schedule", "urgency", "travel"],
+    &["schedule", "urgency", "travel", "bandwidth"],
     &["allocate", "ledger"],
     &["config", "pattern", "agreement"],
     &["output", "context", "membership"],
     &["strategy"],
-    &["node", "drive", "sim", "old_names"],
+    &["node", "drive", "sim", "recurring", "old_names"],
 ];
 
 /// Words that the core may not have, and why.

@@ -262,7 +262,7 @@ mod tests {
 
     #[test]
     fn each_setting_is_shared_or_a_node_s_own() {
-        let own = ["stopping", "degrade", "restore", "limits"];
+        let own = ["stopping", "degrade", "restore", "bandwidth", "limits"];
         let all = alloc::format!("{:#?}", config());
         let fields = all
             .lines()

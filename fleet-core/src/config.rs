@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ability::Abilities;
 use crate::allocate::Rule;
+use crate::bandwidth::Bandwidth;
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::ledger::{LeaseTerms, Rules};
@@ -23,7 +24,8 @@ use crate::urgency::Scheme;
 /// The settings of a node. Start from [`Config::new`] and change the fields that differ.
 ///
 /// All nodes of a fleet need the same settings. Only [`stopping`](Self::stopping), [`degrade`](Self::degrade),
-/// [`restore`](Self::restore) and [`limits`](Self::limits) may differ from node to node.
+/// [`restore`](Self::restore), [`bandwidth`](Self::bandwidth) and [`limits`](Self::limits) may differ from
+/// node to node.
 ///
 /// A settings file needs only `witnesses` and the fields that differ from the defaults, here as JSON:
 ///
@@ -152,6 +154,8 @@ pub struct Config {
     /// The battery level at which a charging robot takes tasks again, from 0 to 1. Default: 0.9. At least
     /// [`charge_below`](Self::charge_below).
     pub charge_to: OrderedFloat<f64>,
+    /// How many bytes a second this node may send, unless it is a witness. Default: no limit.
+    pub bandwidth: Bandwidth,
     /// The abilities that tasks may need. Witnesses refuse a task that needs any other. Default: `None`, which allows
     /// all abilities.
     pub abilities: Option<Abilities>,
@@ -296,6 +300,7 @@ impl Config {
             chargers: Vec::new(),
             charge_below: OrderedFloat(0.25),
             charge_to: OrderedFloat(0.9),
+            bandwidth: Bandwidth::default(),
             abilities: None,
             limits: Limits::default(),
         }

@@ -87,6 +87,7 @@ extern crate alloc;
 pub mod ability;
 mod agreement;
 pub mod allocate;
+pub mod bandwidth;
 mod bid;
 #[doc(hidden)]
 pub mod bundle;
@@ -113,6 +114,7 @@ pub mod planted;
 pub mod precedence;
 mod quorum;
 mod record;
+pub mod recurring;
 mod regime;
 mod robot;
 pub mod schedule;

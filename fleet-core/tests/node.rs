@@ -6,6 +6,8 @@ mod alone;
 mod auction;
 #[path = "node/awards.rs"]
 mod awards;
+#[path = "node/bandwidth.rs"]
+mod bandwidth;
 #[path = "node/calendar.rs"]
 mod calendar;
 #[path = "node/chaos.rs"]
@@ -45,6 +47,8 @@ mod orders;
 mod ownership;
 #[path = "node/plan.rs"]
 mod plan;
+#[path = "node/recurring.rs"]
+mod recurring;
 #[path = "node/regimes.rs"]
 mod regimes;
 #[path = "node/replicas.rs"]

@@ -24,6 +24,7 @@ mod orders;
 mod regime;
 mod register;
 mod scheduler;
+mod traffic;
 pub(crate) mod turn;
 mod waiting;
 
@@ -40,6 +41,7 @@ use gate::Gate;
 use hearing::Hearing;
 use mode::Ladder;
 
+use crate::bandwidth::Limiter;
 use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::epoch::Epoch;
@@ -117,6 +119,7 @@ pub struct Node {
     patience: (Duration, Duration),
     hearing: Hearing,
     out: Outbox,
+    limiter: Limiter,
     drops: DropCounts,
     /// Instead of the scheme in the settings.
     scheme: Option<CustomScheme>,
@@ -242,6 +245,7 @@ impl Node {
             config,
             hearing: Hearing::default(),
             out: Outbox::new(id),
+            limiter: Limiter::default(),
             drops: DropCounts::default(),
             scheme: None,
             gate: Gate::open(),
@@ -351,7 +355,7 @@ impl Node {
 
     /// Returns the next thing that the node wants done. After every other call, call this until it returns `None`.
     pub fn poll_output(&mut self) -> Option<Output> {
-        self.out.next()
+        self.next_within_budget()
     }
 
     /// Takes one step of a change of witnesses. Each change has two steps, and each step raises `edition` by one.
@@ -509,6 +513,7 @@ impl Node {
         travel: &mut dyn Travel,
         act: impl FnOnce(&mut Parts<'_>, &mut Context<'_>) -> R,
     ) -> R {
+        self.refill_budget(now);
         let scheme: &dyn PriorityScheme = match &self.scheme {
             Some(custom) => &*custom.0,
             None => &self.config.scheme,
