@@ -334,6 +334,7 @@ pub(crate) struct Outbox {
     outputs: VecDeque<Output>,
     /// Messages to this very node.
     own: VecDeque<Message>,
+    own_extensions: VecDeque<Arc<[u8]>>,
 }
 
 impl Outbox {
@@ -342,6 +343,7 @@ impl Outbox {
             me,
             outputs: VecDeque::new(),
             own: VecDeque::new(),
+            own_extensions: VecDeque::new(),
         }
     }
 
@@ -381,6 +383,27 @@ impl Outbox {
         }
     }
 
+    /// Sends a message of an optional part. Only `Destination::Node` can reach this node itself.
+    pub(crate) fn send_extension(
+        &mut self,
+        to: Destination,
+        class: Class,
+        kind: u8,
+        message: &impl serde::Serialize,
+    ) {
+        let frame = wire::encode_extension(kind, message).into();
+        if to == Destination::Node(self.me) {
+            self.own_extensions.push_back(frame);
+        } else {
+            self.outputs
+                .push_back(Output::Send(Outgoing { to, class, frame }));
+        }
+    }
+
+    pub(crate) fn next_own_extension(&mut self) -> Option<Arc<[u8]>> {
+        self.own_extensions.pop_front()
+    }
+
     pub(crate) fn store(&mut self, entry: Entry) {
         self.outputs.push_back(Output::Store(entry));
     }
@@ -400,7 +423,7 @@ impl Outbox {
     }
 
     pub(crate) fn has_no_own(&self) -> bool {
-        self.own.is_empty()
+        self.own.is_empty() && self.own_extensions.is_empty()
     }
 
     pub(crate) fn next_own(&mut self) -> Option<Message> {

@@ -2,6 +2,9 @@
 
 use alloc::vec::Vec;
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
 use crate::message::Message;
 
 /// The version of the wire format that this library writes and reads. Under one version, enums get new variants at the
@@ -60,6 +63,26 @@ pub fn encode(message: &Message) -> Vec<u8> {
 /// assert_eq!(decode(&[99], 1024), Err(FrameError::Version(99)));
 /// ```
 pub fn decode(frame: &[u8], limit: usize) -> Result<Message, FrameError> {
+    decode_as(frame, limit)
+}
+
+/// Returns the kind of `frame` if an optional part of a node has sent it. Such a frame holds no [`Message`].
+pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
+    match frame {
+        [VERSION, kind @ 64..=66, ..] => Some(*kind),
+        _ => None,
+    }
+}
+
+pub(crate) fn encode_extension(kind: u8, message: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(message, alloc::vec![VERSION, kind]).expect("messages are serialisable")
+}
+
+pub(crate) fn decode_extension<T: DeserializeOwned>(frame: &[u8], limit: usize) -> Result<T, FrameError> {
+    decode_as::<(u8, T)>(frame, limit).map(|(_, message)| message)
+}
+
+fn decode_as<T: DeserializeOwned>(frame: &[u8], limit: usize) -> Result<T, FrameError> {
     if frame.len() > limit {
         return Err(FrameError::TooLong(frame.len()));
     }

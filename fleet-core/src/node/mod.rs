@@ -15,6 +15,7 @@ mod agent;
 mod calendar;
 mod drops;
 mod enter;
+mod extensions;
 mod follow;
 mod gate;
 mod halt;
@@ -129,6 +130,7 @@ pub struct Node {
     remembers: bool,
     /// Whether it was started more often than its journal knows.
     recounted: bool,
+    extensions: extensions::Extensions,
 }
 
 impl Node {
@@ -204,6 +206,7 @@ impl Node {
         if let Some(last) = started.max().filter(|last| *last >= self.boot) {
             self.count_from(last.saturating_add(1));
         }
+        self.extensions.recover(&mut entries);
         self.remembers = !entries.is_empty();
         if let Some(agent) = &mut self.agent
             && agent.recover(&entries)
@@ -223,7 +226,9 @@ impl Node {
         let of_witness = self.coordinator.iter().flat_map(Coordinator::memory);
         let of_robot = self.agent.iter().flat_map(Agent::memory);
         let entries = started.into_iter().chain(of_witness).chain(of_robot);
-        entries.map(|entry| entry.encode())
+        entries
+            .chain(self.extensions.memory())
+            .map(|entry| entry.encode())
     }
 
     fn empty(config: Config, id: NodeId) -> Result<Self, Invalid> {
@@ -251,6 +256,7 @@ impl Node {
             gate: Gate::open(),
             remembers: false,
             recounted: false,
+            extensions: extensions::Extensions::default(),
         })
     }
 
@@ -285,6 +291,9 @@ impl Node {
     /// [`drops`](Self::drops) counts the frames that the node cannot use.
     pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
         self.see_absence(now, true);
+        if wire::extension(frame).is_some() {
+            return self.handle_extension(now, from, frame, travel);
+        }
         match wire::decode(frame, self.config.limits.frame) {
             Ok(Message::Introduction(other)) => self.introduced(now, from, &other, travel),
             Ok(message) if self.passes(now, from, &message, travel) => {
@@ -350,6 +359,7 @@ impl Node {
         [agent, coordinator, distributed, regime, gate]
             .into_iter()
             .flatten()
+            .chain(self.extensions.next_timeout())
             .min()
     }
 
@@ -518,7 +528,7 @@ impl Node {
             Some(custom) => &*custom.0,
             None => &self.config.scheme,
         };
-        let now = self.calendar.at(now);
+        let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
         let mut cx = Context {
             now,
             config: &self.config,
@@ -538,6 +548,7 @@ impl Node {
             calendar: &mut self.calendar,
             hearing: &mut self.hearing,
             drops: &mut self.drops,
+            extensions: &mut self.extensions,
         };
         let result = act(&mut parts, &mut cx);
         loop {
@@ -547,6 +558,7 @@ impl Node {
             parts.choose(&mut cx);
             parts.tell_regime(&mut cx);
             parts.look_at_witnesses(&mut cx);
+            parts.step_extensions(is_admitted, &mut cx);
             if cx.out.has_no_own() {
                 return result;
             }
@@ -587,6 +599,7 @@ struct Parts<'a> {
     calendar: &'a mut Calendar,
     hearing: &'a mut Hearing,
     drops: &'a mut DropCounts,
+    extensions: &'a mut extensions::Extensions,
 }
 
 impl Parts<'_> {

@@ -1,0 +1,82 @@
+//! Where the optional parts of a node are called. Each has its own frames and journal entries.
+//!
+//! A part that the fleet does not use sends nothing, stores nothing and sets no timer. So earlier builds can still join
+//! that fleet and open its journals.
+
+use alloc::vec::Vec;
+
+use super::{Node, Parts};
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::ledger::Entry;
+use crate::time::Time;
+use crate::travel::Travel;
+use crate::wire::FrameError;
+
+/// The state of the optional parts.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Extensions {}
+
+impl Extensions {
+    /// Takes the entries of the optional parts out of a journal's `entries`.
+    pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
+        let _ = entries;
+    }
+
+    pub(super) fn memory(&self) -> Vec<Entry> {
+        Vec::new()
+    }
+
+    pub(super) fn next_timeout(&self) -> Option<Time> {
+        None
+    }
+}
+
+impl Node {
+    /// Whether the gate lets this node talk to the others.
+    pub(super) fn is_admitted(&self) -> bool {
+        self.takes_part() && !self.gate.is_unsure()
+    }
+
+    pub(super) fn handle_extension(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        frame: &[u8],
+        travel: &mut dyn Travel,
+    ) {
+        if self.is_admitted() {
+            self.with(now, travel, |parts, cx| parts.handle_extension(from, frame, cx));
+        }
+    }
+}
+
+impl Parts<'_> {
+    fn handle_extension(&mut self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+        if let Err(error) = self.route_extension(from, frame, cx) {
+            self.drops.add_unreadable(error, frame, from);
+        }
+    }
+
+    fn route_extension(
+        &mut self,
+        from: NodeId,
+        frame: &[u8],
+        cx: &mut Context<'_>,
+    ) -> Result<(), FrameError> {
+        let limit = cx.config.limits.frame;
+        match crate::wire::extension(frame) {
+            _ => return Err(FrameError::Damaged),
+        }
+        Ok(())
+    }
+
+    /// Runs after every input of the node, timeouts included.
+    pub(super) fn step_extensions(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
+        while let Some(frame) = cx.out.next_own_extension() {
+            if is_admitted {
+                self.handle_extension(self.id, &frame, cx);
+            }
+        }
+    }
+}
