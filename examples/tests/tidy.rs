@@ -29,6 +29,7 @@ const LAYERS: &[&[&str]] = &[
     &["allocate", "ledger"],
     &["config", "pattern", "agreement"],
     &["output", "context", "membership"],
+    &["store", "settings"],
     &["strategy"],
     &["node", "drive", "sim", "recurring", "old_names"],
 ];

@@ -54,6 +54,7 @@
 //! | [`allocate`] | solvers that assign tasks to robots without nodes and messages |
 //! | [`ledger`] | the records of tasks, and leases |
 //! | [`message`], [`wire`], [`transport`] | the messages of nodes, their bytes, and how they travel |
+//! | [`store`] | versioned documents that the witnesses keep |
 //! | [`journal`] | the file with everything that a node must not forget |
 //! | [`node`], [`output`], [`drive`] | the state machine, what it wants done, and a loop around it |
 //! | `sim` | the simulator (feature `sim`) |
@@ -121,6 +122,7 @@ pub mod schedule;
 #[cfg(feature = "sim")]
 pub mod sim;
 mod standing;
+pub mod store;
 mod strategy;
 mod task;
 mod time;

@@ -217,6 +217,14 @@ pub enum Event {
     /// The coordinator wants a scheduler to search for a better plan. Only after
     /// [`use_scheduler`](crate::Node::use_scheduler).
     PlanRequested(Box<PlanRequest>),
+    /// This node knows a newer version of a [document](crate::Node::document). It can skip versions. After a restart it
+    /// reports each document in its journal.
+    Document {
+        /// The name of the document.
+        name: String,
+        /// The version that the node knows now.
+        version: u64,
+    },
 }
 
 /// Why a node is kept out of the fleet.

@@ -36,10 +36,20 @@ pub enum Bug {
     NoNameCheck,
     /// A node takes part in the fleet although its settings differ from those of the other nodes.
     NoSettingsCheck,
+    /// A witness votes for a document although it has promised a higher ballot.
+    BrokenPromise,
+    /// A witness writes a document without regard to what the other witnesses have voted for.
+    BlindWrite,
+    /// A witness does not write its votes on documents into its journal.
+    VoteNotStored,
+    /// A witness that has lost its journal votes on documents before it has copied them.
+    NoDocumentCatchUp,
+    /// A node takes the version of a document that arrives last, and not the newest.
+    LateCopyWins,
 }
 
 impl Bug {
-    /// All known bugs.
+    /// The known bugs that storms of tasks find.
     pub const ALL: [Bug; 14] = [
         Bug::LeaseFromReceipt,
         Bug::NoDriftMargin,
@@ -55,6 +65,15 @@ impl Bug {
         Bug::NoReplacementGrace,
         Bug::NoNameCheck,
         Bug::NoSettingsCheck,
+    ];
+
+    /// The known bugs that storms of settings find.
+    pub const OF_SETTINGS: [Bug; 5] = [
+        Bug::BrokenPromise,
+        Bug::BlindWrite,
+        Bug::VoteNotStored,
+        Bug::NoDocumentCatchUp,
+        Bug::LateCopyWins,
     ];
 
     /// Returns the name of the bug on the command line, such as `no-fencing`.
@@ -74,6 +93,11 @@ impl Bug {
             Bug::NoReplacementGrace => "no-replacement-grace",
             Bug::NoNameCheck => "no-name-check",
             Bug::NoSettingsCheck => "no-settings-check",
+            Bug::BrokenPromise => "broken-promise",
+            Bug::BlindWrite => "blind-write",
+            Bug::VoteNotStored => "vote-not-stored",
+            Bug::NoDocumentCatchUp => "no-document-catch-up",
+            Bug::LateCopyWins => "late-copy-wins",
         }
     }
 }

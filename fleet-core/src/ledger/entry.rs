@@ -1,5 +1,6 @@
 //! What a witness writes down before it acts on it.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -67,6 +68,13 @@ pub enum Entry {
     /// The node's restart count from now on. It is written when the other nodes know of more starts than the journal,
     /// or when the process stops taking part.
     Started(u32),
+    /// What the node has learned about a document of the [store](crate::store).
+    Document {
+        /// The name of the document.
+        name: String,
+        /// What is new.
+        change: super::DocumentChange,
+    },
 }
 
 /// Why bytes could not be read as an entry.

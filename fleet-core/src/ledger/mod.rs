@@ -38,6 +38,7 @@
 
 mod claimant;
 mod digest;
+mod document;
 mod entry;
 mod lease;
 mod pending;
@@ -49,6 +50,8 @@ mod witness;
 
 pub use claimant::{Claimant, Lease};
 pub(crate) use digest::{Differences, Sums, fingerprint};
+pub(crate) use document::Stamp;
+pub use document::{Document, DocumentChange};
 pub use entry::{Entry, EntryError};
 pub use lease::LeaseTerms;
 pub use store::{Known, Ledger, Promise};

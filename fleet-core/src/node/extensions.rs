@@ -9,26 +9,29 @@ use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
+use crate::store::{self, Store};
 use crate::time::Time;
 use crate::travel::Travel;
-use crate::wire::FrameError;
+use crate::wire::{self, FrameError};
 
 /// The state of the optional parts.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Extensions {}
+pub(super) struct Extensions {
+    pub(super) store: Store,
+}
 
 impl Extensions {
     /// Takes the entries of the optional parts out of a journal's `entries`.
     pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
-        let _ = entries;
+        self.store.recover(entries);
     }
 
     pub(super) fn memory(&self) -> Vec<Entry> {
-        Vec::new()
+        self.store.memory().collect()
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        None
+        self.store.next_timeout()
     }
 }
 
@@ -65,7 +68,8 @@ impl Parts<'_> {
         cx: &mut Context<'_>,
     ) -> Result<(), FrameError> {
         let limit = cx.config.limits.frame;
-        match crate::wire::extension(frame) {
+        match wire::extension(frame) {
+            Some(store::KIND) => self.handle_store(from, wire::decode_extension(frame, limit)?, cx),
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -78,5 +82,9 @@ impl Parts<'_> {
                 self.handle_extension(self.id, &frame, cx);
             }
         }
+        if !is_admitted {
+            return;
+        }
+        self.step_store(cx);
     }
 }

@@ -13,6 +13,7 @@
 
 mod agent;
 mod calendar;
+mod documents;
 mod drops;
 mod enter;
 mod extensions;
@@ -390,9 +391,9 @@ impl Node {
         let mut config = self.config.clone();
         config.follow(edition, witnesses, successors)?;
         config.check()?;
-        let completes = config.successors.is_empty();
+        let is_early = config.successors.is_empty() && !self.can_complete_change(now);
         if let Some(coordinator) = &mut self.coordinator {
-            if completes && !coordinator.can_complete_change(now) {
+            if is_early {
                 let problem = Problem::Other("cannot take over yet: not all of them are ready");
                 return Err(Invalid::new("successors", problem));
             }
@@ -413,6 +414,7 @@ impl Node {
         self.coordinator
             .as_ref()
             .is_some_and(|coordinator| coordinator.can_complete_change(now))
+            && self.extensions.store.is_handed_over(&self.config)
     }
 
     /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it in the
@@ -670,6 +672,7 @@ impl Parts<'_> {
                     coordinator.learn_halts(from, halts, cx);
                 }
             }
+            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between) => {}
             Message::Witness(edition, between) => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.handle_witness(from, edition, between, cx);

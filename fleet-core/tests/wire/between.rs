@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fleet_core::ledger::{Entry, Order, Phase, TaskRecord, TaskState};
+use fleet_core::ledger::{DocumentChange, Entry, Order, Phase, TaskRecord, TaskState};
 use fleet_core::message::{Between, Digest, Halt, Scope};
 use fleet_core::{NodeId, RobotId};
 use proptest::collection::vec;
@@ -161,5 +161,20 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         Just(Entry::Regained),
         halt().prop_map(Entry::Halt),
         any::<u32>().prop_map(Entry::Started),
+        ("[a-z/]{1,20}", document_change()).prop_map(|(name, change)| Entry::Document { name, change }),
+    ]
+}
+
+fn document_change() -> impl Strategy<Value = DocumentChange> {
+    // Only a store makes documents, so this one is read from the bytes of its fields.
+    let document = || {
+        (any::<(i64, u64)>(), epoch(), any::<Vec<u8>>()).prop_map(|(stamp, writer, value)| {
+            postcard::from_bytes(&postcard::to_allocvec(&(stamp, vec![writer], value)).unwrap()).unwrap()
+        })
+    };
+    prop_oneof![
+        epoch().prop_map(DocumentChange::Promised),
+        (epoch(), document()).prop_map(|(ballot, document)| DocumentChange::Accepted(ballot, document)),
+        document().prop_map(DocumentChange::Committed),
     ]
 }

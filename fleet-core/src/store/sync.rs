@@ -1,0 +1,119 @@
+//! Witnesses compare summaries and send each other what is missing.
+//!
+//! The summaries also show when a witness that is new, or has lost its journal, has caught up.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+
+use super::register::Marks;
+use super::{Host, Store, StoreMessage, send_copy, send_to_witnesses};
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::planted::{self, Bug};
+
+/// A witness that asks so often for its memory and never sends a summary is of an earlier build, without a store.
+const REQUESTS: u32 = 240;
+
+type Summary = BTreeMap<String, Marks>;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Peers {
+    /// The latest summary of each witness, with its restart count.
+    summaries: BTreeMap<NodeId, (u32, Summary)>,
+    recovering: BTreeMap<NodeId, Recovering>,
+    /// What this witness had when this edition of the witnesses began.
+    handover: Option<(u32, Summary)>,
+}
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct Recovering {
+    boot: u32,
+    /// What this witness had at the first request. Later writes do not count, or a busy store would never be copied.
+    needs: Summary,
+    requests: u32,
+}
+
+fn covers(has: &Summary, needs: &Summary) -> bool {
+    needs
+        .iter()
+        .all(|(name, marks)| has.get(name).copied().unwrap_or_default().covers(marks))
+}
+
+impl Store {
+    fn summary(&self) -> Summary {
+        self.registers
+            .iter()
+            .map(|(name, register)| (name.clone(), register.marks()))
+            .collect()
+    }
+
+    pub(super) fn send_summary(&mut self, host: Host, cx: &mut Context<'_>) {
+        let (marks, peers, config) = (self.summary(), &mut self.peers, cx.config);
+        if peers
+            .handover
+            .as_ref()
+            .is_none_or(|(edition, _)| *edition != config.edition)
+        {
+            peers.handover = Some((config.edition, marks.clone()));
+            peers.summaries.retain(|witness, _| config.is_witness(*witness));
+            peers.recovering.retain(|witness, _| config.is_witness(*witness));
+        }
+        send_to_witnesses(
+            &StoreMessage::Summary {
+                boot: host.boot,
+                marks,
+            },
+            cx,
+        );
+    }
+
+    pub(super) fn on_summary(&mut self, from: NodeId, boot: u32, marks: Summary, cx: &mut Context<'_>) {
+        self.next_beat.get_or_insert(cx.now.time);
+        for (name, register) in &self.registers {
+            for change in register.beyond(marks.get(name).copied().unwrap_or_default()) {
+                send_copy(from, name, change, cx);
+            }
+        }
+        self.peers.summaries.insert(from, (boot, marks));
+    }
+
+    /// Returns whether the ledger may answer `witness`, which asks for its memory.
+    ///
+    /// The answer waits until that witness has copied the documents. So a witness that has its tasks back can vote on
+    /// documents too, and a fleet without documents needs no further message.
+    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32) -> bool {
+        if self.registers.is_empty() || planted::is(Bug::NoDocumentCatchUp) {
+            return true;
+        }
+        let needs = self.summary();
+        let recovering = self.peers.recovering.entry(witness).or_default();
+        if recovering.boot != boot {
+            *recovering = Recovering {
+                boot,
+                needs,
+                requests: 0,
+            };
+        }
+        recovering.requests = recovering.requests.saturating_add(1);
+        match self.peers.summaries.get(&witness).filter(|(of, _)| *of == boot) {
+            Some((_, has)) => covers(has, &recovering.needs),
+            None => recovering.requests > REQUESTS,
+        }
+    }
+
+    /// Returns whether a majority of the successors has all that this witness voted for before the change began.
+    pub(crate) fn is_handed_over(&self, config: &Config) -> bool {
+        let handover = self.peers.handover.as_ref();
+        let Some((_, needs)) = handover.filter(|(edition, _)| *edition == config.edition) else {
+            return self.registers.is_empty();
+        };
+        let has_all = |witness| {
+            self.peers
+                .summaries
+                .get(&witness)
+                .is_some_and(|(_, has)| covers(has, needs))
+        };
+        config.quorum().is_majority_of_successors(has_all)
+    }
+}
