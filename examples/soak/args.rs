@@ -65,6 +65,13 @@ pub(crate) struct Args {
     #[arg(long, value_name = "COUNT", value_parser = up_to(THREADS))]
     threads: Option<u64>,
 
+    /// Storm this part of the library in place of the tasks. The seed then chooses the fleet.
+    #[arg(long, value_enum, value_name = "PART", help_heading = "Storm", conflicts_with_all = [
+        "scale", "robots", "witnesses", "tasks", "teams", "among_robots", "strategy", "plan_based", "invited",
+        "broken_assumptions", "leave_out", "trace",
+    ])]
+    pub(crate) of: Option<crate::subject::Subject>,
+
     /// How large a storm is: 8 robots, 3 witnesses and 30 tasks, or 50, 3 and 200.
     #[arg(long, value_enum, default_value_t = Size::Small, help_heading = "Storm")]
     scale: Size,
@@ -259,6 +266,9 @@ impl Args {
             command += " --features planted";
         }
         command += &format!(" -- --seed {seed}");
+        if let Some(subject) = self.of {
+            command += &format!(" --of {}", subject.name());
+        }
         if self.scale == Size::Large {
             command += " --scale large";
         }

@@ -5,6 +5,7 @@ mod output;
 mod plant;
 mod progress;
 mod storms;
+mod subject;
 mod summary;
 mod trace;
 
@@ -74,6 +75,7 @@ impl Soak<'_> {
     fn plan(&self) -> Plan<'_> {
         let (from, count) = self.args.range();
         Plan {
+            of: self.args.of,
             scale: self.args.scale(),
             scheduling: self.args.scheduling(),
             invited: self.args.invited,
@@ -92,6 +94,14 @@ impl Soak<'_> {
     /// What is about to be run.
     fn announcement(&self) -> String {
         let plan = self.plan();
+        if let Some(subject) = plan.of {
+            return format!(
+                "{} storms of {} from seed {}",
+                plan.count,
+                subject.name(),
+                plan.from
+            );
+        }
         let among = if plan.scale.among_robots {
             " among them"
         } else {
@@ -126,6 +136,9 @@ impl Soak<'_> {
 
     fn run(&self) -> Tally {
         let (plan, mut tally) = (self.plan(), Tally::new(self.args.broken_assumptions));
+        if plan.of.is_some() {
+            tally.coverage.clear(); // those names are for storms of tasks
+        }
         if let Some(seed) = self.args.seed.filter(|_| self.args.trace) {
             tally.add(outcome(seed, &plan.storm(seed), &mut Trace));
             return tally;
@@ -155,7 +168,11 @@ impl Soak<'_> {
 
     /// The first failure of each promise, made smaller.
     fn shrink(&self, tally: &Tally) -> Vec<Smaller> {
-        if self.args.no_shrink || !self.leave_out.is_empty() || self.stop.load(Ordering::Relaxed) {
+        if self.args.no_shrink
+            || self.args.of.is_some()
+            || !self.leave_out.is_empty()
+            || self.stop.load(Ordering::Relaxed)
+        {
             return Vec::new();
         }
         let first = tally.first.values();
@@ -201,6 +218,7 @@ impl Soak<'_> {
         let failures = tally.failures.iter();
         Summary {
             scale: plan.scale.into(),
+            of: plan.of.map(subject::Subject::name),
             teams: plan.scale.teams,
             strategy: plan.scale.strategy,
             plan_based: self.args.plan_based,

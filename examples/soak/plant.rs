@@ -4,9 +4,10 @@ use fleet_core::planted::Bug;
 
 /// The mistake of this name.
 pub(crate) fn parse(name: &str) -> Result<Bug, String> {
-    let found = Bug::ALL.into_iter().find(|bug| bug.name() == name);
+    let all = || Bug::ALL.into_iter().chain(Bug::OF_SETTINGS);
+    let found = all().find(|bug| bug.name() == name);
     found.ok_or_else(|| {
-        let names: Vec<&str> = Bug::ALL.into_iter().map(Bug::name).collect();
+        let names: Vec<&str> = all().map(Bug::name).collect();
         format!("there is no such mistake: choose {}", names.join(", "))
     })
 }

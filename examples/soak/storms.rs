@@ -8,9 +8,10 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 use fleet_core::Scheduling;
 use fleet_core::planted::Bug;
 use fleet_core::sim::trial::Coverage;
-use fleet_core::sim::{Astray, Observer, Scale, Storm};
+use fleet_core::sim::{Astray, Observer, Scale, Storm, Violation};
 
 use crate::plant;
+use crate::subject::Subject;
 
 /// What is broken by code that panics.
 pub(crate) const PANIC: &str = "panic";
@@ -34,6 +35,7 @@ pub(crate) struct Outcome {
 /// What is to be run.
 #[derive(Clone, Copy)]
 pub(crate) struct Plan<'a> {
+    pub(crate) of: Option<Subject>,
     pub(crate) scale: Scale,
     pub(crate) scheduling: Scheduling,
     /// `limits.invited`, if it is not the default.
@@ -90,7 +92,10 @@ impl Plan<'_> {
                 return;
             }
             let seed = self.from + number;
-            let (broken, coverage) = run_storm(&self.storm(seed), &mut ());
+            let (broken, coverage) = match self.of {
+                Some(subject) => catch_panic(|| subject.storm(seed)),
+                None => run_storm(&self.storm(seed), &mut ()),
+            };
             let outcome = Outcome {
                 seed,
                 broken,
@@ -105,15 +110,21 @@ impl Plan<'_> {
 
 /// Runs one storm; a panic of the code under test is a broken promise too.
 pub(crate) fn run_storm(storm: &Astray, observer: &mut dyn Observer) -> (Option<Broken>, Coverage) {
-    let run = || storm.run_storm(observer);
+    catch_panic(|| {
+        let verdict = storm.run_storm(observer);
+        (verdict.violation, verdict.coverage)
+    })
+}
+
+fn catch_panic(run: impl FnOnce() -> (Option<Violation>, Coverage)) -> (Option<Broken>, Coverage) {
     match catch_unwind(AssertUnwindSafe(run)) {
-        Ok(verdict) => {
-            let broken = verdict.violation.map(|violation| Broken {
+        Ok((violation, coverage)) => {
+            let broken = violation.map(|violation| Broken {
                 promise: violation.promise,
                 at: Some(violation.at.as_secs_f64()),
                 what: violation.what,
             });
-            (broken, verdict.coverage)
+            (broken, coverage)
         }
         Err(_) => {
             let broken = Broken {

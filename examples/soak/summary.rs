@@ -57,6 +57,9 @@ pub(crate) struct Size {
 pub(crate) struct Summary {
     pub(crate) scale: Size,
     pub(crate) teams: u32,
+    /// The part that was stormed. The sizes and the strategy then mean nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) of: Option<String>,
     pub(crate) strategy: Strategy,
     pub(crate) plan_based: bool,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -28,8 +28,7 @@ const LAYERS: &[&[&str]] = &[
     &["schedule", "urgency", "travel", "bandwidth"],
     &["allocate", "ledger"],
     &["config", "pattern", "agreement"],
-    &["output", "context", "membership"],
-    &["store", "settings"],
+    &["output", "context", "membership", "store", "settings"],
     &["strategy"],
     &["node", "drive", "sim", "recurring", "old_names"],
 ];

@@ -54,7 +54,7 @@
 //! | [`allocate`] | solvers that assign tasks to robots without nodes and messages |
 //! | [`ledger`] | the records of tasks, and leases |
 //! | [`message`], [`wire`], [`transport`] | the messages of nodes, their bytes, and how they travel |
-//! | [`store`] | versioned documents that the witnesses keep |
+//! | [`settings`], [`store`] | the settings of a working fleet, and the versioned documents that hold them |
 //! | [`journal`] | the file with everything that a node must not forget |
 //! | [`node`], [`output`], [`drive`] | the state machine, what it wants done, and a loop around it |
 //! | `sim` | the simulator (feature `sim`) |
@@ -119,6 +119,7 @@ pub mod recurring;
 mod regime;
 mod robot;
 pub mod schedule;
+pub mod settings;
 #[cfg(feature = "sim")]
 pub mod sim;
 mod standing;

@@ -225,6 +225,9 @@ pub enum Event {
         /// The version that the node knows now.
         version: u64,
     },
+    /// The application must use these values from the [settings of the fleet](crate::settings) from now on. After a
+    /// restart the node repeats the values in its journal.
+    Parameters(Arc<crate::settings::Parameters>),
 }
 
 /// Why a node is kept out of the fleet.

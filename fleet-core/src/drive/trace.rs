@@ -134,6 +134,7 @@ impl<'a> Line<'a> {
                 Line::error("the task has a time, and the node was not told the time").task(*task)
             }
             Event::Document { name, .. } => Line::debug("a document has a new version").detail(name),
+            Event::Parameters(values) => Line::info("the settings of the fleet have changed").detail(values),
             Event::Accepted(task) => Line::debug("a majority has stored the task").task(*task),
             Event::Conflict(task) => Line::warn("two different tasks have this id").task(*task),
             Event::Lost { task, robot } => {

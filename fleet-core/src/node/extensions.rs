@@ -18,6 +18,7 @@ use crate::wire::{self, FrameError};
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Extensions {
     pub(super) store: Store,
+    pub(super) settings: super::settings::LiveSettings,
 }
 
 impl Extensions {
@@ -86,5 +87,6 @@ impl Parts<'_> {
             return;
         }
         self.step_store(cx);
+        self.step_settings(cx);
     }
 }

@@ -26,6 +26,7 @@ mod orders;
 mod regime;
 mod register;
 mod scheduler;
+mod settings;
 mod traffic;
 pub(crate) mod turn;
 mod waiting;
@@ -531,9 +532,10 @@ impl Node {
             None => &self.config.scheme,
         };
         let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
+        let changed = self.extensions.settings.config(&self.config);
         let mut cx = Context {
             now,
-            config: &self.config,
+            config: changed.as_deref().unwrap_or(&self.config),
             scheme,
             travel,
             out: &mut self.out,

@@ -39,7 +39,7 @@ impl Coverage {
         other.counts().for_each(|(name, count)| self.count(name, count));
     }
 
-    fn count(&mut self, name: &'static str, times: u64) {
+    pub(super) fn count(&mut self, name: &'static str, times: u64) {
         *self.0.entry(name).or_default() += times;
     }
 }

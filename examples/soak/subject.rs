@@ -1,0 +1,24 @@
+//! Storms of one part of the library. Each draws its own fleet from the seed.
+
+use clap::ValueEnum;
+use fleet_core::sim::trial::Coverage;
+use fleet_core::sim::{self, Violation};
+
+/// The part that is stormed in place of the tasks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
+pub(crate) enum Subject {
+    /// The settings of the fleet, and the store of documents.
+    Settings,
+}
+
+impl Subject {
+    pub(crate) fn name(self) -> String {
+        format!("{self:?}").to_lowercase()
+    }
+
+    pub(crate) fn storm(self, seed: u64) -> (Option<Violation>, Coverage) {
+        match self {
+            Subject::Settings => sim::settings::storm(seed),
+        }
+    }
+}

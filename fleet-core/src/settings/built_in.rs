@@ -1,0 +1,55 @@
+//! The fields of [`Config`] that the settings of the fleet can override.
+//!
+//! Nodes learn of a change at different moments. So no field is here that a promise depends on, such as the lease.
+
+use core::time::Duration;
+
+use super::{Parameter, Parameters, Value};
+use crate::config::Config;
+use crate::regime::Strategy;
+
+const STRATEGIES: [(&str, Strategy); 3] = [
+    ("centralized", Strategy::Centralized),
+    ("distributed", Strategy::Distributed),
+    ("hybrid", Strategy::Hybrid),
+];
+
+/// Returns the type and range of a built-in parameter. Its real default is the value in each node's `Config`.
+pub(super) fn parameter(name: &str) -> Option<Parameter> {
+    let range = |default, min, max| Parameter::new(default).with_range(Some(min), Some(max));
+    Some(match name {
+        "attempts" => range(Value::Integer(1), 1.0, 1000.0),
+        "auction" | "gather" | "reoffer" => range(1.0.into(), 0.01, 3600.0),
+        "charge_below" => range(0.0.into(), 0.0, 1.0),
+        "strategy" => Parameter::new(Value::Text("hybrid".into()))
+            .with_choices(STRATEGIES.map(|(name, _)| name.into()).into()),
+        _ => return None,
+    })
+}
+
+/// Whether coordinators use the parameter, so that it cannot differ between robots.
+pub(super) fn is_fleet_wide(name: &str) -> bool {
+    name != "charge_below" && parameter(name).is_some()
+}
+
+/// Overrides the field `name`, if that is a built-in number.
+pub(crate) fn apply(config: &mut Config, name: &str, value: &Value) {
+    let is_valid = parameter(name).is_some_and(|parameter| parameter.check_value(value).is_ok());
+    match (name, value.as_f64().filter(|_| is_valid)) {
+        ("attempts", Some(count)) => config.attempts = count as u32,
+        ("auction", Some(seconds)) => config.auction = Duration::from_secs_f64(seconds),
+        ("gather", Some(seconds)) => config.gather = Duration::from_secs_f64(seconds),
+        ("reoffer", Some(seconds)) => config.reoffer = Duration::from_secs_f64(seconds),
+        ("charge_below", Some(level)) => config.charge_below = level.into(),
+        _ => {}
+    }
+}
+
+pub(crate) fn strategy(parameters: &Parameters) -> Option<Strategy> {
+    let Value::Text(text) = parameters.get("strategy")? else {
+        return None;
+    };
+    STRATEGIES
+        .into_iter()
+        .find_map(|(name, strategy)| (name == text).then_some(strategy))
+}

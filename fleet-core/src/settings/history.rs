@@ -1,0 +1,302 @@
+//! The settings with their versions, and changes to them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::layers::{self, Item, Key, Parameters, Values};
+use super::{SettingsError, built_in, invalid};
+use crate::config::Config;
+use crate::ids::RobotId;
+use crate::store::{MAX_VALUE, WriteError};
+use crate::time::UtcTime;
+
+/// The first byte of the document.
+const FORMAT: u8 = 1;
+/// The history has at most so many revisions. It has fewer if the document would be too long.
+const REVISIONS: usize = 100;
+/// The values leave room for the revision that replaces them all.
+const VALUE_BYTES: usize = 24_000;
+/// Longest name of a writer, and longest reason, in bytes.
+const NOTE: usize = 256;
+
+/// Items to set, and with `None` to remove.
+type Edits = Vec<(Key, Option<Item>)>;
+
+/// The settings of a fleet, with their latest versions.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct FleetSettings {
+    values: Values,
+    /// Oldest first. Each revision leads back to the version before it.
+    history: Vec<Revision>,
+    /// The version that the first revision leads back to. It was for all robots.
+    oldest: u64,
+}
+
+/// How one version came about.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct Revision {
+    /// The version that the change has made.
+    pub version: u64,
+    /// When a witness took the change.
+    pub at: UtcTime,
+    /// Who made the change.
+    pub who: String,
+    /// The reason that the writer gave.
+    pub why: String,
+    /// The only group that runs this version. `None` if all robots do.
+    pub stage: Option<String>,
+    /// The [number](Change::request) that the writer gave to the change.
+    pub request: u64,
+    undo: Edits,
+}
+
+/// A change to one version of the settings. It takes effect as a whole or not at all.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Change {
+    /// The version that the writer has read.
+    pub expected: u64,
+    /// Who makes the change.
+    pub who: String,
+    /// The reason, for the history.
+    pub why: String,
+    /// The only group that is to run the new version. Other robots keep the latest version that was not staged.
+    /// `None` gives all robots the new version, with everything that was staged before.
+    pub stage: Option<String>,
+    /// Any number. A writer that has missed the answer looks for it in the history.
+    pub request: u64,
+    edits: Edits,
+}
+
+impl Change {
+    /// Begins a change to the present version of `settings`. If that is staged, the change is staged to the same group.
+    pub fn new(settings: &FleetSettings, who: &str, why: &str) -> Self {
+        Change {
+            expected: settings.version(),
+            who: who.into(),
+            why: why.into(),
+            stage: settings.stage().map(String::from),
+            request: 0,
+            edits: Vec::new(),
+        }
+    }
+
+    /// Sets an item.
+    pub fn set(&mut self, key: Key, item: Item) {
+        self.edits.push((key, Some(item)));
+    }
+
+    /// Sets and removes items so that `before` becomes `after`. To roll back, take `after` from
+    /// [`FleetSettings::values_at`].
+    pub fn replace(&mut self, before: &Values, after: &Values) {
+        self.edits.extend(edits(before, after));
+    }
+}
+
+impl FleetSettings {
+    /// Returns the latest version. 0 if nobody has set anything.
+    pub fn version(&self) -> u64 {
+        self.history.last().map_or(0, |revision| revision.version)
+    }
+
+    /// Returns the group that the latest version is staged to. `None` if all robots run it.
+    pub fn stage(&self) -> Option<&str> {
+        self.history.last()?.stage.as_deref()
+    }
+
+    /// Returns the latest version up to `version` that was for all robots. `None` if the history no longer has it.
+    pub fn stable_version(&self, version: u64) -> Option<u64> {
+        let mut earlier = self
+            .history
+            .iter()
+            .rev()
+            .skip_while(|revision| revision.version > version);
+        match earlier.find(|revision| revision.stage.is_none()) {
+            Some(revision) => Some(revision.version),
+            None => Some(self.oldest).filter(|oldest| *oldest <= version),
+        }
+    }
+
+    /// Returns the latest revisions, oldest first.
+    pub fn history(&self) -> &[Revision] {
+        &self.history
+    }
+
+    /// Returns the revision that made `version`, if the history still has it.
+    pub fn revision(&self, version: u64) -> Option<&Revision> {
+        self.history.iter().find(|revision| revision.version == version)
+    }
+
+    /// Returns what the latest version says.
+    pub const fn values(&self) -> &Values {
+        &self.values
+    }
+
+    /// Returns what `version` said. `None` if the history does not have it.
+    pub fn values_at(&self, version: u64) -> Option<Values> {
+        let mut values = self.values.clone();
+        for revision in self
+            .history
+            .iter()
+            .rev()
+            .take_while(|revision| revision.version > version)
+        {
+            edit(&mut values, &revision.undo);
+        }
+        (version == self.oldest || self.revision(version).is_some()).then_some(values)
+    }
+
+    /// Returns the version that `robot` runs when its node has the version `held`. The two differ if `held` is staged
+    /// to other robots.
+    pub fn version_for(&self, robot: RobotId, held: u64) -> u64 {
+        let is_member = |group| match held == self.version() {
+            true => layers::is_member(&self.values, group, robot),
+            false => self
+                .values_at(held)
+                .is_some_and(|values| layers::is_member(&values, group, robot)),
+        };
+        match self.revision(held).and_then(|revision| revision.stage.as_deref()) {
+            Some(group) if !is_member(group) => self.stable_version(held).unwrap_or(held),
+            _ => held,
+        }
+    }
+
+    /// Returns the values that `robot` is to run with.
+    pub fn parameters(&self, robot: RobotId) -> Parameters {
+        self.resolve(self.version_for(robot, self.version()), Some(robot))
+    }
+
+    /// The values for a node without a robot.
+    pub(crate) fn fleet_parameters(&self) -> Parameters {
+        self.resolve(self.stable_version(self.version()).unwrap_or(0), None)
+    }
+
+    fn resolve(&self, version: u64, robot: Option<RobotId>) -> Parameters {
+        Parameters::resolve(version, &self.values_at(version).unwrap_or_default(), robot)
+    }
+
+    /// Returns the settings as they are after `change`.
+    ///
+    /// # Errors
+    /// If the change is for another version, or its result is not valid or too large.
+    pub fn changed(&self, change: &Change, now: UtcTime) -> Result<Self, SettingsError> {
+        let (expected, present) = (change.expected, self.version());
+        if expected != present {
+            return Err(SettingsError::Conflict { expected, present });
+        }
+        let mut next = self.clone();
+        edit(&mut next.values, &change.edits);
+        next.check(change)?;
+        // Times must rise, because they order the changes of the strategy.
+        let earliest = self
+            .history
+            .last()
+            .map_or(0, |last| last.at.as_micros())
+            .saturating_add(1);
+        next.history.push(Revision {
+            version: present.saturating_add(1),
+            at: now.max(UtcTime::from_micros(earliest)),
+            who: change.who.clone(),
+            why: change.why.clone(),
+            stage: change.stage.clone(),
+            request: change.request,
+            undo: edits(&next.values, &self.values),
+        });
+        next.trim()?;
+        Ok(next)
+    }
+
+    fn check(&self, change: &Change) -> Result<(), SettingsError> {
+        let bytes = encode(&self.values).len();
+        if bytes > VALUE_BYTES {
+            return Err(WriteError::TooLarge {
+                bytes,
+                limit: VALUE_BYTES,
+            }
+            .into());
+        }
+        for (field, text) in [("who", &change.who), ("why", &change.why)] {
+            if text.trim().is_empty() || text.len() > NOTE || text.contains(char::is_control) {
+                return Err(invalid(field, format!("must be one line of 1 to {NOTE} bytes")));
+            }
+        }
+        if let Some(group) = &change.stage {
+            layers::members(&self.values, group).map_err(|problem| invalid("stage", problem))?;
+        }
+        layers::check(&self.values)
+    }
+
+    /// Checks that each built-in value fits the other fields of `config`.
+    pub(crate) fn check_against(&self, config: &Config) -> Result<(), SettingsError> {
+        for (key, item) in &self.values {
+            if let (Key::Value(_, name), Item::Value(value)) = (key, item)
+                && built_in::parameter(name).is_some()
+            {
+                let mut config = config.clone();
+                built_in::apply(&mut config, name, value);
+                config
+                    .check()
+                    .map_err(|error| invalid(key, format!("does not fit the orchestrators' {error}")))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Forgets old revisions until the document fits.
+    fn trim(&mut self) -> Result<(), SettingsError> {
+        while self.history.len() > REVISIONS || self.encode().len() > MAX_VALUE {
+            let stable = self.history.iter().position(|revision| revision.stage.is_none());
+            let stable =
+                stable.ok_or_else(|| invalid("stage", "too much is staged: promote it or roll it back"))?;
+            if stable + 1 < self.history.len() {
+                self.oldest = self.history[stable].version;
+                self.history.drain(..=stable);
+                continue;
+            }
+            // Only staged revisions precede the latest. They are merged, so that a rollback is always possible.
+            let before = self.values_at(self.oldest).unwrap_or_default();
+            let undo = edits(&self.values, &before);
+            self.history.drain(..stable);
+            self.history[0].undo = undo;
+            break;
+        }
+        Ok(())
+    }
+
+    /// Encodes the settings as the value of their [document](super::DOCUMENT).
+    pub fn encode(&self) -> Vec<u8> {
+        encode(self)
+    }
+
+    /// Decodes the value of the document.
+    ///
+    /// # Errors
+    /// If the bytes are damaged, or of a later format.
+    pub fn decode(bytes: &[u8]) -> Result<Self, SettingsError> {
+        match postcard::take_from_bytes(bytes) {
+            Ok(((FORMAT, settings), [])) => Ok(settings),
+            _ => Err(SettingsError::Unreadable),
+        }
+    }
+}
+
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, alloc::vec![FORMAT]).expect("settings are serialisable")
+}
+
+fn edits(before: &Values, after: &Values) -> Edits {
+    layers::differences(before, after)
+        .map(|(key, _, item)| (key.clone(), item.cloned()))
+        .collect()
+}
+
+fn edit(values: &mut Values, edits: &Edits) {
+    for (key, item) in edits {
+        match item {
+            Some(item) => values.insert(key.clone(), item.clone()),
+            None => values.remove(key),
+        };
+    }
+}
