@@ -48,6 +48,13 @@ impl Client {
 }
 
 impl Sim {
+    /// Submits a task now that is not in the setup. The `observer` learns if a witness
+    /// [rejects](Happening::Rejected) it. A [pool](super::Arrivals::Pool) of tasks grows by one.
+    pub fn add_task(&mut self, task: Task, observer: &mut dyn Observer) {
+        self.coming.push_front((self.now, task));
+        self.submit(observer);
+    }
+
     pub(super) fn submit(&mut self, observer: &mut dyn Observer) {
         let Some((_, task)) = self.coming.pop_front() else {
             return;
@@ -143,8 +150,9 @@ impl Sim {
         }
     }
 
-    /// Orders something at the first witness that takes it; tried again until one does.
-    pub(super) fn command(&mut self, what: Wish, observer: &mut dyn Observer) {
+    /// Gives an order now, as a [`Command`](super::Command) of the setup does. The `observer` learns when a witness
+    /// [takes](Happening::Ordered) it.
+    pub fn command(&mut self, what: Wish, observer: &mut dyn Observer) {
         for k in 0..self.witnesses.len() {
             let witness = self.witnesses[k];
             if self.slots[witness].asleep.is_some() {
