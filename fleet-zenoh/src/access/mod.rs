@@ -22,6 +22,8 @@
 //! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `pause`, `resume`, `halt`, `list`, `status`, `explain` |
 //! | `fleet/<fleet>/news/<what>/<node>/*` | what a node reports to operators, observers and orchestrators |
 //! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
+//! | `fleet/<fleet>/page/**` | orchestrators ask each other for the live page, and pass on the orders of its users |
+//! | `fleet/<fleet>/schedule/<robot>/*` | an orchestrator asks a robot for its schedule |
 //! | `fleet/<fleet>/map/<hash>/<piece>/<robot>` | a robot asks the orchestrators for a piece of their map |
 //! | `fleet/<fleet>/plan/<scheduler>/<verb>` | an orchestrator asks a scheduler for its `map`, or to `search` a plan |
 //! | `fleet/<fleet>/alive/<node>/*` | the liveliness token of a node |

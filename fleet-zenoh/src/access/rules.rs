@@ -86,6 +86,8 @@ const NODE: &[Grant] = &[
 const ROBOT: &[Grant] = &[
     from_it(SUBSCRIBE, &["robots/**", "near/**"]),
     to_it(PUT, &["robots/**", "near/**"]),
+    from_it(ANSWER, &["schedule/{id}/*"]),
+    to_it(QUERY, &["schedule/**"]),
     // All robots read the same map, so they share these rules.
     from_it(QUERY, &["map/**"]),
     to_it(QUERYABLE, &["map/**"]),
@@ -101,6 +103,11 @@ const ORCHESTRATOR: &[Grant] = &[
     from_it(ANSWER, &["ask/**", "map/**"]),
     to_it(PUT, &["near/**", "news/**", "current/**"]),
     to_it(QUERY, &["ask/**", "map/**"]),
+    // For the live page, orchestrators ask each other and the robots.
+    from_it(QUERY, &["page/**", "schedule/**"]),
+    from_it(ANSWER, &["page/**"]),
+    to_it(QUERY, &["page/**"]),
+    to_it(ANSWER, &["page/**", "schedule/**"]),
 ];
 
 /// What people may, whoever they are.

@@ -121,6 +121,12 @@ impl Links {
         self.shared.lock().reports(now)
     }
 
+    /// Returns the report on the link to `node`, if that node is watched.
+    pub fn report(&self, node: NodeId) -> Option<LinkReport> {
+        let now = self.shared.now();
+        self.shared.lock().report(node, now)
+    }
+
     /// Returns a handle that counts received bytes for these links.
     pub fn meter(&self) -> Meter {
         Meter(self.shared.clone())
