@@ -84,15 +84,25 @@ impl Verb {
     pub fn of(key: &str) -> Option<(Verb, &str)> {
         let mut parts = key.rsplitn(3, '/');
         let (caller, verb) = (parts.next()?, parts.next()?);
-        let (verb, _) = Verb::ALL.into_iter().find(|(_, name)| *name == verb)?;
         crate::names::id(caller).ok()?;
-        Some((verb, caller))
+        Some((Verb::named(verb)?, caller))
+    }
+
+    pub(crate) fn named(name: &str) -> Option<Verb> {
+        Verb::ALL
+            .into_iter()
+            .find_map(|(verb, known)| (known == name).then_some(verb))
     }
 }
 
 /// The key of all questions to a fleet.
 pub fn questions(fleet: &FleetId) -> String {
     format!("fleet/{fleet}/ask/*/*")
+}
+
+/// The key of all orders that orchestrators pass on for the users of the live page.
+pub(crate) fn relayed(fleet: &FleetId) -> String {
+    format!("fleet/{fleet}/page/ask/*/*")
 }
 
 /// How long the caller will wait for an answer that leaves now, if the question says so.
@@ -182,8 +192,22 @@ impl Client {
         question: &Value,
         best: impl Fn(&Value) -> bool,
     ) -> Result<Value, AskError> {
+        self.seek_at(&self.key("ask", verb), question, best)
+    }
+
+    /// Passes on an order of the caller, who uses the live page of this orchestrator.
+    pub(crate) fn relay(&self, verb: Verb, order: &Value) -> Result<Value, AskError> {
+        let is_whole = |answer: &Value| answers::items(&answer["refused"]).next().is_none();
+        self.seek_at(&self.key("page/ask", verb), order, is_whole)
+    }
+
+    fn key(&self, topic: &str, verb: Verb) -> String {
+        format!("fleet/{}/{topic}/{}/{}", self.fleet, verb.name(), self.caller)
+    }
+
+    fn seek_at(&self, key: &str, question: &Value, best: impl Fn(&Value) -> bool) -> Result<Value, AskError> {
         let mut good = None;
-        let answer = self.gather(verb, question, |answer| {
+        let answer = self.gather(key, question, |answer| {
             let found = best(&answer);
             if found || good.is_none() {
                 good = Some(answer);
@@ -211,7 +235,7 @@ impl Client {
     /// As [`ask`](Self::ask).
     pub fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, AskError> {
         let mut answers = Vec::<Value>::new();
-        let asked = self.gather(verb, question, |answer| {
+        let asked = self.gather(&self.key("ask", verb), question, |answer| {
             let name = &answer["orchestrator"];
             if name.is_null() || answers.iter().all(|other| other["orchestrator"] != *name) {
                 answers.push(answer);
@@ -227,7 +251,7 @@ impl Client {
     /// Asks until there are good answers, and gives them to `take` until that has enough.
     fn gather(
         &self,
-        verb: Verb,
+        key: &str,
         question: &Value,
         mut take: impl FnMut(Value) -> bool,
     ) -> Result<(), AskError> {
@@ -244,7 +268,7 @@ impl Client {
             let mut refused = None;
             let mut good = 0;
             let mut until = end;
-            let replies = self.send(verb, question, left)?;
+            let replies = self.send(key, question, left)?;
             while let Ok(Some(reply)) = replies.recv_deadline(until) {
                 let Ok(sample) = reply.result() else { continue };
                 match judge(&sample.payload().to_bytes()) {
@@ -269,11 +293,10 @@ impl Client {
 
     fn send(
         &self,
-        verb: Verb,
+        key: &str,
         question: &Value,
         within: Duration,
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
-        let key = format!("fleet/{}/ask/{}/{}", self.fleet, verb.name(), self.caller);
         self.session
             .get(key)
             .payload(question.to_string())

@@ -27,6 +27,7 @@ pub mod names;
 pub mod node;
 pub mod orchestrator;
 mod out;
+pub mod page;
 pub mod realtime;
 pub mod reports;
 pub mod requests;

@@ -99,6 +99,11 @@ impl Neighbours {
         reports
     }
 
+    /// How the link to `node` is now.
+    pub(crate) fn report(&self, node: NodeId) -> Option<LinkReport> {
+        self.links.report(node)
+    }
+
     /// What a robot that hears any of them can expect of those that it hears.
     fn budget(&self) -> Option<LinkBudget> {
         let mut reports = self.reports();

@@ -16,6 +16,7 @@ use crate::folder::Folder;
 use crate::links::Neighbours;
 use crate::map::{self, Planner};
 use crate::node::Calendar;
+use crate::page::{Page, Peers, SharedHistory, Views};
 use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
 use crate::ros2::Topics;
@@ -59,6 +60,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     map.iter().for_each(map::announce);
     let reports = Reports::start(settings, &name, "audit", &path, || true)?;
     warn_of_missing_address(&session);
+    let tls = session.tls.clone();
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)
@@ -81,6 +83,8 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let join = joined.clone();
     let planner = Planner::new(map.as_ref());
     let (plans, schedulers) = scheduler::client(&session, fleet, map::hash(map.as_ref()));
+    let history = SharedHistory::default();
+    let noted = history.clone();
     let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
         if let Event::Joined { boot, .. } = event {
             join.store(boot, Ordering::Relaxed);
@@ -88,6 +92,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
                 folder.settle();
             }
         }
+        noted.note(&event);
         teller.tell(&event, turn);
         inbox.tell(&event, turn);
         plans.tell(event);
@@ -97,6 +102,15 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     schedulers.start(handle.clone())?;
     let presence = Presence::hint(&session, fleet, handle.clone());
     let _presence = presence.map_err(|error| format!("link: {error}"))?;
+    let views = Views {
+        id,
+        node: handle.clone(),
+        history,
+        links: neighbours.clone(),
+        map: map.clone(),
+        peers: Peers::new(&session, fleet),
+    };
+    let page = Page::start(settings, views, tls.as_ref(), audit.clone())?;
     let (fleet, size) = (fleet.clone(), settings.size);
     let server = opening.open(
         &session,
@@ -123,9 +137,11 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
                 "{name}: ready, start {boot}, {entries} entries in its journal"
             ));
         }
+        page.keep();
         reader.say(&handle);
         calendar.keep(&handle);
     }
+    drop(page);
     drop(topics);
     reader.end(&handle);
     server.close();

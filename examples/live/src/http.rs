@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use axum::Router;
+use axum::{Extension, Router};
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
@@ -39,6 +39,18 @@ pub fn address(text: &str) -> Result<SocketAddr, String> {
         })
 }
 
+/// Returns where a browser on this machine finds a server that listens at `address`.
+pub fn reachable(address: SocketAddr) -> SocketAddr {
+    match address.ip().is_unspecified() {
+        true => (Ipv4Addr::LOCALHOST, address.port()).into(),
+        false => address,
+    }
+}
+
+/// The certificate that the client has shown in the handshake, in DER. Each request has this extension.
+#[derive(Clone)]
+pub(crate) struct ClientCertificate(pub(crate) Option<Arc<[u8]>>);
+
 /// A running server. Dropping it closes the port and all connections.
 #[derive(Debug)]
 pub struct Server {
@@ -52,7 +64,10 @@ impl Server {
     /// # Errors
     /// If the program cannot listen there.
     pub fn start(address: SocketAddr, router: Router) -> Result<Self, String> {
-        Self::spawn(address, router, |stream| ready(Ok(stream))).map_err(|error| explain(address, &error))
+        Self::spawn(address, router, |stream| {
+            ready(Ok((stream, ClientCertificate(None))))
+        })
+        .map_err(|error| explain(address, &error))
     }
 
     /// Like [`start`](Self::start), with HTTPS.
@@ -66,8 +81,16 @@ impl Server {
         config: tokio_rustls::rustls::ServerConfig,
     ) -> Result<Self, String> {
         let acceptor = tokio_rustls::TlsAcceptor::from(Arc::new(config));
-        Self::spawn(address, router, move |stream| acceptor.accept(stream))
-            .map_err(|error| explain(address, &error))
+        let handshake = move |stream| {
+            let stream = acceptor.accept(stream);
+            async {
+                let stream = stream.await?;
+                let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
+                let certificate = ClientCertificate(chain.first().map(|der| der[..].into()));
+                Ok((stream, certificate))
+            }
+        };
+        Self::spawn(address, router, handshake).map_err(|error| explain(address, &error))
     }
 
     /// Returns where the server listens, with the port that the system chose for port 0.
@@ -81,7 +104,7 @@ impl Server {
         handshake: impl Fn(TcpStream) -> F + Send + 'static,
     ) -> io::Result<Self>
     where
-        F: Future<Output = io::Result<S>> + Send + 'static,
+        F: Future<Output = io::Result<(S, ClientCertificate)>> + Send + 'static,
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -99,8 +122,8 @@ impl Server {
                 let _ = stream.set_nodelay(true); // only a matter of speed
                 let (stream, router) = (timeout(PATIENCE, handshake(stream)), router.clone());
                 tokio::spawn(async move {
-                    if let Ok(Ok(stream)) = stream.await {
-                        answer(stream, router).await;
+                    if let Ok(Ok((stream, certificate))) = stream.await {
+                        answer(stream, router.layer(Extension(certificate))).await;
                     }
                     drop(permit);
                 });

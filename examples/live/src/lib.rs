@@ -1,3 +1,23 @@
-//! The HTTP server of the programs.
+//! The live page of a fleet, and the HTTP server of the programs.
+//!
+//! A program implements [`Backend`], mostly by calling a [`View`] of its node, and gives the [`router`] to an
+//! [`http::Server`]. The page asks twice a second. So nothing queues up for a slow browser, any server can answer the
+//! next request, and no view is made while nobody watches.
 
+pub mod assets;
+mod backend;
+mod history;
 pub mod http;
+mod origin;
+mod routes;
+mod schedule;
+mod site;
+mod view;
+
+pub use backend::{Backend, Credentials, Names, Query, TaskFilter, User};
+pub use history::History;
+pub use origin::url;
+pub use routes::router;
+pub use schedule::{Visit, add_route, add_schedule, schedule};
+pub use site::Site;
+pub use view::View;

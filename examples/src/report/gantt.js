@@ -250,3 +250,20 @@ function startGantt() {
     event.stopPropagation();
   });
 }
+
+function hatch(context, name) {
+  if (!patterns.has(name)) {
+    const tile = document.createElement("canvas");
+    tile.width = tile.height = 8;
+    const pen = tile.getContext("2d");
+    pen.strokeStyle = colours[name];
+    pen.lineWidth = 2;
+    for (const shift of [-8, 0, 8]) {
+      pen.moveTo(shift - 1, 9);
+      pen.lineTo(shift + 9, -1);
+    }
+    pen.stroke();
+    patterns.set(name, context.createPattern(tile, "repeat"));
+  }
+  return patterns.get(name);
+}

@@ -5,21 +5,21 @@ use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
+use fleet_live::assets::{SHARED_SCRIPT, SHARED_STYLE};
 use serde::Serialize;
 
 use super::data::{Fact, MessageRow, Report, SummaryGroup};
 use super::json::Embedded;
 
 const PAGE: &str = include_str!("page.html");
-const STYLE: &str = concat!(include_str!("page.css"), include_str!("parts.css"));
 const SCRIPT: &[&str] = &[
+    SHARED_SCRIPT,
     include_str!("core.js"),
-    include_str!("canvas.js"),
+    include_str!("time.js"),
     include_str!("map.js"),
     include_str!("gantt.js"),
     include_str!("charts.js"),
     include_str!("panel.js"),
-    include_str!("auction.js"),
     include_str!("table.js"),
     include_str!("main.js"),
 ];
@@ -77,7 +77,7 @@ fn fill(out: &mut impl Write, place: &str, report: &Report) -> io::Result<()> {
     match place {
         "title" => text(out, &report.title),
         "subtitle" => text(out, &report.subtitle),
-        "style" => out.write_all(STYLE.as_bytes()),
+        "style" => out.write_all(SHARED_STYLE.as_bytes()),
         "facts" => rows(out, &report.facts),
         "summary" => report.summary.iter().try_for_each(|group| card(out, group)),
         "messages" => report.message_table.iter().try_for_each(|row| message(out, row)),

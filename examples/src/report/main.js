@@ -1,4 +1,4 @@
-// Time, theme, keyboard, the address, and the start of everything.
+// Time, keyboard, the address, and the start of everything.
 
 const ICONS = { play: "M4 2.5v11L13.5 8z", pause: "M4 2.5h3v11H4zM9.5 2.5h3v11h-3z" };
 const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
@@ -71,39 +71,6 @@ function startPlayer() {
     event.preventDefault();
   });
   painters.push(drawClock);
-}
-
-// The system's theme, unless the reader chose another.
-const THEMES = { system: "System", light: "Light", dark: "Dark" };
-const darkSystem = window.matchMedia("(prefers-color-scheme: dark)");
-let theme = "system";
-
-function setTheme(name, keep) {
-  theme = THEMES[name] ? name : "system";
-  root.dataset.theme = theme === "system" ? (darkSystem.matches ? "dark" : "light") : theme;
-  $("theme").querySelector("span").textContent = THEMES[theme];
-  $("theme").setAttribute("aria-label", `Colours: ${THEMES[theme].toLowerCase()}`);
-  readColours();
-  changed();
-  if (keep) remember(theme);
-}
-
-// Storage may be switched off for local files.
-function remember(value) {
-  try {
-    if (value === undefined) return localStorage.getItem("fleet-theme");
-    localStorage.setItem("fleet-theme", value);
-  } catch { /* The choice then lasts as long as the page. */ }
-  return null;
-}
-
-function startTheme() {
-  setTheme(remember() ?? "system");
-  darkSystem.addEventListener("change", () => setTheme(theme));
-  $("theme").addEventListener("click", () => {
-    const names = Object.keys(THEMES);
-    setTheme(names[(names.indexOf(theme) + 1) % names.length], true);
-  });
 }
 
 // The address: #task=12, #robot=3, #t=90, #theme=dark, joined by &.

@@ -200,3 +200,14 @@ function startPanel() {
     list.after(more);
   }
 }
+
+function auctionBlocks(task) {
+  const total = task.auctions.length;
+  if (total === 0) return [el("section", { class: "block" }, el("h3", {}, "Why it went there"), el("p", { class: "note" }, "No auction or award of this task is on record."))];
+  return task.auctions.map((auction, i) => {
+    const title = total === 1 ? "Why it went there" : `Award ${i + 1} of ${total}`;
+    const when = ` · ${clock(auction.closed)}${auction.epoch ? ` · epoch ${auction.epoch}` : ""}`;
+    return el("details", { class: "block auction", open: total <= 2 || i === total - 1 },
+      el("summary", {}, title, el("small", {}, when)), auctionBody(auction));
+  });
+}

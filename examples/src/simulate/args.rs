@@ -13,6 +13,7 @@ use fleet_core::sim::{Fading, Topology};
 const AFTER: &str = "\
 Examples:
   simulate                                           the bundled warehouse
+  simulate --live                                    the same in a browser, while it runs
   simulate --algorithm auction-regret --seed 7       the same with other choices
   simulate --scenario robot-cloud                    another bundled scenario: servers behind an uplink
   simulate yard.toml --json --no-report              a scenario of your own, for a script
@@ -146,6 +147,9 @@ pub(crate) struct Args {
     /// Write everything that happens to this file, a line each: the same run writes the same bytes.
     #[arg(long, value_name = "FILE", help_heading = "Results")]
     pub(crate) trace: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(crate) page: super::live::LiveArgs,
 }
 
 /// What tasks are drawn on a map.

@@ -1,6 +1,7 @@
 //! `simulate`: a fleet in a file, run in virtual time, told in tables and a report.
 
 mod args;
+mod live;
 mod output;
 mod watch;
 
@@ -52,6 +53,10 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let choices = args.choices().or_scenario(&scenario)?;
     if !args.quiet {
         scenario.notes.iter().for_each(|note| eprintln!("note: {note}"));
+    }
+    if args.page.live {
+        live::run(args, &scenario, site.as_ref(), &choices, &stop)?;
+        return Ok(ExitCode::SUCCESS);
     }
     if !args.no_report {
         check_writable("--report", &args.report)?;

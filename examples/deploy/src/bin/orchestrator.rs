@@ -22,6 +22,8 @@ struct Args {
     with_parent: bool,
     #[command(flatten)]
     say: say::Options,
+    #[command(flatten)]
+    page: fleet_deploy::page::PageArgs,
 }
 
 fn main() -> ExitCode {
@@ -36,6 +38,7 @@ fn run(args: &Args) -> Result<(), String> {
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);
     }
+    settings.page = args.page.clone();
     let stop = stop::when_told(args.with_parent)?;
     orchestrator::run(&settings, &stop)
 }

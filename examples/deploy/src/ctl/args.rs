@@ -86,6 +86,8 @@ pub enum Verb {
     },
     /// Show orchestrators, robots and how many tasks there are
     Status,
+    /// Make a token for the live page from your certificate; asks nobody
+    Token(super::token::Token),
     /// Issue certificates, rotate and revoke them, without asking anybody
     Certs(super::certs::Certs),
     /// Print completions for a shell

@@ -8,6 +8,7 @@ mod map;
 mod rests;
 mod show;
 mod submit;
+mod token;
 mod watch;
 
 use fleet_files::moment::Calendar;
@@ -83,6 +84,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if let Command::Map(command) = &args.verb {
         return map::run(command, &args.common, args.json);
     }
+    if let Command::Token(token) = &args.verb {
+        return token::run(token, &args.common, args.json);
+    }
     let mut places = Written::default();
     let tasks = match &args.verb {
         Command::Submit(submit) => {
@@ -117,7 +121,14 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Explain { task }, _) => explain(&asker, task, json),
         (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
         (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
-        (Command::Completions { .. } | Command::Certs(_) | Command::Map(_) | Command::Submit(_), _) => Ok(()),
+        (
+            Command::Completions { .. }
+            | Command::Certs(_)
+            | Command::Map(_)
+            | Command::Submit(_)
+            | Command::Token(_),
+            _,
+        ) => Ok(()),
     }
 }
 

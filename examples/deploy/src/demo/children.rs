@@ -20,7 +20,13 @@ pub(super) const ORCHESTRATORS: usize = 3;
 /// How long processes may take to end in good order.
 const END: Duration = Duration::from_secs(60);
 /// Variables that would overrule the settings, besides those that all programs have.
-const OURS: [&str; 4] = ["ORCHESTRATOR_ID", "ROBOT_ID", "ROBOT_SPEED", "ROBOT_LOG"];
+const OURS: [&str; 5] = [
+    "FLEET_HTTP_URL",
+    "ORCHESTRATOR_ID",
+    "ROBOT_ID",
+    "ROBOT_SPEED",
+    "ROBOT_LOG",
+];
 
 /// The name of an orchestrator.
 pub(super) fn orchestrator(k: usize) -> String {
@@ -54,12 +60,24 @@ pub(super) fn endpoints(protocol: &str, count: usize) -> Result<Vec<String>, Str
         .collect())
 }
 
+/// A free address for the page of each orchestrator. Nobody listens at the endpoints that are `taken` yet.
+fn pages(taken: &[String]) -> Result<Vec<String>, String> {
+    let mut free = endpoints("", ORCHESTRATORS + taken.len())?;
+    free.retain(|free| !taken.iter().any(|taken| taken.ends_with(free)));
+    Ok(free[..ORCHESTRATORS]
+        .iter()
+        .map(|free| free.replace('/', ""))
+        .collect())
+}
+
 /// The processes. Those that still run when it is dropped are killed.
 pub(super) struct Children {
     folder: PathBuf,
     programs: PathBuf,
     /// Of the orchestrators, or of the router alone.
     endpoints: Vec<String>,
+    /// Where the orchestrators serve the live page.
+    pub(super) pages: Vec<String>,
     router: Option<Child>,
     orchestrators: Vec<Child>,
     robots: Vec<Child>,
@@ -92,6 +110,7 @@ impl Children {
             folder: folder.to_owned(),
             programs: own.parent().unwrap_or(Path::new(".")).to_owned(),
             endpoints: endpoints.to_vec(),
+            pages: pages(endpoints)?,
             router: None,
             orchestrators: Vec::new(),
             robots: Vec::new(),
@@ -149,10 +168,11 @@ impl Children {
 
     /// Starts it, or starts it again.
     pub(super) fn start_orchestrator(&mut self, k: usize) -> Result<(), String> {
-        let listen = match self.router {
+        let mut listen = match self.router {
             Some(_) => Vec::new(),
             None => vec!["--listen".to_owned(), self.endpoints[k].clone()],
         };
+        listen.extend(["--http".to_owned(), self.pages[k].clone()]);
         let child = self.spawn_member("orchestrator", &orchestrator(k), listen)?;
         match self.orchestrators.get_mut(k) {
             Some(place) => *place = child,

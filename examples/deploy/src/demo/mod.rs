@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 
 use crate::ask::{Client, Verb};
 use crate::choices::Strategy;
+use crate::page::token;
 use crate::settings::Common;
 use crate::{answers, names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
@@ -29,6 +30,8 @@ use report::Report;
 const LOOK: Duration = Duration::from_millis(500);
 /// How long an answer is waited for.
 const ANSWER: Duration = Duration::from_secs(15);
+/// How long the token for the live page is valid.
+const TOKEN: Duration = Duration::from_secs(12 * 3600);
 /// Who asks.
 const CALLER: &str = "demo";
 
@@ -134,6 +137,7 @@ fn within(args: &Args, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> 
     }
     (0..ORCHESTRATORS).try_for_each(|k| children.start_orchestrator(k))?;
     (0..robots).try_for_each(|k| children.start_robot(k, work::home(k, robots, args.side)))?;
+    announce_page(&children.pages[0], tls.as_ref())?;
     let end = began + Duration::from_secs(args.limit);
     let given_up = || stop.load(Ordering::Relaxed) || Instant::now() >= end;
     let demo = Demo {
@@ -151,6 +155,15 @@ fn within(args: &Args, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> 
     report.stopping = stopping.elapsed();
     report.print(args.json);
     report.check()
+}
+
+fn announce_page(address: &str, tls: Option<&Tls>) -> Result<(), String> {
+    let url = match tls {
+        Some(tls) => format!("https://{address}/#token={}", token::issue(tls, TOKEN)?.0),
+        None => format!("http://{address}"),
+    };
+    say::milestone(format_args!("live page: {url}"));
+    Ok(())
 }
 
 struct Demo {

@@ -157,7 +157,7 @@ struct Worker {
     told: BTreeMap<RobotId, Value>,
     next_look: Instant,
     next_robots: Instant,
-    _questions: Queryable<()>,
+    _questions: [Queryable<()>; 2],
 }
 
 /// A request server that has yet to open; its inbox can be used at once. `scribe` writes down what is ordered.
@@ -208,12 +208,18 @@ impl Opening {
                 .map_err(|error| format!("news cannot be told: {error}"))
         };
         let (tasks, robots) = (publisher("task")?, publisher("robot")?);
-        let inbox = self.inbox.clone();
-        let questions = session
-            .declare_queryable(ask::questions(&me.fleet))
-            .callback(move |query| inbox.ask(query))
-            .wait()
-            .map_err(|error| format!("questions cannot be taken: {error}"))?;
+        let listen = |key: String| {
+            let inbox = self.inbox.clone();
+            session
+                .declare_queryable(key)
+                .callback(move |query| inbox.ask(query))
+                .wait()
+                .map_err(|error| format!("questions cannot be taken: {error}"))
+        };
+        let questions = [
+            listen(ask::questions(&me.fleet))?,
+            listen(ask::relayed(&me.fleet))?,
+        ];
         let mut worker = Worker {
             me,
             map: self.map,

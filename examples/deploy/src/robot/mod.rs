@@ -17,6 +17,7 @@ use crate::links::{Following, Neighbours};
 use crate::log::Log;
 use crate::map::{self, Follower, Planner, RobotMap};
 use crate::node::Calendar;
+use crate::page::ScheduleServer;
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
 use crate::settings::{Settings, warn_of_missing_address};
@@ -102,6 +103,7 @@ pub fn run_on<B: Body>(
         .map(|topics| topics.start(&session, runner.handle()))
         .transpose()?;
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
+    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, runner.handle())?;
     log.process("up");
     let mut work = Work::new(
         runner.handle(),

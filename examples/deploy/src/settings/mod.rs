@@ -44,6 +44,8 @@ pub struct Settings {
     pub map: Option<PathBuf>,
     /// Which orchestrator this is, if it is one.
     pub orchestrator: Option<String>,
+    /// Where an orchestrator serves the live page.
+    pub page: crate::page::PageArgs,
     /// The robot, if this is one.
     pub robot: RobotTable,
     /// How ROS 2 is reached, if it is used.
@@ -93,6 +95,7 @@ impl Settings {
             map: file.map,
             data: file.data.unwrap_or_else(|| "fleet-data".into()),
             zone: moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?,
+            page: crate::page::PageArgs::default(),
             orchestrator: file.orchestrator,
             robot: file.robot,
             ros2: file.ros2,

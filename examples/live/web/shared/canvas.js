@@ -13,22 +13,6 @@ function readColours() {
 }
 
 const patterns = new Map();
-function hatch(context, name) {
-  if (!patterns.has(name)) {
-    const tile = document.createElement("canvas");
-    tile.width = tile.height = 8;
-    const pen = tile.getContext("2d");
-    pen.strokeStyle = colours[name];
-    pen.lineWidth = 2;
-    for (const shift of [-8, 0, 8]) {
-      pen.moveTo(shift - 1, 9);
-      pen.lineTo(shift + 9, -1);
-    }
-    pen.stroke();
-    patterns.set(name, context.createPattern(tile, "repeat"));
-  }
-  return patterns.get(name);
-}
 
 const FONT = "12px system-ui, -apple-system, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif";
 
@@ -111,41 +95,11 @@ function showTip(text, event) {
   tip.style.transform = `translate(${Math.max(left, 8)}px, ${above ? event.clientY - tip.offsetHeight - 12 : event.clientY + 18}px)`;
 }
 
-const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800, 86400];
-// Round times between two others, at most `most` of them.
-function timeTicks(from, to, most) {
-  const step = STEPS.find((size) => (to - from) / size <= most) ?? 86400 * Math.ceil((to - from) / 86400 / most);
-  const ticks = [];
-  for (let i = Math.ceil(from / step); i * step <= to; i += 1) ticks.push(i * step);
-  return ticks;
-}
-
 // The smallest of 1, 2, 5 times a power of ten that divides `top` into at most `most` parts.
 function niceStep(top, most) {
   const raw = top / most;
   const power = 10 ** Math.floor(Math.log10(raw));
   return [1, 2, 5, 10].map((part) => part * power).find((step) => step >= raw);
-}
-
-const EVENT_COLOUR = { fault: "broken", recovery: "work", note: "strong-line" };
-
-// Marks of the fleet's events and the line of the moment shown, over a drawing with time across.
-function timeMarks(context, x, top, bottom, from, to) {
-  for (const event of data.events) {
-    if (event.t < from || event.t > to || event.kind === "note") continue;
-    context.fillStyle = colours[EVENT_COLOUR[event.kind]];
-    context.globalAlpha = 0.45;
-    context.fillRect(Math.round(x(event.t)), top, 1, bottom - top);
-    context.globalAlpha = 1;
-    context.beginPath();
-    context.moveTo(x(event.t) - 4, top);
-    context.lineTo(x(event.t) + 4.5, top);
-    context.lineTo(x(event.t), top + 6);
-    context.fill();
-  }
-  if (shown.t < from || shown.t > to) return;
-  context.fillStyle = colours.accent;
-  context.fillRect(x(shown.t) - 0.75, top, 1.5, bottom - top);
 }
 
 function legendItem(colour, shape, text, value) {

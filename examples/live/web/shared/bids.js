@@ -1,15 +1,5 @@
 // Why a task went where it went: the sentence, the bids with their terms, who declined and who stayed silent.
-
-function auctionBlocks(task) {
-  const total = task.auctions.length;
-  if (total === 0) return [el("section", { class: "block" }, el("h3", {}, "Why it went there"), el("p", { class: "note" }, "No auction or award of this task is on record."))];
-  return task.auctions.map((auction, i) => {
-    const title = total === 1 ? "Why it went there" : `Award ${i + 1} of ${total}`;
-    const when = ` · ${clock(auction.closed)}${auction.epoch ? ` · epoch ${auction.epoch}` : ""}`;
-    return el("details", { class: "block auction", open: total <= 2 || i === total - 1 },
-      el("summary", {}, title, el("small", {}, when)), auctionBody(auction));
-  });
-}
+// The page defines `data.terms`, `robotName`, `robotLink` and `clock`.
 
 function auctionBody(auction) {
   const bids = [...auction.bids].sort((a, b) => a[1] - b[1]);
@@ -81,15 +71,17 @@ function bidItem(bid, won, widest) {
     el("small", {}, terms(bid)));
 }
 
-function silentAndDeclined({ declined, silent }) {
-  const group = (title, members) => el("details", {}, el("summary", {}, title), el("p", {}, names(members)));
-  const groups = [...declined].sort((a, b) => b.robots.length - a.robots.length).map(({ reason, robots: members }) => group(`${members.length} declined: ${reason}`, members));
-  if (silent.length) groups.push(group(`${silent.length} did not answer`, silent));
+// A group without a reason did not answer. A group may list only some of its `total` robots.
+function silentAndDeclined({ declined, silent = [] }) {
+  const group = ({ reason, robots: members, total = members.length }) =>
+    el("details", {}, el("summary", {}, `${total} ${reason ? `declined: ${reason}` : "did not answer"}`), el("p", {}, names(members, total)));
+  const groups = [...declined].sort((a, b) => b.robots.length - a.robots.length).map(group);
+  if (silent.length) groups.push(group({ robots: silent }));
   return groups.length ? el("div", { class: "groups" }, groups) : null;
 }
 
-function names(members) {
-  const most = 60;
-  const listed = members.slice(0, most).flatMap((robot, i) => [i ? ", " : "", robotLink(robot)]);
-  return members.length > most ? [...listed, ` and ${members.length - most} more`] : listed;
+function names(members, total = members.length, linkTo = robotLink) {
+  const some = members.slice(0, 60);
+  const listed = some.flatMap((member, i) => [i ? ", " : "", linkTo(member)]);
+  return total > some.length ? [...listed, ` and ${total - some.length} more`] : listed;
 }

@@ -1,0 +1,60 @@
+//! `fleetctl token`: a token for the live page.
+
+use std::time::Duration;
+
+use fleet_zenoh::Tls;
+use fleet_zenoh::certs::Role;
+use serde_json::json;
+
+use super::{Failure, show};
+use crate::out::outln;
+use crate::page::token;
+use crate::settings::{Common, Settings};
+use crate::{Wrong, node};
+
+/// How long a token is valid.
+#[derive(clap::Args)]
+pub struct Token {
+    /// Hours until the token expires. It also ends with your certificate
+    #[arg(long, default_value = "12", value_parser = hours)]
+    hours: Duration,
+}
+
+fn hours(text: &str) -> Result<Duration, String> {
+    let hours = text
+        .parse()
+        .ok()
+        .filter(|hours: &f64| *hours > 0.0 && *hours <= 100_000.0);
+    let hours = hours.ok_or_else(|| format!("'{text}' is no number above 0 and up to 100000"))?;
+    Ok(Duration::from_secs_f64(hours * 3600.0))
+}
+
+pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failure> {
+    let missing = || {
+        Wrong::new(
+            "--certs",
+            "is missing: name the folder with your certificate. A fleet without certificates needs no token",
+        )
+    };
+    let folder = match &common.certs {
+        Some(folder) => folder.clone(),
+        None if common.config.is_some() => Settings::read(common)?.tls.ok_or_else(missing)?.folder,
+        None => return Err(missing().into()),
+    };
+    let tls = Tls::open(&folder, node::utc()).map_err(|error| Wrong::new("--certs", error))?;
+    let (role, name) = (tls.identity().role(), tls.identity().id());
+    if !matches!(role, Role::Operator | Role::Observer) {
+        return Err(Wrong::new(
+            "--certs",
+            format_args!("has the role {role}, but the page is for operators and observers"),
+        )
+        .into());
+    }
+    let (token, expires) = token::issue(&tls, args.hours).map_err(Failure::Input)?;
+    let answer = json!({ "token": token, "role": role, "name": name, "expires": expires.as_secs_f64() });
+    show::answer(&answer, json, |_| {
+        eprintln!("token of {role} {name}, valid until {expires}; keep it secret");
+        outln!("{token}");
+    });
+    Ok(())
+}

@@ -1,0 +1,120 @@
+//! An orchestrator as the server of the page sees it.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use fleet_core::{Euclidean, Point, Travel};
+use fleet_live::{Backend, Credentials, Query, Site, User};
+use fleet_maps::SiteMap;
+use serde_json::Value;
+
+use super::{Directory, Login, Views};
+use crate::ask::{Client, Verb};
+use crate::names;
+use crate::settings::Settings;
+
+const ORDERS: &[&str] = &["submit", "cancel", "pause", "resume", "reopen", "drain", "halt"];
+/// The name in the audit if there are no certificates.
+const CALLER: &str = "page";
+/// How long an order may take.
+const ORDER: Duration = Duration::from_secs(5);
+/// Bytes for the routes that the page draws.
+const ROUTE_CACHE: usize = 16 << 20;
+
+pub(super) struct Orchestrator {
+    site: Site,
+    views: Views,
+    routes: Mutex<Box<dyn Travel + Send>>,
+    login: Option<Login>,
+    directory: Arc<Directory>,
+}
+
+impl Orchestrator {
+    pub(super) fn new(
+        settings: &Settings,
+        views: Views,
+        login: Option<Login>,
+        directory: Arc<Directory>,
+    ) -> Self {
+        let mut site = Site::new(
+            &settings.fleet.to_string(),
+            &names::node(views.id),
+            &settings.config,
+            ORDERS,
+        );
+        site.set_size(settings.size);
+        let mut routes: Box<dyn Travel + Send> = Box::new(Euclidean);
+        if let Some(map) = &views.map {
+            add_map(&mut site, map);
+            routes = Box::new(map.travel().with_cache_bytes(ROUTE_CACHE));
+        }
+        Orchestrator {
+            site,
+            views,
+            routes: Mutex::new(routes),
+            login,
+            directory,
+        }
+    }
+}
+
+fn add_map(site: &mut Site, map: &SiteMap) {
+    let (grid, corner) = map.sketch();
+    site.set_floor(&grid, corner);
+    site.set_places(map.places());
+    // The levels lie side by side in the picture.
+    let mut last = None;
+    for column in 0..grid.width() {
+        let x = corner.x() + f64::from(column) * grid.cell_size();
+        let location = map.locate(Point::new(x, corner.y()));
+        if let Some(level) = location.level.filter(|_| location.level != last) {
+            site.add_level(level, x, x - location.point.x());
+        }
+        last = location.level;
+    }
+}
+
+impl Backend for Orchestrator {
+    fn admit(&self, credentials: Credentials<'_>) -> Result<User, String> {
+        self.login
+            .as_ref()
+            .map_or(Ok(User::ANYBODY), |login| login.admit(credentials))
+    }
+
+    fn site(&self) -> &Site {
+        &self.site
+    }
+
+    fn view(&self, query: &Query) -> Result<Value, String> {
+        let mut view = self.views.best(query)?;
+        if matches!(query, Query::Task(_) | Query::Robot(_)) {
+            fleet_live::add_route(
+                &mut view,
+                &mut **self.routes.lock().unwrap_or_else(PoisonError::into_inner),
+            );
+        }
+        Ok(view)
+    }
+
+    /// Asks the request servers of all orchestrators, as `fleetctl` does. They check the order and write the audit.
+    fn order(&self, user: &User, verb: &str, order: &Value) -> Result<Value, String> {
+        let client = Client {
+            session: self.views.peers.session.clone(),
+            fleet: self.views.peers.fleet.clone(),
+            caller: user.name().unwrap_or(CALLER).to_owned(),
+            within: ORDER,
+        };
+        let verb = Verb::named(verb).ok_or("there is no such order")?;
+        client.relay(verb, order).map_err(|error| error.to_string())
+    }
+
+    fn forbidden(&self, user: &User, verb: &str) {
+        if let Some(login) = &self.login {
+            login.forbidden(user, verb);
+        }
+    }
+
+    fn servers(&self) -> Vec<String> {
+        self.directory.urls()
+    }
+}

@@ -1,0 +1,117 @@
+//! The live page of an orchestrator.
+//!
+//! Only the leader knows the auctions, and why tasks wait. So every orchestrator answers the others' queries, also
+//! if it serves no page itself. These keys follow `fleet/<fleet>/`:
+//!
+//! | key | query |
+//! |---|---|
+//! | `page/view/<orchestrator>/*` | a [`fleet_live::Query`] |
+//! | `page/urls/<orchestrator>/*` | where browsers find the orchestrators |
+//! | `page/ask/<verb>/<caller>` | an order from the page, for the request server |
+//! | `schedule/<robot>/*` | the schedule of a robot |
+
+mod backend;
+mod directory;
+mod login;
+mod peers;
+mod schedule;
+pub(crate) mod token;
+mod views;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use fleet_live::http::{self, Server};
+use fleet_zenoh::Tls;
+use fleet_zenoh::audit::Audit;
+use tracing::warn;
+
+use crate::say;
+use crate::settings::Settings;
+use backend::Orchestrator;
+use directory::Directory;
+use login::Login;
+pub(crate) use peers::Peers;
+use peers::Responder;
+pub(crate) use schedule::ScheduleServer;
+pub(crate) use views::{SharedHistory, Views};
+
+/// Whether and where an orchestrator serves the page.
+#[derive(clap::Args, Clone, Debug, Default)]
+#[command(next_help_heading = "Live page")]
+#[non_exhaustive]
+pub struct PageArgs {
+    /// Serve the live page: at a PORT of this machine (8080 if none is given), or at ADDRESS:PORT
+    #[arg(long, value_name = "ADDRESS", env = "FLEET_HTTP", value_parser = http::address)]
+    #[arg(num_args = 0..=1, default_missing_value = "8080")]
+    pub http: Option<SocketAddr>,
+    /// The URL at which browsers reach this orchestrator, if that is not the address of --http
+    #[arg(long, value_name = "URL", env = "FLEET_HTTP_URL", value_parser = fleet_live::url, requires = "http")]
+    pub http_url: Option<String>,
+}
+
+/// An orchestrator's part in the page. It ends when this is dropped.
+pub(crate) struct Page {
+    server: Option<(Server, Arc<Directory>, Responder)>,
+    _views: Responder,
+}
+
+impl Page {
+    pub(crate) fn start(
+        settings: &Settings,
+        views: Views,
+        tls: Option<&Tls>,
+        audit: Audit,
+    ) -> Result<Self, String> {
+        let (args, peers, id) = (&settings.page, views.peers.clone(), views.id);
+        let _views = views.clone().serve()?;
+        let Some(address) = args.http else {
+            return Ok(Page { server: None, _views });
+        };
+        let login = tls.map(|tls| Login::new(tls, audit)).transpose()?;
+        let https = login.as_ref().map(Login::https).transpose()?;
+        let directory = Arc::new(Directory::new(peers, id, &settings.config.witnesses));
+        let router = fleet_live::router(Arc::new(Orchestrator::new(
+            settings,
+            views,
+            login,
+            directory.clone(),
+        )));
+        let (scheme, server) = match https {
+            Some(config) => ("https", Server::start_tls(address, router, config)),
+            None => ("http", Server::start(address, router)),
+        };
+        let server = server.map_err(|error| format!("--http: {error}"))?;
+        let own = fleet_live::url(&format!("{scheme}://{}", http::reachable(server.address())))?;
+        let url = args.http_url.clone().unwrap_or(own);
+        warn_of_mistakes(args, address, &url, tls);
+        let urls = directory.serve(&url)?;
+        say::milestone(format_args!("live page: {url}"));
+        Ok(Page {
+            server: Some((server, directory, urls)),
+            _views,
+        })
+    }
+
+    /// Does what is due. Never blocks.
+    pub(crate) fn keep(&self) {
+        if let Some((_, directory, _)) = &self.server {
+            directory.refresh();
+        }
+    }
+}
+
+fn warn_of_mistakes(args: &PageArgs, address: SocketAddr, url: &str, tls: Option<&Tls>) {
+    if tls.is_none() && !address.ip().is_loopback() {
+        warn!("--http: without certificates, anyone who reaches {address} can give orders");
+    }
+    if address.ip().is_unspecified() && args.http_url.is_none() {
+        warn!(
+            "--http: give --http-url too, so that browsers on other machines can change to this orchestrator"
+        );
+    } else if tls.is_some_and(|tls| !login::names_host(tls, url)) {
+        warn!(
+            "--http: browsers will refuse the certificate, which does not name the host of {url}: issue one with --host"
+        );
+    }
+}

@@ -1,0 +1,91 @@
+//! Queries for the page between the programs of a fleet.
+
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
+
+use fleet_zenoh::FleetId;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use zenoh::handlers::DefaultHandler;
+use zenoh::qos::{CongestionControl, Priority};
+use zenoh::query::{ConsolidationMode, Query, Queryable, Reply};
+use zenoh::session::SessionGetBuilder;
+use zenoh::{Session, Wait};
+
+/// How long another program may take. After that the page does without its answer.
+const PATIENCE: Duration = Duration::from_millis(500);
+/// Queries that wait for an answer. Further ones get none.
+const WAITING: usize = 32;
+
+/// Answers queries until it is dropped.
+pub(super) type Responder = Queryable<()>;
+
+/// The way to the other programs.
+#[derive(Clone)]
+pub(crate) struct Peers {
+    pub(super) session: Session,
+    pub(super) fleet: FleetId,
+}
+
+impl Peers {
+    pub(crate) fn new(session: &Session, fleet: &FleetId) -> Self {
+        Peers {
+            session: session.clone(),
+            fleet: fleet.clone(),
+        }
+    }
+
+    /// A query that never delays the frames of the fleet.
+    pub(super) fn query(&self, topic: &str) -> SessionGetBuilder<'_, 'static, DefaultHandler> {
+        self.session
+            .get(self.key(topic))
+            .priority(Priority::DataLow)
+            .congestion_control(CongestionControl::Drop)
+            .consolidation(ConsolidationMode::None)
+            .timeout(PATIENCE)
+    }
+
+    /// The first answer, if one comes in time.
+    pub(super) fn ask<T: DeserializeOwned>(&self, topic: &str, question: &Value) -> Option<T> {
+        let replies = self.query(topic).payload(question.to_string()).wait().ok()?;
+        read(&replies.recv_timeout(PATIENCE).ok()??)
+    }
+
+    /// Answers queries on a thread of its own, so that `answer` may wait for the node.
+    pub(super) fn serve(
+        &self,
+        topic: &str,
+        answer: impl Fn(&[u8]) -> Option<Value> + Send + 'static,
+    ) -> Result<Responder, String> {
+        let (inbox, queries) = mpsc::sync_channel::<Query>(WAITING);
+        let key = self.key(topic);
+        let queryable = self.session.declare_queryable(key.clone());
+        let work = move || {
+            for query in queries {
+                if let Some(answer) = answer(
+                    &query
+                        .payload()
+                        .map(|payload| payload.to_bytes())
+                        .unwrap_or_default(),
+                ) {
+                    let _ = query.reply(&key, answer.to_string()).wait(); // the page asks again
+                }
+            }
+        };
+        let thread = thread::Builder::new().name("page".to_owned()).spawn(work);
+        thread.map_err(|error| format!("no thread could be started: {error}"))?;
+        queryable
+            .callback(move |query| drop(inbox.try_send(query)))
+            .wait()
+            .map_err(|error| format!("link: {error}"))
+    }
+
+    fn key(&self, topic: &str) -> String {
+        format!("fleet/{}/{topic}/*", self.fleet)
+    }
+}
+
+pub(super) fn read<T: DeserializeOwned>(reply: &Reply) -> Option<T> {
+    serde_json::from_slice(&reply.result().ok()?.payload().to_bytes()).ok()
+}

@@ -1,0 +1,232 @@
+//! The HTTP interface of the page.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use axum::body::Bytes;
+use axum::extract::{DefaultBodyLimit, Path, Request, State};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Extension, Router};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use tokio::sync::Semaphore;
+
+use crate::http::ClientCertificate;
+use crate::{Backend, Credentials, Query, User, assets, origin};
+
+/// Bytes of a request at most.
+const BODY: usize = 64 << 10;
+/// How long browsers share an answer. So more screens do not mean more work for the node.
+const FRESH: Duration = Duration::from_millis(300);
+/// Answers that are kept for this.
+const CACHED: usize = 32;
+/// Views that are made at a time, and as many orders. Further ones wait.
+const WORKERS: usize = 8;
+const JSON: &str = "application/json";
+
+const HEADERS: [(&str, &str); 8] = [
+    (
+        "content-security-policy",
+        // The page learns the other servers of the fleet while it runs, so `connect-src` cannot list them.
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src http: https:; \
+         base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    ),
+    ("x-content-type-options", "nosniff"),
+    ("cache-control", "no-store"),
+    ("vary", "origin"),
+    ("www-authenticate", "Bearer"),
+    ("access-control-allow-headers", "authorization, content-type"),
+    ("access-control-allow-credentials", "true"),
+    ("access-control-max-age", "600"),
+];
+
+struct App {
+    backend: Arc<dyn Backend>,
+    cache: Mutex<VecDeque<(Query, Instant, Bytes)>>,
+    views: Arc<Semaphore>,
+    orders: Arc<Semaphore>,
+}
+
+type Shared = State<Arc<App>>;
+
+struct Refusal(StatusCode, String);
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        (self.0, reply(json!({ "error": self.1 }).to_string())).into_response()
+    }
+}
+
+/// Returns the page and its interface. The files of the page say nothing about the fleet, so they need no credentials.
+pub fn router(backend: Arc<dyn Backend>) -> Router {
+    let app = Arc::new(App {
+        backend,
+        cache: Mutex::default(),
+        views: Arc::new(Semaphore::new(WORKERS)),
+        orders: Arc::new(Semaphore::new(WORKERS)),
+    });
+    let file = |kind: &str, parts: &[&str]| {
+        get((
+            [("content-type", format!("text/{kind}; charset=utf-8"))],
+            Bytes::from(parts.concat()),
+        ))
+    };
+    Router::new()
+        .route("/api/site", get(site))
+        .route("/api/view", post(view))
+        .route("/api/order/{verb}", post(order))
+        .route_layer(from_fn_with_state(app.clone(), admit))
+        .route("/", file("html", &[assets::PAGE]))
+        .route("/live.css", file("css", &[assets::SHARED_STYLE, assets::STYLE]))
+        .route(
+            "/live.js",
+            file("javascript", &[assets::SHARED_SCRIPT, assets::SCRIPT]),
+        )
+        .layer(DefaultBodyLimit::max(BODY))
+        .layer(from_fn_with_state(app.clone(), guard))
+        .with_state(app)
+}
+
+/// Refuses requests for other hosts and from other sites.
+async fn guard(State(app): Shared, request: Request, next: Next) -> Result<Response, Refusal> {
+    let (servers, headers) = (app.backend.servers(), request.headers());
+    let host = header(headers, "host");
+    if !origin::is_own_host(host, &servers) {
+        let message = "unknown host name: use the IP address, or start the orchestrator with --http-url";
+        return Err(Refusal(StatusCode::MISDIRECTED_REQUEST, message.into()));
+    }
+    let from = headers.get("origin").cloned();
+    if from.is_some() && !origin::is_own_origin(header(headers, "origin"), host, &servers) {
+        return Err(Refusal(
+            StatusCode::FORBIDDEN,
+            "pages of other sites may not use this server".into(),
+        ));
+    }
+    let mut response = match *request.method() {
+        Method::OPTIONS => StatusCode::NO_CONTENT.into_response(),
+        _ => next.run(request).await,
+    };
+    for (name, value) in HEADERS {
+        response
+            .headers_mut()
+            .insert(name, HeaderValue::from_static(value));
+    }
+    if let Some(from) = from {
+        response.headers_mut().insert("access-control-allow-origin", from);
+    }
+    Ok(response)
+}
+
+async fn admit(State(app): Shared, mut request: Request, next: Next) -> Result<Response, Refusal> {
+    let certificate = request.extensions().get::<ClientCertificate>();
+    let user = app.backend.admit(Credentials {
+        token: header(request.headers(), "authorization").strip_prefix("Bearer "),
+        certificate: certificate.and_then(|certificate| certificate.0.as_deref()),
+    });
+    let user = user.map_err(|why| Refusal(StatusCode::UNAUTHORIZED, why))?;
+    request.extensions_mut().insert(user);
+    Ok(next.run(request).await)
+}
+
+async fn site(State(app): Shared, Extension(user): Extension<User>) -> Response {
+    reply(json!({ "site": app.backend.site(), "user": user }).to_string())
+}
+
+async fn view(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Response, Refusal> {
+    let query: Query = read(&headers, &body)?;
+    let answer = blocking(app.views.clone(), move || app.view(query)).await;
+    answer
+        .map(reply)
+        .map_err(|why| Refusal(StatusCode::SERVICE_UNAVAILABLE, why))
+}
+
+async fn order(
+    State(app): Shared,
+    Extension(user): Extension<User>,
+    Path(verb): Path<String>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    if !app.backend.site().takes(&verb) {
+        return Err(Refusal(StatusCode::NOT_FOUND, "there is no such order".into()));
+    }
+    if !user.may_order() {
+        app.backend.forbidden(&user, &verb);
+        return Err(Refusal(
+            StatusCode::FORBIDDEN,
+            format!("an observer may not {verb}: sign in as an operator"),
+        ));
+    }
+    let order: Value = read(&headers, &body)?;
+    let answer = blocking(app.orders.clone(), move || {
+        let answer = app.backend.order(&user, &verb, &order)?;
+        // The next view must show what the order has changed.
+        app.cache().clear();
+        Ok(answer.to_string().into())
+    });
+    answer
+        .await
+        .map(reply)
+        .map_err(|why| Refusal(StatusCode::UNPROCESSABLE_ENTITY, why))
+}
+
+impl App {
+    fn cache(&self) -> std::sync::MutexGuard<'_, VecDeque<(Query, Instant, Bytes)>> {
+        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        cache.retain(|(_, made, _)| made.elapsed() < FRESH);
+        cache.truncate(CACHED);
+        cache
+    }
+
+    fn view(&self, query: Query) -> Result<Bytes, String> {
+        if let Some((_, _, answer)) = self.cache().iter().find(|(asked, ..)| *asked == query) {
+            return Ok(answer.clone());
+        }
+        let mut answer = self.backend.view(&query)?;
+        if let (Query::Fleet, Some(fleet)) = (&query, answer.as_object_mut()) {
+            fleet.insert("servers".into(), self.backend.servers().into());
+        }
+        let answer = Bytes::from(answer.to_string());
+        self.cache().push_front((query, Instant::now(), answer.clone()));
+        Ok(answer)
+    }
+}
+
+/// Runs `work` off the server's thread. The work keeps its place in `room` even if the client goes away.
+async fn blocking(
+    room: Arc<Semaphore>,
+    work: impl FnOnce() -> Result<Bytes, String> + Send + 'static,
+) -> Result<Bytes, String> {
+    let permit = room.acquire_owned().await;
+    let done = tokio::task::spawn_blocking(move || {
+        let _permit = permit;
+        work()
+    });
+    done.await.map_err(|error| error.to_string())?
+}
+
+fn read<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Refusal> {
+    // A form of another site cannot send this type.
+    if header(headers, "content-type").split(';').next() != Some(JSON) {
+        return Err(Refusal(
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            format!("Content-Type must be {JSON}"),
+        ));
+    }
+    serde_json::from_slice(body).map_err(|error| Refusal(StatusCode::BAD_REQUEST, error.to_string()))
+}
+
+fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
+    headers
+        .get(name)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default()
+}
+
+fn reply(json: impl Into<Bytes>) -> Response {
+    ([("content-type", JSON)], json.into()).into_response()
+}

@@ -1,0 +1,86 @@
+//! What the page loads once: the floor, and what the server can do.
+
+use fleet_core::travel::{Cell, GridMap};
+use fleet_core::{Config, Point, Terms};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::view::position;
+
+/// Named places that the page knows at most. An operator can still type the names of the others.
+const PLACES: usize = 5_000;
+
+/// What does not change while a program runs.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Site {
+    fleet: String,
+    server: String,
+    orders: &'static [&'static str],
+    terms: Vec<&'static str>,
+    chargers: Vec<[f64; 2]>,
+    size: Option<usize>,
+    speed: Option<f64>,
+    map: Value,
+    places: Vec<Value>,
+    levels: Vec<Value>,
+}
+
+impl Site {
+    /// Describes a fleet on an open floor. `orders` are the verbs that the program `server` takes.
+    pub fn new(fleet: &str, server: &str, config: &Config, orders: &'static [&'static str]) -> Self {
+        Site {
+            fleet: fleet.to_owned(),
+            server: server.to_owned(),
+            orders,
+            terms: Terms::default().named().map(|(name, _)| name).into(),
+            chargers: config.chargers.iter().copied().filter_map(position).collect(),
+            ..Site::default()
+        }
+    }
+
+    /// Sets how many robots belong to the fleet, so that the page can count the missing ones.
+    pub fn set_size(&mut self, robots: Option<usize>) {
+        self.size = robots;
+    }
+
+    /// Marks the fleet as simulated, at so many simulated seconds a second.
+    pub fn set_speed(&mut self, speed: f64) {
+        self.speed = Some(speed);
+    }
+
+    /// Sets the picture of the floor, with its lower left corner.
+    pub fn set_floor(&mut self, grid: &GridMap, corner: Point) {
+        let cell = |column, row| {
+            if grid.is_free(Cell { column, row }) {
+                '.'
+            } else {
+                '#'
+            }
+        };
+        let row = |row| {
+            (0..grid.width())
+                .map(|column| cell(column, row))
+                .collect::<String>()
+        };
+        self.map = json!({
+            "columns": grid.width(), "rows": (0..grid.height()).map(row).collect::<Value>(),
+            "cell": grid.cell_size(), "left": corner.x(), "bottom": corner.y(),
+        });
+    }
+
+    /// Sets the named places.
+    pub fn set_places<'a>(&mut self, places: impl Iterator<Item = (&'a str, Point)>) {
+        let place = |(name, point): (&str, Point)| json!([name, position(point.into())]);
+        self.places = places.take(PLACES).map(place).collect();
+    }
+
+    /// Adds the next level to the right. It begins at x = `from`, and its own coordinates are less by `shift`.
+    pub fn add_level(&mut self, name: &str, from: f64, shift: f64) {
+        self.levels
+            .push(json!({ "name": name, "from": from, "shift": shift }));
+    }
+
+    pub(crate) fn takes(&self, verb: &str) -> bool {
+        self.orders.contains(&verb)
+    }
+}

@@ -1,0 +1,74 @@
+//! What needs an operator's attention.
+
+use std::collections::BTreeMap;
+
+use fleet_core::Ability;
+use fleet_core::ledger::TaskRecord;
+use serde_json::{Value, json};
+
+use super::View;
+
+/// Robots or tasks that an alert names. It counts all of them.
+const NAMED: usize = 5;
+
+impl View<'_> {
+    /// One alert for each kind of trouble, so that a failed access point does not bury the others.
+    pub(super) fn alerts(&self, active: &[&TaskRecord]) -> Value {
+        let (node, names) = (self.node, self.names);
+        let me = |is: bool| is.then(|| node.id());
+        let of_nodes =
+            |level, text, nodes: Vec<_>| alert(level, text, "node", nodes, |node| names.node(node));
+        let of_tasks = |text, tasks: Vec<&TaskRecord>| {
+            alert("WARN", text, "task", tasks, |record| names.task(record.task.id()))
+        };
+        let silent = node.members().filter(|member| self.silence(member).is_some());
+        let is_late = |record: &&TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
+        let alerts = [
+            of_nodes(
+                "ERROR",
+                "Hears no majority, so no task is accepted",
+                Vec::from_iter(me(!node.hears_majority())),
+            ),
+            of_nodes(
+                "ERROR",
+                "Kept out of the fleet, see its log",
+                Vec::from_iter(me(node.kept_out().is_some())),
+            ),
+            of_nodes("WARN", "Silent orchestrators", node.silent_witnesses().collect()),
+            alert("WARN", "Silent robots", "robot", silent.collect(), |member| {
+                names.robot(member.robot().id())
+            }),
+            of_tasks("No robot has what these tasks need", self.impossible(active)),
+            of_tasks("Overdue tasks", active.iter().copied().filter(is_late).collect()),
+        ];
+        alerts.into_iter().flatten().collect()
+    }
+
+    /// Open tasks that need abilities which no living robot has.
+    fn impossible<'a>(&self, active: &[&'a TaskRecord]) -> Vec<&'a TaskRecord> {
+        // Most tasks share their needs, so the robots are searched once for each set.
+        let mut known = BTreeMap::<Vec<&Ability>, bool>::new();
+        let is_impossible = |record: &&'a TaskRecord| {
+            let needs = record.task.needs();
+            let mut alive = self.node.members().filter(|member| member.is_alive());
+            let all_lack = || alive.all(|member| member.robot().lacks(needs).is_some());
+            !needs.is_empty()
+                && !record.state.phase.is_owned()
+                && *known.entry(needs.iter().collect()).or_insert_with(all_lack)
+        };
+        active.iter().copied().filter(is_impossible).collect()
+    }
+}
+
+/// An alert about `subjects`, if there are any.
+fn alert<T>(
+    level: &str,
+    text: &str,
+    kind: &str,
+    subjects: Vec<T>,
+    name: impl Fn(T) -> String,
+) -> Option<Value> {
+    let total = subjects.len();
+    let names: Vec<String> = subjects.into_iter().take(NAMED).map(name).collect();
+    (total > 0).then(|| json!({ "level": level, "text": text, "kind": kind, "names": names, "total": total }))
+}

@@ -1,0 +1,66 @@
+//! The robots.
+
+use std::collections::BTreeMap;
+
+use fleet_core::RobotId;
+use fleet_core::ledger::TaskRecord;
+use fleet_core::membership::Member;
+use serde_json::{Value, json};
+
+use super::{View, position, rounded};
+
+impl View<'_> {
+    /// One short row for each robot. `state.js` names the columns.
+    pub(super) fn robots(&self, active: &[&TaskRecord]) -> Value {
+        let mut owned = BTreeMap::<RobotId, usize>::new();
+        for robot in active.iter().copied().filter_map(owner) {
+            *owned.entry(robot).or_default() += 1;
+        }
+        let row = |member: &Member| {
+            let (robot, id) = (member.robot(), member.robot().id());
+            json!([
+                self.names.robot(id),
+                position(robot.pose().place),
+                member.activity().name(),
+                self.silence(member),
+                robot.battery().map(|battery| rounded(battery.level())),
+                owned.get(&id).unwrap_or(&0),
+                self.node.drain_of(id),
+                self.node.halt_of(id).name(),
+            ])
+        };
+        self.node.members().map(row).collect()
+    }
+
+    /// What the row of a robot leaves out.
+    pub(super) fn robot(&self, name: &str) -> Option<Value> {
+        let id = self.names.robot_id(name)?;
+        let member = self.member(id)?;
+        let robot = member.robot();
+        let abilities = robot
+            .abilities()
+            .iter()
+            .filter(|ability| ability.robot().is_none());
+        let owned = self.node.records().filter(|record| owner(record) == Some(id));
+        Some(json!({
+            "name": self.names.robot(id), "at": position(robot.pose().place), "speed": robot.speed(),
+            "abilities": abilities.map(|ability| ability.as_str()).collect::<Value>(),
+            "tasks": owned.map(|record| self.names.task(record.task.id())).collect::<Value>(),
+            "silence": self.silence(member),
+        }))
+    }
+
+    pub(super) fn member(&self, robot: RobotId) -> Option<&Member> {
+        self.node.members().find(|member| member.robot().id() == robot)
+    }
+
+    /// Seconds since the last sign of a robot that does not answer.
+    pub(super) fn silence(&self, member: &Member) -> Option<u64> {
+        let answers = member.is_responsive(self.now, self.node.config());
+        (!answers).then(|| self.now.since(member.heard()).as_secs())
+    }
+}
+
+pub(super) fn owner(record: &TaskRecord) -> Option<RobotId> {
+    record.state.robot.filter(|_| record.state.phase.is_owned())
+}

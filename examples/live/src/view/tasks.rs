@@ -1,0 +1,158 @@
+//! The tasks.
+
+use std::cmp::Reverse;
+
+use fleet_core::ledger::TaskRecord;
+use fleet_core::{NodeId, Phase, Stop, TaskId, UtcTime, Waiting};
+use serde_json::{Value, json};
+
+use super::robots::owner;
+use super::{View, position};
+use crate::TaskFilter;
+use crate::history::Auction;
+
+/// Tasks in one page of the list.
+const PAGE: usize = 25;
+/// Tasks on the map at most. The page counts the others.
+const DRAWN: usize = 1_000;
+
+impl View<'_> {
+    /// The next stop of each of the most urgent tasks. `state.js` names the columns.
+    pub(super) fn next_stops(&self, active: Vec<&TaskRecord>) -> Value {
+        let row = |record: &TaskRecord| {
+            let at = position(record.task.stops().get(stops_done(record))?.place)?;
+            Some(json!([
+                self.names.task(record.task.id()),
+                at,
+                record.task.priority(),
+                owner(record).is_some()
+            ]))
+        };
+        most_urgent(active, DRAWN).into_iter().filter_map(row).collect()
+    }
+
+    pub(super) fn tasks(&self, filter: &TaskFilter) -> Value {
+        let text = filter.text.trim().to_lowercase();
+        let fits = |record: &&TaskRecord| {
+            let phase = record.state.phase.name();
+            (filter.phases.is_empty() || filter.phases.iter().any(|wanted| wanted == phase))
+                && filter
+                    .priority
+                    .is_none_or(|wanted| wanted == record.task.priority())
+                && (text.is_empty() || self.mentions(record, &text))
+        };
+        let found: Vec<&TaskRecord> = self.node.records().filter(fits).collect();
+        let (total, pages) = (found.len(), found.len().div_ceil(PAGE).max(1));
+        let page = filter.page.min(pages - 1);
+        let rows = most_urgent(found, (page + 1) * PAGE)
+            .into_iter()
+            .skip(page * PAGE);
+        let mut list = json!({ "total": total, "page": page, "pages": pages });
+        list["rows"] = rows.map(|record| self.row(record)).collect();
+        list
+    }
+
+    fn mentions(&self, record: &TaskRecord, text: &str) -> bool {
+        let has = |words: &str| words.to_lowercase().contains(text);
+        has(&self.names.task(record.task.id()))
+            || has(&String::from_utf8_lossy(record.task.note()))
+            || record
+                .state
+                .robot
+                .is_some_and(|robot| has(&self.names.robot(robot)))
+    }
+
+    fn row(&self, record: &TaskRecord) -> Value {
+        let (task, state) = (&record.task, &record.state);
+        let waits = self.node.why_waiting(self.now, task.id());
+        let failure = match &state.phase {
+            Phase::Failed(why) => Some(why),
+            _ => None,
+        };
+        json!({
+            "name": self.names.task(task.id()), "phase": state.phase.name(), "priority": task.priority(),
+            "paused": record.order.paused, "robot": state.robot.map(|robot| self.names.robot(robot)),
+            "submitted": record.submitted.as_secs_f64(), "due": task.due().map(UtcTime::as_secs_f64),
+            "waits": waits.map(|why| self.describe(&why)), "failure": failure,
+            "auction": self.auction(record).map(|auction| auction.brief(self.names)),
+        })
+    }
+
+    pub(super) fn task(&self, name: &str) -> Option<Value> {
+        let record = self.node.record(self.names.task_id(name)?)?;
+        let task = &record.task;
+        let stop = |(k, stop): (usize, &Stop)| json!({ "at": position(stop.place), "service": stop.service.as_secs_f64(), "done": k < stops_done(record) });
+        let named = |tasks: &[TaskId]| tasks.iter().map(|task| self.names.task(*task)).collect();
+        let needs = task.needs().iter().filter(|need| need.robot().is_none());
+        // The route begins at the robot only if that robot is heading for this task.
+        let is_next = matches!(
+            self.node.why_waiting(self.now, task.id()),
+            None | Some(Waiting::Planned { tasks: 1, .. })
+        );
+        let robot = owner(record)
+            .filter(|_| is_next)
+            .and_then(|robot| self.member(robot));
+        let mut view = self.row(record);
+        view["at"] = json!(robot.and_then(|member| position(member.robot().pose().place)));
+        view["stops"] = task.stops().iter().enumerate().map(stop).collect();
+        view["note"] = String::from_utf8_lossy(task.note()).into();
+        view["needs"] = needs.map(|need| need.as_str()).collect();
+        view["only_for"] = task.robot().map(|robot| self.names.robot(robot)).into();
+        (view["after"], view["team"]) = (named(task.after()), named(task.team()));
+        view["release"] = task.release().map(UtcTime::as_secs_f64).into();
+        view["deadline"] = task.deadline().map(UtcTime::as_secs_f64).into();
+        view["failures"] = record.state.failures.into();
+        view["auction"] = self
+            .auction(record)
+            .map(|auction| auction.full(self.names))
+            .into();
+        Some(view)
+    }
+
+    fn describe(&self, why: &Waiting) -> String {
+        // A task and a robot may have the same id.
+        why.describe(&|id| match why {
+            Waiting::After { .. } | Waiting::Team { .. } => self.names.task(TaskId::from_u128(id.as_u128())),
+            _ => self.names.node(NodeId::from_u128(id.as_u128())),
+        })
+    }
+
+    fn auction(&self, record: &TaskRecord) -> Option<&Auction> {
+        self.history.auction(record.task.id(), record.state.robot?)
+    }
+}
+
+fn stops_done(record: &TaskRecord) -> usize {
+    match record.state.phase {
+        Phase::Running(stops) => stops as usize,
+        Phase::Done => record.task.stops().len(),
+        _ => 0,
+    }
+}
+
+/// The first `count` tasks by priority, due time and age. Ended tasks come last, the newest first.
+fn most_urgent(mut records: Vec<&TaskRecord>, count: usize) -> Vec<&TaskRecord> {
+    let rank = |record: &&TaskRecord| {
+        let task = &record.task;
+        let ended = record
+            .state
+            .phase
+            .is_terminal()
+            .then_some(Reverse(record.submitted));
+        let due = task.due().or(task.deadline());
+        (
+            ended,
+            Reverse(task.priority()),
+            due.is_none(),
+            due,
+            record.submitted,
+            task.id(),
+        )
+    };
+    if records.len() > count {
+        records.select_nth_unstable_by_key(count, rank);
+        records.truncate(count);
+    }
+    records.sort_by_cached_key(rank);
+    records
+}

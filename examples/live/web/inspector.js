@@ -1,0 +1,98 @@
+// All about the selected task or robot.
+
+let focusBefore = null;
+
+const loadDetail = loader(() => (state.selected ? { [state.selected.kind]: state.selected.name } : undefined), (detail) => {
+  // A long name is shown as its id.
+  if (detail) state.selected.name = detail.name;
+  state.detail = detail;
+  renderInspector();
+  changed();
+});
+
+// Without arguments, this clears the selection.
+function select(kind, name) {
+  if (!document.activeElement.closest(".inspector")) focusBefore = document.activeElement;
+  Object.assign(state, { selected: kind ? { kind, name } : null, detail: undefined });
+  history.replaceState(null, "", kind ? `#${new URLSearchParams({ [kind]: name })}` : location.pathname);
+  form.hidden = true;
+  if (!state.fleet) return;
+  loadDetail(true);
+  render();
+  $("side").scrollTop = 0;
+  (kind ? $("inspector") : focusBefore)?.focus({ preventScroll: true });
+  const at = (kind === "robot" ? state.robots.get(name) : state.stops.find((stop) => stop.name === name))?.at;
+  if (at && !isInSight(at)) [mapView.x, mapView.y] = at;
+}
+
+function renderInspector() {
+  $("inspector").hidden = !state.selected;
+  if (!state.selected) return update($("inspector"));
+  const { selected: { kind, name }, detail } = state;
+  const close = el("button", { type: "button", class: "close", "aria-label": "Close the details", click: () => select() }, "×");
+  const empty = el("p", { class: "empty" }, detail === null ? `The fleet knows no ${kind} of this name.` : "Loading…");
+  update($("inspector"), el("div", { class: "top" }, el("h2", {}, name), close), detail ? { task: taskDetails, robot: robotDetails }[kind](detail) : empty);
+}
+
+const chips = (...contents) => el("div", { class: "chips" }, contents.map((content) => el("span", { class: "chip" }, content)));
+const block = (title, ...content) => el("section", { class: "block", "data-key": title }, el("h3", {}, title), ...content);
+const note = (text) => el("p", { class: "note" }, text);
+const moment = (t) => (t === null ? null : `${clock(t)}, ${fromNow(t)}`);
+const taskLinks = (tasks) => tasks.length > 0 && names(tasks, tasks.length, taskLink);
+
+// Rows without a value are left out.
+function facts(rows) {
+  const row = ([name, value]) => (value ? [el("dt", {}, name), el("dd", {}, value)] : []);
+  return el("dl", { class: "grid" }, Object.entries(rows).flatMap(row));
+}
+
+function taskDetails(task) {
+  const why = task.failure ?? task.waits;
+  const stop = ({ at, service, done }, i) => [`Stop ${i + 1}`, [placeText(at), service && span(service), done && "done"].filter(Boolean).join(" · ")];
+  return [
+    chips(phaseText(task), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
+    taskButtons(task),
+    why && el("p", { class: "why" }, `${capital(why)}.`),
+    facts({
+      Robot: task.robot && robotLink(task.robot), "Only for": task.only_for && robotLink(task.only_for),
+      Submitted: moment(task.submitted), Release: task.release > task.submitted + 1 && moment(task.release),
+      Due: moment(task.due), Deadline: moment(task.deadline),
+      After: taskLinks(task.after), Team: taskLinks(task.team), "Failed tries": task.failures, Note: task.note,
+      ...Object.fromEntries(task.stops.map(stop)),
+    }),
+    task.robot && block("Why this robot", auctionPart(task)),
+  ];
+}
+
+function auctionPart({ name, auction }) {
+  if (auction?.bidders) return el("div", { "data-key": `${name} ${auction.closed}`, "data-fixed": true }, auctionBody(auction));
+  if (auction) return note("The fleet's plan gave the task to this robot, without bids.");
+  if (state.fleet.strategy !== "centralized") return note("Robots choose their tasks themselves, and do not report their bids.");
+  return note("No running orchestrator remembers this auction.");
+}
+
+function robotDetails(detail) {
+  const robot = state.robots.get(detail.name);
+  if (!robot) return null;
+  return [
+    chips(robotMark(robot), ...remarks(robot)),
+    robotButtons(robot),
+    facts({
+      [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
+      "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.join(", "), Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),
+    }),
+    block("Schedule", schedulePart(detail.stops)),
+    detail.health && block("Health", healthPart(detail.health)),
+  ];
+}
+
+function schedulePart(stops) {
+  if (!stops) return note("The robot has not told its schedule.");
+  const line = ({ task, at, arrive, end }, i) => logLine(i, arrive, `${i + 1}. `, taskLink(task), el("small", {}, ` at ${placeText(at)}, until ${clock(end)}`));
+  return stops.length ? el("ol", { class: "log" }, stops.map(line)) : note("Nothing is planned.");
+}
+
+function healthPart({ checks }) {
+  const row = ({ name, level, message }) => [capital(name), [mark(LEVELS[level].colour, "round", LEVELS[level].text), message ? ` · ${message}` : ""]];
+  return facts(Object.fromEntries(checks.map(row)));
+}

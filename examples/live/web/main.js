@@ -1,0 +1,37 @@
+// The address, the keyboard, and the start of everything.
+
+function render() {
+  if (!$("login").hidden) return;
+  renderConnection();
+  if (!state.fleet || !state.user) return;
+  $("fleet").hidden = false;
+  for (const part of [renderHead, renderFigures, renderAlerts, renderWitnesses, renderLogs, renderMap, renderTable, renderInspector]) part();
+  if (connection.failures) return;
+  loadTasks();
+  loadDetail();
+}
+
+// The address: #task=NAME, #robot=NAME, #theme=dark, #token=TOKEN, joined by &. `select` takes the token out of it.
+function readHash() {
+  const wish = new URLSearchParams(location.hash.slice(1));
+  if (wish.has("theme")) setTheme(wish.get("theme"), true);
+  if (wish.has("token")) useToken(wish.get("token"));
+  const kind = ["task", "robot"].find((name) => wish.has(name));
+  select(kind, wish.get(kind));
+}
+
+document.addEventListener("keydown", (event) => {
+  if ($("confirm").open) return;
+  if (event.key === "Escape") select();
+  if (event.key === "/" && !event.target.closest("input, textarea")) {
+    event.preventDefault();
+    $("find").focus();
+  }
+});
+window.addEventListener("hashchange", readHash);
+startTheme();
+startMap();
+startTables();
+startOrders();
+readHash();
+startConnection();

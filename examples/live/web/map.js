@@ -1,0 +1,162 @@
+// The map: robots glide from one known position to the next.
+
+const area = { left: 0, bottom: 0, right: 10, top: 10 };
+const GLIDE = 1.2 * PERIOD;
+// Symbols grow with the text on a wall screen.
+const symbolScale = () => (window.innerWidth < 2400 ? 1 : window.innerWidth / 1920);
+let isFitted = false;
+
+function takeFloor() {
+  walls = null;
+  if (!data.map) return;
+  const { left, bottom, columns, rows, cell } = data.map;
+  Object.assign(area, { left, bottom, right: left + columns * cell, top: bottom + rows.length * cell });
+  if (mapView.zoom === 1) fitMap();
+}
+
+// An open floor grows to hold everything. Only "Fit" shrinks it, so that the picture stands still.
+function growFloor() {
+  const places = [...state.robots.values(), ...state.stops, ...(state.detail?.stops ?? [])].map(({ at }) => at).concat(data.chargers).filter(Boolean);
+  if (data.map || places.length === 0) return;
+  const before = JSON.stringify(area);
+  if (!isFitted) Object.assign(area, { left: Infinity, bottom: Infinity, right: -Infinity, top: -Infinity });
+  for (const [x, y] of places) {
+    [area.left, area.right] = [Math.min(area.left, Math.floor(x - 2)), Math.max(area.right, Math.ceil(x + 2))];
+    [area.bottom, area.top] = [Math.min(area.bottom, Math.floor(y - 2)), Math.max(area.top, Math.ceil(y + 2))];
+  }
+  if (mapView.zoom === 1 && (!isFitted || before !== JSON.stringify(area))) fitMap();
+  isFitted = true;
+}
+
+function glideTo(robot, at) {
+  if (!robot?.at || !at || reducedMotion.matches) return null;
+  if (robot.at[0] === at[0] && robot.at[1] === at[1]) return robot.glide;
+  return { from: shownPlace(robot, performance.now()), began: performance.now() };
+}
+
+function shownPlace({ at, glide }, now) {
+  const share = glide ? (now - glide.began) / GLIDE : 1;
+  return share >= 1 ? at : at.map((to, i) => glide.from[i] + (to - glide.from[i]) * share);
+}
+
+function drawMap(context, width, height) {
+  if (!state.fleet) return;
+  const scale = symbolScale();
+  context.scale(scale, scale);
+  scaleMap(width / scale, height / scale);
+  drawGround(context);
+  drawScale(context, mapView.width / 2, mapView.height);
+  drawPlaces(context);
+  const size = state.stops.length > 200 || width < 500 ? 3.5 : 5;
+  for (const { priority, isOwned, at } of state.stops) {
+    stamp(context, `${priority} ${isOwned} ${size}`, at, (pen) => drawTask(pen, priority, !isOwned, 0, 0, size));
+  }
+  for (const leg of state.detail?.route ?? []) drawRoute(context, leg);
+  drawStops(context, (form.hidden ? state.detail?.stops?.map(({ at }) => at) ?? [] : draftPlaces()).filter(Boolean));
+  drawRobots(context);
+}
+
+// Copying a symbol that was drawn once is much quicker than drawing its path.
+const stamps = new Map();
+function stamp(context, symbol, [x, y], draw) {
+  const [side, ratio] = [22, mapCanvas.width / mapView.width];
+  const key = `${symbol} ${colours.floor} ${ratio.toFixed(1)}`;
+  if (!stamps.has(key)) {
+    const pen = el("canvas", { width: Math.round(side * ratio), height: Math.round(side * ratio) }).getContext("2d");
+    pen.setTransform(ratio, 0, 0, ratio, pen.canvas.width / 2, pen.canvas.height / 2);
+    draw(pen);
+    stamps.set(key, pen.canvas);
+  }
+  context.drawImage(stamps.get(key), toX(x) - side / 2, toY(y) - side / 2, side, side);
+}
+
+const isInSight = ([x, y]) => toX(x) >= 0 && toX(x) <= mapView.width && toY(y) >= 0 && toY(y) <= mapView.height;
+
+function drawPlaces(context) {
+  const places = data.places.filter(([, at]) => isInSight(at));
+  context.fillStyle = colours.muted;
+  [context.textAlign, context.textBaseline] = ["center", "top"];
+  for (const [name, [x, y]] of places) {
+    context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
+    if (places.length <= 40) context.fillText(name, toX(x), toY(y) + 9);
+  }
+  drawNames(context, data.levels.map(({ name, from }) => [name, toX(from) + 8, Math.max(toY(area.top), 0) + 12]));
+}
+
+function drawRobots(context) {
+  const now = performance.now();
+  const radius = Math.min(Math.round((state.robots.size > 120 || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
+  const [labels, warnings, showsNames] = [[], [], $("names").checked];
+  for (const robot of state.robots.values()) {
+    const at = shownPlace(robot, now);
+    if (at !== robot.at) changed();
+    if (!at || !isInSight(at)) continue;
+    const isChosen = isSelected("robot", robot.name) || state.detail?.robot === robot.name;
+    if (isChosen) drawRobot(context, robot.symbol, toX(at[0]), toY(at[1]), radius, true);
+    else stamp(context, `${robot.symbol} ${radius}`, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
+    const warning = robot.silence === null ? remarks(robot)[0] : activityText(robot);
+    const label = (text) => [text, toX(at[0]) + radius + 7, toY(at[1])];
+    if (isChosen || showsNames) labels.push(label(warning ? `${robot.name} · ${warning}` : robot.name));
+    else if (warning) warnings.push(label(warning));
+  }
+  // More would hide the map. Zooming in brings them back.
+  drawNames(context, warnings.length <= 30 ? [...warnings, ...labels] : labels);
+}
+
+function renderMap() {
+  growFloor();
+  const robots = [...state.robots.values()];
+  const tally = (list, test) => el("b", {}, list.filter(test).length);
+  update($("legend"),
+    Object.values(ACTIVITIES).map((name) => legendItem(name, "round", STATES[name], tally(robots, ({ symbol }) => symbol === name))),
+    legendItem("cut_off", "ring", "Silent", tally(robots, ({ silence }) => silence !== null)),
+    legendItem("normal", "diamond", "Waiting task"), legendItem("normal", "diamond hollow", "Task with a robot"),
+    data.chargers.length ? legendItem("to_charger", "box", "Charger") : null);
+  const isOutside = ({ at }) => at && (at[0] < area.left || at[0] > area.right || at[1] < area.bottom || at[1] > area.top);
+  const missing = [
+    [robots.filter(({ at }) => !at).length + Math.max(data.size - robots.length, 0), "robot", "without a position"],
+    [robots.filter(isOutside).length, "robot", "outside the map"],
+    [state.fleet.active - state.stops.length, "task", "not drawn"],
+  ];
+  update($("not-drawn"), missing.filter(([total]) => total > 0).map(([total, what, why]) => `${plural(total, what)} ${why}`).join(" · "));
+  changed();
+}
+
+// The nearest of `things` to a place on the canvas, if it is near enough.
+function nearest(things, placeOf, px, py) {
+  let best = { gap: 14 };
+  for (const thing of things) {
+    const at = placeOf(thing);
+    const gap = at ? Math.hypot(toX(at[0]) - px, toY(at[1]) - py) : Infinity;
+    if (gap < best.gap) best = { thing, gap };
+  }
+  return best.thing;
+}
+
+function mapHit(px, py) {
+  const robot = nearest(state.robots.values(), (one) => shownPlace(one, performance.now()), px, py);
+  if (robot) return { kind: "robot", name: robot.name, text: [activityText(robot), ...remarks(robot)].join(", ") };
+  const stop = nearest(state.stops, ({ at }) => at, px, py);
+  return stop && { kind: "task", name: stop.name, text: `${capital(stop.priority)} priority` };
+}
+
+function hoverMap(px, py) {
+  const hit = form.hidden && mapHit(px, py);
+  mapCanvas.style.cursor = hit ? "pointer" : form.hidden ? "" : "crosshair";
+  return hit && `${hit.name}\n${hit.text}`;
+}
+
+function clickMap(px, py) {
+  const hit = mapHit(px, py);
+  if (form.hidden) return select(hit?.kind, hit?.name);
+  const point = [mapView.x + (px - mapView.width / 2) / mapView.scale, mapView.y - (py - mapView.height / 2) / mapView.scale];
+  addStop(nearest(data.places, ([, at]) => at, px, py)?.[1] ?? point);
+}
+
+function startMap() {
+  surface(mapCanvas, drawMap);
+  steerMap(hoverMap, clickMap);
+  fitMap();
+  $("names").addEventListener("change", changed);
+  $("map-fit").addEventListener("click", () => { isFitted = false; });
+}

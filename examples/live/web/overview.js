@@ -1,0 +1,66 @@
+// The head of the page, the figures, the alerts, and the latest auctions and events.
+
+const LEVELS = {
+  ERROR: { text: "Error", colour: "broken", rank: 0 }, STALE: { text: "No data", colour: "cut_off", rank: 1 },
+  WARN: { text: "Warning", colour: "high", rank: 2 }, OK: { text: "OK", colour: "work", rank: 3 },
+};
+
+function renderHead() {
+  const { strategy, leader, now } = state.fleet;
+  const source = data.speed ? `simulated at ${data.speed}×` : `through ${data.server}`;
+  update($("title"), data.fleet);
+  update($("facts"), [`${capital(strategy)} strategy`, `${leader ?? "nobody"} leads`, source, clock(now)].join(" · "));
+  update($("user"), state.user.name ? `${state.user.name}, ${state.user.may_order ? "operator" : "observer"}` : "");
+  $("sign-out").hidden = !connection.token;
+  $("new-task").hidden = !mayOrder("submit");
+}
+
+function renderFigures() {
+  const { submitted = 0, open = 0, held = 0, running = 0, done = 0, failed = 0 } = state.fleet.phases;
+  const online = [...state.robots.values()].filter(({ silence }) => silence === null).length;
+  const all = Math.max(state.robots.size, data.size);
+  const figure = (name, value, isBad, more) => el("div", { class: "card" }, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
+  update($("figures"),
+    figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Waiting", submitted + open),
+    figure("Assigned", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
+}
+
+// One alert for each check and level, however many nodes have it.
+function healthAlerts() {
+  const alerts = new Map();
+  for (const { node, level: nodeLevel, checks } of state.fleet.health?.nodes ?? []) {
+    const kind = state.robots.has(node) ? "robot" : "node";
+    for (const { name, level, message } of checks.length ? checks : [{ name: "health", level: nodeLevel }]) {
+      const key = `${kind} ${name} ${level}`;
+      const { names = [], total = 0 } = alerts.get(key) ?? {};
+      alerts.set(key, { level, kind, text: capital(name), detail: total ? null : message, names: [...names, node].slice(0, 5), total: total + 1 });
+    }
+  }
+  return alerts.values();
+}
+
+function renderAlerts() {
+  const alerts = [...state.fleet.alerts, ...healthAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
+  const item = ({ level, text, kind, names: subjects, total, detail }) => el("li", { swatch: LEVELS[level].colour, "data-key": text },
+    el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${detail})` : null);
+  update($("alerts"), alerts.map(item));
+  update($("alerts-title"), alerts.length ? plural(alerts.length, "alert") : mark("work", "round", "No alerts"));
+  document.title = `${alerts.length ? `(${alerts.length}) ` : ""}${data.fleet}`;
+}
+
+function renderWitnesses() {
+  const row = ({ name, silent, link }) => [
+    el("dt", {}, mark(silent ? "cut_off" : "work", silent ? "ring" : "round", name)),
+    el("dd", {}, silent ? "silent" : name === state.fleet.leader ? el("b", {}, "leads") : "follows", " ", el("small", {}, silent ? null : linkText(link))),
+  ];
+  update($("witnesses"), state.fleet.witnesses.map(row));
+}
+
+const logLine = (key, t, ...content) => el("li", { "data-key": key }, el("time", {}, clock(t)), el("span", {}, ...content));
+
+function renderLogs() {
+  const { auctions, events } = state.fleet;
+  const award = (one) => logLine(one.task, one.closed, taskLink(one.task), " to ", robotLink(one.winner), el("br"), el("small", {}, awardText(one)));
+  update($("auctions"), auctions.map(award));
+  update($("events"), events.map(({ at, kind, name, text }) => logLine(`${at} ${name}`, at, linkTo(kind)(name), ` ${text}`)));
+}

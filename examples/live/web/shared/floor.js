@@ -1,0 +1,216 @@
+// The floor: its view, its gestures, and the symbols on it. The page defines `area`, `data.map` and `data.chargers`.
+
+const SYMBOLS = { broken: "cross", cut_off: "ring" };
+const mapCanvas = $("map");
+const mapView = { follow: false, zoom: 1, x: 0, y: 0, scale: 1, width: 0, height: 0 };
+
+// The obstacles, one pixel a cell; drawn anew only when the theme changes.
+let walls = null;
+function wallPicture() {
+  if (walls && walls.colour === colours.wall) return walls;
+  const { columns, rows } = data.map;
+  walls = document.createElement("canvas");
+  walls.colour = colours.wall;
+  [walls.width, walls.height] = [Math.max(columns, 1), Math.max(rows.length, 1)];
+  const pen = walls.getContext("2d");
+  pen.fillStyle = colours.wall;
+  rows.forEach((row, y) => {
+    for (let x = 0; x < row.length; x += 1) {
+      if (row[x] === ".") continue;
+      const from = x;
+      while (x + 1 < row.length && row[x + 1] !== ".") x += 1;
+      pen.fillRect(from, y, x - from + 1, 1);
+    }
+  });
+  return walls;
+}
+
+const toX = (x) => (x - mapView.x) * mapView.scale + mapView.width / 2;
+const toY = (y) => (mapView.y - y) * mapView.scale + mapView.height / 2;
+
+function fitMap() {
+  Object.assign(mapView, { zoom: 1, x: (area.left + area.right) / 2, y: (area.bottom + area.top) / 2 });
+  changed();
+}
+
+function zoomMap(factor, px = mapView.width / 2, py = mapView.height / 2) {
+  const before = mapView.scale;
+  const zoom = clamp(mapView.zoom * factor, 1, 60);
+  const scale = (before / mapView.zoom) * zoom;
+  mapView.x += (px - mapView.width / 2) * (1 / before - 1 / scale);
+  mapView.y -= (py - mapView.height / 2) * (1 / before - 1 / scale);
+  Object.assign(mapView, { zoom, scale });
+  keepInside();
+  changed();
+}
+
+function keepInside() {
+  mapView.x = clamp(mapView.x, area.left, area.right);
+  mapView.y = clamp(mapView.y, area.bottom, area.top);
+}
+
+function scaleMap(width, height) {
+  Object.assign(mapView, { width, height });
+  mapView.scale = Math.min(width / (area.right - area.left), height / (area.top - area.bottom)) * mapView.zoom;
+}
+
+function drawGround(context) {
+  if (data.map) {
+    context.imageSmoothingEnabled = mapView.scale * data.map.cell < 1;
+    const [w, h] = [(area.right - area.left) * mapView.scale, (area.top - area.bottom) * mapView.scale];
+    context.drawImage(wallPicture(), toX(area.left), toY(area.top), w, h);
+  }
+  context.strokeStyle = colours.line;
+  context.strokeRect(toX(area.left) + 0.5, toY(area.top) + 0.5, (area.right - area.left) * mapView.scale - 1, (area.top - area.bottom) * mapView.scale - 1);
+  for (const [x, y] of data.chargers) {
+    const size = 11;
+    context.fillStyle = colours.surface;
+    context.strokeStyle = colours.to_charger;
+    context.lineWidth = 1.5;
+    context.beginPath();
+    context.roundRect(toX(x) - size / 2, toY(y) - size / 2, size, size, 3);
+    context.fill();
+    context.stroke();
+    context.beginPath();
+    context.moveTo(toX(x) + 1.5, toY(y) - 4);
+    context.lineTo(toX(x) - 2, toY(y) + 0.8);
+    context.lineTo(toX(x) + 2, toY(y) - 0.8);
+    context.lineTo(toX(x) - 1.5, toY(y) + 4);
+    context.stroke();
+  }
+}
+
+function diamond(context, x, y, size) {
+  context.beginPath();
+  context.moveTo(x, y - size);
+  context.lineTo(x + size, y);
+  context.lineTo(x, y + size);
+  context.lineTo(x - size, y);
+  context.closePath();
+}
+
+function drawTask(context, priority, isOpen, x, y, size) {
+  diamond(context, x, y, priority === "critical" ? size + 1.5 : size);
+  context.lineWidth = isOpen ? 1 : 1.5;
+  context.fillStyle = isOpen ? colours[priority] : colours.floor;
+  context.strokeStyle = isOpen ? colours.surface : colours[priority];
+  context.fill();
+  context.stroke();
+}
+
+function drawRoute(context, route) {
+  context.strokeStyle = colours.accent;
+  context.lineWidth = 1.5;
+  context.setLineDash([5, 4]);
+  context.beginPath();
+  route.forEach(([x, y], i) => (i ? context.lineTo(toX(x), toY(y)) : context.moveTo(toX(x), toY(y))));
+  context.stroke();
+  context.setLineDash([]);
+}
+
+function drawStops(context, stops) {
+  context.textAlign = "center";
+  context.textBaseline = "middle";
+  stops.forEach(([x, y], i) => {
+    context.fillStyle = colours.accent;
+    context.beginPath();
+    context.arc(toX(x), toY(y), 8, 0, 7);
+    context.fill();
+    context.fillStyle = colours.surface;
+    context.font = `600 11px ${FONT.slice(5)}`;
+    context.fillText(i + 1, toX(x), toY(y) + 0.5);
+  });
+  context.font = FONT;
+}
+
+function drawRobot(context, state, x, y, radius, chosen) {
+  context.beginPath();
+  context.arc(x, y, radius, 0, 7);
+  const hollow = state === "cut_off" || state === "broken";
+  context.fillStyle = hollow ? colours.floor : colours[state];
+  context.strokeStyle = hollow ? colours[state] : colours.surface;
+  context.lineWidth = radius < 4 ? 0.8 : hollow ? 2 : 1.5;
+  context.fill();
+  context.stroke();
+  if (state === "broken") {
+    const arm = radius + 2;
+    context.lineWidth = radius < 4 ? 1.5 : 2.5;
+    context.beginPath();
+    context.moveTo(x - arm, y - arm);
+    context.lineTo(x + arm, y + arm);
+    context.moveTo(x + arm, y - arm);
+    context.lineTo(x - arm, y + arm);
+    context.stroke();
+  }
+  if (chosen) {
+    context.strokeStyle = colours.accent;
+    context.lineWidth = 2;
+    context.beginPath();
+    context.arc(x, y, radius + 5, 0, 7);
+    context.stroke();
+  }
+}
+
+// Names go on top of all robots.
+function drawNames(context, labels) {
+  context.textAlign = "left";
+  context.textBaseline = "middle";
+  context.strokeStyle = colours.floor;
+  context.lineWidth = 3;
+  context.lineJoin = "round";
+  context.fillStyle = colours.ink;
+  for (const [text, x, y] of labels) {
+    context.strokeText(text, x, y);
+    context.fillText(text, x, y);
+  }
+}
+
+function drawScale(context, width, height) {
+  const length = niceStep((width / mapView.scale) * 0.24, 1) / 2;
+  const pixels = length * mapView.scale;
+  const text = `${count(length)} m`;
+  context.textAlign = "left";
+  context.textBaseline = "alphabetic";
+  context.fillStyle = colours.floor;
+  context.globalAlpha = 0.85;
+  context.fillRect(8, height - 30, Math.max(pixels, context.measureText(text).width) + 12, 24);
+  context.globalAlpha = 1;
+  context.fillStyle = colours.muted;
+  context.fillRect(14, height - 11, pixels, 1.5);
+  context.fillText(text, 14, height - 15);
+}
+
+// Buttons, pointer and keys. `hover` and `click` get a place on the canvas.
+function steerMap(hover, click) {
+  $("map-in").addEventListener("click", () => zoomMap(1.5));
+  $("map-out").addEventListener("click", () => zoomMap(1 / 1.5));
+  $("map-fit").addEventListener("click", fitMap);
+  // A page may draw the whole map enlarged.
+  const inView = (pixels) => (pixels * mapView.width) / mapCanvas.clientWidth;
+  gestures(mapCanvas, {
+    drag(dx, dy) {
+      mapView.follow = false;
+      mapView.x -= inView(dx) / mapView.scale;
+      mapView.y += inView(dy) / mapView.scale;
+      keepInside();
+      changed();
+    },
+    zoom: (factor, px, py) => zoomMap(factor, inView(px), inView(py)),
+    hover: (px, py) => hover(inView(px), inView(py)),
+    click: (px, py) => click(inView(px), inView(py)),
+  });
+  mapCanvas.addEventListener("keydown", (event) => {
+    const moves = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
+    const move = moves[event.key];
+    if (move && mapView.zoom > 1) {
+      mapView.x += (move[0] * 40) / mapView.scale;
+      mapView.y += (move[1] * 40) / mapView.scale;
+      keepInside();
+      changed();
+    } else if (event.key === "+" || event.key === "=") zoomMap(1.5);
+    else if (event.key === "-") zoomMap(1 / 1.5);
+    else return;
+    event.preventDefault();
+    event.stopPropagation();
+  });
+}

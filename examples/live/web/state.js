@@ -1,0 +1,65 @@
+// What the server has said, what is selected, and how to say both in words.
+
+const data = {}; // the site: it changes only with the server
+const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, selected: null, detail: undefined };
+
+const ACTIVITIES = { idle: "idle", travelling: "travel", working: "work", charging: "charging" };
+const PHASES = { submitted: "Waiting", open: "Waiting", held: "Assigned", running: "Running", done: "Done", failed: "Failed", cancelled: "Cancelled" };
+const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);
+const isSelected = (kind, name) => state.selected?.kind === kind && state.selected.name === name;
+const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
+
+function takeFleet(fleet) {
+  const health = new Map(fleet.health?.nodes.map((node) => [node.node, node.level]));
+  const robot = ([name, at, activity, silence, battery, tasks, drain, halt]) => {
+    const symbol = silence === null ? ACTIVITIES[activity] : "cut_off";
+    return [name, { name, at, symbol, silence, battery, tasks, drain, halt, health: health.get(name), glide: glideTo(state.robots.get(name), at) }];
+  };
+  state.robots = new Map(fleet.robots.map(robot));
+  state.stops = fleet.next_stops.map(([name, at, priority, isOwned]) => ({ name, at, priority, isOwned }));
+  state.fleet = fleet;
+}
+
+const robotName = (name) => name;
+const linkTo = (kind) => (name) => (kind === "node" ? name : link(name, () => select(kind, name)));
+const robotLink = linkTo("robot");
+const taskLink = linkTo("task");
+const mark = (colour, shape, text) => el("span", { class: "mark" }, swatch(colour, shape), text);
+const priorityMark = (task) => mark(task.priority, "diamond", capital(task.priority));
+const robotMark = (robot) => mark(robot.symbol, SYMBOLS[robot.symbol] ?? "round", activityText(robot));
+const activityText = (robot) => (robot.silence === null ? STATES[robot.symbol] : `Silent ${roughly(robot.silence)}`);
+const phaseText = (task) => (task.paused && !hasEnded(task) ? "Paused" : PHASES[task.phase]);
+const percent = (share) => (share === null ? null : `${Math.round(share * 100)} %`);
+
+// What keeps a robot from normal service.
+function remarks(robot) {
+  const drain = robot.drain && (robot.tasks ? "Draining" : "Out of service");
+  return [robot.halt !== "free" && capital(robot.halt), drain, robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`].filter(Boolean);
+}
+
+function roughly(seconds) {
+  const [unit, size] = [["d", 86400], ["h", 3600], ["min", 60]].find(([, size]) => seconds >= 2 * size) ?? ["s", 1];
+  return `${Math.floor(seconds / size)} ${unit}`;
+}
+
+const TIME = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
+// The time of day in the browser's zone, or the time since the start of a simulation.
+const clock = (t) => (data.speed ? new Date(t * 1000).toISOString().slice(11, 19) : TIME.format(t * 1000));
+const fromNow = (t) => (t < state.fleet.now ? `${roughly(state.fleet.now - t)} ago` : `in ${roughly(t - state.fleet.now)}`);
+
+// A point as an operator types it: its name, or x, y and its level.
+function placeText(at) {
+  if (!at) return "a place without a position";
+  const named = data.places.find(([, [x, y]]) => x === at[0] && y === at[1]);
+  const level = data.levels.findLast(({ from }) => from <= at[0]);
+  return named?.[0] ?? [(at[0] - (level?.shift ?? 0)).toFixed(1), at[1].toFixed(1), level?.name].filter(Boolean).join(", ");
+}
+
+function linkText(link) {
+  return link?.round_trip ? `${number(link.round_trip * 1000)} ms, ${percent(link.loss)} lost` : null;
+}
+
+function awardText({ cost, second, bidders }) {
+  if (bidders === 0) return "by the fleet's plan";
+  return `bid ${number(cost)}${second === null ? "" : `, next best ${number(second)}`}`;
+}

@@ -1,0 +1,87 @@
+// The lists of tasks and robots. The server filters and sorts the tasks, since there may be very many.
+
+const list = { kind: "task", page: 0 };
+const ROBOTS_A_PAGE = 25;
+const byName = new Intl.Collator("en", { numeric: true }).compare;
+
+// The title of a column, its cell, and whether a phone shows it.
+const COLUMNS = {
+  task: [
+    ["Task", ({ name }) => taskLink(name), true],
+    ["State", phaseText, true],
+    ["Priority", priorityMark],
+    ["Due", dueCell],
+    ["Robot", ({ robot }) => robot && robotLink(robot)],
+    ["Why", (task) => capital(task.failure ?? task.waits ?? (task.auction ? awardText(task.auction) : "")), true],
+  ],
+  robot: [
+    ["Robot", ({ name }) => robotLink(name), true],
+    ["State", robotMark, true],
+    ["Battery", ({ battery }) => percent(battery)],
+    ["Tasks", ({ tasks }) => tasks],
+    ["Position", ({ at }) => at && placeText(at)],
+    ["Remarks", (robot) => remarks(robot).join(", "), true],
+  ],
+};
+
+function dueCell(task) {
+  return task.due === null || hasEnded(task) ? null : el("span", { class: task.due < state.fleet.now && "late" }, fromNow(task.due));
+}
+
+function taskQuery() {
+  if (list.kind !== "task") return undefined;
+  const phases = $("by-phase").value.split(" ").filter(Boolean);
+  return { tasks: { phases, priority: $("by-priority").value || null, text: $("find").value, page: list.page } };
+}
+
+const loadTasks = loader(taskQuery, (tasks) => {
+  state.tasks = tasks;
+  list.page = tasks.page;
+  renderTable();
+});
+
+// Robots in trouble come first.
+function robotPage() {
+  const text = $("find").value.trim().toLowerCase();
+  const trouble = (robot) => (robot.silence === null ? Math.min(remarks(robot).length, 1) : 2);
+  const found = [...state.robots.values()].filter((robot) => `${robot.name} ${activityText(robot)} ${remarks(robot)}`.toLowerCase().includes(text));
+  found.sort((a, b) => trouble(b) - trouble(a) || byName(a.name, b.name));
+  const pages = Math.max(Math.ceil(found.length / ROBOTS_A_PAGE), 1);
+  const page = Math.min(list.page, pages - 1);
+  return { rows: found.slice(page * ROBOTS_A_PAGE, (page + 1) * ROBOTS_A_PAGE), total: found.length, page, pages };
+}
+
+function renderTable() {
+  const { kind } = list;
+  const content = kind === "task" ? state.tasks : robotPage();
+  if (!content) return;
+  const { rows, total, page, pages } = content;
+  const row = (item) => {
+    const click = (event) => { if (!event.target.closest("button")) select(kind, item.name); };
+    const cells = COLUMNS[kind].map(([, cell, isMajor]) => el("td", { class: !isMajor && "minor" }, cell(item)));
+    return el("tr", { "data-key": item.name, class: isSelected(kind, item.name) && "selected", click }, cells);
+  };
+  const titles = COLUMNS[kind].map(([title, , isMajor]) => el("th", { scope: "col", class: !isMajor && "minor" }, title));
+  const none = el("tr", {}, el("td", { colspan: 3, class: "note" }, `No ${kind} matches.`));
+  update($("table"), el("thead", {}, el("tr", {}, titles)), el("tbody", {}, total ? rows.map(row) : none));
+  update($("page-text"), plural(total, kind), pages > 1 ? `, page ${page + 1} of ${pages}` : "");
+  Object.assign($("page-back"), { disabled: page === 0, onclick: () => showList(kind, page - 1) });
+  Object.assign($("page-next"), { disabled: page + 1 === pages, onclick: () => showList(kind, page + 1) });
+}
+
+function showList(kind, page) {
+  if (kind !== list.kind) $("find").value = "";
+  Object.assign(list, { kind, page });
+  for (const one of Object.keys(COLUMNS)) $(`show-${one}s`).setAttribute("aria-pressed", one === kind);
+  $("by-phase").hidden = $("by-priority").hidden = kind !== "task";
+  $("table").parentElement.scrollTop = 0;
+  render();
+}
+
+const priorityOptions = (chosen) => PRIORITIES.map((name) => el("option", { value: name, selected: name === chosen }, capital(name)));
+
+function startTables() {
+  $("by-priority").append(...priorityOptions());
+  for (const kind of Object.keys(COLUMNS)) $(`show-${kind}s`).addEventListener("click", () => showList(kind, 0));
+  for (const id of ["find", "by-phase", "by-priority"]) $(id).addEventListener("input", () => showList(list.kind, 0));
+}

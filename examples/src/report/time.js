@@ -1,0 +1,31 @@
+// The time axis of the charts.
+
+const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800, 86400];
+// Round times between two others, at most `most` of them.
+function timeTicks(from, to, most) {
+  const step = STEPS.find((size) => (to - from) / size <= most) ?? 86400 * Math.ceil((to - from) / 86400 / most);
+  const ticks = [];
+  for (let i = Math.ceil(from / step); i * step <= to; i += 1) ticks.push(i * step);
+  return ticks;
+}
+
+const EVENT_COLOUR = { fault: "broken", recovery: "work", note: "strong-line" };
+
+// Marks of the fleet's events and the line of the moment shown, over a drawing with time across.
+function timeMarks(context, x, top, bottom, from, to) {
+  for (const event of data.events) {
+    if (event.t < from || event.t > to || event.kind === "note") continue;
+    context.fillStyle = colours[EVENT_COLOUR[event.kind]];
+    context.globalAlpha = 0.45;
+    context.fillRect(Math.round(x(event.t)), top, 1, bottom - top);
+    context.globalAlpha = 1;
+    context.beginPath();
+    context.moveTo(x(event.t) - 4, top);
+    context.lineTo(x(event.t) + 4.5, top);
+    context.lineTo(x(event.t), top + 6);
+    context.fill();
+  }
+  if (shown.t < from || shown.t > to) return;
+  context.fillStyle = colours.accent;
+  context.fillRect(x(shown.t) - 0.75, top, 1.5, bottom - top);
+}

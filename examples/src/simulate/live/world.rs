@@ -1,0 +1,177 @@
+//! The simulation, with the names and the history that the page needs.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use fleet_core::sim::{Happening, Observer, SetupError, Sim, Wish};
+use fleet_core::{Event, NodeId, RobotId, Task, TaskId, TaskSpec, Time, Travel, UtcTime};
+use fleet_live::{History, Names, Query, View};
+use serde_json::Value;
+
+use crate::run::Choices;
+use crate::scenario::{Scenario, Site};
+
+/// Bytes for the routes that the page draws.
+const ROUTE_CACHE: usize = 16 << 20;
+
+pub(super) struct World {
+    sim: Sim,
+    routes: Box<dyn Travel>,
+    listener: Listener,
+    tasks: BTreeMap<TaskId, String>,
+    nodes: BTreeMap<NodeId, String>,
+}
+
+#[derive(Default)]
+struct Listener {
+    history: History,
+    /// The witness whose events the page lists. All witnesses report most events.
+    shown: Option<NodeId>,
+    /// Why the latest order was not taken.
+    refusal: Option<String>,
+}
+
+impl World {
+    pub(super) fn new(
+        scenario: &Scenario,
+        site: Option<&Site>,
+        choices: &Choices,
+    ) -> Result<Self, SetupError> {
+        let setup = |cache_bytes| {
+            let mut setup = Choices {
+                cache_bytes,
+                ..choices.clone()
+            }
+            .setup(scenario);
+            if let Some(site) = site {
+                setup.travel = site.travel(cache_bytes);
+            }
+            setup
+        };
+        let robots = scenario
+            .robots
+            .iter()
+            .map(|named| (named.robot.id().node(), named.name.clone()));
+        let servers = scenario.deployment.servers.iter().zip(1..);
+        Ok(World {
+            sim: Sim::new(setup(choices.cache_bytes))?,
+            routes: setup(Some(ROUTE_CACHE)).travel,
+            listener: Listener {
+                shown: scenario.deployment.config.witnesses.first().copied(),
+                ..Listener::default()
+            },
+            tasks: scenario
+                .tasks
+                .iter()
+                .map(|timed| (timed.task.id(), timed.name.clone()))
+                .collect(),
+            nodes: robots
+                .chain(servers.map(|(id, k)| (*id, format!("orchestrator-{k}"))))
+                .collect(),
+        })
+    }
+
+    pub(super) fn now(&self) -> Time {
+        self.sim.now()
+    }
+
+    /// Simulates up to `until`, but stops at the `deadline` of the real clock.
+    pub(super) fn advance(&mut self, until: Time, deadline: Instant) {
+        while self.sim.step(until, &mut self.listener) && Instant::now() < deadline {}
+    }
+
+    /// Answers with what the leader knows, as a site does. So a robot that is cut off stays where it was last heard.
+    pub(super) fn view(&mut self, query: &Query) -> Result<Value, String> {
+        let sim = &self.sim;
+        let witnesses = sim
+            .nodes()
+            .filter(|node| node.config().witnesses.contains(&node.id()));
+        let node = witnesses.min_by_key(|node| !node.leads(sim.clock_of(node.id())));
+        let node = node.ok_or("all simulated witnesses are down")?;
+        self.listener.shown = Some(node.id());
+        let mut view = View::new(
+            node,
+            sim.clock_of(node.id()),
+            calendar(sim.now()),
+            &self.listener.history,
+            self,
+        )
+        .answer(query);
+        if let Query::Robot(name) = query
+            && view["silence"].is_null()
+            && let Some(id) = self.robot_id(name)
+            && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
+        {
+            fleet_live::add_schedule(&mut view, &fleet_live::schedule(robot), self);
+        }
+        fleet_live::add_route(&mut view, &mut *self.routes);
+        Ok(view)
+    }
+
+    /// Submits the task that `describe` makes for a new id.
+    pub(super) fn submit(
+        &mut self,
+        name: &str,
+        describe: impl FnOnce(TaskId) -> TaskSpec,
+    ) -> Result<(), String> {
+        if self.task_id(name).is_some() {
+            return Err("another task has this name".into());
+        }
+        let last = self.tasks.keys().next_back().map_or(0, |id| id.uuid().as_u128());
+        let id = TaskId::from_u128(last + 1);
+        let task = Task::new(describe(id)).map_err(|invalid| invalid.to_string())?;
+        self.listener.refusal = None;
+        self.sim.add_task(task, &mut self.listener);
+        self.listener.refusal.take().map_or(Ok(()), Err)?;
+        self.tasks.insert(id, name.to_owned());
+        Ok(())
+    }
+
+    pub(super) fn command(&mut self, wish: Wish) -> Result<(), String> {
+        self.listener.refusal = Some("no witness has taken the order".into());
+        self.sim.command(wish, &mut self.listener);
+        self.listener.refusal.take().map_or(Ok(()), Err)
+    }
+}
+
+impl Names for World {
+    fn task(&self, task: TaskId) -> String {
+        self.tasks.get(&task).cloned().unwrap_or_else(|| task.to_string())
+    }
+
+    fn node(&self, node: NodeId) -> String {
+        self.nodes.get(&node).cloned().unwrap_or_else(|| node.to_string())
+    }
+
+    fn task_id(&self, name: &str) -> Option<TaskId> {
+        self.tasks
+            .iter()
+            .find_map(|(id, known)| (known == name).then_some(*id))
+    }
+
+    fn robot_id(&self, name: &str) -> Option<RobotId> {
+        self.nodes
+            .iter()
+            .find_map(|(id, known)| (known == name).then_some(id.robot()))
+    }
+}
+
+impl Observer for Listener {
+    fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        match happening {
+            Happening::Event { node, event }
+                if self.shown == Some(*node) || matches!(event, Event::Awarded(_)) =>
+            {
+                self.history.note(calendar(now), event);
+            }
+            Happening::Rejected { error, .. } => self.refusal = Some(error.clone()),
+            Happening::Ordered(_) => self.refusal = None,
+            _ => {}
+        }
+    }
+}
+
+/// The calendar of a simulation starts with its clock.
+fn calendar(now: Time) -> UtcTime {
+    UtcTime::from_micros(0) + now.since(Time::ZERO)
+}
