@@ -1,0 +1,86 @@
+// Starts programs and a browser, and ends them.
+
+const assert = require("node:assert/strict");
+const { execFileSync, spawn } = require("node:child_process");
+const { once } = require("node:events");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
+const { setTimeout: sleep } = require("node:timers/promises");
+const { chromium } = require("playwright-core");
+
+const PATIENCE = 60_000;
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), "fleet-page-"));
+const options = { cwd: folder, env: { PATH: process.env.PATH, TMPDIR: folder }, encoding: "utf8", stdio: "pipe" };
+const program = (name) => path.join(process.env.FLEET_BIN, name);
+const file = (name) => path.join(folder, name);
+const children = [];
+const pageErrors = [];
+let browser;
+
+process.on("exit", () => {
+  for (const child of children) child.kill("SIGKILL");
+  fs.rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+});
+
+async function until(what, find) {
+  for (const end = Date.now() + PATIENCE; Date.now() < end; await sleep(50)) {
+    const found = await find();
+    if (found) return found;
+  }
+  throw new Error(`waited in vain until ${what}`);
+}
+
+// `child.says(pattern)` waits for a match in the standard error.
+function start(name, ...args) {
+  const child = spawn(program(name), args, options);
+  let said = "";
+  child.stdout.resume();
+  child.stderr.on("data", (text) => { said += text; });
+  child.says = (pattern) => until(`${name} says ${pattern}`, () => said.match(pattern) ?? assert.equal(child.exitCode, null, said));
+  child.url = async () => (await child.says(/live page: (\S+)\s/))[1];
+  child.end = async (signal) => (child.kill(signal) ? (await once(child, "exit"))[0] : child.exitCode);
+  children.push(child);
+  return child;
+}
+
+const simulate = (...args) => start("simulate", "--live", "--http", "0", ...args);
+const fleetctl = (...args) => execFileSync(program("fleetctl"), args, options).trim();
+
+async function open(url, settings = {}) {
+  const executablePath = process.env.CHROMIUM ?? execFileSync("which", ["chromium"], options).trim();
+  browser ??= await chromium.launch({ executablePath, args: ["--disable-gpu"] });
+  // The browser does not know the test's authority. `send` checks the server's certificate.
+  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ignoreHTTPSErrors: true, ...settings });
+  page.setDefaultTimeout(PATIENCE);
+  page.on("pageerror", (error) => pageErrors.push(error.stack));
+  page.on("console", (message) => /Content Security Policy/.test(message.text()) && pageErrors.push(message.text()));
+  page.shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+  page.button = (name) => page.getByRole("button", { name, exact: true }).first();
+  page.select = (what) => page.evaluate((hash) => { location.hash = hash; }, String(new URLSearchParams(what)));
+  await page.goto(url);
+  return page;
+}
+
+async function submit(page, fields) {
+  await page.button("New task").click();
+  await page.locator("#task-form details").evaluate((details) => { details.open = true; });
+  for (const [name, value] of Object.entries(fields)) await page.fill(`#task-form [name=${name}]`, value);
+  await page.button("Submit").click();
+}
+
+// A POST as a script would send it.
+async function send(url, body, headers = {}, tls = {}) {
+  const client = require(url.startsWith("https") ? "node:https" : "node:http");
+  const request = client.request(url, { method: "POST", agent: false, headers: { "content-type": "application/json", ...headers }, ...tls });
+  const [response] = await once(request.end(JSON.stringify(body)), "response");
+  return { status: response.statusCode, text: Buffer.concat(await response.toArray()).toString() };
+}
+
+async function finish() {
+  await browser?.close();
+  await Promise.all(children.map((child) => child.end("SIGKILL")));
+  assert.deepEqual(pageErrors, []);
+}
+
+module.exports = { file, finish, fleetctl, open, send, simulate, sleep, start, submit, until };

@@ -1,0 +1,131 @@
+// The page of `simulate --live`.
+
+const assert = require("node:assert/strict");
+const fs = require("node:fs");
+const { after, before, test } = require("node:test");
+const axe = require("axe-core");
+const { file, finish, open, send, simulate, start, submit, until } = require("./harness");
+
+const SCRIPT = "</script><img src=x onerror=alert(1)>";
+// The robot "post" stands in the middle of the map, and can do none of the tasks.
+const SCENARIO = `
+name = "<b>yard</b>"
+map = "yard.map"
+robots = [{ name = "post", at = [[20, 10]] }, { name = "cart", count = 3, abilities = ["carry"] }, { name = "wreck", at = [[1, 1]], abilities = ["fly"] }]
+task = [{ name = "long", stops = [{ x = 3.5, y = 3.5, service = 9000 }], needs = ["carry"] }]
+tasks = [{ name = "later", count = 30, needs = ["carry"] }]
+breakdown = [{ robot = "wreck", at = 3.0 }]
+`;
+let simulator, url, page;
+
+before(async () => {
+  fs.writeFileSync(file("yard.map"), `type octile\nheight 21\nwidth 41\nmap\n${`${".".repeat(41)}\n`.repeat(21)}`);
+  fs.writeFileSync(file("yard.toml"), SCENARIO);
+  simulator = simulate("yard.toml", "--speed", "1.5");
+  url = await simulator.url();
+  page = await open(url);
+  await page.shows("#connection", "Live");
+});
+after(finish);
+
+test("the map moves between two answers, and a click selects a robot", async () => {
+  const moves = (canvas) => new Promise((resolve) => {
+    const pictures = new Set();
+    const look = (left) => (left ? requestAnimationFrame(() => pictures.add(canvas.toDataURL()) && look(left - 1)) : resolve(pictures.size === 4));
+    look(4);
+  });
+  await until("each frame differs", () => page.locator("#map").evaluate(moves));
+  await page.click("#map");
+  await page.shows("#inspector h2", "post");
+  await page.shows("#inspector", "Nothing is planned");
+});
+
+test("the keyboard leads to a task, its bids, and its robot's schedule", async () => {
+  await page.keyboard.press("/");
+  await page.keyboard.type("LONG");
+  await page.shows("#page-text", /^1 task$/);
+  await page.locator("#table .link").first().focus();
+  const facts = await page.textContent("#facts");
+  await until("the page is redrawn", async () => await page.textContent("#facts") !== facts);
+  await page.keyboard.press("Enter");
+  await page.shows("#inspector .why", /cart-\d won with [\d.]+/);
+  await page.shows("#inspector", "declined: cannot carry");
+  await page.click("#inspector .bid.won .link");
+  await page.shows("#inspector .log", "long at 3.5, 3.5");
+  await page.keyboard.press("Escape");
+  assert.equal(await page.evaluate(() => document.activeElement.textContent), "long");
+  await page.fill("#find", "");
+});
+
+test("a silent robot is shown where it was last, with for how long", async () => {
+  await page.click("#alerts >> text=wreck");
+  await page.shows("#inspector", /Silent \d+ (s|min).*Last seen at1.5, 19.5/);
+});
+
+test("a task named like a script stays text, says why it waits, and can be paused and cancelled", async () => {
+  await submit(page, { task: SCRIPT, stops: "2, 2", needs: "fly", note: SCRIPT });
+  await page.shows("#inspector .why", "cannot fly");
+  await page.shows("#alerts", SCRIPT);
+  assert.equal(await page.textContent("#inspector h2"), SCRIPT);
+  assert.equal(await page.locator("img, h1 b").count(), 0);
+  await page.button("Cancel").click();
+  await page.button("Go back").click();
+  await page.button("Pause").click();
+  await page.shows("#inspector .chip", "Paused");
+  await page.button("Cancel").click();
+  await page.button("Cancel the task").click();
+  await page.shows("#inspector .chip", "Cancelled");
+});
+
+test("the form names a mistake, and takes stops from the map", async () => {
+  await submit(page, { task: "picked", stops: "900, 2", needs: "carry" });
+  await page.shows("#form-error", /Stop 1.*outside the map/);
+  await page.fill("[name=stops]", "");
+  await page.click("#map");
+  await page.button("Submit").click();
+  await page.shows("#inspector", /picked.*Stop 120\.\d, 10\.\d/);
+});
+
+test("a robot is drained, and returns", async () => {
+  await page.select({ robot: "post" });
+  await page.button("Drain").click();
+  await page.button("Give them to others").click();
+  await page.button("Robots").click();
+  await page.shows("#table tr", /post.*Out of service/);
+  await page.button("Return to service").click();
+  await page.button("Drain").waitFor();
+  await page.button("Tasks").click();
+});
+
+test("the page fits and is accessible, in light and dark, from phone to wall", async () => {
+  await page.select({ task: "long" });
+  await page.shows("#inspector .bid");
+  await page.evaluate(axe.source);
+  for (const [width, height, colorScheme] of [[360, 740, "light"], [2560, 1440, "dark"], [1440, 900, "light"]]) {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    await page.shows(`html[data-theme=${colorScheme}]`);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+    const { violations } = await page.evaluate(() => window.axe.run({ preload: false, resultTypes: ["violations"] }));
+    assert.deepEqual(violations.map(({ id, nodes }) => `${width}: ${id}: ${nodes[0].html}`), []);
+  }
+});
+
+test("other sites, other host names and bad input are refused", async () => {
+  const cancel = async (headers, order = { tasks: ["long"] }) => (await send(`${url}/api/order/cancel`, order, headers)).status;
+  for (const origin of ["http://other.example", "http://127.0.0.1:1", "null"]) assert.equal(await cancel({ origin }), 403);
+  assert.equal(await cancel({ host: "other.example", origin: "http://other.example" }), 421);
+  assert.equal(await cancel({ "content-type": "text/plain" }), 415);
+  assert.equal(await cancel({}, { tasks: 7 }), 422);
+  assert.equal(await cancel({}, "x".repeat(1 << 16)), 413);
+  assert.match((await send(`${url}/api/view`, { task: "long" })).text, /"phase":"(held|running)"/);
+  assert.equal(await cancel({ origin: url }), 200);
+});
+
+test("the page says when the server is gone, and reconnects", async () => {
+  assert.equal(await simulator.end("SIGINT"), 0);
+  await page.shows("#outage", /as it was \d+ s ago/);
+  start("simulate", "--live", "--http", new URL(url).port);
+  await page.shows("#toast", "Reconnected");
+  await page.shows("h1", "warehouse");
+});
