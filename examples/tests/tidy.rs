@@ -83,6 +83,34 @@ fn the_core_has_no_clock_and_no_hidden_order() {
     expect_none(findings);
 }
 
+/// Methods of `Node` that need no recording: only robots use them, they call a method that records, or they are no input.
+const NOT_RECORDED: &str =
+    "moved charged report take_tasks newcomer restrict change_settings miss turn with_scheme";
+
+#[test]
+fn every_input_of_a_coordinator_is_recorded() {
+    let mut findings = Vec::new();
+    for path in core_files() {
+        let code = code(&path).replace("pub const fn", "pub fn");
+        let blocks = code
+            .split("\nimpl Node {")
+            .skip(1)
+            .filter_map(|rest| rest.split("\n}").next());
+        let methods = blocks.flat_map(|block| block.split("pub fn ").skip(1));
+        for method in methods.filter_map(|rest| rest.split("\n    }").next()) {
+            let name = words(method).next().unwrap();
+            let records = method.contains("self.note") || method.contains("self.recorder");
+            if method.contains("mut self") && !records && !words(NOT_RECORDED).any(|known| known == name) {
+                findings.push(format!(
+                    "{}: `{name}` must call `self.note`, or be in NOT_RECORDED",
+                    path.display()
+                ));
+            }
+        }
+    }
+    expect_none(findings);
+}
+
 #[test]
 fn nothing_names_a_machine() {
     let mut findings = Vec::new();

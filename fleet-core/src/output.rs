@@ -7,6 +7,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 pub use crate::agreement::Difference;
 use crate::allocate::PlanRequest;
 use crate::bid::{Bid, Decline};
@@ -296,7 +298,7 @@ pub enum StopReason {
 }
 
 /// Why a task that had an owner, or was awarded to a robot, is open again.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Reopened {
     /// The robot gave the task back, for this reason.
@@ -400,7 +402,7 @@ impl Outbox {
         to: Destination,
         class: Class,
         kind: u8,
-        message: &impl serde::Serialize,
+        message: &impl Serialize,
     ) {
         let frame = wire::encode_extension(kind, message).into();
         if to == Destination::Node(self.me) {
@@ -431,6 +433,10 @@ impl Outbox {
 
     pub(crate) fn next(&mut self) -> Option<Output> {
         self.outputs.pop_front()
+    }
+
+    pub(crate) fn is_event_next(&self) -> bool {
+        matches!(self.outputs.front(), Some(Output::Event(_)))
     }
 
     pub(crate) fn has_no_own(&self) -> bool {

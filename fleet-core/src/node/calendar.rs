@@ -1,5 +1,6 @@
 //! What time it is for people, which a node must be told.
 
+use super::recording::Input;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::TaskId;
@@ -15,6 +16,7 @@ impl Node {
     /// Without this call the node's calendar begins in 1970, and a task that is released today waits for decades.
     /// [`Event::CalendarUnset`] tells when that matters.
     pub fn set_utc(&mut self, now: Time, utc: UtcTime) {
+        self.note(|| Input::Utc(now, utc));
         self.calendar.set(now, utc);
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.handle_calendar(self.calendar.at(now));

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::recording::Input;
 use super::turn::Turn;
 use super::{Node, Parts};
 use crate::config::Config;
@@ -33,6 +34,7 @@ impl Node {
         value: Vec<u8>,
         travel: &mut dyn Travel,
     ) -> Result<WriteId, WriteError> {
+        self.note(|| Input::Document(now, name, expected, value.clone()));
         if !self.takes_part() {
             return Err(WriteError::NotAWitness);
         }

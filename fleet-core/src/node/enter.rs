@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::gate::{Gate, Step};
 use super::mode::Ladder;
+use super::recording::Input;
 use super::register::{Passage, patience};
 use super::{Node, Parts};
 use crate::agreement;
@@ -38,6 +39,7 @@ impl Node {
     /// [`suspicion`](crate::Config::suspicion) plus twice [`retry`](crate::Config::retry).
     #[must_use]
     pub fn joining(mut self, process: u64) -> Self {
+        self.note(|| Input::Joining(process));
         self.gate = Gate::closed(process, false);
         self
     }
@@ -59,6 +61,7 @@ impl Node {
     /// witness takes part as one that has lost its memory, and learns from the others.
     #[must_use]
     pub fn copied(mut self) -> Self {
+        self.note(|| Input::Copied);
         self.gate.copied = true;
         self
     }
@@ -69,6 +72,9 @@ impl Node {
     /// The node is [kept out](Self::kept_out) while most witnesses have another hash. A node that was never told a hash
     /// agrees with all others.
     pub const fn set_map(&mut self, hash: u64) {
+        if let Some(recorder) = &mut self.recorder {
+            recorder.map = Some(hash);
+        }
         self.gate.map = Some(hash);
     }
 

@@ -1,6 +1,7 @@
 //! Robots that stand still because people want it so.
 
 use super::Node;
+use super::recording::Input;
 use crate::ids::RobotId;
 use crate::membership::HaltState;
 use crate::strategy::SubmitError;
@@ -26,6 +27,7 @@ impl Node {
         halt: bool,
         travel: &mut dyn Travel,
     ) -> Result<(), SubmitError> {
+        self.note(|| Input::Halt(now, robot, halt));
         self.with(now, travel, |parts, cx| match &mut parts.coordinator {
             Some(coordinator) => {
                 coordinator.halt(robot, halt, cx);

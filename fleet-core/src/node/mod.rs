@@ -23,8 +23,10 @@ mod halt;
 mod hearing;
 mod mode;
 mod orders;
+mod recording;
 mod regime;
 mod register;
+mod replay;
 mod scheduler;
 mod settings;
 mod traffic;
@@ -43,6 +45,9 @@ pub use drops::{DropCause, Drops};
 use gate::Gate;
 use hearing::Hearing;
 use mode::Ladder;
+pub use recording::{FrameCounts, Recording};
+use recording::{Input, Recorder};
+pub use replay::{Replay, ReplayError};
 
 use crate::bandwidth::Limiter;
 use crate::config::Config;
@@ -133,6 +138,7 @@ pub struct Node {
     /// Whether it was started more often than its journal knows.
     recounted: bool,
     extensions: extensions::Extensions,
+    recorder: Option<Recorder>,
 }
 
 impl Node {
@@ -199,6 +205,7 @@ impl Node {
             .map(|entry| Entry::decode(entry.as_ref()))
             .collect();
         let mut entries = entries?;
+        self.note(|| Input::Memory(entries.iter().map(Entry::encode).collect()));
         // That it was started is no memory of what it has promised.
         let started = entries.extract_if(.., |entry| matches!(entry, Entry::Started(_)));
         let started = started.filter_map(|entry| match entry {
@@ -259,6 +266,7 @@ impl Node {
             remembers: false,
             recounted: false,
             extensions: extensions::Extensions::default(),
+            recorder: None,
         })
     }
 
@@ -292,6 +300,7 @@ impl Node {
     ///
     /// [`drops`](Self::drops) counts the frames that the node cannot use.
     pub fn handle_frame(&mut self, now: Time, from: NodeId, frame: &[u8], travel: &mut dyn Travel) {
+        self.note(|| Input::Frame(now, from, frame));
         self.see_absence(now, true);
         if wire::extension(frame).is_some() {
             return self.handle_extension(now, from, frame, travel);
@@ -313,6 +322,7 @@ impl Node {
     /// again. So another witness leads sooner, and auctions do not wait for a lost robot. Leases do not change, so a
     /// wrong, late or missing hint costs only time.
     pub fn link_down(&mut self, now: Time, node: NodeId, travel: &mut dyn Travel) {
+        self.note(|| Input::LinkDown(now, node));
         if !self.takes_part() {
             return;
         }
@@ -329,6 +339,7 @@ impl Node {
     /// An early call does nothing. A late call delays the work of the node, and also an [`Event::Stop`]. But
     /// [`permit`](Self::permit) is always up to date.
     pub fn handle_timeout(&mut self, now: Time, travel: &mut dyn Travel) {
+        self.note(|| Input::Timeout(now));
         self.see_absence(now, false);
         if self.gate.is_due(now) {
             self.see_gate(now, travel);
@@ -368,6 +379,7 @@ impl Node {
     /// Returns the next thing that the node wants done. After every other call, call this until it returns `None`.
     pub fn poll_output(&mut self) -> Option<Output> {
         self.next_within_budget()
+            .inspect(|output| self.note_output(output))
     }
 
     /// Takes one step of a change of witnesses. Each change has two steps, and each step raises `edition` by one.
@@ -389,6 +401,7 @@ impl Node {
         witnesses: Vec<NodeId>,
         successors: Vec<NodeId>,
     ) -> Result<(), Invalid> {
+        self.note(|| Input::Witnesses(now, edition, witnesses.clone(), successors.clone()));
         let mut config = self.config.clone();
         config.follow(edition, witnesses, successors)?;
         config.check()?;

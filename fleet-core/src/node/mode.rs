@@ -1,5 +1,6 @@
 //! What a robot can still go by: a coordinator, advice, other robots, or nobody.
 
+use super::recording::Input;
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
@@ -127,6 +128,7 @@ impl Node {
     /// # Errors
     /// If `link` is not valid. Nothing has changed then.
     pub fn follow_link(&mut self, link: &LinkBudget) -> Result<(), Invalid> {
+        self.note(|| Input::Link(*link));
         let mut suited = self.config.clone();
         link.apply(&mut suited)?;
         let (degrade, restore) = self.patience;

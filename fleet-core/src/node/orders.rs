@@ -1,5 +1,6 @@
 //! What people order of a witness: tasks, and what becomes of tasks and robots.
 
+use super::recording::Input;
 use super::{Node, calendar};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -19,6 +20,7 @@ impl Node {
     /// # Errors
     /// If this node is no witness, or cannot take the task. Nothing has changed then.
     pub fn submit(&mut self, now: Time, task: Task, travel: &mut dyn Travel) -> Result<(), SubmitError> {
+        self.note(|| Input::Submit(now, task.clone().into()));
         let timed = calendar::timed(&task);
         self.command(now, travel, |coordinator, cx| coordinator.submit(task, cx))?;
         self.with(now, travel, |parts, cx| parts.miss_calendar(timed, cx));
@@ -33,6 +35,7 @@ impl Node {
     /// # Errors
     /// If this node is no witness, cannot take commands yet, or does not know the task.
     pub fn cancel(&mut self, now: Time, task: TaskId, travel: &mut dyn Travel) -> Result<bool, SubmitError> {
+        self.note(|| Input::Cancel(now, task));
         self.command(now, travel, |coordinator, cx| coordinator.cancel(task, cx))
     }
 
@@ -51,6 +54,7 @@ impl Node {
         rest: bool,
         travel: &mut dyn Travel,
     ) -> Result<(), SubmitError> {
+        self.note(|| Input::Pause(now, task, rest));
         self.command(now, travel, |coordinator, cx| coordinator.pause(task, rest, cx))
     }
 
@@ -63,6 +67,7 @@ impl Node {
     /// # Errors
     /// If this node is no witness, cannot take commands yet, or does not know the task.
     pub fn reopen(&mut self, now: Time, task: TaskId, travel: &mut dyn Travel) -> Result<bool, SubmitError> {
+        self.note(|| Input::Reopen(now, task));
         self.command(now, travel, |coordinator, cx| {
             coordinator.give_to_others(task, cx)
         })
@@ -80,6 +85,7 @@ impl Node {
         drain: Option<Drain>,
         travel: &mut dyn Travel,
     ) -> Result<(), SubmitError> {
+        self.note(|| Input::Drain(now, robot, drain));
         self.command(now, travel, |coordinator, cx| {
             coordinator.drain(robot, drain, cx);
             Ok(())

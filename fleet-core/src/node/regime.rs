@@ -1,5 +1,6 @@
 //! Changing the strategy of a fleet at work.
 
+use super::recording::Input;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::message::Message;
@@ -16,6 +17,7 @@ impl Node {
     ///
     /// Robots keep the tasks that they own. Tasks that are offered or chosen, and not owned yet, are allocated again.
     pub fn set_strategy(&mut self, now: Time, strategy: Strategy, travel: &mut dyn Travel) {
+        self.note(|| Input::Strategy(now, strategy));
         let utc = self.calendar.at(now).utc;
         let number = Order::number_after(self.regime.number, utc);
         self.with(now, travel, |parts, cx| {

@@ -3,6 +3,7 @@
 use core::time::Duration;
 
 use super::Node;
+use super::recording::Input;
 use crate::allocate::PlanReply;
 
 impl Node {
@@ -14,6 +15,7 @@ impl Node {
     /// [`handle_plan`](Self::handle_plan). If no reply comes within `patience`, the witness searches by itself until you
     /// call this again. Awards of a mostly new plan wait for the reply. Leases never do.
     pub fn use_scheduler(&mut self, patience: Option<Duration>) {
+        self.note(|| Input::Scheduler(patience));
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.use_scheduler(patience);
         }
@@ -24,6 +26,7 @@ impl Node {
     /// A reply is advice. The witness checks each route again, and ignores a reply to any request but the latest. So a
     /// late or wrong reply can make routes longer, but cannot lose a task or give it two owners.
     pub fn handle_plan(&mut self, reply: PlanReply) {
+        self.note(|| Input::Plan(reply.clone().into()));
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.handle_plan(reply);
         }

@@ -21,6 +21,7 @@ mod invariants;
 mod mishap;
 mod network;
 mod parts;
+mod recording;
 mod send;
 pub mod settings;
 mod setup;

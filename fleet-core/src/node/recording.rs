@@ -1,0 +1,188 @@
+//! Records every input of a coordinator, so that a [`Replay`](super::Replay) can repeat its decisions.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use postcard::ser_flavors::Flavor;
+use serde::{Deserialize, Serialize};
+
+use super::Node;
+use crate::allocate::PlanReply;
+use crate::config::Config;
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::invalid::Invalid;
+use crate::message::Drain;
+use crate::output::Output;
+use crate::pattern::LinkBudget;
+use crate::regime::Strategy;
+use crate::task::Task;
+use crate::time::{Time, UtcTime};
+use crate::wire;
+
+/// A node stops recording when the application has left this many bytes untaken. The largest journal fits.
+const MAX_UNTAKEN: usize = 1 << 28;
+
+/// One call of a coordinator's method, with its arguments. Recordings store this enum: add variants at the end only.
+#[derive(Serialize, Deserialize)]
+pub(super) enum Input<'a> {
+    Create(Box<Config>, NodeId, u32),
+    Memory(Vec<Vec<u8>>),
+    Joining(u64),
+    Copied,
+    Map(u64),
+    Frame(Time, NodeId, &'a [u8]),
+    Timeout(Time),
+    LinkDown(Time, NodeId),
+    Utc(Time, UtcTime),
+    Submit(Time, Box<Task>),
+    Cancel(Time, TaskId),
+    Pause(Time, TaskId, bool),
+    Reopen(Time, TaskId),
+    Drain(Time, RobotId, Option<Drain>),
+    Halt(Time, RobotId, bool),
+    Strategy(Time, Strategy),
+    Witnesses(Time, u32, Vec<NodeId>, Vec<NodeId>),
+    Link(LinkBudget),
+    Scheduler(Option<Duration>),
+    Plan(Box<PlanReply>),
+    Document(Time, &'a str, u64, Vec<u8>),
+}
+
+/// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
+pub struct Recording {
+    pub(super) inputs: Vec<u8>,
+    pub(super) decisions: Decisions,
+    #[serde(skip)]
+    traffic: Vec<FrameCounts>,
+}
+
+/// How many frames of one kind a node has handled.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FrameCounts {
+    /// Frames from the node.
+    pub sent: u32,
+    /// Frames to the node.
+    pub received: u32,
+    /// Bytes of both.
+    pub bytes: u64,
+}
+
+impl Recording {
+    /// Returns the frames of this period, indexed like [`KINDS`](crate::message::KINDS). Serialisation drops the counts.
+    pub fn traffic(&self) -> &[FrameCounts] {
+        &self.traffic
+    }
+
+    fn count(&mut self, frame: &[u8], is_sent: bool) {
+        let Some(kind) = wire::kind(frame) else { return };
+        if self.traffic.len() <= kind {
+            self.traffic.resize(kind + 1, FrameCounts::default());
+        }
+        let traffic = &mut self.traffic[kind];
+        traffic.sent += u32::from(is_sent);
+        traffic.received += u32::from(!is_sent);
+        traffic.bytes += frame.len() as u64;
+    }
+
+    fn push(&mut self, input: &Input<'_>) {
+        if let Input::Frame(_, _, frame) = input {
+            self.count(frame, false);
+        }
+        let bytes = core::mem::take(&mut self.inputs);
+        self.inputs = postcard::to_extend(input, bytes).expect("inputs are serialisable");
+    }
+}
+
+/// Count and FNV-1a hash of the frames that a node has sent and the entries that it has stored.
+///
+/// Events are left out: they have no stable encoding, and every award or change of a task is also sent or stored.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Decisions {
+    pub(super) count: u64,
+    hash: u64,
+}
+
+impl Decisions {
+    pub(super) fn add(&mut self, output: &Output) {
+        let hashed = match output {
+            Output::Store(entry) => postcard::serialize_with_flavor(entry, &mut *self),
+            Output::Send(sent) => postcard::serialize_with_flavor(&(sent.to, &*sent.frame), &mut *self),
+            Output::Event(_) => return,
+        };
+        hashed.expect("outputs are serialisable");
+        self.count += 1;
+    }
+}
+
+impl Flavor for &mut Decisions {
+    type Output = ();
+
+    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+        self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<()> {
+        Ok(())
+    }
+}
+
+/// The state of a node that records.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Recorder {
+    untaken: Recording,
+    /// [`Node::set_map`] is `const` and cannot allocate, so its argument waits here for the next input.
+    pub(super) map: Option<u64>,
+}
+
+impl Node {
+    /// Creates a [`coordinator`](Self::coordinator) that records all its inputs. Fetch them regularly with
+    /// [`take_recording`](Self::take_recording). [`Replay`](super::Replay) has an example.
+    ///
+    /// A [custom scheme](Self::with_scheme) is code and is not recorded, so a replay of such a node diverges.
+    ///
+    /// # Errors
+    /// As for [`coordinator`](Self::coordinator).
+    pub fn recording_coordinator(config: Config, id: NodeId, boot: u32) -> Result<Self, Invalid> {
+        let mut node = Node::coordinator(config.clone(), id, boot)?;
+        node.recorder = Some(Recorder::default());
+        node.note(|| Input::Create(Box::new(config), id, boot));
+        Ok(node)
+    }
+
+    /// Returns what the node has recorded since the last call. `None` if the node does not record, or has stopped
+    /// recording because 256 MiB were left untaken.
+    pub fn take_recording(&mut self) -> Option<Recording> {
+        let untaken = &mut self.recorder.as_mut()?.untaken;
+        let taken = core::mem::take(untaken);
+        untaken.decisions = taken.decisions;
+        Some(taken)
+    }
+
+    /// Every public method that changes a coordinator calls this first.
+    pub(super) fn note<'a>(&mut self, input: impl FnOnce() -> Input<'a>) {
+        let Some(recorder) = &mut self.recorder else {
+            return;
+        };
+        if let Some(hash) = recorder.map.take() {
+            recorder.untaken.push(&Input::Map(hash));
+        }
+        recorder.untaken.push(&input());
+        if recorder.untaken.inputs.len() > MAX_UNTAKEN {
+            self.recorder = None;
+        }
+    }
+
+    pub(super) fn note_output(&mut self, output: &Output) {
+        let Some(recorder) = &mut self.recorder else {
+            return;
+        };
+        recorder.untaken.decisions.add(output);
+        if let Output::Send(sent) = output {
+            recorder.untaken.count(&sent.frame, true);
+        }
+    }
+}
