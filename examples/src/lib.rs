@@ -1,6 +1,7 @@
 //! What the programs share: scenarios and their readers, the warehouse generator, the report of a run, and how they are
 //! told to stop.
 
+pub mod events;
 pub mod instances;
 pub mod program;
 pub mod readers;

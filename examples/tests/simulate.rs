@@ -1,5 +1,7 @@
 //! The program itself: what it prints and writes, what it refuses, and that it gives the same run again.
 
+#[path = "simulate/events.rs"]
+mod events;
 #[path = "simulate/options.rs"]
 mod options;
 #[path = "simulate/patterns.rs"]

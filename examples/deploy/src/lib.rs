@@ -19,7 +19,9 @@ pub mod choices;
 pub mod cli;
 pub mod ctl;
 pub mod demo;
+mod events;
 mod folder;
+mod keys;
 pub mod links;
 pub mod log;
 pub mod map;
@@ -39,6 +41,7 @@ pub mod scheduler;
 pub mod settings;
 pub mod stop;
 pub mod tasks;
+mod traces;
 mod wrong;
 
 pub use wrong::Wrong;

@@ -19,6 +19,7 @@ use serde::Deserialize;
 use serde_json::json;
 use tracing::error;
 
+use crate::traces::{RobotSpans, Tracer};
 use crate::{names, node};
 
 /// An execution log that is written; or none, if nobody wants one.
@@ -26,6 +27,7 @@ use crate::{names, node};
 pub struct Log {
     file: Option<File>,
     robot: String,
+    spans: Option<RobotSpans>,
 }
 
 impl Log {
@@ -42,7 +44,14 @@ impl Log {
         Ok(Log {
             file,
             robot: names::robot(robot),
+            spans: None,
         })
+    }
+
+    /// Also turns the lines about tasks into spans.
+    pub(crate) fn traced_by(mut self, tracer: Option<Tracer>) -> Self {
+        self.spans = tracer.map(RobotSpans::new);
+        self
     }
 
     /// Something that is about no task.
@@ -52,6 +61,9 @@ impl Log {
 
     /// Something about `task`.
     pub fn task(&mut self, at: UtcTime, what: &str, task: TaskId, epoch: Epoch, why: &str) {
+        if let Some(spans) = &mut self.spans {
+            spans.tell(at, what, task, epoch, why);
+        }
         let period = [epoch.count, epoch.boot];
         let (robot, task) = (&self.robot, names::task(task));
         self.write(&json!({ "at": at.as_secs_f64(), "robot": robot, "what": what, "task": task, "epoch": period, "why": why }));

@@ -1,12 +1,13 @@
 //! What orchestrators and robots have in common: their journal, their clock, and how they end.
 
-use std::fs;
 use std::hash::{BuildHasher, Hasher, RandomState};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
+use std::{fs, io};
 
 use fleet_core::journal::{FileError, FileStorage, Journal, Recovered, Storage};
 use fleet_core::{Invalid, Node, Time, UtcTime};
+use fleet_encryption::{Encrypted, KeyError, Keys, StorageError};
 use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Handle, Runner, ZenohTransport};
 use tracing::{error, info};
@@ -22,12 +23,26 @@ const END: Duration = Duration::from_secs(5);
 /// A file, which says when it begins to fail, and when it works again: while it fails the node falls silent.
 #[derive(Debug)]
 pub struct Disk {
-    storage: FileStorage,
+    storage: Encrypted<FileStorage>,
+    path: PathBuf,
     fails: bool,
 }
 
 impl Disk {
-    fn tell<T>(&mut self, result: Result<T, FileError>) -> Result<T, FileError> {
+    fn file_error(&self, action: &'static str, error: StorageError<FileError>) -> FileError {
+        let source = match error {
+            StorageError::Storage(error) => return error,
+            StorageError::Key(KeyError::Missing(_)) => {
+                io::Error::other(format!("{error} to --key-file or FLEET_KEY"))
+            }
+            error => io::Error::other(error),
+        };
+        let path = self.path.clone();
+        FileError::Io { path, action, source }
+    }
+
+    fn tell<T>(&mut self, result: Result<T, StorageError<FileError>>) -> Result<T, FileError> {
+        let result = result.map_err(|error| self.file_error("write", error));
         match &result {
             Err(error) if !self.fails => {
                 error!("data: {error}: this node is silent until it works again")
@@ -44,7 +59,9 @@ impl Storage for Disk {
     type Error = FileError;
 
     fn read(&mut self) -> Result<Vec<u8>, FileError> {
-        self.storage.read()
+        self.storage
+            .read()
+            .map_err(|error| self.file_error("read", error))
     }
 
     fn append(&mut self, bytes: &[u8]) -> Result<(), FileError> {
@@ -68,11 +85,20 @@ impl Storage for Disk {
 /// # Errors
 /// If it cannot be read or written, or another process has it.
 pub fn journal(data: &Path, name: &str) -> Result<(Journal<Disk>, Recovered), String> {
+    journal_with_keys(data, name, Keys::default())
+}
+
+/// Opens the same [`journal`], and encrypts it if `keys` has a current key.
+///
+/// # Errors
+/// As for [`journal`], or if the journal needs a key that is missing.
+pub fn journal_with_keys(data: &Path, name: &str, keys: Keys) -> Result<(Journal<Disk>, Recovered), String> {
     fs::create_dir_all(data).map_err(|error| format!("data: {}: {error}", data.display()))?;
-    let storage =
-        FileStorage::open(data.join(format!("{name}.journal"))).map_err(|error| format!("data: {error}"))?;
+    let path = data.join(format!("{name}.journal"));
+    let storage = FileStorage::open(&path).map_err(|error| format!("data: {error}"))?;
     Journal::open(Disk {
-        storage,
+        storage: Encrypted::new(storage, keys),
+        path,
         fails: false,
     })
     .map_err(|error| format!("data: the journal of {name}: {error}"))

@@ -5,13 +5,14 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::thread;
 use std::time::Duration;
 
+use fleet_core::Event;
 use fleet_core::drive::Driver;
-use fleet_core::{Event, Node};
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Presence, Runner, Seat, Tls, ZenohTransport, monotonic};
 use tracing::warn;
 
+use crate::events::Events;
 use crate::folder::Folder;
 use crate::links::Neighbours;
 use crate::map::{self, Planner};
@@ -21,6 +22,7 @@ use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
 use crate::ros2::Topics;
 use crate::settings::{Settings, warn_of_missing_address};
+use crate::traces::{OrchestratorSpans, Tracer};
 use crate::{names, node, say, scheduler};
 
 /// Time between two looks at the flag.
@@ -39,10 +41,12 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let map = map::open(settings)?;
     map.iter()
         .try_for_each(|map| map::check_config(map, &settings.config))?;
-    let (journal, kept) = node::journal(&settings.data, &name)?;
+    let tracer = Tracer::start(settings, "orchestrator", &name)?;
+    let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     let (boot, entries) = (kept.boot, kept.entries.len());
     let clock = monotonic();
-    let machine = Node::coordinator(settings.config.clone(), id, boot);
+    let mut events = Events::start(settings, &name, map.as_ref())?;
+    let machine = events.coordinator(settings.config.clone(), id, boot);
     let mut machine = node::restored(machine, kept.entries, clock())?;
     machine.set_map(map::hash(map.as_ref()));
     let folder = Folder::of(&settings.data, &name);
@@ -79,6 +83,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let inbox = opening.inbox();
     let driver = Driver::with_journal(machine, transport, journal);
     let (mut teller, mut reader) = say::channel();
+    let (log, mut spans) = (events.queue(), tracer.clone().map(OrchestratorSpans::new));
     let joined = Arc::new(AtomicU32::new(0));
     let join = joined.clone();
     let planner = Planner::new(map.as_ref());
@@ -93,6 +98,8 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
             }
         }
         noted.note(&event);
+        log.tell(&event, turn);
+        spans.iter_mut().for_each(|spans| spans.tell(&event, turn));
         teller.tell(&event, turn);
         inbox.tell(&event, turn);
         plans.tell(event);
@@ -138,6 +145,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
             ));
         }
         page.keep();
+        events.tick_if_due(&handle);
         reader.say(&handle);
         calendar.keep(&handle);
     }
@@ -145,7 +153,10 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     drop(topics);
     reader.end(&handle);
     server.close();
+    events.tick(&handle);
     let node = node::end(runner);
+    events.close();
+    tracer.iter().for_each(Tracer::close);
     if let Some(reports) = reports {
         // What is not written by then is in the reports of the next start.
         let _ = audit.flush(WRITTEN);

@@ -54,7 +54,8 @@ impl Reports {
         let refused = |error: &dyn std::fmt::Display| format!("reports: {error}");
         let name = |text: &str| text.parse::<Name>().map_err(|error| refused(&error));
         let folder = settings.data.join(format!("{node}.reports"));
-        let spool = Spool::open(&folder, reports.keep).map_err(|error| refused(&error))?;
+        let spool = Spool::open_with_keys(&folder, reports.keep, settings.keys()?)
+            .map_err(|error| refused(&error))?;
         let tail = Tail::new(file, name(label)?, spool.last());
         let sink = ObjectSink::open(&reports.to, PUT).map_err(|error| refused(&error))?;
         let is_last = Arc::new(AtomicBool::new(false));

@@ -4,6 +4,7 @@
 //! simulation, a [`Summary`] counts what it saw, and [`report`] tells it as a [`Report`](crate::report::Report).
 
 mod choices;
+mod logged;
 mod recorder;
 mod rows;
 mod story;
@@ -11,6 +12,7 @@ mod summary;
 mod trace;
 
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
+pub use logged::report_of_history;
 pub use recorder::Recorder;
 pub use rows::{clock, facts, rows};
 pub use story::report;

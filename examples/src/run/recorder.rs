@@ -9,7 +9,7 @@ use fleet_core::output::{Awarded, Reopened, StopReason};
 use fleet_core::sim::{Doing, Happening, Invariants, Observer, Violation};
 use fleet_core::{Bid, Decline, Event, Mode, NodeId, Point, Robot, RobotId, TaskId, Time, wire};
 
-use crate::report::{AuctionStory, BidStory};
+use crate::report::{AuctionStory, BidStory, FleetEventKind};
 use crate::scenario::Scenario;
 
 /// Length of the intervals in which messages are counted, in seconds.
@@ -44,8 +44,17 @@ pub(super) enum Note {
     Repaired(usize),
     Lost(usize),
     Back(usize),
-    Mode { robot: usize, before: Mode, after: Mode },
-    Partition { number: usize, begins: bool },
+    /// A note from an event log.
+    Text(FleetEventKind, String),
+    Mode {
+        robot: usize,
+        before: Mode,
+        after: Mode,
+    },
+    Partition {
+        number: usize,
+        begins: bool,
+    },
 }
 
 /// What one robot's body did.
@@ -154,7 +163,7 @@ impl Recorder {
         Some(Duration::from_secs_f64(since))
     }
 
-    fn life(&mut self, task: TaskId) -> Option<&mut Life> {
+    pub(super) fn life(&mut self, task: TaskId) -> Option<&mut Life> {
         self.tasks.get(&task).map(|k| &mut self.lives[*k])
     }
 
@@ -172,7 +181,7 @@ impl Recorder {
         self.intervals[interval].1 += lost;
     }
 
-    fn event(&mut self, now: f64, node: NodeId, event: &Event) {
+    pub(super) fn event(&mut self, now: f64, node: NodeId, event: &Event) {
         let robot_of = |recorder: &Self, robot: &RobotId| recorder.robots.get(robot).copied();
         match event {
             Event::Awarded(awarded) => self.awarded(now, awarded),
@@ -223,7 +232,7 @@ impl Recorder {
         }
     }
 
-    fn awarded(&mut self, now: f64, awarded: &Awarded) {
+    pub(super) fn awarded(&mut self, now: f64, awarded: &Awarded) {
         self.awards += 1;
         let robot = self.robots.get(&awarded.robot).copied();
         let story = self.stories.then(|| auction(&self.robots, now, awarded));
@@ -243,7 +252,7 @@ impl Recorder {
         life.auctions.extend(story);
     }
 
-    fn phase(
+    pub(super) fn phase(
         &mut self,
         now: f64,
         task: TaskId,

@@ -8,7 +8,7 @@ use fleet_core::{Decline, Mode, Point, RobotId, Stop, Task, TaskId, Terms, UtcTi
 
 use super::recorder::{BodyLog, INTERVAL, Life, Note, Recorder, Step};
 use super::rows::{clock, facts, rows};
-use super::summary::Summary;
+use super::summary::{Summary, Totals};
 use crate::report::{
     Bar, BarKind, BarOutcome, FleetEvent, FleetEventKind, LogLine, MapPicture, MessageCount, MessageRow,
     MessageSeries, Report, RobotState, RobotTrack, StateSpan, TaskOutcome, TaskSeries, TaskStory,
@@ -20,7 +20,16 @@ const TOLERANCE: f64 = 0.05;
 
 /// The report of a run.
 pub fn report(scenario: &Scenario, recorder: &Recorder, sim: &Sim, summary: &Summary) -> Report {
-    let teller = Teller::new(scenario, recorder, sim.now().as_secs_f64());
+    report_of(scenario, recorder, &Totals::of(sim), summary)
+}
+
+pub(super) fn report_of(
+    scenario: &Scenario,
+    recorder: &Recorder,
+    totals: &Totals,
+    summary: &Summary,
+) -> Report {
+    let teller = Teller::new(scenario, recorder, totals.end);
     let mut report = Report::new(format!("Fleet run: {}", scenario.name));
     report.subtitle = subtitle(summary);
     report.facts = facts(summary);
@@ -37,7 +46,7 @@ pub fn report(scenario: &Scenario, recorder: &Recorder, sim: &Sim, summary: &Sum
         .iter()
         .map(|(name, _)| (*name).to_owned())
         .collect();
-    report.robots = teller.robots(sim);
+    report.robots = teller.robots(&totals.metres);
     report.tasks = (0..scenario.tasks.len()).filter_map(|k| teller.task(k)).collect();
     report.task_series = teller.task_series();
     report.message_series = message_series(recorder);
@@ -115,7 +124,7 @@ impl<'a> Teller<'a> {
         &self.scenario.robots[robot].name
     }
 
-    fn robots(&self, sim: &Sim) -> Vec<RobotTrack> {
+    fn robots(&self, metres: &[f64]) -> Vec<RobotTrack> {
         let mut done = vec![0; self.scenario.robots.len()];
         let lives = self
             .recorder
@@ -129,9 +138,9 @@ impl<'a> Teller<'a> {
             .scenario
             .robots
             .iter()
-            .zip(sim.robots())
+            .zip(metres)
             .enumerate()
-            .map(|(k, (named, totals))| {
+            .map(|(k, (named, metres))| {
                 let body = &self.recorder.bodies[k];
                 let mut track = RobotTrack {
                     id: named.robot.id().to_string(),
@@ -141,7 +150,7 @@ impl<'a> Teller<'a> {
                     states: self.states(named.robot.id(), body),
                     bars: self.bars(k, body),
                     battery: body.charge.clone(),
-                    distance: totals.metres,
+                    distance: *metres,
                     done: done[k],
                 };
                 if track.keyframes.is_empty() {
@@ -323,6 +332,7 @@ impl<'a> Teller<'a> {
 
     fn event(&self, t: f64, note: &Note) -> FleetEvent {
         let (kind, text) = match note {
+            Note::Text(kind, text) => (*kind, text.clone()),
             Note::Broke(robot) => (
                 FleetEventKind::Fault,
                 format!("{} broke down", self.robot_name(*robot)),

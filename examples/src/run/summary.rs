@@ -155,18 +155,46 @@ impl Spread {
     }
 }
 
+/// What a summary and a report need beside the recorder.
+pub(super) struct Totals {
+    pub(super) end: f64,
+    pub(super) complete: bool,
+    /// Of each robot.
+    pub(super) metres: Vec<f64>,
+}
+
+impl Totals {
+    pub(super) fn of(sim: &Sim) -> Self {
+        Totals {
+            end: sim.now().as_secs_f64(),
+            complete: sim.is_over(),
+            metres: sim.robots().map(|robot| robot.metres).collect(),
+        }
+    }
+}
+
 impl Summary {
     /// Of what `recorder` saw of the run of `scenario` under `choices` that `sim` made, in `wall` seconds.
     pub fn new(scenario: &Scenario, choices: &Choices, recorder: &Recorder, sim: &Sim, wall: f64) -> Self {
+        Summary::of(scenario, choices, recorder, &Totals::of(sim), wall)
+    }
+
+    pub(super) fn of(
+        scenario: &Scenario,
+        choices: &Choices,
+        recorder: &Recorder,
+        totals: &Totals,
+        wall: f64,
+    ) -> Self {
         let lives = &recorder.lives;
-        let end = sim.now().as_secs_f64();
+        let end = totals.end;
         let tasks = count(lives);
         Summary {
             scenario: scenario.name.clone(),
             seed: scenario.seed,
             settings: choices.settings(scenario),
             robots: scenario.robots.len(),
-            complete: sim.is_over(),
+            complete: totals.complete,
             broken: recorder.broken().map(ToString::to_string),
             duration: end,
             wall,
@@ -186,7 +214,7 @@ impl Summary {
                 .rev()
                 .map(|class| by_class(class, scenario, lives))
                 .collect(),
-            travel: sim.robots().map(|robot| robot.metres).sum(),
+            travel: totals.metres.iter().sum(),
             utilization: Spread::of(recorder.bodies.iter().map(|body| busy(body, end))),
             tasks_per_robot: Spread::of(per_robot(lives, scenario.robots.len())),
             messages: messages(recorder, tasks.done),

@@ -24,6 +24,10 @@ impl Site {
         (Floor::Map(picture), Site { map, survey, corner })
     }
 
+    pub(crate) const fn map(&self) -> &SiteMap {
+        &self.map
+    }
+
     /// The ways between the points of the scenario, with a cache of so many bytes or of the usual size.
     pub fn travel(&self, cache_bytes: Option<usize>) -> Box<dyn Travel> {
         let bytes = cache_bytes.unwrap_or(fleet_core::travel::DEFAULT_CACHE_BYTES);

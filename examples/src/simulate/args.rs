@@ -144,6 +144,10 @@ pub(crate) struct Args {
     #[arg(long, short, help_heading = "Results")]
     pub(crate) quiet: bool,
 
+    /// Write the coordinator's event log and recording into this new folder, for `fleetctl replay`, `events` and `report`.
+    #[arg(long, value_name = "FOLDER", help_heading = "Results")]
+    pub(crate) events: Option<PathBuf>,
+
     /// Write everything that happens to this file, a line each: the same run writes the same bytes.
     #[arg(long, value_name = "FILE", help_heading = "Results")]
     pub(crate) trace: Option<PathBuf>,

@@ -124,9 +124,14 @@ impl Run {
         if let Some(site) = site {
             setup.travel = site.travel(choices.cache_bytes);
         }
+        let mut sim = Sim::new(setup)?;
+        let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
+        if let Some(folder) = &args.events {
+            watcher.log_events(folder, scenario, site, &mut sim)?;
+        }
         Ok(Run {
-            sim: Sim::new(setup)?,
-            watcher: Watcher::new(recorder, args.trace.as_deref())?,
+            sim,
+            watcher,
             until,
             last_planned: last_planned(scenario),
             progress: Progress::new(show, scenario, until),
@@ -141,6 +146,7 @@ impl Run {
             .until
             .map_or(Time::from_micros(u64::MAX - 1), |until| Time::ZERO + until);
         while !self.sim.is_over() && self.sim.step(until, &mut self.watcher) {
+            self.watcher.after_step(&mut self.sim)?;
             self.interrupted = stop.load(Ordering::Relaxed);
             if self.interrupted || self.stands_still() {
                 break;
@@ -149,7 +155,7 @@ impl Run {
         }
         self.wall = began.elapsed();
         self.progress.finish();
-        self.watcher.finish(self.sim.now())?;
+        self.watcher.finish(&mut self.sim)?;
         Ok(self)
     }
 

@@ -5,8 +5,9 @@ use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use crate::events::{Options, SimulatedLog};
 use crate::run::{Recorder, Trace, clock};
-use crate::scenario::{Reveal, Scenario};
+use crate::scenario::{Reveal, Scenario, Site};
 use fleet_core::sim::{Happening, Observer, Sim};
 use fleet_core::{NodeId, Time};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -14,6 +15,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 /// The recorder and, if asked for, a trace.
 pub(crate) struct Watcher {
     pub(crate) recorder: Recorder,
+    events: Option<SimulatedLog>,
     trace: Option<(Trace<BufWriter<File>>, PathBuf)>,
 }
 
@@ -24,20 +26,58 @@ impl Watcher {
             Some(path) => Some((Trace::new(BufWriter::new(create(path)?)), path.to_owned())),
             None => None,
         };
-        Ok(Watcher { recorder, trace })
+        Ok(Watcher {
+            recorder,
+            events: None,
+            trace,
+        })
+    }
+
+    pub(crate) fn log_events(
+        &mut self,
+        folder: &Path,
+        scenario: &Scenario,
+        site: Option<&Site>,
+        sim: &mut Sim,
+    ) -> Result<(), String> {
+        // All simulated runs start at the same time, so a report would mix them.
+        if folder.read_dir().is_ok_and(|mut files| files.next().is_some()) {
+            return Err(format!(
+                "--events {}: is not empty: name a new folder",
+                folder.display()
+            ));
+        }
+        let log = SimulatedLog::create(Options::new(folder), scenario, site, sim);
+        self.events = Some(log.map_err(of_events)?);
+        Ok(())
+    }
+
+    pub(crate) fn after_step(&mut self, sim: &mut Sim) -> Result<(), String> {
+        self.events
+            .as_mut()
+            .map_or(Ok(()), |log| log.update(sim))
+            .map_err(of_events)
     }
 
     /// The run has ended.
     ///
     /// # Errors
     /// If any of the trace could not be written.
-    pub(crate) fn finish(&mut self, now: Time) -> Result<(), String> {
-        self.recorder.finish(now);
+    pub(crate) fn finish(&mut self, sim: &mut Sim) -> Result<(), String> {
+        self.recorder.finish(sim.now());
+        self.events
+            .take()
+            .map_or(Ok(()), |log| log.close(sim))
+            .map_err(of_events)?;
         match self.trace.take() {
             Some((trace, path)) => trace.finish().map_err(|error| unwritable(&path, &error)),
             None => Ok(()),
         }
     }
+}
+
+fn of_events(error: String) -> String {
+    format!("--events: {error}")
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> String {
@@ -47,6 +87,9 @@ fn unwritable(path: &Path, error: &io::Error) -> String {
 impl Observer for Watcher {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         self.recorder.observe(now, happening);
+        if let Some(log) = &mut self.events {
+            log.observe(now, happening);
+        }
         if let Some((trace, _)) = &mut self.trace {
             trace.observe(now, happening);
         }

@@ -9,6 +9,8 @@ use super::{MAX_ENTRY, VERSION, frame};
 
 const MAGIC: &[u8; 6] = b"fleetj";
 const HEADER: usize = 8;
+/// The crate `fleet-encryption` writes this in place of the version.
+const ENCRYPTED: u16 = u16::from_le_bytes(*b"E1");
 
 /// First bytes of payloads.
 const BOOT: u8 = 1;
@@ -146,6 +148,7 @@ fn check_header<E>(journal: &[u8]) -> Result<(), OpenError<E>> {
     match version.map_or(0, |bytes| u16::from_le_bytes(*bytes)) {
         0 => Err(OpenError::NotAJournal),
         VERSION => Ok(()),
+        ENCRYPTED => Err(OpenError::Encrypted),
         found => Err(OpenError::Newer { found }),
     }
 }

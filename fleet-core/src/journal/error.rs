@@ -32,6 +32,9 @@ pub enum OpenError<E> {
     /// The storage failed. The journal is as before, or it has already counted this start.
     #[error("the journal cannot be opened: {0}")]
     Storage(#[source] E),
+    /// The journal is encrypted, and the storage does not decrypt it. The crate `fleet-encryption` has one that does.
+    #[error("the journal is encrypted: keep the file, and open it with its key")]
+    Encrypted,
 }
 
 /// Why a journal did not take an entry. Nothing has changed.

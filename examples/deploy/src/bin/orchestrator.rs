@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, Ros2Args, Settings};
+use fleet_deploy::settings::{Common, EventsArgs, Ros2Args, Settings};
 use fleet_deploy::{exit, orchestrator, say, stop};
 
 /// Coordinator and witness, one of the fleet's centre
@@ -24,6 +24,8 @@ struct Args {
     say: say::Options,
     #[command(flatten)]
     page: fleet_deploy::page::PageArgs,
+    #[command(flatten)]
+    events: EventsArgs,
 }
 
 fn main() -> ExitCode {
@@ -34,6 +36,7 @@ fn main() -> ExitCode {
 
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
+    args.events.apply(&mut settings);
     args.ros2.apply(&mut settings);
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);

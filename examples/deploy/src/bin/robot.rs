@@ -7,7 +7,7 @@ use clap::{Parser, Subcommand};
 use fleet_deploy::body::{Ros2, Simulated};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::realtime::{RealTime, doctor};
-use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings};
+use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings, TracesArgs};
 use fleet_deploy::{exit, robot, say, stop};
 
 /// A robot's node, with a simulated body or a robot of ROS 2
@@ -55,6 +55,8 @@ struct Args {
     say: say::Options,
     #[command(flatten)]
     realtime: RealTime,
+    #[command(flatten)]
+    traces: TracesArgs,
     #[command(subcommand)]
     command: Option<Command>,
 }
@@ -85,6 +87,7 @@ fn main() -> ExitCode {
 
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
+    args.traces.apply(&mut settings);
     args.ros2.apply(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());

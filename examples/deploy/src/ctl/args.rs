@@ -53,6 +53,12 @@ pub enum Verb {
     /// Check a map; asks nobody
     #[command(subcommand)]
     Map(super::map::Map),
+    /// Reads event logs.
+    #[command(flatten)]
+    Events(super::events::Command),
+    /// Make, rotate and list the keys for encryption at rest
+    #[command(subcommand)]
+    Keys(super::keys::Keys),
     /// Call tasks off
     Cancel {
         /// The tasks

@@ -4,6 +4,8 @@ mod args;
 mod asker;
 mod certs;
 mod drain;
+mod events;
+mod keys;
 mod map;
 mod rests;
 mod show;
@@ -81,6 +83,12 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if let Command::Certs(certs) = &args.verb {
         return certs::run(certs, &args.common, args.json);
     }
+    if let Command::Events(command) = &args.verb {
+        return events::run(command, &args.common, args.json);
+    }
+    if let Command::Keys(command) = &args.verb {
+        return keys::run(command, &args.common, args.json);
+    }
     if let Command::Map(command) = &args.verb {
         return map::run(command, &args.common, args.json);
     }
@@ -119,6 +127,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Resume(pause), _) => rests::pause(&asker, Verb::Resume, pause, json),
         (Command::Halt(halt), _) => rests::halt(&asker, halt, json),
         (Command::Explain { task }, _) => explain(&asker, task, json),
+        (Command::Events(_) | Command::Keys(_), _) => Ok(()),
         (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
         (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
         (

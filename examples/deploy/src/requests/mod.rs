@@ -29,6 +29,7 @@ use crate::ask::{self, QUESTION, Refusal, Verb};
 use crate::links::Neighbours;
 use crate::{Wrong, node};
 pub use audit::Scribe;
+pub(crate) use news::reopening;
 use waiting::Waiting;
 
 /// Events that wait to be told.

@@ -161,7 +161,7 @@ fn with(mut value: Value, field: &str, of: impl Into<Value>) -> Value {
     value
 }
 
-fn reopening(why: &Reopened) -> String {
+pub(crate) fn reopening(why: &Reopened) -> String {
     match why {
         Reopened::Forfeited(why) => why.to_string(),
         Reopened::Failed(reason) => format!("its robot failed: {reason}"),

@@ -21,6 +21,7 @@ use crate::page::ScheduleServer;
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
 use crate::settings::{Settings, warn_of_missing_address};
+use crate::traces::Tracer;
 use crate::{names, node, say};
 use uplink::Uplink;
 use work::Work;
@@ -58,9 +59,10 @@ pub fn run_on<B: Body>(
     let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
     let (id, name) = (robot.id(), names::robot(robot.id()));
     let topics = Topics::of_robot(settings, id.node())?;
-    let (journal, kept) = node::journal(&settings.data, &name)?;
+    let tracer = Tracer::start(settings, "robot", &name)?;
+    let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     let boot = kept.boot;
-    let mut log = Log::open(settings.robot.log.as_deref(), id)?;
+    let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
     let clock = monotonic();
     let machine = Node::robot(settings.config.clone(), robot, boot);
     let mut machine = node::restored(machine, kept.entries, clock())?;
@@ -148,6 +150,7 @@ pub fn run_on<B: Body>(
     work.leave();
     drop(topics);
     let node = node::end(runner);
+    tracer.iter().for_each(Tracer::close);
     if let Some(reports) = reports {
         reports.end();
     }

@@ -69,6 +69,9 @@ pub struct Common {
     /// The folder for what nodes must not forget
     #[arg(long, value_name = "FOLDER", env = "FLEET_DATA_DIR", global = true)]
     pub data: Option<PathBuf>,
+    /// Encrypt journals, spools and event logs with the keys in this file; or put the keys into FLEET_KEY
+    #[arg(long, value_name = "FILE", env = "FLEET_KEY_FILE", global = true)]
+    pub key_file: Option<PathBuf>,
     /// The site's map; robots without one get that of the orchestrators
     #[arg(long, value_name = "FILE", env = "FLEET_MAP", global = true)]
     pub map: Option<PathBuf>,
@@ -89,6 +92,7 @@ impl Common {
         or(&self.algorithm, &mut file.algorithm);
         or(&self.priority, &mut file.priority);
         or(&self.data, &mut file.data);
+        or(&self.key_file, &mut file.key_file);
         or(&self.map, &mut file.map);
         or(&self.zone, &mut file.zone);
         if let Some(folder) = self.certs.clone() {

@@ -8,6 +8,7 @@ use fleet_core::{Abilities, BatterySpec, Config};
 use fleet_files::text;
 use serde::Deserialize;
 
+use super::events::EventsTable;
 use super::reports::ReportsTable;
 use super::ros2::Ros2Table;
 use crate::Wrong;
@@ -33,6 +34,10 @@ pub struct File {
     pub orchestrator: Option<String>,
     /// The folder for what nodes must not forget.
     pub data: Option<PathBuf>,
+    /// The keys that encrypt the journals, spools and event logs in the data folder.
+    pub key_file: Option<PathBuf>,
+    /// The event log, and traces.
+    pub events: EventsTable,
     /// The site's time zone, as `Europe/Berlin`; by default that of the machine.
     pub zone: Option<String>,
     /// The file of the site's map.

@@ -1,6 +1,7 @@
 //! How a program is set up: by a file, the environment and flags. A flag beats the environment, which beats the file.
 
 mod args;
+mod events;
 mod file;
 mod link;
 mod reports;
@@ -10,6 +11,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 pub use args::Common;
+pub use events::{EventsArgs, EventsTable, TracesArgs};
 pub use file::{BodyKind, File, LinkTable, RobotTable, TlsTable};
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::{BatterySpec, Config, NodeId, Place, Pose, Robot, RobotId, RobotSpec};
@@ -38,6 +40,10 @@ pub struct Settings {
     pub tls: Option<TlsTable>,
     /// Where nodes keep what they must not forget.
     pub data: PathBuf,
+    /// The keys that encrypt the journals, spools and event logs in the data folder.
+    pub key_file: Option<PathBuf>,
+    /// The event log, and traces.
+    pub events: EventsTable,
     /// The site's time zone, for moments that are written without one.
     pub zone: TimeZone,
     /// The file of the site's map, if there is one.
@@ -93,6 +99,8 @@ impl Settings {
             link: file.link,
             tls: file.tls,
             map: file.map,
+            key_file: file.key_file,
+            events: file.events,
             data: file.data.unwrap_or_else(|| "fleet-data".into()),
             zone: moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?,
             page: crate::page::PageArgs::default(),

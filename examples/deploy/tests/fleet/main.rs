@@ -8,6 +8,8 @@ mod demo;
 #[cfg(target_os = "linux")]
 mod doctor;
 mod drains;
+mod encryption;
+mod events;
 mod majority;
 mod maps;
 mod namespaces;
@@ -31,4 +33,5 @@ mod slow_links;
 #[path = "../../../../fleet-zenoh/tests/shared/stock.rs"]
 mod stock;
 mod task_files;
+mod traces;
 mod upgrade;

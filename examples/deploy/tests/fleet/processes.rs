@@ -72,7 +72,11 @@ impl Build {
 pub(crate) fn outside_of_fleets(mut command: Command) -> Command {
     for (variable, _) in std::env::vars_os() {
         let text = variable.to_string_lossy();
-        if text.starts_with("FLEET_") || text.starts_with("ROBOT_") || text.ends_with("_ID") {
+        if ["FLEET_", "ROBOT_", "OTEL_"]
+            .iter()
+            .any(|prefix| text.starts_with(prefix))
+            || text.ends_with("_ID")
+        {
             command.env_remove(&variable);
         }
     }

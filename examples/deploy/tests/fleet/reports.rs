@@ -9,7 +9,7 @@ use flate2::read::GzDecoder;
 use crate::processes::{Fleet, Process, err, folder, until};
 
 /// Items in a folder, from the first to the last.
-fn items(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn items(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     let mut items: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     items.retain(|path| path.extension().is_some_and(|end| end == "gz"));
@@ -18,7 +18,7 @@ fn items(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// What is in all of them, one after the other.
-fn unpacked(folder: &Path) -> String {
+pub(crate) fn unpacked(folder: &Path) -> String {
     let mut text = String::new();
     for item in items(folder) {
         let file = File::open(item).unwrap();
@@ -27,13 +27,13 @@ fn unpacked(folder: &Path) -> String {
     text
 }
 
-fn task(fleet: &Fleet, id: &str) {
+pub(crate) fn task(fleet: &Fleet, id: &str) {
     let task = format!(r#"{{"id": "{id}", "stops": [{{"x": 2, "y": 2}}]}}"#);
     assert!(fleet.ctl_with(&["submit"], &task).status.success());
     until("it is done", || (fleet.task(id).0 == "done").then_some(()));
 }
 
-fn stopped(process: Process) {
+pub(crate) fn stopped(process: Process) {
     process.signal("TERM");
     let (code, said) = process.end();
     assert_eq!(code, Some(0), "{said}");

@@ -55,7 +55,7 @@ fn work(fleet: &Fleet, round: u64) {
 
 #[test]
 fn the_fleet_uses_a_scheduler_and_outlives_it() {
-    let mut fleet = Fleet::secured_with("scheduler", 2, "algorithm = 'plan-based'");
+    let mut fleet = Fleet::secured_with("scheduler", 2, "algorithm = 'plan-based'\nevents.record = true");
     let log = Log::of(&mut fleet);
     let start = || Process(scheduler(&fleet, "scheduler").spawn().unwrap());
 
@@ -76,6 +76,10 @@ fn the_fleet_uses_a_scheduler_and_outlives_it() {
         "{said}"
     );
     work(&fleet, 3);
+
+    crate::reports::stopped(fleet.orchestrator.take().unwrap());
+    let replayed = fleet.json(&["replay", fleet.folder.join("data").to_str().unwrap()]);
+    assert!(replayed["awards"].as_u64() >= Some(30), "{replayed}");
 }
 
 #[test]

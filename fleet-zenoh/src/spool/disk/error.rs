@@ -37,6 +37,14 @@ pub enum SpoolError {
     /// The folder has used up its item numbers. The value is the folder.
     #[error("{} has used up its numbers: take another folder", .0.display())]
     Full(PathBuf),
+    /// An item cannot be encrypted or decrypted. Waiting items stay.
+    #[error("{}: {source}", path.display())]
+    Key {
+        /// The item, or the folder.
+        path: PathBuf,
+        /// What is wrong with the keys.
+        source: fleet_encryption::KeyError,
+    },
 }
 
 pub(super) fn failed<'a>(

@@ -1,5 +1,6 @@
 //! The folder in which items wait.
 
+mod encryption;
 mod error;
 mod files;
 mod item;
@@ -13,6 +14,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 pub use error::SpoolError;
 use error::failed;
+use fleet_encryption::{HEADER, Keys, OVERHEAD};
 pub use item::Item;
 
 use super::counts::Counts;
@@ -76,6 +78,7 @@ pub struct Spool {
     /// The one that a file remembers.
     marked: Option<Item>,
     counts: Counts,
+    keys: Keys,
     /// Unlocked when it is dropped.
     _lock: File,
 }
@@ -86,6 +89,14 @@ impl Spool {
     /// # Errors
     /// If another spool has the folder open, the folder cannot be read or written, or a limit in `keep` is zero.
     pub fn open(folder: &Path, keep: Keep) -> Result<Self, SpoolError> {
+        Spool::open_with_keys(folder, keep, Keys::default())
+    }
+
+    /// Opens a spool that encrypts new items on disk. [`take`](Self::take) decrypts them, so sinks get plain gzip.
+    ///
+    /// # Errors
+    /// As for [`open`](Self::open). Both also fail if a waiting item needs a key that was not given.
+    pub fn open_with_keys(folder: &Path, keep: Keep, keys: Keys) -> Result<Self, SpoolError> {
         for (field, is) in [("keep.bytes", keep.bytes), ("keep.items", keep.items as u64)] {
             if is == 0 {
                 return Err(SpoolError::Keep(field));
@@ -101,9 +112,11 @@ impl Spool {
             last: None,
             marked: None,
             counts: Counts::default(),
+            keys,
             _lock: lock(folder)?,
         };
         spool.list().map_err(failed("list", folder))?;
+        spool.check_keys()?;
         Ok(spool)
     }
 
@@ -125,6 +138,7 @@ impl Spool {
             _ => content.chunks(PART).map(pack::pack).collect(),
         };
         let parts = parts.map_err(failed("compress something for", &self.folder))?;
+        let parts = self.encrypt(&parts)?;
         let bytes = parts.iter().map(|part| part.len() as u64).sum();
         if bytes > self.keep.bytes || count > self.keep.items {
             let most = self.keep.bytes;
@@ -170,8 +184,8 @@ impl Spool {
             return Ok(None);
         }
         let path = self.folder.join(item.file());
-        let packed = match files::read(&path, PACKED) {
-            Ok(packed) => pack::check(&packed).then_some(packed),
+        let packed = match files::read(&path, HEADER + OVERHEAD + PACKED) {
+            Ok(file) => self.decrypt(&path, file)?.filter(|packed| pack::check(packed)),
             Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::FileTooLarge) => None,
             Err(error) if self.unread + 1 < TRIES => {
                 self.unread += 1;

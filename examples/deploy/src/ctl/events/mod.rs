@@ -1,0 +1,183 @@
+//! `fleetctl events`, `report` and `replay`. They read files, and need no running fleet.
+
+mod mcap;
+mod replay;
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use fleet_examples::events::{self, History, ReadError};
+use fleet_examples::report::{self, Fact};
+use fleet_examples::run::report_of_history;
+use fleet_files::moment::Calendar;
+use serde_json::json;
+
+use super::Failure;
+use crate::Wrong;
+use crate::out::outln;
+use crate::settings::{Common, Settings};
+
+/// What to do with event logs.
+#[derive(Subcommand)]
+#[non_exhaustive]
+pub enum Command {
+    /// Check event logs and print them as JSON lines, or write them as MCAP
+    Events {
+        /// Which events.
+        #[command(flatten)]
+        selection: Selection,
+        /// Write this MCAP file, for Foxglove
+        #[arg(long, value_name = "FILE")]
+        mcap: Option<PathBuf>,
+    },
+    /// Make the simulator's HTML report from event logs
+    Report {
+        /// Which events.
+        #[command(flatten)]
+        selection: Selection,
+        /// The report
+        #[arg(long, value_name = "FILE", default_value = "fleet-report.html")]
+        out: PathBuf,
+    },
+    /// Run recorded orchestrators again, and check that they decide the same
+    Replay(replay::Replay),
+}
+
+/// Logs, and a period in them.
+#[derive(Args)]
+pub struct Selection {
+    /// Data folders, their NAME.events folders, or files from those; by default the data folder
+    #[arg(value_name = "LOG")]
+    logs: Vec<PathBuf>,
+    /// Skip events before this moment, as 2026-12-18T06:00
+    #[arg(long, value_name = "MOMENT")]
+    from: Option<String>,
+    /// Skip events from this moment on
+    #[arg(long, value_name = "MOMENT")]
+    until: Option<String>,
+}
+
+impl From<ReadError> for Failure {
+    fn from(error: ReadError) -> Self {
+        match error {
+            ReadError::Unreadable(text) => Failure::Input(text),
+            other => Failure::Refused(other.to_string()),
+        }
+    }
+}
+
+pub(super) fn run(command: &Command, common: &Common, json: bool) -> Result<(), Failure> {
+    let settings = Settings::read(common)?;
+    let problems = match command {
+        Command::Replay(replay) => replay.run(&settings, json)?,
+        Command::Events {
+            selection,
+            mcap: None,
+        } => selection.print(&settings)?,
+        Command::Events {
+            selection,
+            mcap: Some(file),
+        } => {
+            let history = selection.history(&settings)?;
+            mcap::write(file, &history).map_err(|error| Wrong::new(file.display().to_string(), error))?;
+            written(file, history, json)
+        }
+        Command::Report { selection, out } => {
+            let history = selection.history(&settings)?;
+            let mut report = report_of_history(&history).map_err(Failure::Input)?;
+            let start = Calendar::today(settings.zone).show((history.lines[0].at * 1e6) as i64);
+            report.facts.insert(0, Fact::new("start", start));
+            report::write(out, &report).map_err(|error| Wrong::new(out.display().to_string(), error))?;
+            written(out, history, json)
+        }
+    };
+    match problems.is_empty() {
+        true => Ok(()),
+        false => Err(Failure::Refused(problems.join("\n"))),
+    }
+}
+
+/// Says what was written, and returns the damage.
+fn written(file: &Path, history: History, json: bool) -> Vec<String> {
+    let (file, events) = (file.display().to_string(), history.lines.len());
+    match json {
+        true => outln!("{}", json!({ "file": file, "events": events })),
+        false => outln!("{file}: written from {events} events"),
+    }
+    history.damage
+}
+
+impl Selection {
+    fn print(&self, settings: &Settings) -> Result<Vec<String>, Failure> {
+        let (keys, period, mut damage) = (settings.keys()?, self.period(settings)?, Vec::new());
+        for log in logs(&self.logs, settings) {
+            damage.extend(events::read(&log, &keys, |line| {
+                if period.contains(&line.at) {
+                    outln!(
+                        "{}",
+                        serde_json::to_string(&line).expect("lines are serialisable")
+                    );
+                }
+            })?);
+        }
+        Ok(damage)
+    }
+
+    /// Returns a history with at least one line.
+    fn history(&self, settings: &Settings) -> Result<History, Failure> {
+        let history = History::read(
+            &logs(&self.logs, settings),
+            &settings.keys()?,
+            &self.period(settings)?,
+        )?;
+        if history.lines.is_empty() {
+            let why = history
+                .damage
+                .first()
+                .map_or("the log has no events in this period", String::as_str);
+            return Err(Failure::Input(why.to_owned()));
+        }
+        Ok(history)
+    }
+
+    fn period(&self, settings: &Settings) -> Result<Range<f64>, Wrong> {
+        let calendar = Calendar::today(settings.zone.clone());
+        let seconds = |flag, text: &Option<String>, default| match text {
+            Some(text) => calendar
+                .read(text)
+                .map(|micros| micros as f64 / 1e6)
+                .map_err(|error| Wrong::new(flag, error)),
+            None => Ok(default),
+        };
+        let period = seconds("--from", &self.from, f64::MIN)?..seconds("--until", &self.until, f64::MAX)?;
+        match period.is_empty() {
+            true => Err(Wrong::new("--until", "must be after --from")),
+            false => Ok(period),
+        }
+    }
+}
+
+/// Replaces each data folder by the logs in it.
+fn logs(given: &[PathBuf], settings: &Settings) -> Vec<PathBuf> {
+    let mut logs = Vec::new();
+    for path in given.iter().chain(given.is_empty().then_some(&settings.data)) {
+        let inside = path
+            .read_dir()
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.path());
+        let inside: Vec<_> = inside
+            .filter(|path| path.extension().is_some_and(|end| end == "events"))
+            .collect();
+        logs.extend(if inside.is_empty() {
+            vec![path.clone()]
+        } else {
+            inside
+        });
+    }
+    logs.sort();
+    logs.dedup();
+    logs
+}

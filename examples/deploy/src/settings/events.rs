@@ -1,0 +1,105 @@
+//! Settings of the event log, of traces, and of encryption at rest.
+
+use clap::Args;
+use clap::builder::BoolishValueParser;
+use fleet_encryption::Keys;
+use fleet_examples::events::Options;
+use serde::Deserialize;
+
+use super::Settings;
+use crate::{Wrong, keys};
+
+/// A smaller limit is probably meant in another unit.
+const MIN_KEEP: u64 = 1 << 20;
+
+/// The table `[events]` of a settings file.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct EventsTable {
+    /// Whether orchestrators write the event log.
+    pub log: bool,
+    /// Whether orchestrators also record their inputs for a replay.
+    pub record: bool,
+    /// Bytes of the event log.
+    pub keep: Option<u64>,
+    /// Bytes of all recordings.
+    pub keep_recordings: Option<u64>,
+    /// The OpenTelemetry collector that gets the traces of tasks.
+    pub otlp: Option<String>,
+}
+
+/// Flags of an orchestrator for its event log.
+#[derive(Args, Clone, Debug, Default)]
+#[command(next_help_heading = "Events and traces", about = None)]
+pub struct EventsArgs {
+    /// Write an event log into the data folder, for `fleetctl report` and `fleetctl events`
+    #[arg(long, env = "FLEET_EVENTS", value_name = "BOOL", value_parser = BoolishValueParser::new())]
+    #[arg(num_args = 0..=1, default_missing_value = "true")]
+    events: Option<bool>,
+    /// Write the event log, and record all inputs for `fleetctl replay`
+    #[arg(long, env = "FLEET_RECORD", value_name = "BOOL", value_parser = BoolishValueParser::new())]
+    #[arg(num_args = 0..=1, default_missing_value = "true")]
+    record: Option<bool>,
+    #[command(flatten)]
+    traces: TracesArgs,
+}
+
+/// The flag of orchestrators and robots for traces.
+#[derive(Args, Clone, Debug, Default)]
+#[command(next_help_heading = "Events and traces", about = None)]
+pub struct TracesArgs {
+    /// Send traces of tasks to this OpenTelemetry collector, by OTLP over HTTP (usually port 4318)
+    #[arg(long, env = "OTEL_EXPORTER_OTLP_ENDPOINT", value_name = "URL")]
+    otlp: Option<String>,
+}
+
+impl EventsArgs {
+    /// Overrides the settings file.
+    pub fn apply(&self, settings: &mut Settings) {
+        settings.events.log = self.events.unwrap_or(settings.events.log);
+        settings.events.record = self.record.unwrap_or(settings.events.record);
+        self.traces.apply(settings);
+    }
+}
+
+impl TracesArgs {
+    /// Overrides the settings file.
+    pub fn apply(&self, settings: &mut Settings) {
+        settings.events.otlp = self.otlp.clone().or(settings.events.otlp.take());
+    }
+}
+
+impl Settings {
+    /// Reads the keys for encryption at rest, from `key_file` or `FLEET_KEY`. Without either, there are none.
+    ///
+    /// # Errors
+    /// If both are given, or the keys cannot be read.
+    pub fn keys(&self) -> Result<Keys, Wrong> {
+        keys::read(self.key_file.as_deref())
+    }
+
+    /// Returns how the orchestrator `name` writes its event log. `None` if it writes none.
+    pub(crate) fn event_log(&self, name: &str) -> Result<Option<Options>, Wrong> {
+        let table = &self.events;
+        for (field, bytes) in [
+            ("events.keep", table.keep),
+            ("events.keep_recordings", table.keep_recordings),
+        ] {
+            if let Some(bytes) = bytes.filter(|bytes| *bytes < MIN_KEEP) {
+                return Err(Wrong::new(
+                    field,
+                    format!("must be {MIN_KEEP} bytes or more, but is {bytes}"),
+                ));
+            }
+        }
+        let mut options = Options::new(self.data.join(format!("{name}.events")));
+        options.keep = table.keep.unwrap_or(options.keep);
+        options.keep_recordings = table
+            .keep_recordings
+            .or(options.keep_recordings)
+            .filter(|_| table.record);
+        options.keys = self.keys()?;
+        Ok((table.log || table.record).then_some(options))
+    }
+}

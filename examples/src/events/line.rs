@@ -1,0 +1,204 @@
+//! The lines of the event log, format 1. Times are seconds since 1970, positions are metres.
+
+use std::collections::BTreeMap;
+
+use fleet_core::node::FrameCounts;
+use fleet_core::output::Reopened;
+use fleet_core::{Abilities, Decline, Priority, Terms};
+use serde::{Deserialize, Serialize};
+
+use super::Picture;
+
+pub(super) const FORMAT: u32 = 1;
+/// Bytes of `,"crc":"12345678"}` and the line break.
+const SUFFIX: usize = 19;
+
+/// One line of the log.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Line {
+    /// When it happened. Lines of robots' states can be written a little later than lines with a later time.
+    pub at: f64,
+    /// What happened.
+    #[serde(flatten)]
+    pub entry: Entry,
+}
+
+/// What a line says. The field `what` names the variant.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(tag = "what", rename_all = "snake_case")]
+#[non_exhaustive]
+#[allow(missing_docs)] // of fields: each variant explains its own
+pub enum Entry {
+    /// The first line of each file.
+    Log(Box<Header>),
+    /// Describes a task, before the first line about it in each file.
+    Task(Box<TaskDetails>),
+    /// Describes a robot, before its first state in each file.
+    Robot { robot: String, abilities: Abilities },
+    /// A majority has stored the task.
+    Accepted { task: String },
+    /// A robot has won the task. Only the leader writes this.
+    Awarded(Box<Award>),
+    /// No robot can take the task, for these reasons. Written when the reasons change.
+    Unsold {
+        task: String,
+        declined: Vec<(Decline, Vec<String>)>,
+    },
+    /// A task has entered another phase.
+    Phase(Box<Progress>),
+    /// Where a robot is, and what it does.
+    State(RobotState),
+    /// A robot reports, for the first time or again.
+    Joined { robot: String },
+    /// A robot has fallen silent.
+    Gone { robot: String },
+    /// Frames from and to this node since the last such line, by kind.
+    Messages { kinds: BTreeMap<String, FrameCounts> },
+    /// Another event, in words; `fault` if people should look at it.
+    Note { text: String, fault: bool },
+    /// A line that a later release has added.
+    #[serde(other)]
+    Unknown,
+}
+
+/// Says who wrote a file.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Header {
+    /// The version of the format.
+    pub format: u32,
+    /// The name of the fleet.
+    pub fleet: String,
+    /// The name of the coordinator.
+    pub node: String,
+    /// Counts the starts of the process.
+    pub run: u32,
+    /// The floor, if there is a map.
+    pub map: Option<Picture>,
+}
+
+/// What was ordered.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+#[allow(missing_docs)] // as in `TaskSpec`
+pub struct TaskDetails {
+    pub task: String,
+    pub submitted: f64,
+    pub priority: Priority,
+    pub needs: Abilities,
+    pub stops: Vec<[f64; 2]>,
+    pub release: Option<f64>,
+    pub due: Option<f64>,
+    pub deadline: Option<f64>,
+}
+
+/// The result of an auction.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+#[allow(missing_docs)] // as in `Awarded`
+pub struct Award {
+    pub task: String,
+    pub robot: String,
+    pub epoch: u32,
+    pub cost: f64,
+    pub opened: f64,
+    /// The winner's bid and the lowest others.
+    pub bids: Vec<(String, Terms)>,
+    /// How many more bids there were.
+    pub more_bids: usize,
+    pub declined: Vec<(Decline, Vec<String>)>,
+    pub silent: Vec<String>,
+}
+
+/// The new phase of a task.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Progress {
+    /// The task.
+    pub task: String,
+    /// `open`, `held`, `running`, `done`, `failed` or `cancelled`.
+    pub phase: String,
+    /// Counts the owners of the task.
+    pub epoch: u32,
+    /// The owner.
+    pub robot: Option<String>,
+    /// How far a running task is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stops_done: Option<u32>,
+    /// Why the task has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// Why the task is open again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reopened: Option<Reopened>,
+}
+
+/// A robot, by one of its heartbeats.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RobotState {
+    /// The robot.
+    pub robot: String,
+    /// `idle`, `travelling`, `working` or `charging`.
+    pub activity: String,
+    /// x and y, if known.
+    pub position: Option<[f64; 2]>,
+    /// In radians.
+    pub heading: f64,
+    /// From 0 to 1.
+    pub battery: Option<f64>,
+}
+
+impl Entry {
+    /// Returns the task that an event is about.
+    pub fn task(&self) -> Option<&String> {
+        match self {
+            Entry::Accepted { task } | Entry::Unsold { task, .. } => Some(task),
+            Entry::Awarded(award) => Some(&award.task),
+            Entry::Phase(progress) => Some(&progress.task),
+            _ => None,
+        }
+    }
+
+    pub(super) fn task_mut(&mut self) -> Option<&mut String> {
+        match self {
+            Entry::Accepted { task } | Entry::Unsold { task, .. } => Some(task),
+            Entry::Awarded(award) => Some(&mut award.task),
+            Entry::Phase(progress) => Some(&mut progress.task),
+            _ => None,
+        }
+    }
+}
+
+impl Line {
+    /// Appends the line to `text`. Its field `crc` continues the CRC-32 `chain` of the line before, so that a changed,
+    /// lost or moved line is found.
+    pub(super) fn write(&self, chain: &mut u32, text: &mut Vec<u8>) {
+        let start = text.len();
+        serde_json::to_writer(&mut *text, self).expect("lines are serialisable");
+        text.pop();
+        *chain = crc(*chain, &text[start..]);
+        text.extend(suffix(*chain).bytes());
+    }
+
+    /// Reads a line with its line break. `None` if the line is damaged; `chain` then fits the next line if possible.
+    pub(super) fn read(text: &[u8], chain: &mut u32) -> Option<Line> {
+        let (body, end) = text.split_at(text.len().checked_sub(SUFFIX)?);
+        *chain = crc(*chain, body);
+        if end == suffix(*chain).as_bytes() {
+            return serde_json::from_slice(text).ok();
+        }
+        *chain = u32::from_str_radix(str::from_utf8(&end[8..16]).ok()?, 16).ok()?;
+        None
+    }
+}
+
+fn suffix(crc: u32) -> String {
+    format!(",\"crc\":\"{crc:08x}\"}}\n")
+}
+
+pub(super) fn crc(chain: u32, bytes: &[u8]) -> u32 {
+    let mut hasher = crc32fast::Hasher::new_with_initial(chain);
+    hasher.update(bytes);
+    hasher.finalize()
+}

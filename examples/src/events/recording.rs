@@ -1,0 +1,87 @@
+//! Writes a recording, format 1.
+//!
+//! The files of a run hold [`MAGIC`] once, then frames: `length 4 | CRC-32 of the length 4 | CRC-32 4 | payload`. The
+//! last checksum covers all payloads of the run so far. The payloads are one deflate stream, flushed after each
+//! [`Record`].
+
+use std::io::Write;
+use std::mem;
+
+use flate2::Compression;
+use flate2::write::DeflateEncoder;
+use fleet_core::node::Recording;
+use serde::{Deserialize, Serialize};
+
+use super::files::{RECORDING, Series};
+use super::line::crc;
+use super::map::PackedMap;
+use super::{Ending, Map, Options};
+
+pub(super) const MAGIC: &[u8] = b"fleet replay 1\n";
+/// Bytes of a frame before its payload.
+pub(super) const HEAD: usize = 12;
+
+#[derive(Serialize, Deserialize)]
+pub(super) enum Record {
+    Start { release: String, map: PackedMap },
+    Inputs { at: f64, recording: Recording },
+    End(Ending),
+}
+
+pub(super) struct RecordingWriter {
+    files: Series,
+    /// Less than half of the room, so that a restart does not delete the run that led to it.
+    limit: u64,
+    compressor: DeflateEncoder<Vec<u8>>,
+    chain: u32,
+}
+
+impl RecordingWriter {
+    pub(super) fn create(options: &Options, keep: u64, run: u32, map: &Map) -> Result<Self, String> {
+        let files = Series::new(options, RECORDING, keep, run);
+        let mut writer = RecordingWriter {
+            limit: keep / 2 - 2 * files.file_bytes(),
+            files,
+            compressor: DeflateEncoder::new(Vec::new(), Compression::new(3)),
+            chain: 0,
+        };
+        let release = env!("CARGO_PKG_VERSION").to_owned();
+        let frame = writer.frame(&Record::Start {
+            release,
+            map: map.pack(),
+        });
+        writer.files.write(&[MAGIC, &frame].concat())?;
+        Ok(writer)
+    }
+
+    /// Returns the writer unless the recording has ended.
+    pub(super) fn add(mut self, at: f64, recording: Recording) -> Result<Self, String> {
+        let frame = self.frame(&Record::Inputs { at, recording });
+        self.files.write(&frame)?;
+        if self.files.written < self.limit {
+            return Ok(self);
+        }
+        self.close(Ending::Full)?;
+        Err("the recording has used its half of events.keep_recordings".to_owned())
+    }
+
+    pub(super) fn close(mut self, ending: Ending) -> Result<(), String> {
+        let frame = self.frame(&Record::End(ending));
+        self.files.write(&frame)?;
+        self.files.close()
+    }
+
+    fn frame(&mut self, record: &Record) -> Vec<u8> {
+        let bytes = postcard::to_allocvec(record).expect("records are serialisable");
+        let compressed = self
+            .compressor
+            .write_all(&bytes)
+            .and_then(|()| self.compressor.flush());
+        compressed.expect("a vector takes all bytes");
+        let payload = mem::take(self.compressor.get_mut());
+        self.chain = crc(self.chain, &payload);
+        let length = payload.len() as u32;
+        let head = [length, crc(0, &length.to_le_bytes()), self.chain].map(u32::to_le_bytes);
+        [head.as_flattened(), &payload].concat()
+    }
+}

@@ -1,0 +1,178 @@
+//! Replays a recording from its files. The time grows with the inputs; the memory is that of the node and one file.
+
+use std::io::Write;
+use std::mem;
+use std::path::Path;
+
+use flate2::write::DeflateDecoder;
+use fleet_core::node::Replay;
+use fleet_core::{Euclidean, Event, Travel};
+use fleet_encryption::Keys;
+use serde::{Deserialize, Serialize};
+
+use super::files::{self, RECORDING};
+use super::line::crc;
+use super::read::{ReadError, damaged_at, load, unreadable};
+use super::recording::{HEAD, MAGIC, Record};
+
+/// How a recording ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Ending {
+    /// Without an end mark: the process still runs, was killed, or could not write; or the last file is lost.
+    #[default]
+    Open,
+    /// The process stopped in good order.
+    Stopped,
+    /// The recording reached its limit, and the process went on.
+    Full,
+}
+
+/// A run whose replay made the recorded decisions.
+#[derive(Clone, PartialEq, Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct Replayed {
+    /// The number of the run.
+    pub run: u32,
+    /// The release that recorded it.
+    pub release: String,
+    /// The time that the recording covers.
+    pub seconds: f64,
+    /// Frames, timeouts and commands.
+    pub inputs: u64,
+    /// Frames sent and entries stored.
+    pub decisions: u64,
+    /// Tasks given to robots.
+    pub awards: u64,
+    /// How the recording ends.
+    pub ending: Ending,
+}
+
+/// Returns the numbers of the runs that have a recording in `folder`.
+///
+/// # Errors
+/// If the folder cannot be read.
+pub fn recorded_runs(folder: &Path) -> Result<Vec<u32>, ReadError> {
+    let parts = files::list(folder, RECORDING).map_err(|error| unreadable(folder, error))?;
+    Ok(parts
+        .chunk_by(|a, b| a.run == b.run)
+        .map(|run| run[0].run)
+        .collect())
+}
+
+/// Replays one run, and passes each event of the replayed node to `each`.
+///
+/// # Errors
+/// If a file is missing, unreadable or damaged, or the decisions differ.
+pub fn replay(
+    folder: &Path,
+    run: u32,
+    keys: &Keys,
+    mut each: impl FnMut(&Event),
+) -> Result<Replayed, ReadError> {
+    let mut parts = files::list(folder, RECORDING).map_err(|error| unreadable(folder, error))?;
+    parts.retain(|part| part.run == run);
+    if parts.is_empty() {
+        return Err(unreadable(folder, format!("has no recording of run {run}")));
+    }
+    let mut player = Player {
+        replay: Replay::default(),
+        travel: Box::new(Euclidean),
+        decompressor: DeflateDecoder::new(Vec::new()),
+        chain: 0,
+        start: None,
+        result: Replayed {
+            run,
+            ..Replayed::default()
+        },
+        each: &mut each,
+    };
+    for (part, number) in parts.iter().zip(1..) {
+        if part.number != number {
+            return Err(ReadError::Damaged(format!(
+                "{}: the file before it is missing",
+                part.path.display()
+            )));
+        }
+        player.play_file(&part.path, keys, if number == 1 { MAGIC } else { &[] })?;
+    }
+    Ok(player.result)
+}
+
+struct Player<'a> {
+    replay: Replay,
+    travel: Box<dyn Travel>,
+    decompressor: DeflateDecoder<Vec<u8>>,
+    chain: u32,
+    start: Option<f64>,
+    result: Replayed,
+    each: &'a mut dyn FnMut(&Event),
+}
+
+impl Player<'_> {
+    fn play_file(&mut self, path: &Path, keys: &Keys, magic: &[u8]) -> Result<(), ReadError> {
+        let (content, damage) = load(path, keys)?;
+        if content
+            .iter()
+            .zip(magic)
+            .any(|(found, expected)| found != expected)
+        {
+            return Err(unreadable(path, "does not start like a recording of format 1"));
+        }
+        let mut at = magic.len();
+        // A frame that the file ends in was being written. If more files follow, their checksums fail.
+        while let Some(head) = content.get(at..at + HEAD) {
+            let damaged = || ReadError::Damaged(damaged_at(path, at));
+            let [length, check, chain] = [0, 1, 2].map(|k| u32::from_le_bytes(head.as_chunks().0[k]));
+            if crc(0, &head[..4]) != check {
+                return Err(damaged());
+            }
+            let Some(payload) = content[at + HEAD..].get(..length as usize) else {
+                break;
+            };
+            let record = self.unpack(payload, chain).ok_or_else(damaged)?;
+            self.play(record, path)?;
+            at += HEAD + payload.len();
+        }
+        damage.map_or(Ok(()), |damage| Err(ReadError::Damaged(damage)))
+    }
+
+    fn unpack(&mut self, payload: &[u8], chain: u32) -> Option<Record> {
+        if crc(mem::replace(&mut self.chain, chain), payload) != chain {
+            return None;
+        }
+        self.decompressor.write_all(payload).ok()?;
+        self.decompressor.flush().ok()?;
+        postcard::from_bytes(&mem::take(self.decompressor.get_mut())).ok()
+    }
+
+    fn play(&mut self, record: Record, path: &Path) -> Result<(), ReadError> {
+        let result = &mut self.result;
+        match record {
+            Record::Start { release, map } => {
+                self.travel = map
+                    .travel()
+                    .ok_or_else(|| unreadable(path, format!("its map needs release {release}")))?;
+                result.release = release;
+            }
+            Record::Inputs { at, recording } => {
+                result.seconds = at - *self.start.get_or_insert(at);
+                let events = self.replay.play(&recording, &mut *self.travel).map_err(|error| {
+                    let Replayed { seconds, release, .. } = &result;
+                    ReadError::Diverged(format!(
+                        "{}: second {seconds:.0}, recorded by {release}: {error}",
+                        path.display()
+                    ))
+                })?;
+                (result.inputs, result.decisions) = (self.replay.inputs(), self.replay.decisions());
+                for event in &events {
+                    result.awards += u64::from(matches!(event, Event::Awarded(_)));
+                    (self.each)(event);
+                }
+            }
+            Record::End(ending) => result.ending = ending,
+        }
+        Ok(())
+    }
+}

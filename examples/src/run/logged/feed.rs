@@ -1,0 +1,176 @@
+//! Tells a recorder the lines of an event log.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fleet_core::message::KINDS;
+use fleet_core::node::FrameCounts;
+use fleet_core::output::Awarded;
+use fleet_core::{Bid, Cost, Decline, Epoch, Event, NodeId, Phase, RobotId};
+
+use super::roster::Roster;
+use super::timeline::Timeline;
+use crate::events::{Award, Entry, Line, Progress, RobotState};
+use crate::report::FleetEventKind;
+use crate::run::recorder::{INTERVAL, Note, Recorder};
+use crate::scenario::{Partition, Scenario};
+
+pub(super) struct Feed<'a> {
+    roster: &'a Roster<'a>,
+    recorder: Recorder,
+    timelines: Vec<Timeline>,
+}
+
+impl<'a> Feed<'a> {
+    pub(super) fn new(roster: &'a Roster<'a>, scenario: &Scenario) -> Self {
+        let mut recorder = Recorder::new(scenario, true);
+        for (life, timed) in recorder.lives.iter_mut().zip(&scenario.tasks) {
+            life.submitted = Some(timed.at.as_secs_f64());
+        }
+        let timelines = vec![Timeline::default(); scenario.robots.len()];
+        Feed {
+            roster,
+            recorder,
+            timelines,
+        }
+    }
+
+    /// Returns `None` if the line is about a robot or a task that the log does not describe.
+    pub(super) fn line(&mut self, line: &Line) -> Option<()> {
+        let now = line.at - self.roster.start;
+        match &line.entry {
+            Entry::Awarded(award) => self.award(now, award)?,
+            Entry::Phase(progress) => self.phase(now, progress)?,
+            Entry::State(state) => self.state(now, state)?,
+            Entry::Unsold { task, declined } => {
+                let (task, declined) = (self.roster.task(task)?, self.declined(declined));
+                self.recorder
+                    .event(now, NodeId::default(), &Event::Unsold { task, declined });
+            }
+            Entry::Gone { robot } => {
+                let robot = *self.roster.robots.get(robot.as_str())?;
+                self.timelines[robot].lose(now);
+                self.recorder.notes.push((now, Note::Lost(robot)));
+            }
+            Entry::Messages { kinds } => self.messages(now, kinds),
+            Entry::Note { text, fault } => {
+                let kind = if *fault {
+                    FleetEventKind::Fault
+                } else {
+                    FleetEventKind::Note
+                };
+                self.recorder.notes.push((now, Note::Text(kind, text.clone())));
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// Adds the silences of robots to `scenario`, so that the report shows those robots as cut off.
+    pub(super) fn finish(mut self, end: f64, scenario: &mut Scenario) -> Recorder {
+        for (robot, timeline) in self.timelines.into_iter().enumerate() {
+            scenario
+                .partitions
+                .extend(timeline.silences.iter().map(|(from, until)| Partition {
+                    from: Duration::from_secs_f64(*from),
+                    until: Duration::from_secs_f64(until.unwrap_or(end)),
+                    robots: [scenario.robots[robot].robot.id()].into(),
+                }));
+            self.recorder.bodies[robot].spans = timeline.spans();
+        }
+        self.recorder
+    }
+
+    fn award(&mut self, now: f64, award: &Award) -> Option<()> {
+        let roster = self.roster;
+        let bids = award
+            .bids
+            .iter()
+            .filter_map(|(robot, terms)| Some((roster.robot(robot)?, Bid { terms: *terms })));
+        let awarded = Awarded {
+            task: roster.task(&award.task)?,
+            epoch: Epoch {
+                count: award.epoch,
+                ..Epoch::ZERO
+            },
+            robot: roster.robot(&award.robot)?,
+            cost: Cost::new(award.cost)?,
+            second: None,
+            opened: roster.time(award.opened.max(roster.start))?,
+            bids: bids.collect(),
+            declined: self.declined(&award.declined),
+            silent: award
+                .silent
+                .iter()
+                .filter_map(|robot| roster.robot(robot))
+                .collect(),
+        };
+        self.recorder.awarded(now, &awarded);
+        self.recorder.life(awarded.task)?.auctions.last_mut()?.left_out += award.more_bids;
+        Some(())
+    }
+
+    fn declined(&self, groups: &[(Decline, Vec<String>)]) -> Vec<(RobotId, Decline)> {
+        let each = groups
+            .iter()
+            .flat_map(|(why, robots)| robots.iter().map(move |robot| (robot, why)));
+        each.filter_map(|(robot, why)| Some((self.roster.robot(robot)?, why.clone())))
+            .collect()
+    }
+
+    fn phase(&mut self, now: f64, progress: &Progress) -> Option<()> {
+        let (task, phase) = (self.roster.task(&progress.task)?, progress.to_phase());
+        let robot = progress
+            .robot
+            .as_deref()
+            .and_then(|robot| self.roster.robots.get(robot).copied());
+        let life = self.recorder.life(task)?;
+        if matches!(phase, Phase::Running(_) | Phase::Done) {
+            life.started.get_or_insert(now);
+        }
+        if let Some(former) = life.robot.filter(|former| Some(*former) != robot) {
+            self.timelines[former].phase(now, task, &Phase::Open);
+        }
+        if let Some(robot) = robot {
+            self.timelines[robot].phase(now, task, &phase);
+        }
+        self.recorder
+            .phase(now, task, &phase, robot, progress.reopened.as_ref());
+        Some(())
+    }
+
+    fn state(&mut self, now: f64, state: &RobotState) -> Option<()> {
+        let robot = *self.roster.robots.get(state.robot.as_str())?;
+        if self.timelines[robot].hear(now, &state.activity) {
+            self.recorder.notes.push((now, Note::Back(robot)));
+        }
+        let (body, [left, bottom]) = (&mut self.recorder.bodies[robot], self.roster.origin);
+        body.keyframes
+            .extend(state.position.map(|[x, y]| [now, x - left, y - bottom]));
+        // The page shows whole per cents.
+        let is_new = |level: &f64| {
+            body.charge
+                .last()
+                .is_none_or(|[_, last]| (level - last).abs() >= 0.005)
+        };
+        let level = state.battery.filter(is_new);
+        body.charge.extend(level.map(|level| [now, level]));
+        Some(())
+    }
+
+    fn messages(&mut self, now: f64, kinds: &BTreeMap<String, FrameCounts>) {
+        // A line counts the interval that ends at its time.
+        let interval = (now / INTERVAL - 0.5) as usize;
+        self.recorder
+            .intervals
+            .resize(interval + 1, ([0; KINDS.len()], 0));
+        for (kind, name) in KINDS.iter().enumerate() {
+            let Some(traffic) = kinds.get(*name) else { continue };
+            let (sum, frames) = (&mut self.recorder.kinds[kind], traffic.sent + traffic.received);
+            sum.sent += u64::from(frames);
+            sum.delivered += u64::from(traffic.received);
+            sum.bytes += traffic.bytes;
+            self.recorder.intervals[interval].0[kind] += frames;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The report of a real run. The event log fills the same [`Recorder`] that a simulation fills.
+
+mod feed;
+mod roster;
+mod timeline;
+
+use feed::Feed;
+use roster::Roster;
+
+use super::recorder::{BodyLog, Recorder};
+use super::summary::{Summary, Totals};
+use super::{Choices, story};
+use crate::events::History;
+use crate::report::{Fact, Report};
+
+/// The longest period of one report.
+const MAX_DAYS: f64 = 31.0;
+/// Rows of the summary that need the simulator's view of all nodes.
+const SIMULATED_ONLY: [&str; 3] = ["promises broken", "copies lost", "computing an award"];
+
+/// Returns the report of a fleet's `history`. Its times count from the first line.
+///
+/// # Errors
+/// If the history is empty, or longer than 31 days.
+pub fn report_of_history(history: &History) -> Result<Report, String> {
+    let (first, last) = history
+        .lines
+        .first()
+        .zip(history.lines.last())
+        .ok_or("the log has no events in this period")?;
+    let (end, days) = (last.at - first.at, (last.at - first.at) / 86_400.0);
+    if days > MAX_DAYS {
+        return Err(format!(
+            "the log spans {days:.0} days: choose at most {MAX_DAYS} with --from and --until"
+        ));
+    }
+    let (roster, mut scenario) =
+        Roster::of(history, first.at).map_err(|invalid| format!("the log has a wrong value: {invalid}"))?;
+    let mut feed = Feed::new(&roster, &scenario);
+    history.lines.iter().for_each(|line| _ = feed.line(line));
+    let recorder: Recorder = feed.finish(end, &mut scenario);
+    let totals = Totals {
+        end,
+        complete: recorder.lives.iter().all(|life| life.ended.is_some()),
+        metres: recorder.bodies.iter().map(metres).collect(),
+    };
+    let summary = Summary::of(&scenario, &Choices::default(), &recorder, &totals, 0.0);
+    let mut report = story::report_of(&scenario, &recorder, &totals, &summary);
+    for group in &mut report.summary {
+        group
+            .rows
+            .retain(|row| !SIMULATED_ONLY.contains(&row.label.as_str()));
+    }
+    // The ids were made up for the recorder.
+    report
+        .robots
+        .iter_mut()
+        .for_each(|robot| robot.id.clone_from(&robot.name));
+    report
+        .tasks
+        .iter_mut()
+        .for_each(|task| task.id.clone_from(&task.name));
+    report.facts = facts(history, roster.origin);
+    Ok(report)
+}
+
+fn facts(history: &History, [x, y]: [f64; 2]) -> Vec<Fact> {
+    let mut facts = vec![
+        Fact::new("source", "event log"),
+        Fact::new("positions", format!("from heartbeats, relative to ({x}, {y})")),
+        Fact::new(
+            "messages",
+            "from and to one orchestrator; only the latter count as delivered",
+        ),
+    ];
+    facts.extend(history.damage.iter().map(|damage| Fact::new("damage", damage)));
+    facts
+}
+
+fn metres(body: &BodyLog) -> f64 {
+    let steps = body.keyframes.windows(2);
+    steps.fold(0.0, |sum, pair| {
+        sum + (pair[1][1] - pair[0][1]).hypot(pair[1][2] - pair[0][2])
+    })
+}

@@ -1,0 +1,114 @@
+//! The robots and tasks of a history, as a scenario. The id of each is its index.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fleet_core::{Invalid, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
+
+use crate::events::{Entry, History, Picture, TaskDetails};
+use crate::scenario::{Floor, NamedRobot, Scenario, TimedTask};
+
+pub(super) struct Roster<'a> {
+    pub(super) robots: BTreeMap<&'a str, usize>,
+    pub(super) tasks: BTreeMap<&'a str, usize>,
+    /// Times in the report count from here.
+    pub(super) start: f64,
+    /// Positions in the report count from here.
+    pub(super) origin: [f64; 2],
+}
+
+impl<'a> Roster<'a> {
+    pub(super) fn of(history: &'a History, start: f64) -> Result<(Self, Scenario), Invalid> {
+        let picture = history.header.as_ref().and_then(|header| header.map.as_ref());
+        let (robots, tasks) = (robots(history), tasks(history));
+        let roster = Roster {
+            robots: robots.iter().copied().zip(0..).collect(),
+            tasks: tasks
+                .iter()
+                .map(|details| details.task.as_str())
+                .zip(0..)
+                .collect(),
+            start,
+            origin: picture.map_or([0.0; 2], |picture| picture.origin),
+        };
+        let robots = robots.iter().zip(0..).map(|(name, id)| {
+            let mut spec = RobotSpec::new(RobotId::from_u128(id), Place::at(0.0, 0.0));
+            spec.abilities = history.robots.get(*name).cloned().unwrap_or_default();
+            Ok(NamedRobot {
+                name: (*name).to_owned(),
+                robot: Robot::new(spec)?,
+            })
+        });
+        let robots = robots.collect::<Result<_, Invalid>>()?;
+        let tasks = tasks
+            .iter()
+            .zip(0..)
+            .map(|(details, id)| roster.timed(details, id));
+        let floor = picture.and_then(Picture::grid).map_or(
+            Floor::Open {
+                width: 0.0,
+                height: 0.0,
+            },
+            Floor::Map,
+        );
+        let fleet = history.header.as_ref().map_or("", |header| &header.fleet);
+        let scenario = Scenario::calm(fleet, floor, robots, tasks.collect::<Result<_, _>>()?);
+        Ok((roster, scenario))
+    }
+
+    pub(super) fn robot(&self, name: &str) -> Option<RobotId> {
+        self.robots
+            .get(name)
+            .map(|index| RobotId::from_u128(*index as u128))
+    }
+
+    pub(super) fn task(&self, name: &str) -> Option<TaskId> {
+        self.tasks
+            .get(name)
+            .map(|index| TaskId::from_u128(*index as u128))
+    }
+
+    pub(super) fn time(&self, at: f64) -> Option<UtcTime> {
+        UtcTime::from_secs_f64(at - self.start)
+    }
+
+    fn timed(&self, details: &TaskDetails, id: u128) -> Result<TimedTask, Invalid> {
+        let stop = |[x, y]: &[f64; 2]| Stop::at(Place::at(x - self.origin[0], y - self.origin[1]));
+        let mut spec = TaskSpec::new(TaskId::from_u128(id), details.stops.iter().map(stop).collect());
+        (spec.priority, spec.needs) = (details.priority, details.needs.clone());
+        [spec.release, spec.due, spec.deadline] =
+            [details.release, details.due, details.deadline].map(|at| self.time(at?));
+        Ok(TimedTask {
+            at: Duration::try_from_secs_f64(details.submitted - self.start).unwrap_or_default(),
+            task: Task::new(spec)?,
+            name: details.task.clone(),
+        })
+    }
+}
+
+/// The robots of the period, with `robot-2` before `robot-10`.
+fn robots(history: &History) -> Vec<&str> {
+    let names = history.lines.iter().filter_map(|line| match &line.entry {
+        Entry::State(state) => Some(state.robot.as_str()),
+        Entry::Phase(progress) => progress.robot.as_deref(),
+        _ => None,
+    });
+    let mut names = Vec::from_iter(names.collect::<BTreeSet<_>>());
+    names.sort_by_key(|name| (name.trim_end_matches(|c: char| c.is_ascii_digit()), name.len()));
+    names
+}
+
+/// The tasks of the period, in order of submission.
+fn tasks(history: &History) -> Vec<&TaskDetails> {
+    let names: BTreeSet<&String> = history
+        .lines
+        .iter()
+        .filter_map(|line| line.entry.task())
+        .collect();
+    let mut tasks: Vec<_> = names
+        .into_iter()
+        .filter_map(|name| history.tasks.get(name))
+        .collect();
+    tasks.sort_by(|a, b| a.submitted.total_cmp(&b.submitted));
+    tasks
+}
