@@ -145,7 +145,12 @@ pub(crate) struct Args {
     pub(crate) quiet: bool,
 
     /// Write the coordinator's event log and recording into this new folder, for `fleetctl replay`, `events` and `report`.
-    #[arg(long, value_name = "FOLDER", help_heading = "Results")]
+    #[arg(
+        long,
+        value_name = "FOLDER",
+        help_heading = "Results",
+        conflicts_with = "live"
+    )]
     pub(crate) events: Option<PathBuf>,
 
     /// Write everything that happens to this file, a line each: the same run writes the same bytes.
