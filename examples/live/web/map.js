@@ -48,26 +48,33 @@ function drawMap(context, width, height) {
   drawScale(context, mapView.width / 2, mapView.height);
   drawPlaces(context);
   const size = state.stops.length > 200 || width < 500 ? 3.5 : 5;
+  const stamp = stamper(context, size);
   for (const { priority, isOwned, at } of state.stops) {
-    stamp(context, `${priority} ${isOwned} ${size}`, at, (pen) => drawTask(pen, priority, !isOwned, 0, 0, size));
+    stamp(`${priority} ${isOwned}`, at, (pen) => drawTask(pen, priority, !isOwned, 0, 0, size));
   }
   for (const leg of state.detail?.route ?? []) drawRoute(context, leg);
   drawStops(context, (form.hidden ? state.detail?.stops?.map(({ at }) => at) ?? [] : draftPlaces()).filter(Boolean));
   drawRobots(context);
 }
 
-// Copying a symbol that was drawn once is much quicker than drawing its path.
+// Copying a symbol that was drawn once to whole pixels is much quicker than drawing its path.
+// Returns a function that copies a symbol to a place, and calls `draw(pen)` if the symbol is new.
 const stamps = new Map();
-function stamp(context, symbol, [x, y], draw) {
-  const [side, ratio] = [22, mapCanvas.width / mapView.width];
-  const key = `${symbol} ${colours.floor} ${ratio.toFixed(1)}`;
-  if (!stamps.has(key)) {
-    const pen = el("canvas", { width: Math.round(side * ratio), height: Math.round(side * ratio) }).getContext("2d");
-    pen.setTransform(ratio, 0, 0, ratio, pen.canvas.width / 2, pen.canvas.height / 2);
-    draw(pen);
-    stamps.set(key, pen.canvas);
-  }
-  context.drawImage(stamps.get(key), toX(x) - side / 2, toY(y) - side / 2, side, side);
+function stamper(context, radius) {
+  const ratio = context.getTransform().a;
+  const half = Math.ceil((radius + 2) * ratio);
+  const style = `${radius} ${colours.floor} ${ratio.toFixed(1)}`;
+  const pictures = stamps.get(style) ?? stamps.set(style, {}).get(style);
+  const corner = (centre) => (Math.round(centre * ratio) - half) / ratio;
+  return (symbol, [x, y], draw) => {
+    if (!pictures[symbol]) {
+      const pen = new OffscreenCanvas(2 * half, 2 * half).getContext("2d");
+      pen.setTransform(ratio, 0, 0, ratio, half, half);
+      draw(pen);
+      pictures[symbol] = pen.canvas.transferToImageBitmap();
+    }
+    context.drawImage(pictures[symbol], corner(toX(x)), corner(toY(y)), (2 * half) / ratio, (2 * half) / ratio);
+  };
 }
 
 const isInSight = ([x, y]) => toX(x) >= 0 && toX(x) <= mapView.width && toY(y) >= 0 && toY(y) <= mapView.height;
@@ -85,15 +92,18 @@ function drawPlaces(context) {
 
 function drawRobots(context) {
   const now = performance.now();
-  const radius = Math.min(Math.round((state.robots.size > 120 || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
+  const isCrowded = state.robots.size > 120;
+  const radius = Math.min(Math.round((isCrowded || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
+  const stamp = stamper(context, radius);
   const [labels, warnings, showsNames] = [[], [], $("names").checked];
   for (const robot of state.robots.values()) {
     const at = shownPlace(robot, now);
     if (at !== robot.at) changed();
     if (!at || !isInSight(at)) continue;
     const isChosen = isSelected("robot", robot.name) || state.detail?.robot === robot.name;
-    if (isChosen) drawRobot(context, robot.symbol, toX(at[0]), toY(at[1]), radius, true);
-    else stamp(context, `${robot.symbol} ${radius}`, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
+    // Paths move more smoothly, so a small fleet gets them.
+    if (isChosen || !isCrowded) drawRobot(context, robot.symbol, toX(at[0]), toY(at[1]), radius, isChosen);
+    else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
     const warning = robot.silence === null ? remarks(robot)[0] : activityText(robot);
     const label = (text) => [text, toX(at[0]) + radius + 7, toY(at[1])];
     if (isChosen || showsNames) labels.push(label(warning ? `${robot.name} · ${warning}` : robot.name));
@@ -110,7 +120,7 @@ function renderMap() {
   update($("legend"),
     Object.values(ACTIVITIES).map((name) => legendItem(name, "round", STATES[name], tally(robots, ({ symbol }) => symbol === name))),
     legendItem("cut_off", "ring", "Silent", tally(robots, ({ silence }) => silence !== null)),
-    legendItem("normal", "diamond", "Waiting task"), legendItem("normal", "diamond hollow", "Task with a robot"),
+    legendItem("normal", "diamond", "Waiting task"), legendItem("normal", "diamond hollow", "Taken"),
     data.chargers.length ? legendItem("to_charger", "box", "Charger") : null);
   const isOutside = ({ at }) => at && (at[0] < area.left || at[0] > area.right || at[1] < area.bottom || at[1] > area.top);
   const missing = [

@@ -15,7 +15,8 @@ function takeFleet(fleet) {
     const symbol = silence === null ? ACTIVITIES[activity] : "cut_off";
     return [name, { name, at, symbol, silence, battery, tasks, drain, halt, health: health.get(name), glide: glideTo(state.robots.get(name), at) }];
   };
-  state.robots = new Map(fleet.robots.map(robot));
+  // Silent robots come last, so that no other robot covers them on the map.
+  state.robots = new Map(fleet.robots.map(robot).sort(([, a], [, b]) => (a.silence !== null) - (b.silence !== null)));
   state.stops = fleet.next_stops.map(([name, at, priority, isOwned]) => ({ name, at, priority, isOwned }));
   state.fleet = fleet;
 }
