@@ -76,6 +76,8 @@ test("only valid tokens and certificates of people get in", async () => {
   const expired = token("anna", "--hours", "0.0000001");
   for (const [why, ...credentials] of [
     [/needs a token/], [/token has expired/, expired], [/damaged/, expired.replace(/\.\d+\./, ".9999999999.")],
+    // Only a token with a good signature gets these answers, so the recorded format is still understood.
+    [/token has expired|not of this fleet/, fs.readFileSync("../../deploy/tests/formats/expired.token", "utf8").trim()],
     [/revoked/, token("former")], [/not of this fleet/, token("stranger")], [/operators and observers/, null, certificate("robot-1")],
   ]) {
     for (const route of ["site", "view", "order/halt"]) {

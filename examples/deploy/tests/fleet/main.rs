@@ -14,6 +14,7 @@ mod majority;
 mod maps;
 mod namespaces;
 mod orders;
+mod page;
 mod patterns;
 mod processes;
 mod python;
