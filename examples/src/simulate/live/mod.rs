@@ -28,7 +28,7 @@ const SLICE: Duration = Duration::from_millis(50);
 #[command(next_help_heading = "Live page")]
 pub(crate) struct LiveArgs {
     /// Show the fleet in a browser while it works, instead of writing a report. Ends with Ctrl-C, or after --duration.
-    #[arg(long, conflicts_with_all = ["report", "json", "trace"])]
+    #[arg(long, conflicts_with_all = ["report", "json", "trace", "events"])]
     pub(crate) live: bool,
 
     /// Where the page is served: PORT on this machine, or ADDRESS:PORT [default: 8080, or a free port].
