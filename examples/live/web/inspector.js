@@ -92,7 +92,11 @@ function schedulePart(stops) {
   return stops.length ? el("ol", { class: "log" }, stops.map(line)) : note("Nothing is planned.");
 }
 
-function healthPart({ checks }) {
-  const row = ({ name, level, message }) => [capital(name), [mark(LEVELS[level].colour, "round", LEVELS[level].text), message ? ` · ${message}` : ""]];
-  return facts(Object.fromEntries(checks.map(row)));
+const EFFECTS = { drain: "The robot finishes what it has begun, and takes nothing new.", abort: "The robot hands over all tasks, and takes none." };
+
+function healthPart({ cell, checks, restriction: { effect, lost } }) {
+  const row = ({ name, level, message }) => [name, [mark(LEVELS[level].colour, "round", LEVELS[level].text), message ? ` · ${message}` : ""]];
+  const consequence = EFFECTS[effect] ?? (lost.length ? `The robot takes no tasks that need ${lost.join(" or ")}.` : null);
+  const worstFirst = checks.toSorted((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
+  return [consequence && el("p", { class: "why" }, consequence), facts({ ...Object.fromEntries(worstFirst.map(row)), cell })];
 }

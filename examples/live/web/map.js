@@ -2,6 +2,7 @@
 
 const area = { left: 0, bottom: 0, right: 10, top: 10 };
 const GLIDE = 1.2 * PERIOD;
+const reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)");
 // Symbols grow with the text on a wall screen.
 const symbolScale = () => (window.innerWidth < 2400 ? 1 : window.innerWidth / 1920);
 let isFitted = false;
@@ -95,7 +96,7 @@ function drawRobots(context) {
   const isCrowded = state.robots.size > 120;
   const radius = Math.min(Math.round((isCrowded || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
   const stamp = stamper(context, radius);
-  const [labels, warnings, showsNames] = [[], [], $("names").checked];
+  const [labels, silent, others, showsNames] = [[], [], [], $("names").checked];
   for (const robot of state.robots.values()) {
     const at = shownPlace(robot, now);
     if (at !== robot.at) changed();
@@ -107,10 +108,10 @@ function drawRobots(context) {
     const warning = robot.silence === null ? remarks(robot)[0] : activityText(robot);
     const label = (text) => [text, toX(at[0]) + radius + 7, toY(at[1])];
     if (isChosen || showsNames) labels.push(label(warning ? `${robot.name} · ${warning}` : robot.name));
-    else if (warning) warnings.push(label(warning));
+    else if (warning) (robot.silence === null ? others : silent).push(label(warning));
   }
   // More would hide the map. Zooming in brings them back.
-  drawNames(context, warnings.length <= 30 ? [...warnings, ...labels] : labels);
+  drawNames(context, [others.length <= 10 ? others : [], silent.length <= 30 ? silent : [], labels].flat());
 }
 
 function renderMap() {

@@ -28,12 +28,12 @@ function renderFigures() {
 // One alert for each check and level, however many nodes have it.
 function healthAlerts() {
   const alerts = new Map();
-  for (const { node, level: nodeLevel, checks } of state.fleet.health?.nodes ?? []) {
+  for (const { node, checks } of state.fleet.health ?? []) {
     const kind = state.robots.has(node) ? "robot" : "node";
-    for (const { name, level, message } of checks.length ? checks : [{ name: "health", level: nodeLevel }]) {
+    for (const { name, level, message } of checks) {
       const key = `${kind} ${name} ${level}`;
-      const { names = [], total = 0 } = alerts.get(key) ?? {};
-      alerts.set(key, { level, kind, text: capital(name), detail: total ? null : message, names: [...names, node].slice(0, 5), total: total + 1 });
+      const { names = [], total = 0, detail = message } = alerts.get(key) ?? {};
+      alerts.set(key, { level, kind, text: `Check “${name}”`, detail, names: [...names, node].slice(0, 5), total: total + 1 });
     }
   }
   return alerts.values();
@@ -42,7 +42,7 @@ function healthAlerts() {
 function renderAlerts() {
   const alerts = [...state.fleet.alerts, ...healthAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
   const item = ({ level, text, kind, names: subjects, total, detail }) => el("li", { swatch: LEVELS[level].colour, "data-key": text },
-    el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${detail})` : null);
+    el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : null);
   update($("alerts"), alerts.map(item));
   update($("alerts-title"), alerts.length ? plural(alerts.length, "alert") : mark("work", "round", "No alerts"));
   document.title = `${alerts.length ? `(${alerts.length}) ` : ""}${data.fleet}`;

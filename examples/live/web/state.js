@@ -10,7 +10,7 @@ const isSelected = (kind, name) => state.selected?.kind === kind && state.select
 const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
 
 function takeFleet(fleet) {
-  const health = new Map(fleet.health?.nodes.map((node) => [node.node, node.level]));
+  const health = new Map(fleet.health?.map((node) => [node.node, node.level]));
   const robot = ([name, at, activity, silence, battery, tasks, drain, halt]) => {
     const symbol = silence === null ? ACTIVITIES[activity] : "cut_off";
     return [name, { name, at, symbol, silence, battery, tasks, drain, halt, health: health.get(name), glide: glideTo(state.robots.get(name), at) }];

@@ -8,7 +8,6 @@ window.addEventListener("error", (event) => {
 });
 
 const $ = (id) => document.getElementById(id);
-const reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)");
 
 const STATES = {
   idle: "Idle", travel: "Travelling", work: "Working", to_charger: "To a charger",
