@@ -23,8 +23,8 @@ process.on("exit", () => {
   fs.rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
-async function until(what, find) {
-  for (const end = Date.now() + PATIENCE; Date.now() < end; await sleep(50)) {
+async function until(what, find, patience = PATIENCE) {
+  for (const end = Date.now() + patience; Date.now() < end; await sleep(50)) {
     const found = await find();
     if (found) return found;
   }
@@ -37,7 +37,7 @@ function start(name, ...args) {
   let said = "";
   child.stdout.resume();
   child.stderr.on("data", (text) => { said += text; });
-  child.says = (pattern) => until(`${name} says ${pattern}`, () => said.match(pattern) ?? assert.equal(child.exitCode, null, said));
+  child.says = (pattern, patience) => until(`${name} says ${pattern}`, () => said.match(pattern) ?? assert.equal(child.exitCode, null, said), patience);
   child.url = async () => (await child.says(/live page: (\S+)\s/))[1];
   child.end = async (signal) => (child.kill(signal) ? (await once(child, "exit"))[0] : child.exitCode);
   children.push(child);

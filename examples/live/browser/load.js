@@ -22,7 +22,7 @@ async function startSimulator() {
 
 async function startDemo() {
   const child = start("demo", "--stay", ...Object.entries({ size: robots, tasks: robots * 8, side: 3600, limit: 86400 }).map(([flag, value]) => `--${flag}=${value}`));
-  await child.says(/tasks have ended/);
+  await child.says(/tasks have ended/, 600_000);
   // The first child is the leader, which serves the page.
   return { child, pid: proc(child.pid, `task/${child.pid}/children`).split(" ")[0] };
 }
