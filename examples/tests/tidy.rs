@@ -27,7 +27,7 @@ const LAYERS: &[&[&str]] = &[
     &["message", "wire", "transport", "journal"],
     &["schedule", "urgency", "travel", "bandwidth"],
     &["allocate", "ledger"],
-    &["config", "pattern", "agreement"],
+    &["config", "pattern", "agreement", "placement"],
     &["output", "context", "membership", "store", "settings"],
     &["strategy"],
     &["node", "drive", "sim", "recurring", "old_names"],

@@ -49,6 +49,7 @@
 //! | this page | [`Task`], [`Robot`], [`Config`], [`Driver`], [`Node`], [`Turn`], [`Event`] and their parts |
 //! | [`travel`] | maps, for the distance between two places: straight lines, matrix, road map, grid map |
 //! | [`pattern`] | ready-made settings: where the witnesses are, and timings that suit the links |
+//! | [`placement`] | where software runs: robot, edge or cloud, with fallbacks |
 //! | [`urgency`] | how urgent a task is, so that no task starves |
 //! | [`schedule`] | the plan of one robot, and the price of one more task |
 //! | [`allocate`] | solvers that assign tasks to robots without nodes and messages |
@@ -110,6 +111,7 @@ mod old_names;
 pub mod output;
 pub mod pattern;
 mod place;
+pub mod placement;
 #[doc(hidden)]
 pub mod planted;
 pub mod precedence;

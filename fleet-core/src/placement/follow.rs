@@ -1,0 +1,154 @@
+//! Switches one robot between prepared placements, by its measured links.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::answer::{Assignment, Loss, Placement};
+use crate::time::Time;
+
+/// How long a link must stay bad, or good, before a [`Follower`] acts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Hysteresis {
+    /// Time until the robot leaves a server. Default: 1 s.
+    pub degrade: Duration,
+    /// Time until the robot returns. Default: 10 s.
+    pub restore: Duration,
+}
+
+impl Default for Hysteresis {
+    fn default() -> Self {
+        Hysteresis {
+            degrade: Duration::from_secs(1),
+            restore: Duration::from_secs(10),
+        }
+    }
+}
+
+/// Says where the components of one robot run now. It looks fallbacks up, and never solves.
+///
+/// A robot cannot tell a lost link from a lost server. So it prefers the fallback for the server, which has room for
+/// all robots. If each fallback for a single fault needs a bad server, the robot works as if it had no link.
+#[derive(Clone, Debug)]
+pub struct Follower {
+    /// Best first. The last one needs no server.
+    plans: Vec<(Option<Loss>, Vec<Assignment>)>,
+    current: usize,
+    servers: BTreeMap<String, Server>,
+    hysteresis: Hysteresis,
+}
+
+#[derive(Clone, Debug)]
+struct Server {
+    planned: Duration,
+    is_good: bool,
+    /// Since when all measurements have contradicted `is_good`.
+    doubted: Option<Time>,
+}
+
+impl Follower {
+    /// Starts with the planned placement of `robot`. `None` means that the site has no such robot.
+    pub fn new(placement: &Placement, robot: &str, hysteresis: Hysteresis) -> Option<Self> {
+        let round_trips = placement.round_trips.get(robot)?;
+        let is_own = |assignment: &&Assignment| assignment.robot.as_deref() == Some(robot);
+        let planned = placement.decisions.iter().map(|decision| &decision.assignment);
+        let planned: Vec<Assignment> = planned.filter(is_own).cloned().collect();
+        let (mut plans, own_end) = (vec![(None, planned.clone())], Loss::Machine(robot.into()));
+        for fallback in placement
+            .fallbacks
+            .iter()
+            .filter(|fallback| fallback.loss != own_end)
+        {
+            let moves: Vec<&Assignment> = fallback.moves.iter().filter(is_own).collect();
+            if !moves.is_empty() {
+                let moved = |old: &Assignment| {
+                    moves
+                        .iter()
+                        .copied()
+                        .find(|new| new.component == old.component)
+                        .unwrap_or(old)
+                        .clone()
+                };
+                plans.push((Some(fallback.loss.clone()), planned.iter().map(moved).collect()));
+            }
+        }
+        let used = plans
+            .iter()
+            .flat_map(|(_, plan)| plan)
+            .filter_map(Assignment::server);
+        let server = |name: &str| {
+            Some((
+                name.into(),
+                Server {
+                    planned: *round_trips.get(name)?,
+                    is_good: true,
+                    doubted: None,
+                },
+            ))
+        };
+        let servers = used.filter_map(server).collect();
+        Some(Follower {
+            plans,
+            current: 0,
+            servers,
+            hysteresis,
+        })
+    }
+
+    /// Returns the servers to measure, each with its planned round trip.
+    pub fn servers(&self) -> impl Iterator<Item = (&str, Duration)> {
+        self.servers
+            .iter()
+            .map(|(name, server)| (name.as_str(), server.planned))
+    }
+
+    /// Measures each server with `round_trip`, which returns `None` for a server that does not answer. Call this
+    /// regularly. Returns whether the robot has switched to another placement.
+    pub fn observe(&mut self, now: Time, mut round_trip: impl FnMut(&str) -> Option<Duration>) -> bool {
+        for (name, server) in &mut self.servers {
+            let is_good = round_trip(name).is_some_and(|measured| measured <= server.planned);
+            let wait = if is_good {
+                self.hysteresis.restore
+            } else {
+                self.hysteresis.degrade
+            };
+            if is_good == server.is_good || now.since(*server.doubted.get_or_insert(now)) >= wait {
+                (server.is_good, server.doubted) = (is_good, None);
+            }
+        }
+        let works = |plan: &[Assignment]| {
+            plan.iter()
+                .filter_map(Assignment::server)
+                .all(|server| self.is_good(server))
+        };
+        let best = self
+            .plans
+            .iter()
+            .position(|(_, plan)| works(plan))
+            .unwrap_or(self.current);
+        core::mem::replace(&mut self.current, best) != best
+    }
+
+    /// Returns whether the link to `server` counts as good.
+    pub fn is_good(&self, server: &str) -> bool {
+        self.servers.get(server).is_some_and(|server| server.is_good)
+    }
+
+    /// Returns the loss whose fallback is in use. `None` means that everything runs as planned.
+    pub fn loss(&self) -> Option<&Loss> {
+        self.plans[self.current].0.as_ref()
+    }
+
+    /// Returns where the robot's components run now.
+    pub fn current(&self) -> &[Assignment] {
+        &self.plans[self.current].1
+    }
+
+    /// Returns where the robot's components run without a fault.
+    pub fn planned(&self) -> &[Assignment] {
+        &self.plans[0].1
+    }
+}
