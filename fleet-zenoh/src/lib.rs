@@ -11,6 +11,7 @@ pub mod certs;
 mod clock;
 pub mod key;
 pub mod link;
+pub mod offload;
 mod presence;
 pub mod quality;
 #[cfg(feature = "ros2")]

@@ -26,6 +26,7 @@
 //! | `fleet/<fleet>/schedule/<robot>/*` | an orchestrator asks a robot for its schedule |
 //! | `fleet/<fleet>/map/<hash>/<piece>/<robot>` | a robot asks the orchestrators for a piece of their map |
 //! | `fleet/<fleet>/plan/<scheduler>/<verb>` | an orchestrator asks a scheduler for its `map`, or to `search` a plan |
+//! | `fleet/<fleet>/offload/1/<server>/<kind>/<name>/<robot>` | a robot [asks a server](crate::offload), which has the role orchestrator |
 //! | `fleet/<fleet>/alive/<node>/*` | the liveliness token of a node |
 
 mod rules;

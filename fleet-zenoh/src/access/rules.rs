@@ -74,7 +74,11 @@ const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 const NODE: &[Grant] = &[
     from_it(PUT, SPEECH),
     from_it(SUBSCRIBE, OWN),
-    from_it(TOKEN, &["alive/{id}/*"]),
+    // One rule for both, because each rule with `{id}` is repeated for each robot. No node listens for the other pairs.
+    from_it(
+        &["liveliness_token", "query"],
+        &["alive/{id}/*", "offload/1/*/*/*/{id}"],
+    ),
     from_it(WHO, ALIVE),
     to_it(PUT, OWN),
     to_it(SUBSCRIBE, FRAMES),
@@ -90,12 +94,13 @@ const ROBOT: &[Grant] = &[
     to_it(QUERY, &["schedule/**"]),
     // All robots read the same map, so they share these rules.
     from_it(QUERY, &["map/**"]),
-    to_it(QUERYABLE, &["map/**"]),
-    to_it(REPLY, &["map/**"]),
+    to_it(ANSWER, &["map/**", "offload/**"]),
 ];
 
 /// And an orchestrator.
 const ORCHESTRATOR: &[Grant] = &[
+    from_it(ANSWER, &["offload/1/{id}/**"]),
+    to_it(QUERY, &["offload/1/{id}/**"]),
     // Schedulers have this role too, so requests for plans go both ways.
     from_it(EXCHANGE, &["plan/**"]),
     to_it(EXCHANGE, &["plan/**"]),
