@@ -17,7 +17,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
 EXAMPLES = ["simulate", "compare", "soak", "solve"]
-PROGRAMS = ["orchestrator", "robot", "router", "scheduler", "fleetctl", "demo"]
+PROGRAMS = ["orchestrator", "robot", "router", "scheduler", "fleetctl", "demo", "offload"]
 
 SECONDS = 8  # a command that takes longer is ended as by Ctrl-C: it has begun, so its arguments were right
 LONG_PAGE = 2_000  # words

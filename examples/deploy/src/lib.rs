@@ -7,6 +7,7 @@
 //! | `router` | passes on what programs say to each other that have no link |
 //! | `scheduler` | searches for better plans, for the orchestrator that leads |
 //! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
+//! | `offload` | an example service for edge servers and clouds, and the robot's end of it |
 //! | `demo` | all of them on one machine |
 //! | `simulate`, `solve` | the simulator and the planner of `fleet-examples` |
 
@@ -24,12 +25,15 @@ mod folder;
 mod keys;
 pub mod links;
 pub mod log;
+pub mod manifests;
 pub mod map;
 pub mod names;
 pub mod node;
+pub mod offload;
 pub mod orchestrator;
 mod out;
 pub mod page;
+pub mod placement;
 pub mod realtime;
 pub mod reports;
 pub mod requests;

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use fleet_deploy::body::{Ros2, Simulated};
 use fleet_deploy::map::RobotMap;
+use fleet_deploy::placement::PlacementArgs;
 use fleet_deploy::realtime::{RealTime, doctor};
 use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings, TracesArgs};
 use fleet_deploy::{exit, robot, say, stop};
@@ -57,6 +58,8 @@ struct Args {
     realtime: RealTime,
     #[command(flatten)]
     traces: TracesArgs,
+    #[command(flatten)]
+    placement: PlacementArgs,
     #[command(subcommand)]
     command: Option<Command>,
 }
@@ -88,6 +91,7 @@ fn main() -> ExitCode {
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
     args.traces.apply(&mut settings);
+    args.placement.apply(&mut settings);
     args.ros2.apply(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());

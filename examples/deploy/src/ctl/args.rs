@@ -59,6 +59,10 @@ pub enum Verb {
     /// Make, rotate and list the keys for encryption at rest
     #[command(subcommand)]
     Keys(super::keys::Keys),
+    /// Compute where components run: robot, edge or cloud; asks nobody
+    Place(super::place::Place),
+    /// Write Kubernetes and Compose files for a placement; asks nobody
+    Manifests(super::manifests::Manifests),
     /// Call tasks off
     Cancel {
         /// The tasks

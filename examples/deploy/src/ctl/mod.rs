@@ -6,7 +6,9 @@ mod certs;
 mod drain;
 mod events;
 mod keys;
+mod manifests;
 mod map;
+mod place;
 mod rests;
 mod show;
 mod submit;
@@ -89,6 +91,12 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if let Command::Keys(command) = &args.verb {
         return keys::run(command, &args.common, args.json);
     }
+    if let Command::Place(command) = &args.verb {
+        return place::run(command, args.json);
+    }
+    if let Command::Manifests(command) = &args.verb {
+        return manifests::run(command, &args.common, args.json);
+    }
     if let Command::Map(command) = &args.verb {
         return map::run(command, &args.common, args.json);
     }
@@ -127,7 +135,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Resume(pause), _) => rests::pause(&asker, Verb::Resume, pause, json),
         (Command::Halt(halt), _) => rests::halt(&asker, halt, json),
         (Command::Explain { task }, _) => explain(&asker, task, json),
-        (Command::Events(_) | Command::Keys(_), _) => Ok(()),
+        (Command::Events(_) | Command::Keys(_) | Command::Place(_) | Command::Manifests(_), _) => Ok(()),
         (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
         (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
         (

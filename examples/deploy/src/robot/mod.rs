@@ -58,6 +58,7 @@ pub fn run_on<B: Body>(
     map.get().iter().for_each(map::announce);
     let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
     let (id, name) = (robot.id(), names::robot(robot.id()));
+    let placement = crate::placement::Following::prepare(settings)?;
     let topics = Topics::of_robot(settings, id.node())?;
     let tracer = Tracer::start(settings, "robot", &name)?;
     let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
@@ -82,6 +83,9 @@ pub fn run_on<B: Body>(
         stop.load(Ordering::Relaxed)
     });
     let session = session.map_err(|error| format!("link: {error}"))?;
+    let _placement = placement
+        .map(|prepared| prepared.start(settings, &session))
+        .transpose()?;
     let witnesses = settings.config.witnesses.iter().copied();
     let neighbours = Neighbours::of(&session, &settings.fleet, id.node(), witnesses)?;
     let links = neighbours.clone();

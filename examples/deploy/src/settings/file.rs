@@ -13,6 +13,7 @@ use super::reports::ReportsTable;
 use super::ros2::Ros2Table;
 use crate::Wrong;
 use crate::choices::{Algorithm, Scheme, Strategy};
+use crate::placement::PlacementTable;
 
 /// What a settings file can say. Times are in seconds, places in metres.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -42,6 +43,8 @@ pub struct File {
     pub zone: Option<String>,
     /// The file of the site's map.
     pub map: Option<PathBuf>,
+    /// Where components run.
+    pub placement: PlacementTable,
     /// Where robots can charge.
     pub chargers: Vec<[f64; 2]>,
     /// Where robots wait that must not stay where they are.
@@ -242,6 +245,7 @@ impl File {
             .zip(path.parent())
             .map(|(map, folder)| folder.join(map));
         file.map = beside.filter(|map| map.exists()).or(file.map);
+        file.placement.look_beside(path);
         Ok(file)
     }
 
@@ -258,7 +262,7 @@ impl File {
 }
 
 /// So many seconds.
-pub(super) fn span(field: &str, seconds: f64) -> Result<Duration, Wrong> {
+pub(crate) fn span(field: &str, seconds: f64) -> Result<Duration, Wrong> {
     Duration::try_from_secs_f64(seconds).map_err(|_| {
         Wrong::new(
             field,

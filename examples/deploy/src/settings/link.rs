@@ -146,6 +146,22 @@ impl Settings {
         Ok(settings)
     }
 
+    /// Returns the session of the server `id`, to which robots offload. Its certificate has the role orchestrator.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn session_of_service(&self, id: NodeId) -> Result<ZenohSettings, Wrong> {
+        if self.link.listen.is_empty() && self.link.connect.is_empty() {
+            return Err(Wrong::new(
+                "link.listen",
+                "is missing: give --listen, or --connect with a router",
+            ));
+        }
+        let tls = self.certificate()?;
+        Self::is_of(tls.as_ref(), Role::Orchestrator, id)?;
+        self.link.zenoh(&self.link.connect, tls)
+    }
+
     /// The session of a router.
     ///
     /// # Errors

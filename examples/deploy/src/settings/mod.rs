@@ -2,7 +2,7 @@
 
 mod args;
 mod events;
-mod file;
+pub(crate) mod file;
 mod link;
 mod reports;
 mod ros2;
@@ -21,6 +21,7 @@ pub(crate) use link::warn_of_missing_address;
 pub use reports::{ReportSettings, ReportsTable};
 pub use ros2::{Ros2Args, Ros2Table};
 
+use crate::placement::PlacementTable;
 use crate::{Wrong, names};
 
 /// A fleet as its members see it.
@@ -48,6 +49,8 @@ pub struct Settings {
     pub zone: TimeZone,
     /// The file of the site's map, if there is one.
     pub map: Option<PathBuf>,
+    /// Where components run.
+    pub placement: PlacementTable,
     /// Which orchestrator this is, if it is one.
     pub orchestrator: Option<String>,
     /// Where an orchestrator serves the live page.
@@ -101,6 +104,7 @@ impl Settings {
             map: file.map,
             key_file: file.key_file,
             events: file.events,
+            placement: file.placement,
             data: file.data.unwrap_or_else(|| "fleet-data".into()),
             zone: moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?,
             page: crate::page::PageArgs::default(),

@@ -11,11 +11,14 @@ mod drains;
 mod encryption;
 mod events;
 mod majority;
+mod manifests;
 mod maps;
 mod namespaces;
+mod offload;
 mod orders;
 mod page;
 mod patterns;
+mod place;
 mod processes;
 mod python;
 #[cfg(target_os = "linux")]

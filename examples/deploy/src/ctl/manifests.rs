@@ -1,0 +1,142 @@
+//! `fleetctl manifests`: writes the files that start a site.
+
+use std::fs;
+use std::path::{Component, Path, PathBuf};
+
+use clap::ValueEnum;
+use serde_json::json;
+
+use super::Failure;
+use crate::manifests::{Files, HEADER, render};
+use crate::out::outln;
+use crate::placement::PlacedSite;
+use crate::settings::Common;
+
+/// The list of the files that the last run wrote.
+const LIST: &str = ".written";
+
+/// Which site, and where its files go.
+#[derive(clap::Args)]
+#[command(next_help_heading = "Manifests")]
+pub struct Manifests {
+    /// A site file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
+    site: PathBuf,
+    /// The folder for the files
+    #[arg(long, value_name = "FOLDER", default_value = "manifests")]
+    into: PathBuf,
+}
+
+pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), Failure> {
+    let site = PlacedSite::open(&args.site)?;
+    let files = render(&site, overrides(common))
+        .map_err(|wrong| Failure::Input(format!("{}: {wrong}", args.site.display())))?;
+    replace(&args.into, &files)?;
+    warn(&site, common);
+    let folder = args.into.display();
+    match json {
+        true => outln!("{}", json!({ "files": files.keys().collect::<Vec<_>>() })),
+        false => outln!(
+            "Wrote {} files. First issue certificates: sh {folder}/certificates.sh\n\
+             Kubernetes: kubectl apply -k {folder}/kubernetes/overlays/tls && kubectl apply -k {folder}/certs\n\
+             Compose, on each machine: docker compose -f {folder}/compose/MACHINE.tls.yaml up -d",
+            files.len()
+        ),
+    }
+    Ok(())
+}
+
+fn overrides(common: &Common) -> toml::Table {
+    fn name(choice: Option<impl ValueEnum>) -> Option<String> {
+        Some(choice?.to_possible_value()?.get_name().to_owned())
+    }
+    let flags = [
+        ("fleet", common.fleet.clone()),
+        ("zone", common.zone.clone()),
+        ("strategy", name(common.strategy)),
+        ("algorithm", name(common.algorithm)),
+        ("priority", name(common.priority)),
+    ];
+    flags
+        .into_iter()
+        .filter_map(|(key, value)| Some((key.to_owned(), value?.into())))
+        .collect()
+}
+
+fn warn(site: &PlacedSite, common: &Common) {
+    let used = site
+        .file
+        .services
+        .iter()
+        .filter(|(_, service)| service.replicas != Some(0));
+    let unset = used.filter(|(_, service)| {
+        service
+            .image
+            .as_ref()
+            .is_some_and(|image| image.starts_with("example.invalid/"))
+    });
+    let unset: Vec<&str> = unset.map(|(name, _)| name.as_str()).collect();
+    if !unset.is_empty() {
+        eprintln!(
+            "warning: set your own `image`, or `replicas = 0`, for the services {}",
+            unset.join(", ")
+        );
+    }
+    if common.config.is_some() || common.size.is_some() || common.map.is_some() {
+        eprintln!(
+            "warning: --config, --size and --map do not apply: use `settings` and `machines` of the site file"
+        );
+    }
+    let strategy = overrides(common)
+        .remove("strategy")
+        .or(site.file.settings.get("strategy").cloned());
+    if let Some(strategy) = strategy.filter(|strategy| strategy.as_str() != Some("centralized")) {
+        eprintln!(
+            "warning: with certificates, the strategy {strategy} needs a router, which these files do not have"
+        );
+    }
+}
+
+/// Writes `files`, and deletes those of the last run that the site no longer has. Touches no file of the user.
+fn replace(folder: &Path, files: &Files) -> Result<(), Failure> {
+    let is_generated =
+        |path: &Path| fs::read(path).is_ok_and(|bytes| bytes.starts_with(HEADER.trim_end().as_bytes()));
+    let names: Vec<&str> = files.keys().map(String::as_str).chain([LIST]).collect();
+    if let Some(path) = names
+        .iter()
+        .map(|name| folder.join(name))
+        .find(|path| path.exists() && !is_generated(path))
+    {
+        return Err(Failure::Input(format!(
+            "{} was not written by this command: move it, or give --into",
+            path.display()
+        )));
+    }
+    let before = fs::read_to_string(folder.join(LIST)).unwrap_or_default();
+    let is_inside = |name: &str| {
+        Path::new(name)
+            .components()
+            .all(|part| matches!(part, Component::Normal(_)))
+    };
+    let stale = before
+        .lines()
+        .filter(|name| is_inside(name) && !names.contains(name));
+    for path in stale
+        .map(|name| folder.join(name))
+        .filter(|path| is_generated(path))
+    {
+        fs::remove_file(&path).map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
+    }
+    write(&folder.join(LIST), &format!("{HEADER}{}\n", names.join("\n")))?;
+    files
+        .iter()
+        .try_for_each(|(name, text)| write(&folder.join(name), text))
+}
+
+/// Writes a file, and creates its folder.
+pub(super) fn write(path: &Path, text: &str) -> Result<(), Failure> {
+    let written = path
+        .parent()
+        .map_or(Ok(()), fs::create_dir_all)
+        .and_then(|()| fs::write(path, text));
+    written.map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))
+}

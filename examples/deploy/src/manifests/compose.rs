@@ -1,0 +1,154 @@
+//! Two Compose files for each machine: one without certificates, one with.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::Files;
+use super::certificates::FILES;
+use super::workload::{CERTS, CONFIG, Deployment, PORT, TOOLS, Workload};
+use super::yaml::{self, literal};
+use crate::placement::service::{Bytes, Range};
+
+pub(super) fn files(deployment: &Deployment<'_>) -> Files {
+    let mut projects = BTreeMap::new();
+    for (tls, ending) in [(false, "yaml"), (true, "tls.yaml")] {
+        for workload in &deployment.workloads {
+            for (name, machine) in workload.replicas() {
+                let project = projects.entry(format!("compose/{machine}.{ending}"));
+                let project = project.or_insert_with(
+                    || json!({ "name": format!("{}-{machine}", deployment.options.namespace) }),
+                );
+                Container {
+                    deployment,
+                    workload,
+                    name,
+                    machine,
+                    tls,
+                }
+                .add_to(project);
+            }
+        }
+    }
+    projects
+        .into_iter()
+        .map(|(path, project)| (path, yaml::documents(&[project])))
+        .collect()
+}
+
+/// Asks `/readyz` with Bash, because slim images have no HTTP client.
+fn ready(port: u16) -> String {
+    format!(
+        r"exec 3<>/dev/tcp/127.0.0.1/{port} && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q '^HTTP/... 200' <&3"
+    )
+}
+
+/// One replica.
+struct Container<'a> {
+    deployment: &'a Deployment<'a>,
+    workload: &'a Workload,
+    name: String,
+    machine: &'a String,
+    tls: bool,
+}
+
+impl Container<'_> {
+    fn add_to(&self, project: &mut Value) {
+        let mut service = self.service();
+        for volume in self.workload.service.volumes.keys() {
+            project["volumes"][format!("{volume}-{}", self.name)] = json!({});
+        }
+        if let Some(holder) = self.workload.holder(&self.name).filter(|_| self.tls) {
+            service["secrets"] = json!(FILES.map(|file| {
+                let secret = format!("{holder}-{file}");
+                project["secrets"][&secret] = json!({ "file": format!("../certs/{holder}/{file}") });
+                json!({ "source": secret, "target": format!("{CERTS}/{file}") })
+            }));
+        }
+        // Parameters like net.core.rmem_max belong to the host, so the container's own `sysctls` cannot set them.
+        if let Some(command) = self.workload.sysctl() {
+            let name = format!("{}-sysctl", self.name);
+            service["depends_on"][&name] = json!({ "condition": "service_completed_successfully" });
+            project["services"][name] =
+                json!({ "image": TOOLS, "command": command, "privileged": true, "network_mode": "host" });
+        }
+        project["services"][&self.name] = service;
+    }
+
+    fn service(&self) -> Value {
+        let service = &self.workload.service;
+        let literals = |texts: &[String]| texts.iter().map(|text| literal(text)).collect::<Value>();
+        let volumes = service.volumes.iter().map(|(name, volume)| json!({
+            "type": "volume", "source": format!("{name}-{}", self.name), "target": literal(&volume.path), "read_only": volume.read_only,
+        }));
+        let settings = service
+            .program
+            .map(|_| json!({ "type": "bind", "source": "./config", "target": CONFIG, "read_only": true }));
+        let listener = self
+            .deployment
+            .listeners()
+            .into_iter()
+            .find(|listener| listener.name == self.name);
+        json!({
+            "image": service.image.as_deref().map(literal),
+            "entrypoint": literals(&service.command),
+            "environment": self.environment(),
+            "volumes": volumes.chain(settings).collect::<Value>(),
+            "devices": literals(&service.devices),
+            "cap_add": literals(&service.capabilities),
+            "ports": [listener.map(|listener| format!("{}:{PORT}", listener.published))],
+            "deploy": { "resources": self.resources() },
+            "restart": "always",
+            "stop_grace_period": format!("{}s", self.deployment.grace),
+            "healthcheck": service.health_port.map(|port| json!({
+                "test": ["CMD", "bash", "-c", ready(port.get())],
+                "interval": "5s", "timeout": "3s", "start_period": "60s",
+            })),
+        })
+    }
+
+    fn environment(&self) -> BTreeMap<String, String> {
+        let values = self.deployment.environment(self.workload, self.tls, |peer| {
+            match peer.machine == self.machine {
+                true => format!("{}:{PORT}", peer.name),
+                false => format!("{}:{}", self.deployment.address(peer.machine), peer.published),
+            }
+        });
+        let fleet = self
+            .workload
+            .service
+            .program
+            .map(|_| ("FLEET_ID".to_owned(), self.deployment.fleet.clone()));
+        let id = self
+            .workload
+            .id_variable()
+            .map(|name| (name.to_owned(), self.name.clone()));
+        fleet
+            .into_iter()
+            .chain(id)
+            .chain(values)
+            .map(|(name, value)| (name, literal(&value)))
+            .collect()
+    }
+
+    fn resources(&self) -> Value {
+        let service = &self.workload.service;
+        let amounts = |cpu: Option<f64>, memory: Option<Bytes>| {
+            json!({
+                "cpus": cpu.map(|cores| cores.to_string()), "memory": memory.map(|bytes| bytes.0.to_string()),
+            })
+        };
+        let mut reservations = amounts(
+            service.cpu.map(Range::request),
+            service.memory.map(Range::request),
+        );
+        // Containers share the GPUs that they see, so the count is a limit.
+        let gpus = service
+            .gpu
+            .map(|gpu| gpu.limit().unwrap_or(gpu.request()).ceil() as u64)
+            .filter(|count| *count > 0);
+        reservations["devices"] =
+            json!([gpus.map(|count| json!({ "driver": "nvidia", "count": count, "capabilities": ["gpu"] }))]);
+        json!({ "reservations": reservations, "limits": amounts(service.cpu.and_then(Range::limit), service.memory.and_then(Range::limit)) })
+    }
+}

@@ -1,0 +1,194 @@
+//! The pod of a workload.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use super::certificates::{FILES, secret};
+use super::workload::{CERTS, CONFIG, Deployment, PORT, TOOLS, USER, Workload};
+use super::yaml::literal;
+use crate::placement::service::{Bytes, Program, Range};
+
+/// The config map with the fleet's name.
+pub(super) const NAMES: &str = "fleet-config";
+/// The config map with the settings file and the site file.
+pub(super) const SETTINGS: &str = "fleet-settings";
+/// The priority class of safety-critical services.
+pub(super) const CRITICAL: &str = "fleet-critical";
+/// Where each robot keeps its certificate.
+pub(super) const ROBOT_CERTS: &str = "/etc/fleet/certs";
+
+pub(super) fn labels(workload: &Workload) -> Value {
+    json!({ "app.kubernetes.io/name": workload.name })
+}
+
+pub(super) fn on_machines<'a>(machines: impl IntoIterator<Item = &'a String>) -> Value {
+    let machines: BTreeSet<_> = machines.into_iter().collect();
+    json!({ "matchExpressions": [{ "key": "fleet-core/machine", "operator": "In", "values": machines }] })
+}
+
+pub(super) fn template(deployment: &Deployment<'_>, workload: &Workload) -> Value {
+    let service = &workload.service;
+    let devices = service.devices.iter().enumerate();
+    let devices = devices.map(|(k, path)| json!({ "name": format!("device-{k}"), "hostPath": { "path": path, "type": "CharDevice" } }));
+    let settings = service
+        .program
+        .map(|_| json!({ "name": SETTINGS, "configMap": { "name": SETTINGS } }));
+    // Parameters like net.core.rmem_max belong to the host, so the pod's own `sysctls` cannot set them.
+    let sysctl = workload.sysctl().map(|command| json!({ "name": "sysctl", "image": TOOLS, "command": command, "securityContext": { "privileged": true } }));
+    // A robot that is out of reach keeps its pods.
+    let tolerations = ["unreachable", "not-ready"]
+        .map(|taint| json!({ "key": format!("node.kubernetes.io/{taint}"), "operator": "Exists" }));
+    json!({
+        "metadata": {
+            "labels": labels(workload),
+            "annotations": {
+                "fleet-core/gpu-request": service.gpu.map(|gpu| gpu.request().to_string()),
+                "fleet-core/gpu-limit": service.gpu.and_then(Range::limit).map(|limit| limit.to_string()),
+            },
+        },
+        "spec": {
+            "containers": [container(deployment, workload)],
+            "initContainers": [sysctl],
+            "hostNetwork": sysctl.is_some().then_some(true),
+            "dnsPolicy": sysctl.is_some().then_some("ClusterFirstWithHostNet"),
+            "volumes": devices.chain(settings).collect::<Value>(),
+            "affinity": affinity(workload),
+            "tolerations": service.replicas.is_none().then_some(tolerations),
+            "priorityClassName": workload.is_critical.then_some(CRITICAL),
+            "securityContext": service.program.map(|_| json!({
+                "runAsUser": USER, "runAsGroup": USER, "fsGroup": USER, "fsGroupChangePolicy": "OnRootMismatch",
+            })),
+            "restartPolicy": "Always",
+            "terminationGracePeriodSeconds": deployment.grace,
+            "enableServiceLinks": false,
+            "automountServiceAccountToken": false,
+        },
+    })
+}
+
+fn affinity(workload: &Workload) -> Value {
+    let allowed = on_machines(workload.machines.iter().chain(&workload.spares));
+    let planned = json!({ "weight": 100, "preference": on_machines(&workload.machines) });
+    let apart = json!({ "labelSelector": { "matchLabels": labels(workload) }, "topologyKey": "kubernetes.io/hostname" });
+    json!({
+        "nodeAffinity": {
+            "requiredDuringSchedulingIgnoredDuringExecution": { "nodeSelectorTerms": [allowed] },
+            "preferredDuringSchedulingIgnoredDuringExecution": [(!workload.spares.is_empty()).then_some(planned)],
+        },
+        "podAntiAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": [apart] },
+    })
+}
+
+fn container(deployment: &Deployment<'_>, workload: &Workload) -> Value {
+    let service = &workload.service;
+    let volumes = service
+        .volumes
+        .iter()
+        .map(|(name, volume)| mount(name, &volume.path, volume.read_only));
+    let devices = service
+        .devices
+        .iter()
+        .enumerate()
+        .map(|(k, path)| mount(&format!("device-{k}"), path, false));
+    let settings = service.program.map(|_| mount(SETTINGS, CONFIG, true));
+    let probe = |path: &str, failures: u32| {
+        let get = json!({ "path": path, "port": service.health_port? });
+        Some(json!({ "httpGet": get, "periodSeconds": 5, "timeoutSeconds": 3, "failureThreshold": failures }))
+    };
+    json!({
+        "name": workload.name,
+        "image": service.image,
+        "command": service.command.iter().map(|word| literal(word)).collect::<Value>(),
+        "env": environment(deployment, workload, false),
+        "resources": resources(deployment, workload),
+        "volumeMounts": volumes.chain(devices).chain(settings).collect::<Value>(),
+        "startupProbe": probe("/healthz", 60),
+        "livenessProbe": probe("/healthz", 3),
+        "readinessProbe": probe("/readyz", 2),
+        "securityContext": {
+            // Only a privileged container may open a device of the host.
+            "privileged": !service.devices.is_empty(),
+            "capabilities": { "add": service.capabilities, "drop": [service.program.map(|_| "ALL")] },
+        },
+    })
+}
+
+fn mount(name: &str, path: &str, read_only: bool) -> Value {
+    json!({ "name": name, "mountPath": path, "readOnly": read_only })
+}
+
+fn environment(deployment: &Deployment<'_>, workload: &Workload, tls: bool) -> Vec<Value> {
+    let fleet = workload.service.program.map(|_| {
+        (
+            "FLEET_ID",
+            json!({ "configMapKeyRef": { "name": NAMES, "key": "FLEET_ID" } }),
+        )
+    });
+    let id = workload
+        .id_variable()
+        .map(|name| (name, json!({ "fieldRef": { "fieldPath": "metadata.name" } })));
+    let values = deployment.environment(workload, tls, |peer| format!("{}:{PORT}", peer.in_cluster()));
+    let names = fleet
+        .into_iter()
+        .chain(id)
+        .filter(|(name, _)| !values.contains_key(*name));
+    let names = names.map(|(name, source)| json!({ "name": name, "valueFrom": source }));
+    names
+        .chain(
+            values
+                .iter()
+                .map(|(name, value)| json!({ "name": name, "value": literal(value) })),
+        )
+        .collect()
+}
+
+fn resources(deployment: &Deployment<'_>, workload: &Workload) -> Value {
+    let (service, options) = (&workload.service, deployment.options);
+    // Kubernetes wants a whole number of devices, with the limit equal to the request. Rounding down keeps the sum within
+    // the machine.
+    let gpus = service.gpu.map(Range::request).filter(|gpus| *gpus > 0.0);
+    let slices = gpus.map(|gpus| {
+        ((gpus * f64::from(options.gpu_slices.get()) + 1e-6) as u64)
+            .max(1)
+            .to_string()
+    });
+    let amounts = |cpu: Option<f64>, memory: Option<Bytes>| {
+        json!({
+            "cpu": cpu.map(|cores| cores.to_string()), "memory": memory.map(Bytes::quantity), &options.gpu_resource: slices,
+        })
+    };
+    json!({
+        "requests": amounts(service.cpu.map(Range::request), service.memory.map(Range::request)),
+        "limits": amounts(service.cpu.and_then(Range::limit), service.memory.and_then(Range::limit)),
+    })
+}
+
+/// What certificates add to the template.
+pub(super) fn tls_patch(deployment: &Deployment<'_>, workload: &Workload) -> Value {
+    let (mut mount, mut volume) = (
+        mount("fleet-certs", CERTS, true),
+        json!({ "name": "fleet-certs" }),
+    );
+    match workload.service.program {
+        // Replicas share their template, so a secret would bring the keys of all robots to each robot.
+        Some(Program::Robot) => volume["hostPath"] = json!({ "path": ROBOT_CERTS, "type": "Directory" }),
+        Some(Program::Orchestrator) => {
+            let sources = workload.replicas().map(|(name, _)| {
+                let items = FILES.map(|file| json!({ "key": file, "path": format!("{name}/{file}") }));
+                json!({ "secret": { "name": secret(&name), "items": items } })
+            });
+            volume["projected"] = json!({ "sources": sources.collect::<Value>(), "defaultMode": 0o440 });
+            mount["subPathExpr"] = json!("$(ORCHESTRATOR_ID)");
+        }
+        _ => {
+            volume["secret"] = json!({ "secretName": workload.holder(&workload.name).map(|name| secret(&name)), "defaultMode": 0o440 })
+        }
+    }
+    let (plain, mut env) = (
+        environment(deployment, workload, false),
+        environment(deployment, workload, true),
+    );
+    env.retain(|variable| !plain.contains(variable));
+    json!({ "spec": { "containers": [{ "name": workload.name, "env": env, "volumeMounts": [mount] }], "volumes": [volume] } })
+}
