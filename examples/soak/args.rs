@@ -68,7 +68,7 @@ pub(crate) struct Args {
     /// Storm this part of the library in place of the tasks. The seed then chooses the fleet.
     #[arg(long, value_enum, value_name = "PART", help_heading = "Storm", conflicts_with_all = [
         "scale", "robots", "witnesses", "tasks", "teams", "among_robots", "strategy", "plan_based", "invited",
-        "broken_assumptions", "leave_out", "trace",
+        "broken_assumptions", "leave_out", "trace", "resources",
     ])]
     pub(crate) of: Option<crate::subject::Subject>,
 
@@ -103,6 +103,10 @@ pub(crate) struct Args {
     /// Let a coordinator give tasks by a plan for all, and not to the lowest bidder.
     #[arg(long, help_heading = "Storm")]
     pub(crate) plan_based: bool,
+
+    /// Add bays, doors, lifts, zones, docks and chargers that the robots must share.
+    #[arg(long, help_heading = "Storm")]
+    pub(crate) resources: bool,
 
     /// Robots that are asked for one task. A larger fleet of robots that choose for themselves gets shortlists
     /// [default: 64].
@@ -287,6 +291,9 @@ impl Args {
         }
         if self.among_robots {
             command += " --among-robots";
+        }
+        if self.resources {
+            command += " --resources";
         }
         if self.plan_based {
             command += " --plan-based";

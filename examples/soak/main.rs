@@ -79,6 +79,7 @@ impl Soak<'_> {
             scale: self.args.scale(),
             scheduling: self.args.scheduling(),
             invited: self.args.invited,
+            resources: self.args.resources,
             astray: self.args.broken_assumptions,
             from,
             count,
@@ -142,6 +143,11 @@ impl Soak<'_> {
         if let Some(seed) = self.args.seed.filter(|_| self.args.trace) {
             tally.add(outcome(seed, &plan.storm(seed), &mut Trace));
             return tally;
+        }
+        if plan.resources {
+            tally
+                .coverage
+                .extend(fleet_core::sim::trial::COVERED_RESOURCES.map(|name| (name, Default::default())));
         }
         let progress = Progress::new(self.shows(), plan.count, "seeds");
         plan.run(self.stop, |outcome| {
@@ -223,6 +229,7 @@ impl Soak<'_> {
             strategy: plan.scale.strategy,
             plan_based: self.args.plan_based,
             invited: plan.invited,
+            resources: plan.resources,
             broken_assumptions: plan.astray,
             plant: plan.plant.map(|bug| bug.name()),
             from: plan.from,

@@ -4,7 +4,12 @@ use fleet_core::planted::Bug;
 
 /// The mistake of this name.
 pub(crate) fn parse(name: &str) -> Result<Bug, String> {
-    let all = || Bug::ALL.into_iter().chain(Bug::OF_SETTINGS);
+    let all = || {
+        Bug::ALL
+            .into_iter()
+            .chain(Bug::OF_SETTINGS)
+            .chain(Bug::OF_RESOURCES)
+    };
     let found = all().find(|bug| bug.name() == name);
     found.ok_or_else(|| {
         let names: Vec<&str> = all().map(Bug::name).collect();

@@ -38,6 +38,7 @@ pub(crate) struct Plan<'a> {
     pub(crate) of: Option<Subject>,
     pub(crate) scale: Scale,
     pub(crate) scheduling: Scheduling,
+    pub(crate) resources: bool,
     /// `limits.invited`, if it is not the default.
     pub(crate) invited: Option<u64>,
     /// Whether what is assumed of nodes is broken.
@@ -54,6 +55,9 @@ impl Plan<'_> {
     pub(crate) fn storm(&self, seed: u64) -> Astray {
         let mut storm = Storm::draw(seed, self.scale);
         storm.config.scheduling = self.scheduling;
+        if self.resources {
+            storm = storm.with_resources();
+        }
         if let Some(invited) = self.invited {
             storm.config.limits.invited = invited as usize;
         }

@@ -62,6 +62,8 @@ pub(crate) struct Summary {
     pub(crate) of: Option<String>,
     pub(crate) strategy: Strategy,
     pub(crate) plan_based: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) resources: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) invited: Option<u64>,
     pub(crate) broken_assumptions: bool,

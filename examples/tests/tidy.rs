@@ -26,6 +26,7 @@ const LAYERS: &[&[&str]] = &[
     &["bid", "bundle", "waiting"],
     &["message", "wire", "transport", "journal"],
     &["schedule", "urgency", "travel", "bandwidth"],
+    &["resource"],
     &["allocate", "ledger"],
     &["config", "pattern", "agreement", "placement"],
     &["output", "context", "membership", "store", "settings"],
@@ -85,7 +86,7 @@ fn the_core_has_no_clock_and_no_hidden_order() {
 
 /// Methods of `Node` that need no recording: only robots use them, they call a method that records, or they are no input.
 const NOT_RECORDED: &str =
-    "moved charged report take_tasks newcomer restrict change_settings miss turn with_scheme";
+    "moved next_move charged report take_tasks newcomer restrict change_settings miss turn with_scheme";
 
 #[test]
 fn every_input_of_a_coordinator_is_recorded() {

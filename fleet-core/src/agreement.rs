@@ -93,7 +93,17 @@ const SHARED: &[Shared] = &[
     shared!(charge_below, false),
     shared!(charge_to, false),
     shared!(abilities, false),
+    shared!(resources, true, |config| match config.resources.len() {
+        0 => "none".to_string(),
+        count => format!(
+            "{count} with the hash {:016x}",
+            crate::ledger::fingerprint(&encode(&config.resources))
+        ),
+    }),
 ];
+
+/// A node without resources does not tell this key and value, just like a build that knows no resources.
+const NO_RESOURCES: (&str, &[u8]) = ("resources", &[0]);
 
 /// Times are added up: whatever another node says, that must have a result.
 const LONGEST: Duration = Duration::from_secs(1 << 40);
@@ -121,7 +131,8 @@ pub(crate) fn settings(config: &Config) -> Vec<Setting> {
         key: shared.key.to_string(),
         value: (shared.read)(config),
     };
-    SHARED.iter().map(setting).collect()
+    let is_told = |setting: &Setting| (setting.key.as_str(), setting.value.as_slice()) != NO_RESOURCES;
+    SHARED.iter().map(setting).filter(is_told).collect()
 }
 
 /// The key under which a node tells the hash of its map.
@@ -157,7 +168,8 @@ pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Diff
 /// What `theirs` says under `key`, if this version knows it.
 fn told<'a>(shared: &Shared, theirs: &'a [Setting]) -> Option<&'a [u8]> {
     let setting = theirs.iter().find(|setting| setting.key == shared.key);
-    setting.map(|setting| setting.value.as_slice())
+    let untold = (shared.key == NO_RESOURCES.0 && !theirs.is_empty()).then_some(NO_RESOURCES.1);
+    setting.map(|setting| setting.value.as_slice()).or(untold)
 }
 
 /// The settings in which another witness must not differ from `config`, and does. While the set of witnesses is being

@@ -161,6 +161,9 @@ pub struct Config {
     pub abilities: Option<Abilities>,
     /// How much this node keeps, sends and does at a time.
     pub limits: Limits,
+    /// The bays, doors, lifts, zones, docks and chargers that robots take turns at. None by default. With any, each
+    /// robot's program must ask [`Node::next_move`](crate::Node::next_move).
+    pub resources: Vec<crate::resource::Resource>,
 }
 
 /// How the coordinator awards tasks to robots under [`Strategy::Centralized`].
@@ -298,6 +301,7 @@ impl Config {
             attempts: 3,
             refuges: Vec::new(),
             chargers: Vec::new(),
+            resources: Vec::new(),
             charge_below: OrderedFloat(0.25),
             charge_to: OrderedFloat(0.9),
             bandwidth: Bandwidth::default(),
@@ -335,6 +339,7 @@ impl Config {
             ));
         }
         self.check_witnesses()?;
+        crate::resource::check(&self.resources)?;
         in_range("room", self.room.0, 1.0, 1e6)?;
         in_range("charge_below", self.charge_below.0, 0.0, 1.0)?;
         in_range("charge_to", self.charge_to.0, self.charge_below.0, 1.0)?;

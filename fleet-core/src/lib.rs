@@ -119,6 +119,7 @@ mod quorum;
 mod record;
 pub mod recurring;
 mod regime;
+pub mod resource;
 mod robot;
 pub mod schedule;
 pub mod settings;

@@ -230,6 +230,13 @@ pub enum Event {
     /// The application must use these values from the [settings of the fleet](crate::settings) from now on. After a
     /// restart the node repeats the values in its journal.
     Parameters(Arc<crate::settings::Parameters>),
+    /// A request of this node for [resources](crate::resource) has changed.
+    Resource {
+        /// What the resources are for.
+        purpose: crate::resource::Purpose,
+        /// What has happened. [`Lost`](crate::resource::Change::Lost) stops the robot.
+        change: crate::resource::Change,
+    },
 }
 
 /// Why a node is kept out of the fleet.

@@ -46,6 +46,18 @@ pub enum Bug {
     NoDocumentCatchUp,
     /// A node takes the version of a document that arrives last, and not the newest.
     LateCopyWins,
+    /// A witness grants a slot of a resource although it has granted the slot to another robot.
+    TrustOffers,
+    /// A robot takes the grant of a single witness for a lease on a resource.
+    SlotWithoutMajority,
+    /// A witness that restarts takes all slots of resources for free.
+    ForgetSlots,
+    /// A witness grants a slot under an epoch that is not above those of its former holders.
+    StaleSlotEpoch,
+    /// A robot that needs another resource waits in the one that it holds.
+    HoldAndWait,
+    /// The leader offers resources in the order of the ids, not of the queue.
+    UnfairQueue,
 }
 
 impl Bug {
@@ -76,6 +88,16 @@ impl Bug {
         Bug::LateCopyWins,
     ];
 
+    /// The bugs that only a site with resources can have.
+    pub const OF_RESOURCES: [Bug; 6] = [
+        Bug::TrustOffers,
+        Bug::SlotWithoutMajority,
+        Bug::ForgetSlots,
+        Bug::StaleSlotEpoch,
+        Bug::HoldAndWait,
+        Bug::UnfairQueue,
+    ];
+
     /// Returns the name of the bug on the command line, such as `no-fencing`.
     pub const fn name(self) -> &'static str {
         match self {
@@ -83,6 +105,12 @@ impl Bug {
             Bug::NoDriftMargin => "no-drift-margin",
             Bug::EpochReuse => "epoch-reuse",
             Bug::NoFencing => "no-fencing",
+            Bug::TrustOffers => "trust-offers",
+            Bug::SlotWithoutMajority => "slot-without-majority",
+            Bug::ForgetSlots => "forget-slots",
+            Bug::StaleSlotEpoch => "stale-slot-epoch",
+            Bug::HoldAndWait => "hold-and-wait",
+            Bug::UnfairQueue => "unfair-queue",
             Bug::AwardOnce => "award-once",
             Bug::DoneOnce => "done-once",
             Bug::NoRestartGrace => "no-restart-grace",

@@ -220,6 +220,20 @@ impl Client {
         }
     }
 
+    /// Like [`seek`](Self::seek), for a question that [`Verb`] does not have.
+    pub(crate) fn seek_named(
+        &self,
+        verb: &str,
+        question: &Value,
+        best: impl Fn(&Value) -> bool,
+    ) -> Result<Value, AskError> {
+        self.seek_at(
+            &format!("fleet/{}/ask/{verb}/{}", self.fleet, self.caller),
+            question,
+            best,
+        )
+    }
+
     /// How the fleet is, as the orchestrator that leads says; if none does, any.
     ///
     /// # Errors

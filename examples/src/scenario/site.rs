@@ -106,4 +106,15 @@ impl Travel for Shifted {
                 .collect(),
         )
     }
+
+    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+        let mut paths = self
+            .travel
+            .paths(on_map(self.corner, from), on_map(self.corner, to))?;
+        paths
+            .iter_mut()
+            .flatten()
+            .for_each(|point| *point = on_floor(self.corner, *point));
+        Some(paths)
+    }
 }

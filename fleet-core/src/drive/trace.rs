@@ -98,6 +98,9 @@ impl<'a> Line<'a> {
             Event::Stop { task, why } => Line::debug("stop this task").task(*task).robot(me).detail(why),
             Event::Together(task) => Line::debug("the team is complete").task(*task).robot(me),
             Event::Charge { at } => Line::debug("go and charge").robot(me).detail(at),
+            Event::Resource { change, .. } => {
+                Line::debug("a request for resources has changed").detail(change)
+            }
             Event::Retreat { at } => Line::debug("go to a refuge").robot(me).detail(at),
             Event::PlanRequested(request) => {
                 Line::debug("a scheduler is to search this plan").detail(request)

@@ -75,6 +75,8 @@ pub enum Entry {
         /// What is new.
         change: super::DocumentChange,
     },
+    /// What a witness has granted of a resource. Only sites with resources write this.
+    Resource(crate::resource::Record),
 }
 
 /// Why bytes could not be read as an entry.

@@ -186,7 +186,11 @@ impl Witness {
             }
             Entry::Buried { task, state } => self.ledger.leave_tombstone(task, state, Time::ZERO),
             Entry::Forgotten(task) => self.ledger.forget(task),
-            Entry::Drain { .. } | Entry::Halt(_) | Entry::Started(_) | Entry::Document { .. } => {}
+            Entry::Drain { .. }
+            | Entry::Halt(_)
+            | Entry::Started(_)
+            | Entry::Document { .. }
+            | Entry::Resource(_) => {}
             Entry::Lost => self.recovery = Some(Recovery::default()),
             Entry::Regained => self.recovery = None,
         }

@@ -41,6 +41,7 @@ impl Node {
     pub fn joining(mut self, process: u64) -> Self {
         self.note(|| Input::Joining(process));
         self.gate = Gate::closed(process, false);
+        self.extensions.resources.set_process(process);
         self
     }
 
@@ -51,6 +52,7 @@ impl Node {
     #[must_use]
     pub fn newcomer(mut self, process: u64) -> Self {
         self.gate = Gate::closed(process, true);
+        self.extensions.resources.set_process(process);
         self
     }
 
@@ -384,6 +386,7 @@ impl Node {
             return;
         }
         self.gate.leave(now);
+        self.extensions.resources.leave(&mut self.out);
         let remembers = |coordinator: &Coordinator| !coordinator.is_blank();
         self.remembers = self.coordinator.as_ref().is_some_and(remembers);
         if let Some(agent) = &mut self.agent {

@@ -17,6 +17,7 @@ use crate::wire::{self, FrameError};
 /// The state of the optional parts.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Extensions {
+    pub(super) resources: super::resources::Resources,
     pub(super) store: Store,
     pub(super) settings: super::settings::LiveSettings,
 }
@@ -25,14 +26,19 @@ impl Extensions {
     /// Takes the entries of the optional parts out of a journal's `entries`.
     pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
         self.store.recover(entries);
+        self.resources.recover(entries);
     }
 
     pub(super) fn memory(&self) -> Vec<Entry> {
-        self.store.memory().collect()
+        self.store.memory().chain(self.resources.memory()).collect()
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        self.store.next_timeout()
+        self.store
+            .next_timeout()
+            .into_iter()
+            .chain(self.resources.next_timeout())
+            .min()
     }
 }
 
@@ -71,6 +77,9 @@ impl Parts<'_> {
         let limit = cx.config.limits.frame;
         match wire::extension(frame) {
             Some(store::KIND) => self.handle_store(from, wire::decode_extension(frame, limit)?, cx),
+            Some(crate::resource::KIND) => {
+                self.handle_resources(from, wire::decode_extension(frame, limit)?, cx)
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -83,6 +92,7 @@ impl Parts<'_> {
                 self.handle_extension(self.id, &frame, cx);
             }
         }
+        self.step_resources(is_admitted, cx);
         if !is_admitted {
             return;
         }

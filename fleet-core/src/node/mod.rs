@@ -13,6 +13,7 @@
 
 mod agent;
 mod calendar;
+mod change;
 mod documents;
 mod drops;
 mod enter;
@@ -27,6 +28,7 @@ mod recording;
 mod regime;
 mod register;
 mod replay;
+mod resources;
 mod scheduler;
 mod settings;
 mod traffic;
@@ -364,7 +366,8 @@ impl Node {
         }
         let agent = self.agent.as_ref().map(|agent| agent.next_timeout(&self.config));
         if self.gate.is_unsure() {
-            return agent.into_iter().chain(gate).min();
+            let leases = self.extensions.resources.next_of_requests();
+            return agent.into_iter().chain(gate).chain(leases).min();
         }
         let coordinator = self.coordinator.as_ref().and_then(Coordinator::next_timeout);
         let distributed = self.distributed.as_ref().map(Distributed::next_timeout);
@@ -380,55 +383,6 @@ impl Node {
     pub fn poll_output(&mut self) -> Option<Output> {
         self.next_within_budget()
             .inspect(|output| self.note_output(output))
-    }
-
-    /// Takes one step of a change of witnesses. Each change has two steps, and each step raises `edition` by one.
-    ///
-    /// 1. Call this on every node, with the present `witnesses` and the new ones as `successors`. Start the new
-    ///    witnesses with the settings of this step.
-    /// 2. When [`can_complete_change`](Self::can_complete_change) is true at every witness, old and new, call this on
-    ///    every node again. The new ones are the `witnesses` now, and `successors` is empty. Then shut down the old
-    ///    witnesses.
-    ///
-    /// A node that has missed a step is granted nothing until it has caught up.
-    ///
-    /// # Errors
-    /// If the step is not the next one, or comes too early. Nothing has changed then.
-    pub fn change_witnesses(
-        &mut self,
-        now: Time,
-        edition: u32,
-        witnesses: Vec<NodeId>,
-        successors: Vec<NodeId>,
-    ) -> Result<(), Invalid> {
-        self.note(|| Input::Witnesses(now, edition, witnesses.clone(), successors.clone()));
-        let mut config = self.config.clone();
-        config.follow(edition, witnesses, successors)?;
-        config.check()?;
-        let is_early = config.successors.is_empty() && !self.can_complete_change(now);
-        if let Some(coordinator) = &mut self.coordinator {
-            if is_early {
-                let problem = Problem::Other("cannot take over yet: not all of them are ready");
-                return Err(Invalid::new("successors", problem));
-            }
-            coordinator.change_quorum(config.quorum(), now);
-        }
-        if let Some(agent) = &mut self.agent {
-            agent.change_quorum(config.quorum());
-        }
-        self.config = config;
-        Ok(())
-    }
-
-    /// Returns whether this witness is ready for the second step of a [change of witnesses](Self::change_witnesses).
-    ///
-    /// It is ready when no lease can run that the old witnesses granted alone. Also, a majority of the new witnesses
-    /// must know everything that the old ones know. `false` if this node is no witness.
-    pub fn can_complete_change(&self, now: Time) -> bool {
-        self.coordinator
-            .as_ref()
-            .is_some_and(|coordinator| coordinator.can_complete_change(now))
-            && self.extensions.store.is_handed_over(&self.config)
     }
 
     /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it in the
@@ -496,6 +450,9 @@ impl Node {
         report: Report,
         travel: &mut dyn Travel,
     ) -> Result<(), ReportError> {
+        if report == Report::Begun && self.missing_at_stop(task, now).next().is_some() {
+            return Err(ReportError::NoResource);
+        }
         self.with(now, travel, |parts, cx| match &mut parts.agent {
             Some(agent) => agent.report(task, report, cx),
             None => Err(ReportError::NotOwned),
@@ -513,10 +470,13 @@ impl Node {
     /// Returns whether the robot may still act on `task` at `now`. Ask this before each step that cannot be undone.
     ///
     /// The answer is the epoch of the robot's ownership. `None` means that the robot must not act. Its lease has run
-    /// out, people have [halted](Self::halt) it, or the task is not its own. The answer is also right after the process
-    /// was asleep.
+    /// out, people have [halted](Self::halt) it, it [lacks a resource](Self::lacks_resource), or the task is not its
+    /// own. The answer is also right after the process was asleep.
     pub fn permit(&self, task: TaskId, now: Time) -> Option<Epoch> {
-        self.agent.as_ref()?.permit(task, now)
+        self.agent
+            .as_ref()?
+            .permit(task, now)
+            .filter(|_| !self.lacks_resource(task, now))
     }
 
     /// Makes the robot on this node take new tasks (`true`, as at the start), or none (`false`). It keeps the tasks

@@ -135,6 +135,9 @@ impl Replay {
             Input::Link(link) => _ = node.as_mut()?.follow_link(&link),
             Input::Scheduler(patience) => node.as_mut()?.use_scheduler(patience),
             Input::Plan(reply) => node.as_mut()?.handle_plan(*reply),
+            Input::Hold(now, robot, resource, span) => {
+                _ = node.as_mut()?.hold_for(now, robot, resource, span, travel)
+            }
             Input::Document(now, name, expected, value) => {
                 _ = node.as_mut()?.write_document(now, name, expected, value, travel)
             }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::happening::Doing;
 use crate::ids::TaskId;
 use crate::place::{Place, Point, Pose};
+use crate::resource::Move;
 use crate::robot::{Battery, Robot};
 use crate::task::Task;
 use crate::time::{Time, UtcTime};
@@ -31,6 +32,21 @@ pub(super) struct Body {
     frozen: Option<(Time, Doing, Time)>,
     /// Counts what it did, so that the end of something given up is not taken for the end of something else.
     pub(super) turn: u64,
+    /// Only at a site with resources, where the body asks its node before it drives.
+    guidance: Option<Guidance>,
+}
+
+/// How often a body that must wait asks again, if no grant wakes it.
+const ASK_AGAIN: Duration = Duration::from_secs(1);
+
+#[derive(Clone, Copy, Default, Debug)]
+struct Guidance {
+    goal: Option<(Place, Doing)>,
+    /// Where the present drive ends.
+    target: Option<Place>,
+    /// Whether the node has cleared the whole way to the goal.
+    is_clear: bool,
+    is_blocked: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -48,6 +64,8 @@ pub(super) enum Milestone {
     StopDone(TaskId),
     /// It has charged enough, or all.
     Charged,
+    /// It must ask its node how to go on.
+    Ask,
     /// Its battery is empty.
     Flat,
     /// Nothing to tell.
@@ -70,7 +88,65 @@ impl Body {
             until: Time::NEVER,
             frozen: None,
             turn: 0,
+            guidance: None,
         }
+    }
+
+    /// Makes the body ask before it drives, if the site has resources.
+    pub(super) fn at_site(mut self, config: &crate::config::Config) -> Self {
+        if !config.resources.is_empty() {
+            (self.guidance, self.until) = (Some(Guidance::default()), Time::ZERO);
+        }
+        self
+    }
+
+    pub(super) fn goal(&self) -> Option<Place> {
+        Some(self.guidance?.goal?.0)
+    }
+
+    /// Whether the body waits for a resource.
+    pub(super) fn is_blocked(&self) -> bool {
+        self.guidance.is_some_and(|guidance| guidance.is_blocked)
+    }
+
+    /// Makes a body that stands and has no clear way ask at once. Returns whether it does.
+    pub(super) fn ask_again(&mut self, now: Time) -> bool {
+        let stands = self
+            .guidance
+            .is_some_and(|guidance| !guidance.is_clear && guidance.target.is_none());
+        if stands {
+            self.become_(self.doing, now);
+        }
+        stands
+    }
+
+    /// Does what the node has answered. `false` if there is no way.
+    pub(super) fn follow(&mut self, answer: &Move, now: Time, travel: &mut dyn Travel) -> bool {
+        let goal = self.guidance.and_then(|guidance| guidance.goal);
+        let doing = goal.map_or(Doing::Retreating, |(_, doing)| doing);
+        let target = match answer {
+            Move::Direct => self.goal(),
+            Move::Via(place) => Some(*place),
+            Move::Wait | Move::Forbidden(_) => None,
+        };
+        let target = target.filter(|to| self.set_out(*to, doing, now, travel));
+        let is_clear = *answer == Move::Direct && target == self.goal();
+        let is_blocked = target.is_none() && !is_clear;
+        self.guidance = Some(Guidance {
+            goal,
+            target,
+            is_clear,
+            is_blocked,
+        });
+        if target.is_none() {
+            let standing = match doing {
+                Doing::Travelling(task) => Doing::Waiting(task),
+                Doing::ToCharger => doing,
+                _ => Doing::Idle,
+            };
+            self.become_(standing, if is_clear { Time::NEVER } else { now + ASK_AGAIN });
+        }
+        !is_blocked || *answer == Move::Wait
     }
 
     /// Its process stands still: its watchdog stops the body where it is.
@@ -214,7 +290,8 @@ impl Body {
         self.frozen = None;
         self.route.clear();
         self.job = None;
-        self.become_(Doing::Idle, Time::NEVER);
+        self.guidance = self.guidance.map(|_| Guidance::default());
+        self.become_(Doing::Idle, self.guidance.map_or(Time::NEVER, |_| now));
     }
 
     /// Stands still for good, or until it is repaired.
@@ -229,6 +306,18 @@ impl Body {
     }
 
     fn drive(&mut self, to: Place, doing: Doing, now: Time, travel: &mut dyn Travel) -> bool {
+        let Some(guidance) = &mut self.guidance else {
+            return self.set_out(to, doing, now, travel);
+        };
+        *guidance = Guidance {
+            goal: Some((to, doing)),
+            ..Guidance::default()
+        };
+        self.become_(doing, now);
+        true
+    }
+
+    fn set_out(&mut self, to: Place, doing: Doing, now: Time, travel: &mut dyn Travel) -> bool {
         let arrival = match travel.path(self.place, to) {
             Some(path) => {
                 self.route = timed(&path, now, self.speed);
@@ -254,6 +343,13 @@ impl Body {
         }
         if now < self.until {
             return Milestone::None;
+        }
+        if let Some(guidance) = &mut self.guidance {
+            self.place = guidance.target.take().unwrap_or(self.place);
+            if !guidance.is_clear {
+                self.arrive(now);
+                return Milestone::Ask;
+            }
         }
         match self.doing {
             Doing::Travelling(_) | Doing::Waiting(_) => self.at_stop(now, utc),

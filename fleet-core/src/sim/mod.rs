@@ -22,6 +22,7 @@ mod mishap;
 mod network;
 mod parts;
 mod recording;
+mod resources;
 mod send;
 pub mod settings;
 mod setup;

@@ -316,6 +316,8 @@ impl Sim {
         let place = &mut self.slots[slot];
         if let Some(body) = &mut place.body {
             match body.task() {
+                // Without a resource the body waits on, or the timeout below stops it.
+                Some(task) if place.node.lacks_resource(task, shown) => body.thaw(now),
                 Some(task) if place.node.permit(task, shown).is_none() => body.halt(now),
                 _ => body.thaw(now),
             }

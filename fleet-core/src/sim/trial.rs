@@ -18,6 +18,7 @@ use crate::time::Time;
 
 pub(super) use super::parts::shrink_numbers;
 pub use super::parts::{parts, shrink, shrink_where, without};
+pub use super::resources::COVERED_RESOURCES;
 
 /// Counts how often each fault and event happened, in one or many runs. So you can see which faults never occurred.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -161,6 +162,7 @@ fn run(
     observer: &mut dyn Observer,
 ) -> Verdict {
     let mut watch = Watch {
+        resources: super::resources::Checks::new(storm),
         invariants,
         coverage: Coverage::default(),
         storm,
@@ -184,8 +186,7 @@ fn run(
             let _ = sim.set_topology(Topology::Full);
         }
         while !sim.is_over() && sim.step(until, &mut watch) {
-            watch.invariants.look(&sim);
-            if let Some(violation) = watch.invariants.violation().cloned() {
+            if let Some(violation) = watch.look(&sim) {
                 watch.count_slips(&sim);
                 return watch.verdict(Some(violation), sim.now());
             }
@@ -198,6 +199,7 @@ fn run(
 }
 
 struct Watch<'a> {
+    resources: Option<super::resources::Checks>,
     invariants: Invariants,
     coverage: Coverage,
     storm: &'a Storm,
@@ -205,6 +207,16 @@ struct Watch<'a> {
 }
 
 impl Watch<'_> {
+    fn look(&mut self, sim: &Sim) -> Option<Violation> {
+        self.invariants.look(sim);
+        self.resources.iter_mut().for_each(|checks| checks.look(sim));
+        let of_resources = self
+            .resources
+            .as_ref()
+            .and_then(|checks| checks.violation.as_ref());
+        self.invariants.violation().or(of_resources).cloned()
+    }
+
     fn verdict(self, violation: Option<Violation>, over: Time) -> Verdict {
         Verdict {
             violation,
@@ -309,6 +321,9 @@ impl Watch<'_> {
 impl Observer for Watch<'_> {
     fn process(&mut self, number: u32) {
         self.invariants.process(number);
+        self.resources
+            .iter_mut()
+            .for_each(|checks| checks.process = number);
         self.observer.process(number);
     }
 
@@ -350,6 +365,13 @@ impl Observer for Watch<'_> {
                 }
             }
             _ => {}
+        }
+        if let Some(name) = self
+            .resources
+            .as_mut()
+            .and_then(|checks| checks.observe(now, happening))
+        {
+            self.coverage.count(name, 1);
         }
         self.invariants.observe(now, happening);
         self.observer.observe(now, happening);

@@ -175,7 +175,7 @@ impl Sim {
             }
         }
         for robot in robots {
-            let body = Body::new(&robot, charging_time);
+            let body = Body::new(&robot, charging_time).at_site(&sim.config);
             let node = Node::robot(sim.config.clone(), robot, 1)?;
             sim.add(node, Some(body), &clocks);
         }
@@ -226,6 +226,7 @@ impl Sim {
         let clock = clocks.get(&id).copied().unwrap_or_default();
         self.slots.push(Slot::new(node, body, clock, journals));
         self.agenda.enter(Time::ZERO, SimEvent::Wake(slot));
+        self.plan_milestone(slot);
     }
 
     fn plan_arrivals(&mut self, arrivals: Arrivals) {
@@ -525,13 +526,14 @@ impl Sim {
                 self.show(slot, observer);
             }
             (Event::Task { task, phase, .. }, _) if phase.is_terminal() => self.ended(*task),
+            (Event::Resource { purpose, change }, _) => self.obey_resource(slot, purpose, change, observer),
             (Event::Accepted(task), _) => self.client.acknowledged(*task),
             (Event::Recalled { .. }, _) => self.submit_lost(slot),
             _ => {}
         }
     }
 
-    fn no_way(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
+    pub(super) fn no_way(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
         self.slots[slot]
             .body
             .as_mut()
@@ -556,15 +558,7 @@ impl Sim {
             route: body.route(),
         };
         self.tell(slot, &happening, observer);
-        if body.next() < Time::NEVER {
-            self.agenda.enter(
-                body.next(),
-                SimEvent::Body {
-                    robot: slot,
-                    turn: body.turn,
-                },
-            );
-        }
+        self.plan_milestone(slot);
     }
 
     fn milestone(&mut self, slot: usize, turn: u64, observer: &mut dyn Observer) {
@@ -588,6 +582,7 @@ impl Sim {
                 self.show(slot, observer);
                 self.with(slot, observer, |_, _, _| ());
             }
+            Milestone::Ask => self.guide(slot, observer),
             Milestone::Flat => self.go_down(slot, observer),
             Milestone::None => self.show(slot, observer),
         }

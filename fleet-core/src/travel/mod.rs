@@ -45,6 +45,12 @@ pub trait Travel {
     /// from point to point. Returns `None` if there is no way, or if only its length is known, as in a [`Matrix`].
     fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>>;
 
+    /// Returns the way as one [path](Self::path) for each level, with a ride in a lift between two of them. Maps with
+    /// levels implement this, so that robots find the [resources](crate::resource) on such a way.
+    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+        self.path(from, to).map(|path| alloc::vec![path])
+    }
+
     /// Tells the map that distances between `place` and many other places will be needed next. By default, does
     /// nothing.
     fn prepare(&mut self, _place: Place) {}

@@ -105,8 +105,28 @@ impl Asker {
         pages(phases, |question| self.seek(Verb::List, question, answers::leads))
     }
 
-    /// Asks in the time that is left, and keeps some of it to find out why nobody answers.
+    /// Like [`seek`](Self::seek), for a question that [`Verb`] does not have.
+    pub(super) fn seek_named(
+        &self,
+        verb: &str,
+        is_order: bool,
+        question: &Value,
+        best: impl Fn(&Value) -> bool,
+    ) -> Result<Value, Failure> {
+        self.within_named(verb, is_order, |client| client.seek_named(verb, question, best))
+    }
+
     fn within<T>(&self, verb: Verb, ask: impl FnOnce(&Client) -> Result<T, AskError>) -> Result<T, Failure> {
+        self.within_named(verb.name(), verb.is_order(), ask)
+    }
+
+    /// Asks in the time that is left, and keeps some of it to find out why nobody answers.
+    fn within_named<T>(
+        &self,
+        verb: &str,
+        is_order: bool,
+        ask: impl FnOnce(&Client) -> Result<T, AskError>,
+    ) -> Result<T, Failure> {
         let left = match self.end {
             Some(end) => end.saturating_duration_since(Instant::now()),
             None => self.client.within,
@@ -121,26 +141,26 @@ impl Asker {
         let others = OTHERS.min(left / 3);
         let mut client = self.client.clone();
         client.within = left - others;
-        if self.may_not(verb).is_some() {
+        if self.may_not(is_order).is_some() {
             client.within = client.within.min(REFUSED);
         }
         ask(&client).map_err(|error| match error {
-            AskError::Silence(_) => Failure::Silence(self.silence(verb, others)),
+            AskError::Silence(_) => Failure::Silence(self.silence(verb, is_order, others)),
             AskError::NotYet(wrong, _) => Failure::NotYet(wrong.to_string()),
             error => Failure::Refused(error.to_string()),
         })
     }
 
     /// Who the caller is, if the role of its certificate does not allow the question.
-    fn may_not(&self, verb: Verb) -> Option<&Identity> {
+    fn may_not(&self, is_order: bool) -> Option<&Identity> {
         let holder = self.holder.as_ref()?;
-        (verb.is_order() && holder.role() == Role::Observer).then_some(holder)
+        (is_order && holder.role() == Role::Observer).then_some(holder)
     }
 
     /// Why nobody answers, as far as that can be known.
-    fn silence(&self, verb: Verb, within: Duration) -> String {
-        if let Some(holder) = self.may_not(verb) {
-            let (verb, name) = (verb.name(), holder.id());
+    fn silence(&self, verb: &str, is_order: bool, within: Duration) -> String {
+        if let Some(holder) = self.may_not(is_order) {
+            let name = holder.id();
             return format!(
                 "not allowed: {name} is an observer, who may not {verb}: use the certificate of an operator"
             );

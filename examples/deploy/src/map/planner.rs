@@ -61,4 +61,9 @@ impl Travel for Planner {
         self.travel()
             .map_or_else(|| Euclidean.path(from, to), |travel| travel.path(from, to))
     }
+
+    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+        self.travel()
+            .map_or_else(|| Euclidean.paths(from, to), |travel| travel.paths(from, to))
+    }
 }

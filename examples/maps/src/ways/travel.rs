@@ -181,6 +181,17 @@ impl Travel for MapTravel {
         points.extend(legs.iter().map(|leg| leg.to));
         legs.iter().all(|leg| !leg.by_lift).then_some(points)
     }
+
+    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
+        let mut paths = vec![vec![self.map.point_of(from)?]];
+        for leg in self.map.route(from, to)? {
+            match leg.by_lift {
+                true => paths.push(vec![leg.to]),
+                false => paths.last_mut()?.push(leg.to),
+            }
+        }
+        Some(paths)
+    }
 }
 
 impl fmt::Debug for MapTravel {

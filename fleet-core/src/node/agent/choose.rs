@@ -69,6 +69,10 @@ impl Robot for Agent {
         self.robot.lacks(task.needs()).is_none() && !done && !self.has_fellow_of(task)
     }
 
+    fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
+        Agent::is_barred_from(self, task, cx)
+    }
+
     fn new_key(&mut self) -> u32 {
         Agent::new_key(self)
     }

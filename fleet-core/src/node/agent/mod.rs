@@ -6,6 +6,7 @@ mod lease;
 mod order;
 mod outlook;
 mod recall;
+mod resources;
 mod sale;
 mod team;
 mod work;
@@ -70,6 +71,8 @@ pub(crate) struct Agent {
     /// Whether it is to stand still.
     halt: Latest<bool>,
     charging: bool,
+    /// Whether its charger is a resource, which it must hold first.
+    shares_charger: bool,
     /// Where it waits, or goes to wait, since it lost a task because it was alone.
     refuge: Option<Place>,
     /// Why tasks that it chose itself were refused to it.
@@ -150,6 +153,7 @@ impl Agent {
             drain: Latest::default(),
             halt: Latest::default(),
             charging: false,
+            shares_charger: false,
             refuge: None,
             refusals: BTreeMap::new(),
             failed: Vec::new(),

@@ -142,6 +142,9 @@ impl Agent {
         if self.is_bound(task) {
             return Err(Decline::Team);
         }
+        if self.is_barred_from(task, cx) {
+            return Err(Decline::Unreachable);
+        }
         self.quote_in(&self.schedule, job.ok_or(Decline::Unreachable)?, cx)
     }
 

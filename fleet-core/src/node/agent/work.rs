@@ -65,6 +65,9 @@ pub enum ReportError {
     /// The reports are in the wrong order. Work at a stop must begin before it ends, and can begin only once.
     #[error("out of order: report that work began at a stop, then that it is done")]
     OutOfOrder,
+    /// The stop is in a resource that the robot does not hold. Follow [`Node::next_move`](crate::Node::next_move).
+    #[error("the stop is in a resource that the robot does not hold: ask for the next move first")]
+    NoResource,
 }
 
 impl Agent {
@@ -384,6 +387,10 @@ impl Agent {
         };
         let low = battery.level() < cx.config.charge_below.0;
         if !(low || self.hungry) || battery.level() >= cx.config.charge_to.0 {
+            return;
+        }
+        if self.chargers_to_ask_for(cx).is_some() {
+            (self.charging, self.hungry, self.refuge) = (true, false, None);
             return;
         }
         let here = self.robot.pose().place;

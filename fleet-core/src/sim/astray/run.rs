@@ -90,7 +90,8 @@ impl Sim {
         let (first, second) = (self.index[&node], self.slots.len());
         let robots = &astray.storm.robots;
         let robot = robots.iter().find(|robot| robot.id().node() == node);
-        let body = robot.map(|robot| Body::new(robot, astray.storm.setup().charging_time));
+        let body =
+            robot.map(|robot| Body::new(robot, astray.storm.setup().charging_time).at_site(&self.config));
         let is_witness = self.config.is_witness(node);
         // A robot's second process is on a machine of its own, with a link of its own. Of two of a witness others hear both.
         let machine = match is_witness {

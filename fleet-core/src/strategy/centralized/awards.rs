@@ -167,6 +167,11 @@ impl Awards {
         if let Some(offer) = self.take_offer(from, task, epoch, fleet) {
             let awarded = self.explain(task, epoch, offer, fleet, cx.now.time);
             self.lots.withdraw(offer.lot, fleet);
+            if !cx.config.resources.is_empty()
+                && let Some(row) = fleet.tasks.get_mut(task)
+            {
+                row.note_no_way(&awarded);
+            }
             cx.out.event(Event::Awarded(Box::new(awarded)));
             let at = cx.now.time;
             let start = (from, fleet.boot_of(from));

@@ -328,12 +328,17 @@ impl Planner {
         let robots = robots.collect();
         let tasks = work.held.keys().chain(open).filter_map(|task| {
             let record = fleet.record(*task)?;
+            let mut barred = fleet.barred(*task, cx.now.time);
+            // For an open task all robots are asked again: they may have moved.
+            if !cx.config.resources.is_empty() && work.held.contains_key(task) {
+                barred.extend(fleet.tasks.get(*task).into_iter().flat_map(|row| &row.no_way));
+            }
             Some(TaskInPlan {
                 task: record.task.clone(),
                 standing: cx.scheme.standing(&record.task, record.submitted, cx.now.utc),
                 bound: fleet.is_bound(*task),
                 holder: work.held.get(task).map(|holder| holder.robot),
-                barred: fleet.barred(*task, cx.now.time),
+                barred,
             })
         });
         let is_mended = !self.is_draft() && work.len() > GROUP;

@@ -93,6 +93,8 @@ pub(super) struct Row {
     pub(super) by_bids: bool,
     /// Robots that failed at it, and until when others are to have it.
     failed: BTreeMap<RobotId, Time>,
+    /// At a site with resources: robots that said they have no way to the task. The map alone does not show that.
+    pub(super) no_way: alloc::collections::BTreeSet<RobotId>,
 }
 
 /// Who owned a task, and why that has ended.
@@ -132,6 +134,7 @@ impl Row {
             replanned: false,
             by_bids: false,
             failed: BTreeMap::new(),
+            no_way: alloc::collections::BTreeSet::new(),
         }
     }
 
@@ -249,6 +252,16 @@ impl Row {
         if let Stage::Owned(robot, epoch) = self.stage {
             (self.stage, self.lapsed) = (Stage::Idle, Some((robot, epoch)));
         }
+    }
+
+    /// Keeps the plan from moving the task to robots that may not use a resource on the way.
+    pub(super) fn note_no_way(&mut self, awarded: &crate::output::Awarded) {
+        let closed = awarded
+            .declined
+            .iter()
+            .filter(|(_, why)| *why == crate::bid::Decline::Unreachable);
+        self.no_way.extend(closed.map(|(robot, _)| *robot));
+        self.no_way.remove(&awarded.robot);
     }
 }
 

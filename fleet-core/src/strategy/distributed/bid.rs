@@ -45,6 +45,8 @@ pub(crate) trait Robot {
     fn room(&self, now: UtcTime, config: &Config) -> (usize, bool);
     /// Whether it is able to do the task, and has not done it already.
     fn may_do(&self, task: &Task) -> bool;
+    /// Whether the task leads through a resource that the robot may not use.
+    fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool;
     /// A number for a task that may come into its plan.
     fn new_key(&mut self) -> u32;
     /// Takes a task that it chose, and claims it; `false` if it does not fit any more.
@@ -271,6 +273,7 @@ impl Distributed {
         let may =
             |task: &Task| robot.may_do(task) && !(self.bidding.only_now && task.is_for_later(cx.now.utc));
         let content = content.filter(|(content, _)| may(content));
+        let content = content.filter(|(content, _)| !robot.is_barred_from(content, cx));
         match content.filter(|(content, _)| self.is_left_to_it(content, cx)) {
             Some((content, submitted)) => {
                 let urgency = self.urgency_of_team(&content, cx);

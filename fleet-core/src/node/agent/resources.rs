@@ -1,0 +1,103 @@
+//! What resources mean for a robot's tasks and battery.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use ordered_float::OrderedFloat;
+
+use super::{Agent, Forfeit};
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::place::Place;
+use crate::resource::{Kind, Resource, Ways};
+use crate::task::{Priority, Task};
+
+impl Agent {
+    pub(crate) fn task_in_hand(&self) -> Option<&Task> {
+        Some(&self.held.get(&self.current.as_ref()?.task)?.task)
+    }
+
+    /// The stop that the robot drives to or works at, if `task` is the task in hand.
+    pub(crate) fn next_stop(&self, task: TaskId) -> Option<Place> {
+        self.current.as_ref().filter(|current| current.task == task)?;
+        let held = self.held.get(&task)?;
+        Some(
+            held.task
+                .stops()
+                .get(held.stops_done.unwrap_or(0) as usize)?
+                .place,
+        )
+    }
+
+    /// The body has stopped and forgotten its goal, because a lease on a resource is ending.
+    pub(crate) fn lose_resource(&mut self, cx: &mut Context<'_>) {
+        match self.current.as_ref().map(|current| current.task) {
+            Some(task) => {
+                let alone = self.task_in_hand().map(Task::alone);
+                self.forfeit(task, Forfeit::LeaseLost, cx);
+                alone.into_iter().for_each(|alone| self.be_alone(alone, cx));
+            }
+            None => self.retreat(cx),
+        }
+        if !self.shares_charger {
+            self.hungry |= core::mem::take(&mut self.charging);
+        }
+        self.steer(cx);
+    }
+
+    /// Whether the ways of `task` lead through a resource that this robot may not use.
+    pub(crate) fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
+        self.is_barred(task.stops().iter().map(|stop| stop.place), cx)
+    }
+
+    fn is_barred(&self, stops: impl Iterator<Item = Place>, cx: &mut Context<'_>) -> bool {
+        let (resources, here) = (&cx.config.resources, self.robot.pose().place);
+        let is_closed = |resource: &Resource| !resource.admits(&self.robot) && resource.kind != Kind::Charger;
+        if !resources.iter().any(is_closed) {
+            return false;
+        }
+        let places: Vec<Place> = core::iter::once(here).chain(stops).collect();
+        let mut ways = Ways::new(resources, &places[1..], cx.travel);
+        let mut needs = places.windows(2).flat_map(|leg| ways.between(leg[0], leg[1]));
+        needs.any(|k| is_closed(&resources[k]))
+    }
+
+    /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.
+    pub(crate) const fn needs_charger(&self) -> bool {
+        self.charging && self.shares_charger
+    }
+
+    /// The chargers among the resources that this robot can use, the nearest first. If there is none, the robot stops
+    /// waiting for one.
+    pub(crate) fn chargers_to_ask_for(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
+        let (here, mut chargers) = (self.robot.pose().place, Vec::new());
+        for charger in cx
+            .config
+            .resources
+            .iter()
+            .filter(|resource| resource.kind == Kind::Charger)
+        {
+            if charger.admits(&self.robot)
+                && !self.is_barred(charger.stops.iter().copied(), cx)
+                && let Some(metres) = cx.travel.distance(here, charger.stops[0])
+            {
+                chargers.push((OrderedFloat(metres), charger.name.clone()));
+            }
+        }
+        chargers.sort();
+        self.shares_charger = !chargers.is_empty();
+        self.charging &= self.shares_charger;
+        self.shares_charger
+            .then(|| chargers.into_iter().map(|(_, name)| name).collect())
+    }
+
+    /// The emptier the battery, the more urgent.
+    pub(crate) fn charging_priority(&self, config: &Config) -> Priority {
+        match self.robot.battery().map_or(1.0, |battery| battery.level()) {
+            level if level < config.charge_below.0 / 2.0 => Priority::Critical,
+            level if level < config.charge_below.0 => Priority::High,
+            _ => Priority::Normal,
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! The requests for resources that a node has made.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::claim::{Claim, Outcome};
+use super::send;
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::output::{Event, Outbox};
+use crate::resource::{Answer, Change, Message, Need, Purpose, Ticket};
+use crate::task::Priority;
+use crate::time::Time;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Requests {
+    claims: BTreeMap<Purpose, Claim>,
+    releases: BTreeMap<Ticket, Release>,
+    /// Until when each watched robot needs each resource.
+    pub(super) watched: BTreeMap<(String, String), Time>,
+    pub(super) process: u64,
+    tickets: u64,
+    pub(super) next: Option<Time>,
+}
+
+/// A release, which is repeated until all witnesses have answered or their grants have ended anyway.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Release {
+    unanswered: Vec<NodeId>,
+    next: Time,
+    until: Time,
+}
+
+impl Requests {
+    pub(super) fn get(&self, purpose: &Purpose) -> Option<&Claim> {
+        self.claims.get(purpose)
+    }
+
+    /// Makes a request, in place of any other for this purpose.
+    pub(super) fn ask(
+        &mut self,
+        purpose: Purpose,
+        need: Need,
+        priority: Priority,
+        boot: u32,
+        cx: &mut Context<'_>,
+    ) {
+        self.release(&purpose, cx);
+        tell(&purpose, Change::Waiting(need.names().to_vec()), cx.out);
+        let claim = Claim::new(self.ticket(boot), need, priority, cx.now.time);
+        self.claims.insert(purpose, claim);
+        self.next = Some(cx.now.time);
+    }
+
+    const fn ticket(&mut self, boot: u32) -> Ticket {
+        self.tickets += 1;
+        Ticket {
+            process: self.process,
+            boot,
+            number: self.tickets,
+        }
+    }
+
+    pub(super) fn release(&mut self, purpose: &Purpose, cx: &mut Context<'_>) {
+        if let Some(claim) = self.claims.remove(purpose) {
+            tell(purpose, Change::Released, cx.out);
+            self.release_ticket(claim.ticket(), cx);
+        }
+    }
+
+    fn release_ticket(&mut self, ticket: Ticket, cx: &Context<'_>) {
+        let release = Release {
+            unanswered: cx.config.quorum().all().to_vec(),
+            next: cx.now.time,
+            until: cx.now.time + cx.config.lease.guard(),
+        };
+        self.releases.insert(ticket, release);
+        self.next = Some(cx.now.time);
+    }
+
+    /// Drops all requests without a release: the robot may need the rest of its leases to stop.
+    pub(super) fn abandon(&mut self, out: &mut Outbox) {
+        for (purpose, claim) in core::mem::take(&mut self.claims) {
+            tell(
+                &purpose,
+                claim.grant().map_or(Change::Released, |_| Change::Lost),
+                out,
+            );
+        }
+        self.releases.clear();
+        self.watched.clear();
+        self.next = None;
+    }
+
+    pub(super) fn hear(&mut self, from: NodeId, ticket: Ticket, answer: Answer, cx: &mut Context<'_>) {
+        if let Some(release) = self
+            .releases
+            .get_mut(&ticket)
+            .filter(|_| answer == Answer::Released)
+        {
+            release.unanswered.retain(|witness| *witness != from);
+        } else if let Some((purpose, claim)) =
+            self.claims.iter_mut().find(|(_, claim)| claim.ticket() == ticket)
+            && let Some(grant) = claim.hear(from, answer, cx.now.time, cx.config)
+        {
+            tell(purpose, Change::Granted(grant.clone()), cx.out);
+        }
+        self.next = Some(cx.now.time);
+    }
+
+    fn is_due(&self, now: Time) -> bool {
+        self.next.is_some_and(|next| next <= now)
+    }
+
+    /// Ends the leases that are running out. Returns whether the node's own robot has lost one.
+    pub(super) fn expire(&mut self, cx: &mut Context<'_>) -> bool {
+        let (now, mut must_stop) = (cx.now.time, false);
+        if self.is_due(now) {
+            self.claims.retain(|purpose, claim| {
+                let is_lost = matches!(claim.next(now, cx.config), (at, Outcome::Lost) if at <= now);
+                if is_lost {
+                    tell(purpose, Change::Lost, cx.out);
+                    must_stop |= watched(purpose).is_none();
+                }
+                !is_lost
+            });
+        }
+        must_stop
+    }
+
+    /// Sends what is due. Without `may_send` the messages are dropped, as if the network had lost them.
+    pub(super) fn step(&mut self, boot: u32, may_send: bool, cx: &mut Context<'_>) {
+        let now = cx.now.time;
+        if !self.is_due(now) {
+            return;
+        }
+        self.follow_watched(boot, cx);
+        let requests = self.due_requests(boot, cx);
+        // Releases go first, so that a node does not queue behind itself.
+        for (to, message) in self
+            .due_releases(cx)
+            .into_iter()
+            .chain(requests)
+            .filter(|_| may_send)
+        {
+            send(to, &message, cx);
+        }
+        let claims = self.claims.values().map(|claim| claim.next(now, cx.config).0);
+        let releases = self.releases.values().map(|release| release.next);
+        self.next = claims.chain(releases).chain(self.watched.values().copied()).min();
+    }
+
+    fn follow_watched(&mut self, boot: u32, cx: &mut Context<'_>) {
+        for ((robot, resource), until) in self.watched.clone() {
+            let need = Need::All(alloc::vec![resource.clone()]);
+            let purpose = Purpose::Watched { robot, resource };
+            if until <= cx.now.time {
+                self.release(&purpose, cx);
+            } else if !self.claims.contains_key(&purpose) {
+                self.ask(purpose, need, Priority::Critical, boot, cx);
+            }
+        }
+        self.watched.retain(|_, until| *until > cx.now.time);
+    }
+
+    fn due_requests(&mut self, boot: u32, cx: &Context<'_>) -> Vec<(NodeId, Message)> {
+        let (mut claims, mut messages) = (core::mem::take(&mut self.claims), Vec::new());
+        for (purpose, claim) in &mut claims {
+            let (at, outcome) = claim.next(cx.now.time, cx.config);
+            if at > cx.now.time {
+                continue;
+            }
+            if matches!(outcome, Outcome::Failed) {
+                self.release_ticket(claim.ticket(), cx);
+                claim.retry(self.ticket(boot));
+            }
+            let requests = claim.send(watched(purpose), cx.now.time, cx.config);
+            messages.extend(
+                requests
+                    .into_iter()
+                    .map(|(to, request)| (to, Message::Request(request))),
+            );
+        }
+        self.claims = claims;
+        messages
+    }
+
+    fn due_releases(&mut self, cx: &Context<'_>) -> Vec<(NodeId, Message)> {
+        let (now, mut messages) = (cx.now.time, Vec::new());
+        self.releases
+            .retain(|_, release| !release.unanswered.is_empty() && now < release.until);
+        for (ticket, release) in self
+            .releases
+            .iter_mut()
+            .filter(|(_, release)| release.next <= now)
+        {
+            release.next = now + cx.config.retry;
+            messages.extend(
+                release
+                    .unanswered
+                    .iter()
+                    .map(|to| (*to, Message::Release(*ticket))),
+            );
+        }
+        messages
+    }
+}
+
+const fn watched(purpose: &Purpose) -> Option<&String> {
+    match purpose {
+        Purpose::Watched { robot, .. } => Some(robot),
+        _ => None,
+    }
+}
+
+fn tell(purpose: &Purpose, change: Change, out: &mut Outbox) {
+    out.event(Event::Resource {
+        purpose: purpose.clone(),
+        change,
+    });
+}

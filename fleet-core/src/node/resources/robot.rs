@@ -1,0 +1,133 @@
+//! What a robot asks for: the resources on its way, and a charger.
+
+use super::Resources;
+use super::claim::Claim;
+use crate::context::Context;
+use crate::node::Parts;
+use crate::node::agent::Agent;
+use crate::output::Event;
+use crate::place::Place;
+use crate::resource::{self, Move, Need, Purpose, Situation};
+use crate::task::Priority;
+
+impl Parts<'_> {
+    pub(super) fn next_move(&mut self, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
+        if self.expire_requests(cx) {
+            return Move::Wait;
+        }
+        match self.agent.as_ref() {
+            Some(agent) if agent.is_halted() => Move::Wait,
+            Some(agent) => self.extensions.resources.next_move(agent, goal, cx),
+            None => Move::Direct,
+        }
+    }
+
+    pub(super) fn step_requests(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
+        self.expire_requests(cx);
+        let resources = &mut self.extensions.resources;
+        if let Some(agent) = self.agent.as_mut() {
+            resources.follow_battery(agent, cx);
+            resources.follow_halt(agent, cx);
+        }
+        resources.requests.step(self.boot, is_admitted, cx);
+    }
+
+    /// Returns whether the robot must stop.
+    fn expire_requests(&mut self, cx: &mut Context<'_>) -> bool {
+        let must_stop = self.extensions.resources.requests.expire(cx);
+        if let Some(agent) = self.agent.as_mut().filter(|_| must_stop) {
+            self.extensions.resources.sent_to_charger = false;
+            agent.lose_resource(cx);
+        }
+        must_stop
+    }
+}
+
+impl Resources {
+    fn next_move(&mut self, agent: &Agent, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
+        let (resources, here, task) = (
+            &cx.config.resources,
+            agent.robot().pose().place,
+            agent.task_in_hand(),
+        );
+        let claim = self.requests.get(&Purpose::Way);
+        let held = claim.and_then(Claim::grant);
+        let situation = Situation {
+            resources,
+            here,
+            goal,
+            task: task.map(|task| task.id()),
+            held,
+        };
+        let step = self.guide.step(&situation, cx.travel);
+        let Some(needs) = step.needs else {
+            return step.then;
+        };
+        let needs = needs.iter().map(|k| &resources[*k]);
+        let is_inside = needs.clone().any(|resource| resource.covers(here));
+        let is_early = task
+            .and_then(|task| task.release())
+            .is_some_and(|release| release > cx.now.utc);
+        // A robot may always leave a resource.
+        let closed = needs
+            .clone()
+            .find(|resource| !resource.admits(agent.robot()) && !resource.covers(here));
+        let without = match closed {
+            Some(resource) => Some(Move::Forbidden(resource.name.clone())),
+            None if needs.len() == 0 => Some(step.then),
+            None => (step.stays && is_early && !is_inside).then_some(Move::Wait),
+        };
+        if let Some(answer) = without {
+            self.requests.release(&Purpose::Way, cx);
+            return answer;
+        }
+        let need = Need::All(needs.map(|resource| resource.name.clone()).collect());
+        if held.is_some() || claim.is_none_or(|claim| *claim.need() != need) {
+            let priority = match task {
+                _ if is_inside => Priority::Critical,
+                Some(task) => task.priority(),
+                None => agent.charging_priority(cx.config),
+            };
+            self.requests.ask(Purpose::Way, need, priority, agent.boot(), cx);
+        }
+        Move::Wait
+    }
+
+    /// A robot gets its charger before it sets out, and keeps it until it has left the dock.
+    fn follow_battery(&mut self, agent: &mut Agent, cx: &mut Context<'_>) {
+        let claim = self.requests.get(&Purpose::Charging);
+        let slot = claim.and_then(Claim::grant).and_then(|grant| grant.slots.first());
+        let charger = slot.and_then(|slot| resource::find(&cx.config.resources, &slot.resource));
+        let was_sent = core::mem::replace(
+            &mut self.sent_to_charger,
+            agent.needs_charger() && charger.is_some(),
+        );
+        let here = agent.robot().pose().place;
+        match (agent.needs_charger(), charger) {
+            (true, Some(charger)) if !was_sent => cx.out.event(Event::Charge { at: charger.stops[0] }),
+            (true, None) if claim.is_none() => {
+                if let Some(chargers) = agent.chargers_to_ask_for(cx) {
+                    let priority = agent.charging_priority(cx.config);
+                    self.requests
+                        .ask(Purpose::Charging, Need::Any(chargers), priority, agent.boot(), cx);
+                }
+            }
+            (true, _) => {}
+            // A numbered site has no floor beside it to step to.
+            (false, Some(charger)) if here.point().is_some() && charger.covers(here) => {}
+            (false, _) => self.requests.release(&Purpose::Charging, cx),
+        }
+    }
+
+    /// A halted robot leaves the queue. It keeps what it holds, because it may stand in there.
+    fn follow_halt(&mut self, agent: &Agent, cx: &mut Context<'_>) {
+        if agent.is_halted()
+            && self
+                .requests
+                .get(&Purpose::Way)
+                .is_some_and(|claim| claim.grant().is_none())
+        {
+            self.requests.release(&Purpose::Way, cx);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! A witness answers requests for resources, and serves the queue while it leads.
+
+use super::send;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::ledger::Entry;
+use crate::resource::{
+    Answer, Floor, Message, Queue, Record, Request, Resource, Stage, Stored, Table, Usage,
+};
+use crate::strategy::Coordinator;
+use crate::time::Time;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Witness {
+    table: Table,
+    queue: Queue,
+    floor: Floor,
+    has_started: bool,
+    pub(super) next: Option<Time>,
+}
+
+impl Witness {
+    pub(super) fn recover(&mut self, stored: Stored) {
+        match stored {
+            Stored::Granted(slot, holder, epoch) => self.table.recover(slot, holder, epoch),
+            Stored::Floor { edition, epoch } => self.floor = Floor::new(edition, epoch),
+        }
+    }
+
+    pub(super) fn memory(&self) -> impl Iterator<Item = Stored> + '_ {
+        self.table
+            .memory()
+            .chain(self.floor.remembers().then(|| self.floor.stored()))
+    }
+
+    pub(super) fn usage<'a>(&self, resource: &'a Resource, now: Time) -> Usage<'a> {
+        self.queue.usage(resource, &self.table, now)
+    }
+
+    pub(super) fn knows_floor(&self, config: &Config) -> bool {
+        self.floor.is_known(config.edition, !config.successors.is_empty())
+    }
+
+    fn highest(&self) -> u64 {
+        self.table.highest().max(self.floor.epoch())
+    }
+
+    pub(super) fn handle(
+        &mut self,
+        from: NodeId,
+        message: Message,
+        coordinator: &Coordinator,
+        cx: &mut Context<'_>,
+    ) {
+        self.follow(coordinator, cx);
+        let until = cx.now.time + cx.config.lease.guard();
+        // A way and a charger for each robot.
+        let limit = cx.config.limits.robots.saturating_mul(2);
+        let (from_witness, is_asking) = (cx.config.is_witness(from), !self.knows_floor(cx.config));
+        match message {
+            Message::Request(request) if request.fits(&cx.config.resources) => {
+                let key = (from, request.ticket);
+                if !self.queue.note(key, &request, cx.now.time, until, limit) {
+                    return;
+                }
+                let answer = match coordinator.is_blank() {
+                    true => Answer::Heard,
+                    false => self.answer(from, &request, until, cx),
+                };
+                send(from, &Message::Answer(request.ticket, answer), cx);
+            }
+            Message::Release(ticket) => {
+                self.table.release((from, ticket));
+                self.queue.release((from, ticket), until, limit);
+                send(from, &Message::Answer(ticket, Answer::Released), cx);
+            }
+            Message::AskFloor { boot, remembers } if from_witness => {
+                if is_asking && !remembers {
+                    self.floor.hear(from, false, 0);
+                }
+                let (remembers, highest) = (self.floor.remembers(), self.highest());
+                send(
+                    from,
+                    &Message::Floor {
+                        boot,
+                        remembers,
+                        highest,
+                    },
+                    cx,
+                );
+            }
+            Message::Floor {
+                boot,
+                remembers,
+                highest,
+            } if from_witness && is_asking && boot == coordinator.witness().boot() => {
+                self.floor.hear(from, remembers, highest);
+            }
+            _ => {}
+        }
+    }
+
+    fn answer(&mut self, from: NodeId, request: &Request, until: Time, cx: &mut Context<'_>) -> Answer {
+        let key = (from, request.ticket);
+        match &request.stage {
+            Stage::Waiting(_) => self
+                .queue
+                .offer(key)
+                .cloned()
+                .map_or(Answer::Heard, Answer::Offer),
+            Stage::Claiming(_) if !self.knows_floor(cx.config) => Answer::Heard,
+            // A majority has checked the epoch of a holder already.
+            Stage::Claiming(grant) if self.table.is_stale(key, grant, self.floor.epoch()) => {
+                Answer::Stale(self.highest())
+            }
+            Stage::Claiming(grant) | Stage::Holding(grant) => {
+                let Some(stored) = self.table.grant(key, grant, cx.now.time, until) else {
+                    return Answer::Heard;
+                };
+                stored.into_iter().for_each(|stored| store(stored, cx));
+                Answer::Granted(request.sent)
+            }
+        }
+    }
+
+    /// The ledger of tasks knows whether the journal is whole, and waits until forgotten leases have ended.
+    fn follow(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
+        if !core::mem::replace(&mut self.has_started, true) {
+            self.table.start(cx.now.time + cx.config.lease.guard());
+            if coordinator.witness().boot() == 1 && !coordinator.is_blank() && !self.floor.remembers() {
+                self.floor = Floor::new(Some(cx.config.edition), 0);
+                store(self.floor.stored(), cx);
+            }
+        }
+        if coordinator.is_blank() && self.floor.remembers() {
+            self.floor = Floor::new(None, self.floor.epoch());
+            store(self.floor.stored(), cx);
+        }
+    }
+
+    pub(super) fn step(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
+        self.follow(coordinator, cx);
+        let now = cx.now.time;
+        let must_ask = !self.knows_floor(cx.config) && !coordinator.is_blank();
+        if self.queue.is_empty() && !must_ask {
+            self.next = None;
+            return;
+        }
+        let is_due = self.next.is_none_or(|next| next <= now);
+        if is_due {
+            self.next = Some(now + cx.config.retry);
+            self.queue.expire(now);
+            if must_ask {
+                self.ask_floor(coordinator, cx);
+            }
+        }
+        if (self.queue.take_changed() || is_due) && coordinator.leads(now) {
+            for ((node, ticket), grant) in
+                self.queue
+                    .serve(&cx.config.resources, &self.table, self.highest(), now)
+            {
+                send(node, &Message::Answer(ticket, Answer::Offer(grant)), cx);
+            }
+        }
+    }
+
+    fn ask_floor(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
+        let (me, boot) = (coordinator.witness().id(), coordinator.witness().boot());
+        let quorum = cx.config.quorum();
+        if self.floor.finish(me, &quorum, cx.config.suspicion, cx.now.time) {
+            return store(self.floor.stored(), cx);
+        }
+        let question = Message::AskFloor {
+            boot,
+            remembers: self.floor.remembers(),
+        };
+        for other in quorum.all().iter().filter(|node| **node != me) {
+            send(*other, &question, cx);
+        }
+    }
+}
+
+fn store(stored: Stored, cx: &mut Context<'_>) {
+    cx.out.store(Entry::Resource(Record(stored)));
+}

@@ -1,0 +1,72 @@
+//! How a witness learns an epoch that is at least as high as all that it has forgotten, or missed before a change of
+//! the witnesses. Until then it renews leases, but grants no new ones.
+
+use alloc::collections::BTreeMap;
+use core::time::Duration;
+
+use super::Stored;
+use crate::ids::NodeId;
+use crate::quorum::Quorum;
+use crate::time::Time;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Floor {
+    /// The edition of the witnesses under which the floor was learnt. `None` for a witness without memory.
+    edition: Option<u32>,
+    epoch: u64,
+    /// Since when this witness asks.
+    since: Option<Time>,
+    /// The witnesses that were heard, and whether each had its memory.
+    heard: BTreeMap<NodeId, bool>,
+}
+
+impl Floor {
+    pub(crate) fn new(edition: Option<u32>, epoch: u64) -> Self {
+        Floor {
+            edition,
+            epoch,
+            ..Floor::default()
+        }
+    }
+
+    pub(crate) const fn epoch(&self) -> u64 {
+        self.epoch
+    }
+
+    pub(crate) const fn remembers(&self) -> bool {
+        self.edition.is_some()
+    }
+
+    /// Whether the floor holds for `edition`, in which the witnesses may be `changing`.
+    pub(crate) fn is_known(&self, edition: u32, changing: bool) -> bool {
+        self.edition.is_some_and(|known| known == edition || !changing)
+    }
+
+    pub(crate) const fn stored(&self) -> Stored {
+        Stored::Floor {
+            edition: self.edition,
+            epoch: self.epoch,
+        }
+    }
+
+    pub(crate) fn hear(&mut self, from: NodeId, remembers: bool, highest: u64) {
+        self.epoch = self.epoch.max(highest);
+        // In a new fleet, the witness that finishes first must still count as new for the second one.
+        *self.heard.entry(from).or_insert(remembers) &= remembers;
+    }
+
+    /// Ends the asking if enough witnesses were heard, and returns whether they were.
+    pub(crate) fn finish(&mut self, me: NodeId, quorum: &Quorum, patience: Duration, now: Time) -> bool {
+        let has_waited = now >= *self.since.get_or_insert(now) + patience;
+        self.heard.insert(me, self.remembers());
+        let said = |node: NodeId| self.heard.get(&node).copied();
+        let all = quorum.all().iter().all(|node| said(*node).is_some());
+        let meets_every_majority = !quorum.is_majority_of_present(|node| said(node) != Some(true));
+        let is_new_fleet = has_waited && quorum.is_majority(|node| said(node) == Some(false));
+        let is_done = all || meets_every_majority || is_new_fleet;
+        if is_done {
+            *self = Floor::new(Some(quorum.edition()), self.epoch);
+        }
+        is_done
+    }
+}

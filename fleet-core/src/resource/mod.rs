@@ -1,0 +1,166 @@
+//! Bays, doors, lifts, narrow zones, docks and chargers: what only a few robots may use at a time.
+//!
+//! Name them in [`Config::resources`](crate::Config::resources). A robot's program asks
+//! [`Node::next_move`](crate::Node::next_move) before it drives. Equipment checks epochs with a [`Fence`].
+//!
+//! # Protocol
+//! 1. A robot sends one request for all that it needs to all witnesses.
+//! 2. The leading witness keeps the queue. It offers the robot one numbered [`Slot`] of each resource, and an epoch.
+//! 3. The robot claims these slots at all witnesses. A witness grants all or none, and stores its grant first.
+//! 4. The grants of a majority are a lease, on the [terms](crate::ledger::LeaseTerms) of tasks.
+//!
+//! # Why the promises hold
+//! - **R1**, never more holders than capacity. Two majorities share a witness, and a witness grants a slot to one
+//!   request at a time. Counting holders would not do: three witnesses that each admit two robots can give three
+//!   robots a majority. Offers promise nothing, so two leaders cost only time.
+//! - **R2**, each holder of a slot has a higher epoch. That shared witness refuses a new claim unless the epoch is
+//!   above all that it has granted for the slot. A witness without memory first learns the highest epoch from the others.
+//! - **R3**, no deadlock. A robot takes all resources up to the next free floor at once, with its way out of a dead
+//!   end. It waits for nothing while it holds them. A robot that holds a charger may wait for its way, but never the
+//!   other way round.
+//! - **R4**, bounded waiting. The queue is in the order of asking, with a [`HEAD_START`] for each class of priority.
+//!   A request that cannot be served yet keeps later requests from the slots that it needs.
+
+mod floor;
+mod guide;
+mod message;
+mod queue;
+mod site;
+mod table;
+mod way;
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) use floor::Floor;
+pub(crate) use guide::{Guide, Situation};
+pub use message::Record;
+pub(crate) use message::{Answer, KIND, Message, Need, Request, Stage, Stored, Ticket};
+pub(crate) use queue::Queue;
+pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
+pub(crate) use site::{check_name, find};
+pub(crate) use table::Table;
+pub(crate) use way::Ways;
+
+use crate::ids::NodeId;
+use crate::place::Place;
+
+/// A request counts as this much older for each class of [`Priority`](crate::Priority) above the lowest.
+pub const HEAD_START: Duration = Duration::from_secs(20);
+
+/// Room for one robot in a resource.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub struct Slot {
+    /// The name of the resource.
+    pub resource: String,
+    /// From 0 to one less than the capacity.
+    pub number: u32,
+}
+
+/// The slots that a robot holds together.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct Grant {
+    /// One slot of each resource.
+    pub slots: Vec<Slot>,
+    /// Higher than the epoch of every earlier holder of these slots, whatever its task.
+    pub epoch: u64,
+}
+
+impl Grant {
+    /// Returns the slot of `resource`, if this grant has one.
+    pub fn slot(&self, resource: &str) -> Option<&Slot> {
+        self.slots.iter().find(|slot| slot.resource == resource)
+    }
+}
+
+/// What a door or a lift controller checks before it obeys a robot. Store it, so that it outlasts a restart.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Fence(BTreeMap<u32, u64>);
+
+impl Fence {
+    /// Returns whether to obey the holder of `slot` under `epoch`. `false` once a later holder was admitted.
+    pub fn admit(&mut self, slot: u32, epoch: u64) -> bool {
+        if slot >= MAX_CAPACITY {
+            return false;
+        }
+        let highest = self.0.entry(slot).or_default();
+        *highest = epoch.max(*highest);
+        *highest == epoch
+    }
+}
+
+/// Why a node asks for resources. It has at most one request for each purpose.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Purpose {
+    /// The next part of its robot's way.
+    Way,
+    /// Its robot must charge.
+    Charging,
+    /// It [holds a resource for](crate::Node::hold_for) a robot of another fleet.
+    Watched {
+        /// The name of that robot.
+        robot: String,
+        /// The name of the resource.
+        resource: String,
+    },
+}
+
+/// What has become of a request, in [`Event::Resource`](crate::Event::Resource).
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Change {
+    /// The node waits for all of these resources, or for one of these chargers.
+    Waiting(Vec<String>),
+    /// The node holds these slots.
+    Granted(Grant),
+    /// The node neither holds nor waits any more.
+    Released,
+    /// The lease is running out. Unless it was for a watched robot: **stop the robot**, and forget its goal. The node
+    /// gives the task back, and sends new events for what comes next.
+    Lost,
+}
+
+/// The answer of [`Node::next_move`](crate::Node::next_move).
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Move {
+    /// Drive to the goal. Without a goal, stay.
+    Direct,
+    /// Drive to this place, and ask again there.
+    Via(Place),
+    /// Stand still, and ask again soon.
+    Wait,
+    /// The way leads through this resource, which the robot may not use. Report that the task has failed.
+    Forbidden(String),
+}
+
+/// Who holds a resource and who waits for it, as one witness sees it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Usage<'a> {
+    /// The resource.
+    pub resource: &'a Resource,
+    /// The holders, oldest request first.
+    pub holders: Vec<User>,
+    /// The queue, from its head.
+    pub waiting: Vec<User>,
+}
+
+/// A robot that holds a resource or waits for it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct User {
+    /// The node that asks.
+    pub node: NodeId,
+    /// The name of the watched robot that the node asks for. `None` for its own robot.
+    pub watched: Option<String>,
+    /// How long the robot has held the resource, or waited.
+    pub time: Duration,
+    /// The number of the slot and the epoch, for a holder.
+    pub slot: Option<(u32, u64)>,
+}

@@ -1,0 +1,275 @@
+//! Which resources a way leads through, and where a robot can stand between them.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use ordered_float::OrderedFloat;
+
+use super::{Kind, Region, Resource};
+use crate::place::{Place, Point};
+use crate::travel::Travel;
+
+/// Metres of way between a resource and the places where a robot waits for it and releases it.
+const MARGIN: f64 = 1.0;
+/// A robot may stop so many metres from where it was sent.
+pub(super) const TOLERANCE: f64 = 0.5;
+/// So many corners of a way are tried as places to stand.
+const TRIES: usize = 4;
+
+/// Resources, by their position in the settings.
+pub(super) type Needs = BTreeSet<usize>;
+
+/// A map, and the parts of its floor that a robot needs a resource for.
+pub(crate) struct Ways<'a> {
+    resources: &'a [Resource],
+    areas: Vec<(usize, Region)>,
+    travel: &'a mut dyn Travel,
+}
+
+/// A way as straight pieces. A ride in a lift has no length here.
+struct Line(Vec<Piece>);
+
+struct Piece {
+    from: Point,
+    to: Point,
+    /// Metres of way before this piece.
+    start: f64,
+    length: f64,
+}
+
+/// A part of a way that is in a resource, in metres from the start of the way.
+struct Crossing {
+    resource: usize,
+    enter: f64,
+    leave: f64,
+}
+
+impl<'a> Ways<'a> {
+    /// The stops of bays and docks count only if the robot stops there, at one of `stops`. Chargers have requests of
+    /// their own.
+    pub(crate) fn new(resources: &'a [Resource], stops: &[Place], travel: &'a mut dyn Travel) -> Self {
+        let mut areas = Vec::new();
+        for (k, resource) in resources.iter().enumerate() {
+            let counts = |square: &Region| match resource.kind {
+                Kind::Door | Kind::Lift | Kind::Zone => true,
+                Kind::Bay | Kind::Dock => stops
+                    .iter()
+                    .filter_map(|stop| stop.point())
+                    .any(|at| square.contains(at)),
+                Kind::Charger => false,
+            };
+            let all = resource
+                .regions
+                .iter()
+                .copied()
+                .chain(resource.squares().filter(counts));
+            areas.extend(all.map(|area| (k, area)));
+        }
+        Ways {
+            resources,
+            areas,
+            travel,
+        }
+    }
+
+    /// What a robot needs to stand at `place`.
+    pub(super) fn at(&self, place: Place) -> Needs {
+        match place.point() {
+            Some(point) => self
+                .areas
+                .iter()
+                .filter(|(_, area)| area.contains(point))
+                .map(|(k, _)| *k)
+                .collect(),
+            None => {
+                let covers = |resource: &Resource| resource.kind != Kind::Charger && resource.covers(place);
+                (0..self.resources.len())
+                    .filter(|k| covers(&self.resources[*k]))
+                    .collect()
+            }
+        }
+    }
+
+    /// What a robot needs to drive from one place to another without a halt.
+    pub(crate) fn between(&mut self, from: Place, to: Place) -> Needs {
+        let crossings = self.line(from, to).crossings(&self.areas);
+        crossings
+            .iter()
+            .map(|crossing| crossing.resource)
+            .chain(self.at(to))
+            .collect()
+    }
+
+    /// Where a robot halts next on its way to `goal`: before the next resource, or from there on the free floor behind it.
+    pub(super) fn next_halt(&mut self, from: Place, goal: Place) -> Place {
+        let line = self.line(from, goal);
+        let Some((enter, leave)) = passage(&line.crossings(&self.areas)) else {
+            return goal;
+        };
+        if enter > MARGIN + TOLERANCE {
+            let is_before =
+                |at: &Place| self.is_on_way(from, *at, goal) && self.between(from, *at).is_empty();
+            if let Some(entry) = line
+                .back_from(enter - MARGIN)
+                .take(TRIES)
+                .filter(|at| !is_near(from, *at))
+                .find(is_before)
+            {
+                return entry;
+            }
+        }
+        let is_behind = |at: &Place| self.at(*at).is_empty() && self.is_on_way(from, *at, goal);
+        line.on_from(leave + MARGIN)
+            .take(TRIES)
+            .find(is_behind)
+            .unwrap_or(goal)
+    }
+
+    /// Whether a halt at `via` is progress, and no detour. Some maps reach a place on a road only from its ends.
+    fn is_on_way(&mut self, from: Place, via: Place, goal: Place) -> bool {
+        match [(from, via), (via, goal), (from, goal)].map(|(a, b)| self.travel.distance(a, b)) {
+            [Some(first), Some(rest), Some(whole)] => rest < whole && first + rest <= whole + 2.0 * MARGIN,
+            _ => false,
+        }
+    }
+
+    /// Free floor close to `from`, where a robot blocks no resource: towards `hint` if possible, or else the nearest.
+    pub(super) fn way_out(&mut self, from: Place, hint: Option<Place>) -> Option<Place> {
+        let all = self.resources.iter().enumerate();
+        let all: Vec<_> = all
+            .flat_map(|(k, resource)| resource.areas().map(move |area| (k, area)))
+            .collect();
+        if let Some(place) = hint.and_then(|hint| self.first_free(from, hint, &all)) {
+            return Some(place);
+        }
+        let point = from.point()?;
+        let sides = all.iter().flat_map(|(_, area)| {
+            let Region { min, max } = area.grown(MARGIN);
+            let (x, y) = (
+                point.x().clamp(min.x(), max.x()),
+                point.y().clamp(min.y(), max.y()),
+            );
+            [(min.x(), y), (max.x(), y), (x, min.y()), (x, max.y())].map(|(x, y)| Point::new(x, y))
+        });
+        let mut sides: Vec<Point> = sides.filter(|side| self.is_free((*side).into())).collect();
+        sides.sort_by_key(|side| OrderedFloat(point.distance(*side)));
+        sides
+            .into_iter()
+            .take(TRIES)
+            .find_map(|side| self.first_free(from, side.into(), &all))
+    }
+
+    fn first_free(&mut self, from: Place, towards: Place, areas: &[(usize, Region)]) -> Option<Place> {
+        let line = self.line(from, towards);
+        let (_, leave) = passage(&line.crossings(areas))?;
+        line.on_from(leave + MARGIN)
+            .chain([towards])
+            .find(|at| self.is_free(*at))
+    }
+
+    fn is_free(&self, place: Place) -> bool {
+        !self.resources.iter().any(|resource| resource.covers(place)) && self.travel.check(place).is_ok()
+    }
+
+    fn line(&mut self, from: Place, to: Place) -> Line {
+        let (mut pieces, mut start) = (Vec::new(), 0.0);
+        for points in self.travel.paths(from, to).unwrap_or_default() {
+            // The first point is a piece too, because a level may have no other.
+            for (from, to) in points.first().into_iter().chain(&points).zip(&points) {
+                let length = from.distance(*to);
+                pieces.push(Piece {
+                    from: *from,
+                    to: *to,
+                    start,
+                    length,
+                });
+                start += length;
+            }
+        }
+        Line(pieces)
+    }
+}
+
+pub(super) fn is_near(a: Place, b: Place) -> bool {
+    a == b
+        || a.point()
+            .zip(b.point())
+            .is_some_and(|(a, b)| a.distance(b) <= TOLERANCE)
+}
+
+/// Where the first run of resources begins and ends that has no room to wait in between.
+fn passage(crossings: &[Crossing]) -> Option<(f64, f64)> {
+    let first = crossings.first()?;
+    let join = |leave: f64, next: &Crossing| match next.enter < leave + 2.0 * MARGIN {
+        true => leave.max(next.leave),
+        false => leave,
+    };
+    Some((first.enter, crossings.iter().fold(first.leave, join)))
+}
+
+impl Line {
+    /// In the order of the way.
+    fn crossings(&self, areas: &[(usize, Region)]) -> Vec<Crossing> {
+        let pairs = self
+            .0
+            .iter()
+            .flat_map(|piece| areas.iter().map(move |area| (piece, area)));
+        let mut crossings: Vec<_> = pairs
+            .filter_map(|(piece, (k, area))| piece.cross(*k, area))
+            .collect();
+        crossings.sort_by_key(|crossing| OrderedFloat(crossing.enter));
+        crossings
+    }
+
+    fn at(&self, metres: f64) -> Option<Point> {
+        let piece = self.0.iter().find(|piece| metres < piece.start + piece.length)?;
+        let mix = |from: f64, to: f64| from + (to - from) * (metres - piece.start) / piece.length;
+        Some(Point::new(
+            mix(piece.from.x(), piece.to.x()),
+            mix(piece.from.y(), piece.to.y()),
+        ))
+    }
+
+    /// The place after so many metres, then the corners before it.
+    fn back_from(&self, metres: f64) -> impl Iterator<Item = Place> + '_ {
+        let corners = self.0.iter().rev().filter(move |piece| piece.start < metres);
+        self.at(metres)
+            .into_iter()
+            .chain(corners.map(|piece| piece.from))
+            .map(Place::Point)
+    }
+
+    /// The place after so many metres, then the corners behind it.
+    fn on_from(&self, metres: f64) -> impl Iterator<Item = Place> + '_ {
+        let corners = self.0.iter().filter(move |piece| piece.start > metres);
+        self.at(metres)
+            .into_iter()
+            .chain(corners.map(|piece| piece.from))
+            .map(Place::Point)
+    }
+}
+
+impl Piece {
+    /// Clips this piece to `area`, one axis at a time.
+    fn cross(&self, resource: usize, area: &Region) -> Option<Crossing> {
+        let (mut enter, mut leave) = (0.0f64, 1.0f64);
+        for axis in [Point::x, Point::y] {
+            let (from, step) = (axis(self.from), axis(self.to) - axis(self.from));
+            let (low, high) = (axis(area.min) - from, axis(area.max) - from);
+            if step != 0.0 {
+                enter = enter.max((low / step).min(high / step));
+                leave = leave.min((low / step).max(high / step));
+            } else if low > 0.0 || high < 0.0 {
+                return None;
+            }
+        }
+        let [enter, leave] = (enter <= leave)
+            .then_some([enter, leave])?
+            .map(|share| self.start + share * self.length);
+        Some(Crossing {
+            resource,
+            enter,
+            leave,
+        })
+    }
+}

@@ -1,0 +1,92 @@
+//! The resources of a storm.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::place::Point;
+use crate::resource::{Kind, Region, Resource};
+use crate::sim::draw::{Random, time};
+use crate::sim::storm::MENDED;
+use crate::sim::{Direction, Mishap, Partition, Storm, Trouble};
+
+/// Keeps these draws apart from those of the storm itself.
+const STREAM: u64 = 0x7265_736f_7572_6365;
+
+impl Storm {
+    /// Adds resources, drawn from the seed, that overlap and lie in each other's way. The chargers become resources.
+    #[must_use]
+    pub fn with_resources(mut self) -> Self {
+        let mut random = Random::new(self.seed ^ STREAM);
+        let mut resources: Vec<Resource> = (0..2 + random.below(4))
+            .map(|k| resource(k, &mut random))
+            .collect();
+        for (k, stop) in self
+            .config
+            .chargers
+            .drain(..)
+            .take(1 + random.below(2) as usize)
+            .enumerate()
+        {
+            let stops = vec![stop];
+            resources.push(Resource {
+                stops,
+                ..Resource::new(format!("charger-{k}"), Kind::Charger)
+            });
+        }
+        // The first robot has every ability, so each task stays possible.
+        if random.chance(0.2) {
+            resources[0].users = self.robots[0].abilities().clone();
+        }
+        self.config.resources = resources;
+        for _ in 0..[0, 0, 1, 6][random.below(4) as usize] {
+            self.draw_blackout(&mut random);
+        }
+        self
+    }
+
+    /// All witnesses restart at once, while robots that may hold slots cannot remind them.
+    fn draw_blackout(&mut self, random: &mut Random) {
+        let at = time(random.between(5.0, MENDED));
+        let robots = self.robots.iter().map(|robot| robot.id().node());
+        let nodes: BTreeSet<_> = robots.filter(|_| random.chance(0.5)).collect();
+        let until = at + random.span(2.0, 10.0);
+        self.partitions.push(Partition {
+            from: at,
+            until,
+            nodes,
+            direction: Direction::Both,
+        });
+        let what = Trouble::Crash {
+            restart: Some(Duration::from_millis(50)),
+            memory: true,
+        };
+        self.mishaps
+            .extend(self.config.witnesses.iter().map(|node| Mishap {
+                node: *node,
+                at,
+                what,
+            }));
+    }
+}
+
+fn resource(k: u32, random: &mut Random) -> Resource {
+    let kind = [Kind::Bay, Kind::Door, Kind::Lift, Kind::Zone, Kind::Dock][random.below(5) as usize];
+    let mut resource = Resource::new(format!("{}-{k}", kind.name()), kind);
+    resource.capacity = [1, 1, 2, 3][random.below(4) as usize];
+    // On the raster of the stops, and away from the chargers and the refuge in its corners.
+    let point = |random: &mut Random| {
+        Point::new(
+            f64::from(1 + random.below(5)) * 5.0,
+            f64::from(1 + random.below(5)) * 5.0,
+        )
+    };
+    let centre = point(random);
+    match kind {
+        Kind::Dock | Kind::Lift => resource.stops = vec![centre.into(), point(random).into()],
+        Kind::Zone => {
+            resource.regions = vec![Region::between(centre, point(random)).grown(random.between(0.5, 2.0))]
+        }
+        _ => resource.regions = vec![Region::between(centre, centre).grown(random.between(1.0, 4.0))],
+    }
+    resource
+}

@@ -1,0 +1,285 @@
+//! Resources: nodes on a perfect network, step by step, and storms.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use fleet_core::ledger::Entry;
+use fleet_core::planted::{Bug, plant};
+use fleet_core::resource::{Kind, Move, Purpose, Region, Resource};
+use fleet_core::sim::trial::run_storm;
+use fleet_core::sim::{Scale, Storm};
+use fleet_core::transport::Destination;
+use fleet_core::{
+    Ability, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report, ReportError, Robot,
+    RobotSpec, Stop, Task, TaskId, TaskSpec, Time, Turn,
+};
+
+const WITNESSES: [u128; 3] = [101, 102, 103];
+const IN_BAY: Place = Place::at(3.0, 0.0);
+
+fn id(number: u128) -> NodeId {
+    NodeId::from_u128(number)
+}
+
+/// Three robots stand before a door, behind which is a bay for two.
+struct Site {
+    config: Config,
+    nodes: BTreeMap<NodeId, Node>,
+    now: Time,
+    map: Euclidean,
+    /// The frames and journal entries about resources, in hexadecimal.
+    written: Vec<String>,
+}
+
+impl Site {
+    fn new() -> Self {
+        let mut config = Config::new(id(101));
+        config.witnesses = WITNESSES.map(id).into();
+        for (name, kind, capacity, x) in [("door", Kind::Door, 1, 1.0), ("bay", Kind::Bay, 2, 2.5)] {
+            let mut resource = Resource::new(name, kind);
+            resource.capacity = capacity;
+            resource.regions = vec![Region::between(Point::new(x, -1.0), Point::new(x + 1.0, 1.0))];
+            config.resources.push(resource);
+        }
+        let body = |k| Robot::new(RobotSpec::new(id(k).robot(), Place::at(0.0, 0.0))).unwrap();
+        let robots = (1..=3).map(|k| (id(k), Node::robot(config.clone(), body(k), 1).unwrap()));
+        let mut site = Site {
+            nodes: robots.collect(),
+            config,
+            now: Time::ZERO,
+            map: Euclidean,
+            written: Vec::new(),
+        };
+        WITNESSES.into_iter().for_each(|witness| site.start(witness, 1));
+        site.run(2);
+        site
+    }
+
+    fn start(&mut self, witness: u128, boot: u32) {
+        self.nodes.insert(
+            id(witness),
+            Node::coordinator(self.config.clone(), id(witness), boot).unwrap(),
+        );
+    }
+
+    fn at(&mut self, node: u128) -> Turn<'_> {
+        self.nodes
+            .get_mut(&id(node))
+            .unwrap()
+            .turn(self.now, &mut self.map)
+    }
+
+    fn run(&mut self, seconds: u32) {
+        let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
+        for _ in 0..seconds * 10 {
+            self.now = self.now + Duration::from_millis(100);
+            self.nodes
+                .values_mut()
+                .for_each(|node| node.handle_timeout(self.now, &mut Euclidean));
+            while let Some((from, output)) = self
+                .nodes
+                .iter_mut()
+                .find_map(|(id, node)| Some((*id, node.poll_output()?)))
+            {
+                match output {
+                    Output::Store(entry @ Entry::Resource(_)) => {
+                        self.written.push(format!("entry {}", hex(&entry.encode())))
+                    }
+                    Output::Send(sent) => {
+                        self.written
+                            .extend((sent.frame[1] == 64).then(|| format!("frame {}", hex(&sent.frame))));
+                        let is_for = |node: &&mut Node| {
+                            sent.to == Destination::Node(node.id())
+                                || (sent.to == Destination::Robots && node.body().is_some())
+                        };
+                        self.nodes
+                            .values_mut()
+                            .filter(is_for)
+                            .for_each(|node| node.handle_frame(self.now, from, &sent.frame, &mut Euclidean));
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    /// Gives the robot a task in the bay, and lets it ask for the way.
+    fn send_in(&mut self, robot: u128, priority: Priority) {
+        let mut spec = TaskSpec::new(TaskId::from_u128(robot), vec![Stop::at(IN_BAY)]);
+        (spec.priority, spec.needs) = (priority, [Ability::of_robot(id(robot).robot())].into());
+        self.at(101).submit(Task::new(spec).unwrap()).unwrap();
+        self.run(2);
+        self.ask(robot);
+    }
+
+    fn ask(&mut self, robot: u128) {
+        assert_eq!(self.at(robot).next_move(Some(IN_BAY)), Move::Wait);
+        self.run(1);
+    }
+
+    fn hold(&mut self, robot: &str, resource: &str, seconds: u64) {
+        self.at(101)
+            .hold_for(robot, resource, Duration::from_secs(seconds))
+            .unwrap();
+        self.run(1);
+    }
+
+    fn epoch(&self, robot: u128) -> Option<u64> {
+        Some(
+            self.nodes[&id(robot)]
+                .resource_permit(&Purpose::Way, self.now)?
+                .epoch,
+        )
+    }
+}
+
+#[test]
+fn a_robot_takes_door_and_bay_together_or_not_at_all() {
+    let mut site = Site::new();
+    site.hold("forklift", "bay", 10);
+    site.hold("tug", "bay", 100);
+    site.ask(1);
+    let usage = site.nodes[&id(102)].resource_usage(site.now);
+    assert!(
+        usage
+            .map(|it| (it.holders.len(), it.waiting.len()))
+            .eq([(0, 1), (2, 1)])
+    );
+    site.run(10);
+    assert_eq!(site.at(1).next_move(Some(IN_BAY)), Move::Direct);
+}
+
+#[test]
+fn an_urgent_robot_goes_first_unless_another_has_waited_for_a_minute() {
+    for (waited, first) in [(50, 2), (60, 1)] {
+        let mut site = Site::new();
+        site.hold("forklift", "door", 100);
+        site.send_in(1, Priority::Low);
+        site.run(waited);
+        site.send_in(2, Priority::Critical);
+        site.hold("forklift", "door", 0);
+        assert!(
+            site.epoch(first).is_some() && site.epoch(3 - first).is_none(),
+            "{waited}"
+        );
+    }
+}
+
+#[test]
+fn a_robot_that_drives_in_without_a_lease_has_no_permit() {
+    let (mut site, task) = (Site::new(), TaskId::from_u128(1));
+    site.hold("forklift", "door", 100);
+    site.send_in(1, Priority::Normal);
+    assert!(site.at(1).permit(task).is_some());
+    site.at(1).moved(IN_BAY.into()).unwrap();
+    assert_eq!(site.at(1).permit(task), None);
+    assert_eq!(
+        site.at(1).report(task, Report::Begun),
+        Err(ReportError::NoResource)
+    );
+    site.hold("forklift", "door", 0);
+    assert!(site.at(1).permit(task).is_some());
+    assert_eq!(site.at(1).report(task, Report::Begun), Ok(()));
+}
+
+#[test]
+fn epochs_rise_although_the_witnesses_lose_their_journals_in_turn() {
+    let mut site = Site::new();
+    site.ask(1);
+    let first = site.epoch(1).unwrap();
+    site.nodes.remove(&id(1));
+    for witness in WITNESSES {
+        site.start(witness, 2);
+        site.run(10);
+    }
+    site.ask(2);
+    assert!(site.epoch(2) > Some(first));
+}
+
+#[test]
+fn a_lease_outlasts_a_change_of_the_witnesses_and_epochs_rise() {
+    for keeps in [true, false] {
+        let mut site = Site::new();
+        site.ask(1);
+        let first = site.epoch(1);
+        if !keeps {
+            site.at(1).next_move(None);
+        }
+        (site.config.edition, site.config.successors) = (2, vec![id(104)]);
+        site.config
+            .successors
+            .extend([102, 103].map(id).into_iter().filter(|_| keeps));
+        let (old, new) = (site.config.witnesses.clone(), site.config.successors.clone());
+        for node in site.nodes.values_mut() {
+            node.change_witnesses(site.now, 2, old.clone(), new.clone())
+                .unwrap();
+        }
+        site.start(104, 1);
+        site.run(15);
+        site.nodes.retain(|id, _| new.contains(id) || !old.contains(id));
+        for node in site.nodes.values_mut() {
+            node.change_witnesses(site.now, 3, new.clone(), Vec::new())
+                .unwrap();
+        }
+        site.ask(2);
+        site.run(10);
+        match keeps {
+            true => assert_eq!((site.epoch(1), site.epoch(2)), (first, None)),
+            false => assert!(site.epoch(2) > first),
+        }
+    }
+}
+
+#[test]
+fn frames_and_entries_keep_their_recorded_format() {
+    let mut site = Site::new();
+    site.start(103, 2);
+    site.run(10);
+    site.hold("forklift", "door", 1);
+    site.ask(1);
+    site.written.sort();
+    site.written.dedup();
+    let recorded = std::fs::read_to_string(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/formats/resources-1.txt"
+    ));
+    assert_eq!(site.written, recorded.unwrap().lines().collect::<Vec<_>>());
+}
+
+#[test]
+fn storms_keep_the_promises() {
+    let scale = Scale {
+        robots: 4,
+        tasks: 10,
+        ..Scale::SMALL
+    };
+    // In the last two, the plan wants to move a task to a robot that may not use a resource on the way.
+    for seed in (0..10).chain([395, 1035]) {
+        assert_eq!(
+            run_storm(&Storm::draw(seed, scale).with_resources()).violation,
+            None,
+            "{seed}"
+        );
+    }
+}
+
+#[test]
+fn storms_find_the_planted_bugs() {
+    let found = [
+        (29, "R1"),
+        (15, "R2"),
+        (4, "R1"),
+        (10, "R2"),
+        (1, "R3"),
+        (5, "R4"),
+    ];
+    for (bug, (seed, promise)) in Bug::OF_RESOURCES.into_iter().zip(found) {
+        plant(Some(bug));
+        let violation = run_storm(&Storm::draw(seed, Scale::SMALL).with_resources()).violation;
+        assert_eq!(
+            violation.map(|violation| violation.promise),
+            Some(promise),
+            "{bug:?}"
+        );
+    }
+}
