@@ -5,7 +5,8 @@
 
 use std::time::{Duration, Instant};
 
-use fleet_benches::{robot, task};
+use fleet_benches::{place, robot, task};
+use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::{Arrivals, Happening, Observer, Setup, Sim};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Config, NodeId, Scheduling, Strategy, Time};
@@ -55,19 +56,46 @@ fn longest_call(sim: &mut Sim, end: Duration) -> f64 {
     stopwatch.longest.as_secs_f64() * 1e3
 }
 
+/// Zones of 4 by 4 metres, anywhere on the floor.
+fn zones(count: u32) -> Vec<Resource> {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(2);
+    let zone = |k| {
+        let mut zone = Resource::new(format!("zone-{k}"), Kind::Zone);
+        zone.regions.extend(
+            place(&mut rng)
+                .point()
+                .map(|at| Region::between(at, at).grown(2.0)),
+        );
+        zone
+    };
+    (0..count).map(zone).collect()
+}
+
 fn main() {
     let is_test = std::env::args().any(|argument| argument == "--test");
     let sizes: &[u32] = if is_test { &[5] } else { &[50, 200, 500] };
     println!("milliseconds    robots  first plan    median      99 %");
-    for (name, strategy, scheduling) in [
-        ("auction-based", Strategy::Centralized, Scheduling::AuctionBased),
-        ("plan-based", Strategy::Centralized, Scheduling::PlanBased),
-        ("hybrid", Strategy::Hybrid, Scheduling::AuctionBased),
+    for (name, strategy, scheduling, resources) in [
+        (
+            "auction-based",
+            Strategy::Centralized,
+            Scheduling::AuctionBased,
+            0,
+        ),
+        (
+            "50 resources",
+            Strategy::Centralized,
+            Scheduling::AuctionBased,
+            50,
+        ),
+        ("plan-based", Strategy::Centralized, Scheduling::PlanBased, 0),
+        ("hybrid", Strategy::Hybrid, Scheduling::AuctionBased, 0),
     ] {
         for size in sizes {
             let config = Config {
                 strategy,
                 scheduling,
+                resources: zones(resources),
                 ..Config::new(COORDINATOR)
             };
             let mut sim = fleet(config, *size);
@@ -77,7 +105,7 @@ fn main() {
                 .collect();
             calls.sort_by(f64::total_cmp);
             let [median, most] = [50, 99].map(|percent| calls[calls.len() * percent / 100 - 1]);
-            println!("{name:<15} {size:>6} {first:>11.1} {median:>9.1} {most:>9.1}");
+            println!("{name:<15} {size:>6} {first:>11.1} {median:>9.2} {most:>9.2}");
         }
     }
 }

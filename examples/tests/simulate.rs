@@ -12,6 +12,8 @@ mod problems;
 mod program;
 #[path = "simulate/refusals.rs"]
 mod refusals;
+#[path = "simulate/resources.rs"]
+mod resources;
 #[path = "simulate/runs.rs"]
 mod runs;
 #[cfg(unix)]

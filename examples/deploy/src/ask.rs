@@ -28,6 +28,9 @@ const WAY: Duration = Duration::from_millis(200);
 /// How long the others are waited for once one has answered, where all are asked.
 const OTHERS: Duration = Duration::from_millis(500);
 
+/// The verb of the order to hold a resource for a watched robot.
+pub(crate) const HOLD: &str = "hold";
+
 /// What can be asked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Verb {

@@ -39,6 +39,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let name = names::node(id);
     let topics = Topics::of_orchestrator(settings, id)?;
     let map = map::open(settings)?;
+    let settings = &settings.with_resources(map.as_ref())?;
     map.iter()
         .try_for_each(|map| map::check_config(map, &settings.config))?;
     let tracer = Tracer::start(settings, "orchestrator", &name)?;

@@ -129,3 +129,10 @@ test("the page says when the server is gone, and reconnects", async () => {
   await page.shows("#toast", "Reconnected");
   await page.shows("h1", "warehouse");
 });
+
+test("resources show who holds them and who waits", async () => {
+  const lifts = await open(await simulate("--scenario", "lifts", "--speed", "10").url());
+  await lifts.shows('#resources [data-key="charger-1"]', "Held by");
+  await lifts.shows('#resources [data-key="charger-1"]', "Waiting up to");
+  await lifts.shows('#resources [data-key="bay"]', "of 2");
+});

@@ -12,6 +12,7 @@ pub const SHARED_SCRIPT: &str = files!(
     "shared/canvas.js",
     "shared/floor.js",
     "shared/bids.js",
+    "shared/resources.js",
     "shared/theme.js"
 );
 

@@ -21,3 +21,4 @@ pub use routes::router;
 pub use schedule::{Visit, add_route, add_schedule, schedule};
 pub use site::Site;
 pub use view::View;
+pub use view::resources::{resource_json, resources_json};

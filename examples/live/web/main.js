@@ -5,7 +5,7 @@ function render() {
   renderConnection();
   if (!state.fleet || !state.user) return;
   $("fleet").hidden = false;
-  for (const part of [renderHead, renderFigures, renderAlerts, renderWitnesses, renderLogs, renderMap, renderTable, renderInspector]) part();
+  for (const part of [renderHead, renderFigures, renderAlerts, renderResources, renderWitnesses, renderLogs, renderMap, renderTable, renderInspector]) part();
   if (connection.failures) return;
   loadTasks();
   loadDetail();

@@ -46,6 +46,7 @@ function drawMap(context, width, height) {
   context.scale(scale, scale);
   scaleMap(width / scale, height / scale);
   drawGround(context);
+  drawResources(context, state.fleet?.resources ?? []);
   drawScale(context, mapView.width / 2, mapView.height);
   drawPlaces(context);
   const size = state.stops.length > 200 || width < 500 ? 3.5 : 5;

@@ -64,3 +64,9 @@ function renderLogs() {
   update($("auctions"), auctions.map(award));
   update($("events"), events.map(({ at, kind, name, text }) => logLine(`${at} ${name}`, at, linkTo(kind)(name), ` ${text}`)));
 }
+
+function renderResources() {
+  const { resources = [] } = state.fleet;
+  $("resources-panel").hidden = resources.length === 0;
+  update($("resources"), resources.map(resourceItem));
+}

@@ -21,13 +21,30 @@ const SCRIPT: &[&str] = &[
     include_str!("charts.js"),
     include_str!("panel.js"),
     include_str!("table.js"),
+    include_str!("resources.js"),
     include_str!("main.js"),
 ];
+
+/// The data of a page.
+#[derive(Serialize)]
+struct Content<'a> {
+    #[serde(flatten)]
+    report: &'a Report,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resources: Option<serde_json::Value>,
+}
 
 /// The whole page.
 pub fn render(report: &Report) -> String {
     let mut page = Vec::new();
-    emit(&mut page, report).expect("a Vec takes everything");
+    emit(
+        &mut page,
+        &Content {
+            report,
+            resources: None,
+        },
+    )
+    .expect("a Vec takes everything");
     String::from_utf8(page).expect("the page is made of strings")
 }
 
@@ -36,7 +53,15 @@ pub fn render(report: &Report) -> String {
 /// # Errors
 /// When the directory does not exist, cannot be written to or is full. A file that was at `path` is then still there.
 pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
-    let path = path.as_ref();
+    write_with(path.as_ref(), report, None)
+}
+
+/// Like [`write()`], with the story of the resources.
+pub(crate) fn write_with(
+    path: &Path,
+    report: &Report,
+    resources: Option<serde_json::Value>,
+) -> io::Result<()> {
     let Some(name) = path.file_name() else {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,
@@ -47,7 +72,7 @@ pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
     hidden.push(name);
     hidden.push(format!(".{}.part", std::process::id()));
     let part = path.with_file_name(hidden);
-    let written = write_part(&part, report).and_then(|()| fs::rename(&part, path));
+    let written = write_part(&part, &Content { report, resources }).and_then(|()| fs::rename(&part, path));
     if written.is_err() {
         // What matters is the first error; the file may not even exist.
         let _ = fs::remove_file(&part);
@@ -55,25 +80,26 @@ pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
     written
 }
 
-fn write_part(part: &Path, report: &Report) -> io::Result<()> {
+fn write_part(part: &Path, content: &Content<'_>) -> io::Result<()> {
     let mut out = BufWriter::new(File::create(part)?);
-    emit(&mut out, report)?;
+    emit(&mut out, content)?;
     out.into_inner()?.sync_all()
 }
 
 /// Fills the template. Every place is filled once, from left to right, so that nothing in the data is taken for a place.
-fn emit(out: &mut impl Write, report: &Report) -> io::Result<()> {
+fn emit(out: &mut impl Write, content: &Content<'_>) -> io::Result<()> {
     let mut rest = PAGE;
     while let Some((before, after)) = rest.split_once("{{") {
         let (place, after) = after.split_once("}}").expect("the template closes what it opens");
         out.write_all(before.as_bytes())?;
-        fill(out, place, report)?;
+        fill(out, place, content)?;
         rest = after;
     }
     out.write_all(rest.as_bytes())
 }
 
-fn fill(out: &mut impl Write, place: &str, report: &Report) -> io::Result<()> {
+fn fill(out: &mut impl Write, place: &str, content: &Content<'_>) -> io::Result<()> {
+    let report = content.report;
     match place {
         "title" => text(out, &report.title),
         "subtitle" => text(out, &report.subtitle),
@@ -83,7 +109,7 @@ fn fill(out: &mut impl Write, place: &str, report: &Report) -> io::Result<()> {
         "messages" => report.message_table.iter().try_for_each(|row| message(out, row)),
         "data" => {
             let mut serializer = serde_json::Serializer::with_formatter(out, Embedded);
-            report.serialize(&mut serializer).map_err(io::Error::from)
+            content.serialize(&mut serializer).map_err(io::Error::from)
         }
         "script" => SCRIPT.iter().try_for_each(|part| out.write_all(part.as_bytes())),
         unknown => unreachable!("the template has a place {unknown:?}"),

@@ -116,6 +116,7 @@ startGantt();
 startCharts();
 startPanel();
 startTable();
+startResources();
 startPlayer();
 seek(busiest());
 readHash();

@@ -33,6 +33,7 @@ function drawMap(context, width, height) {
     if (place) [mapView.x, mapView.y] = place;
   }
   drawGround(context);
+  drawResources(context, resourcesAt(shown.t));
   const open = drawTasks(context);
   drawPlan(context);
   if ($("trails").checked) drawTrails(context);

@@ -6,6 +6,7 @@
 mod choices;
 mod logged;
 mod recorder;
+mod resources;
 mod rows;
 mod story;
 mod summary;
@@ -14,6 +15,7 @@ mod trace;
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
 pub use logged::report_of_history;
 pub use recorder::Recorder;
+pub(crate) use resources::Figures;
 pub use rows::{clock, facts, rows};
 pub use story::report;
 pub use summary::{Class, Compute, Messages, Spread, Summary, Tasks};

@@ -22,6 +22,7 @@ const BIDS: usize = 12;
 ///
 /// Memory grows with robots, tasks and ways driven; with `stories`, also with bids.
 pub struct Recorder {
+    pub(crate) resources: super::resources::ResourceLog,
     pub(super) robots: BTreeMap<RobotId, usize>,
     pub(super) tasks: BTreeMap<TaskId, usize>,
     pub(super) bodies: Vec<BodyLog>,
@@ -114,6 +115,7 @@ impl Recorder {
         let tasks = scenario.tasks.iter().enumerate();
         let fleet: Vec<Robot> = scenario.robots.iter().map(|named| named.robot.clone()).collect();
         Recorder {
+            resources: super::resources::ResourceLog::new(scenario),
             robots: robots.map(|(k, named)| (named.robot.id(), k)).collect(),
             tasks: tasks.map(|(k, timed)| (timed.task.id(), k)).collect(),
             bodies: vec![BodyLog::new(); scenario.robots.len()],
@@ -394,6 +396,7 @@ impl BodyLog {
 
 impl Observer for Recorder {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        self.resources.observe(now, happening);
         self.promises.observe(now, happening);
         let now = now.as_secs_f64();
         match happening {

@@ -34,6 +34,9 @@ pub(super) fn report_of(
     report.subtitle = subtitle(summary);
     report.facts = facts(summary);
     report.summary = rows(summary);
+    report
+        .summary
+        .extend(super::Figures::group(&recorder.resources.figures(teller.end)));
     report.map = picture(&scenario.floor);
     report.chargers = scenario
         .chargers

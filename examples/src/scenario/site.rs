@@ -46,9 +46,9 @@ impl Site {
         self.map.remarks().iter().cloned().chain([shift]).collect()
     }
 
-    /// The point of the scenario for a position on the first level.
-    pub(crate) fn point(&self, point: Point) -> Result<Point, String> {
-        Ok(on_floor(self.corner, self.map.point(None, point)?))
+    /// The point of the scenario for a position on `level`, by default the first.
+    pub(crate) fn point(&self, level: Option<&str>, point: Point) -> Result<Point, String> {
+        Ok(on_floor(self.corner, self.map.point(level, point)?))
     }
 
     /// The point of the scenario for a named place.

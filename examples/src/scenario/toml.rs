@@ -8,6 +8,7 @@ mod group;
 mod keys;
 mod links;
 mod names;
+mod resources;
 mod robots;
 mod task;
 mod tasks;
@@ -58,7 +59,8 @@ fn build(
     let tasks = tasks::read(file, &zones, &robots, seed)?;
     let names = Names::of(&robots);
     let network = faults::network(file.network.as_ref(), file.pattern)?;
-    let deployment = deployment::read(file, &robots, &network)?;
+    let mut deployment = deployment::read(file, &robots, &network)?;
+    deployment.config.resources = resources::read(&file.resources, &regions, &robots)?;
     Ok(Scenario {
         name: file.name.clone().unwrap_or_else(|| document.stem().to_owned()),
         chargers: floor::chargers(&regions, &file.chargers)?,

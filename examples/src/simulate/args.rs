@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::bundled::Choice;
 use crate::program::{fading, seconds, topology};
 use crate::readers::Options;
 use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
-use crate::scenario::{Bundled, TaskKind};
+use crate::scenario::TaskKind;
 use clap::{Parser, ValueEnum};
 use fleet_core::sim::{Fading, Topology};
 
@@ -39,9 +40,9 @@ pub(crate) struct Args {
     /// problem that `solve` reads [default: the bundled warehouse].
     pub(crate) file: Option<PathBuf>,
 
-    /// A bundled scenario, instead of a FILE [default: warehouse]. The others show one deployment pattern each.
-    #[arg(long, value_enum, value_name = "NAME", conflicts_with = "file")]
-    pub(crate) scenario: Option<Bundled>,
+    /// A bundled scenario, instead of a FILE [default: warehouse].
+    #[arg(long, value_parser = Choice::parser(), value_name = "NAME", conflicts_with = "file")]
+    pub(crate) scenario: Option<Choice>,
 
     /// Who decides [default: the scenario's, else centralized].
     #[arg(long, value_enum)]

@@ -1,6 +1,7 @@
 //! `simulate`: a fleet in a file, run in virtual time, told in tables and a report.
 
 mod args;
+mod bundled;
 mod live;
 mod output;
 mod watch;
@@ -48,7 +49,7 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let stop = stop_on_signal()?;
     let (scenario, site) = match &args.file {
         Some(file) => readers::open_site(file, &args.options())?,
-        None => (bundled(args)?, None),
+        None => bundled(args)?,
     };
     let choices = args.choices().or_scenario(&scenario)?;
     if !args.quiet {
@@ -68,12 +69,15 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     run.tell(args, &scenario, &choices)
 }
 
-fn bundled(args: &Args) -> Result<Scenario, Failure> {
+fn bundled(args: &Args) -> Result<(Scenario, Option<Site>), Failure> {
     let options = args.options();
     if options.robots.is_some() || options.tasks.is_some() {
         return Err("--robots and --tasks are for maps and published problems: name a file".into());
     }
-    Ok(args.scenario.unwrap_or_default().read(options.seed))
+    Ok(args
+        .scenario
+        .unwrap_or(bundled::Choice::Flat(Default::default()))
+        .read(options.seed))
 }
 
 /// After everything that the scenario still has in store, and after so long without any robot doing anything, a run
@@ -174,7 +178,7 @@ impl Run {
     fn tell(&self, args: &Args, scenario: &Scenario, choices: &Choices) -> Result<ExitCode, Failure> {
         let recorder = &self.watcher.recorder;
         let summary = Summary::new(scenario, choices, recorder, &self.sim, self.wall.as_secs_f64());
-        output::print(args, &summary)?;
+        output::print(args, &summary, &recorder.resources.figures(summary.duration))?;
         if self.interrupted {
             let tasks = &summary.tasks;
             eprintln!(
@@ -202,6 +206,7 @@ impl Run {
 
     fn write_report(&self, path: &Path, scenario: &Scenario, summary: &Summary) -> Result<(), Failure> {
         let report = run::report(scenario, &self.watcher.recorder, &self.sim, summary);
-        report::write(path, &report).map_err(|error| format!("--report {}: {error}", path.display()).into())
+        report::write_with(path, &report, self.watcher.recorder.resources.story())
+            .map_err(|error| format!("--report {}: {error}", path.display()).into())
     }
 }

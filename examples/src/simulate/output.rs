@@ -3,22 +3,30 @@
 use std::io::{self, Write};
 
 use crate::report::{Fact, SummaryGroup};
-use crate::run::{Summary, clock, rows};
+use crate::run::{Figures, Summary, clock, rows};
 use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
 
 use super::args::Args;
 
-pub(crate) fn print(args: &Args, summary: &Summary) -> io::Result<()> {
+pub(crate) fn print(args: &Args, summary: &Summary, resources: &[Figures]) -> io::Result<()> {
+    #[derive(serde::Serialize)]
+    struct Json<'a> {
+        #[serde(flatten)]
+        summary: &'a Summary,
+        #[serde(skip_serializing_if = "<[_]>::is_empty")]
+        resources: &'a [Figures],
+    }
+
     let mut out = io::stdout().lock();
     let printed = if args.json {
-        serde_json::to_writer_pretty(&mut out, summary)
+        serde_json::to_writer_pretty(&mut out, &Json { summary, resources })
             .map_err(io::Error::from)
             .and_then(|()| writeln!(out))
     } else if args.quiet {
         Ok(())
     } else {
-        write!(out, "{}", text(summary))
+        write!(out, "{}", text(summary, resources))
     };
     match printed {
         // Whoever reads our output may stop reading.
@@ -27,9 +35,10 @@ pub(crate) fn print(args: &Args, summary: &Summary) -> io::Result<()> {
     }
 }
 
-fn text(summary: &Summary) -> String {
+fn text(summary: &Summary, resources: &[Figures]) -> String {
     let settings = &summary.settings;
-    let groups = rows(summary);
+    let mut groups = rows(summary);
+    groups.extend(Figures::group(resources));
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),
         pattern => format!("{pattern} pattern\n"),

@@ -133,6 +133,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/submit/{id}",
         "ask/cancel/{id}",
         "ask/drain/{id}",
+        "ask/hold/{id}",
         "ask/reopen/{id}",
         "ask/pause/{id}",
         "ask/resume/{id}",

@@ -18,6 +18,8 @@ pub use simulated::Simulated;
 pub trait Body: Send {
     /// Go to this place.
     fn drive(&mut self, to: Place, now: Instant);
+    /// The next `drive` leads through these resources. Pass slot and epoch on to their doors and lifts.
+    fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
     /// Do the work at this stop of `task`; the body is there.
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant);
     /// Charge up to this level, from 0 to 1; the body is at the charger.

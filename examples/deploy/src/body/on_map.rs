@@ -66,6 +66,10 @@ impl<B: Body> Body for OnMap<B> {
         }
     }
 
+    fn enter(&mut self, grant: &fleet_core::resource::Grant) {
+        self.body.enter(grant);
+    }
+
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
         self.body.execute(task, stop, now);
     }

@@ -88,6 +88,8 @@ pub enum Verb {
     /// Ends when all have confirmed it, and names those that have not. `resume` lets them go on. It needs the network and running
     /// programs: where people can be hurt, use the robot's own emergency stop.
     Halt(Halt),
+    /// Show who holds bays, doors, lifts and chargers, and who waits; or hold one for a robot of another fleet
+    Resources(super::resources::Resources),
     /// Say why a robot has a task, or why it waits
     Explain {
         /// The task

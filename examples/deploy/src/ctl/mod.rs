@@ -9,6 +9,7 @@ mod keys;
 mod manifests;
 mod map;
 mod place;
+mod resources;
 mod rests;
 mod show;
 mod submit;
@@ -133,6 +134,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Reopen { tasks }, _) => rests::reopen(&asker, tasks, json),
         (Command::Pause(pause), _) => rests::pause(&asker, Verb::Pause, pause, json),
         (Command::Resume(pause), _) => rests::pause(&asker, Verb::Resume, pause, json),
+        (Command::Resources(command), _) => resources::run(&asker, command, json),
         (Command::Halt(halt), _) => rests::halt(&asker, halt, json),
         (Command::Explain { task }, _) => explain(&asker, task, json),
         (Command::Events(_) | Command::Keys(_) | Command::Place(_) | Command::Manifests(_), _) => Ok(()),

@@ -130,6 +130,15 @@ impl Scribe {
             .join(": ");
         self.audit.record(record);
     }
+
+    /// Writes down a hold on a resource, or its end.
+    pub(super) fn held(&self, caller: &str, what: &str) {
+        self.task(
+            AuditRecord::allowed(node::utc(), self.who(caller), crate::ask::HOLD),
+            None,
+            what,
+        );
+    }
 }
 
 fn why(refusal: &Value) -> String {

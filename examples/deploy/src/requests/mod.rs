@@ -3,6 +3,7 @@
 mod audit;
 mod news;
 mod orders;
+mod resources;
 mod rests;
 mod views;
 mod waiting;
@@ -288,6 +289,9 @@ impl Worker {
 
     /// The answer; none if it comes later.
     fn handle(&mut self, query: &Query) -> Result<Option<Value>, Refusal> {
+        if let Some(answer) = self.hold(query) {
+            return answer.map(Some);
+        }
         let Some((verb, _)) = Verb::of(query.key_expr().as_str()) else {
             return Err(Wrong::new("", "the key must be fleet/<fleet>/ask/<verb>/<caller>").into());
         };

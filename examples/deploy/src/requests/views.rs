@@ -91,6 +91,7 @@ impl Worker {
         }
         let kept_out = outside.map(|outside| say::kept_out(&names::node(self.me.id), &outside));
         Ok(json!({
+            "resources": self.ask(|turn| fleet_live::resources_json(turn.node, turn.now, names::node))?,
             "kept_out": kept_out, "ready": ready,
             "fleet": self.me.fleet.to_string(), "orchestrator": names::node(self.me.id), "boot": boot,
             "leads": leads, "strategy": strategy, "size": self.me.size, "tasks": counts, "robots": robots,

@@ -1,5 +1,6 @@
 //! A robot: its node, and the body that the node moves.
 
+mod guided;
 mod uplink;
 mod work;
 
@@ -65,7 +66,11 @@ pub fn run_on<B: Body>(
     let boot = kept.boot;
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
     let clock = monotonic();
-    let machine = Node::robot(settings.config.clone(), robot, boot);
+    let config = match settings.config.is_witness(id.node()) {
+        true => settings.with_resources(map.get().as_ref())?.config,
+        false => settings.config.clone(),
+    };
+    let machine = Node::robot(config, robot, boot);
     let mut machine = node::restored(machine, kept.entries, clock())?;
     if !settings.names_orchestrators {
         machine = machine.newcomer(node::process());

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use fleet_core::resource::Change;
 use fleet_core::{Epoch, Event, Place, Report, ReportError, Task, TaskId, UtcTime};
 use fleet_zenoh::Handle;
 use tracing::warn;
 
+use super::guided::Guided;
 use crate::body::{Body, Doing};
 use crate::links::Neighbours;
 use crate::log::Log;
@@ -38,7 +40,7 @@ enum Step {
 /// The body, and what it is at.
 pub(super) struct Work<B> {
     node: Handle,
-    body: B,
+    body: Guided<B>,
     log: Log,
     charge_to: f64,
     job: Option<Job>,
@@ -50,6 +52,7 @@ pub(super) struct Work<B> {
 impl<B: Body> Work<B> {
     pub(super) fn new(node: Handle, body: B, log: Log, charge_to: f64) -> Self {
         let (job, charger, told) = (None, None, Instant::now());
+        let body = Guided::new(body, node.clone());
         Work {
             node,
             body,
@@ -68,6 +71,7 @@ impl<B: Body> Work<B> {
 
     /// The node takes part in its fleet, whose settings it has by now.
     pub(super) fn join(&mut self, links: &Neighbours) {
+        self.body.join();
         let settings = self.node.ask(|turn| {
             let config = turn.node.config();
             (config.charge_to.0, config.witnesses.clone())
@@ -118,6 +122,18 @@ impl<B: Body> Work<B> {
                 self.body.drive(at, now);
             }
             Event::Retreat { at } => self.body.drive(at, now),
+            Event::Resource {
+                change: Change::Lost, ..
+            } => {
+                warn!("the lease on a resource has run out: the robot stops");
+                self.drop_job("a resource was lost");
+                self.body.halt(now);
+                self.charger = None;
+            }
+            Event::Resource {
+                change: Change::Granted(_),
+                ..
+            } => self.body.wake(),
             Event::Halted => {
                 self.body.halt(now);
                 self.charger = None; // the node says so if it is to go on with that
@@ -134,7 +150,13 @@ impl<B: Body> Work<B> {
         if let Some((_, charging)) = self.charger {
             return self.go_on_charging(doing, charging, now);
         }
-        let Some(job) = &mut self.job else { return };
+        if self.job.is_none() && doing != Doing::Busy {
+            self.body.rest(now);
+        }
+        // A robot that waits for a resource does not act, so it needs no permit.
+        let Some(job) = self.job.as_mut().filter(|_| !self.body.is_waiting()) else {
+            return;
+        };
         let (id, epoch) = (job.task.id(), job.epoch);
         let permitted = self
             .node
@@ -235,7 +257,7 @@ impl<B: Body> Work<B> {
         self.drop_job(why);
         // If the node has ended there is nothing to give back.
         let _ = self.node.post(move |turn| {
-            if turn.permit(task) == Some(epoch) {
+            if turn.permit(task) == Some(epoch) || turn.node.lacks_resource(task, turn.now) {
                 let _ = turn.report(task, Report::GiveBack);
             }
         });
@@ -281,7 +303,7 @@ impl<B: Body> Work<B> {
 
     fn tell_pose(&mut self, now: Instant, at_once: bool) {
         let due = now.saturating_duration_since(self.told) >= POSE;
-        let stands = at_once && self.job.is_some();
+        let stands = at_once && (self.job.is_some() || self.charger.is_some());
         if !(due || stands) {
             return;
         }

@@ -61,6 +61,8 @@ pub struct File {
     pub ros2: Option<Ros2Table>,
     /// Where logs are sent; without it they stay where they are.
     pub reports: Option<ReportsTable>,
+    /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
+    pub resources: Vec<super::ResourceTable>,
 }
 
 /// How a program is connected.

@@ -5,6 +5,7 @@ mod events;
 pub(crate) mod file;
 mod link;
 mod reports;
+mod resources;
 mod ros2;
 
 use std::path::PathBuf;
@@ -19,6 +20,7 @@ use fleet_files::moment::{self, TimeZone};
 use fleet_zenoh::FleetId;
 pub(crate) use link::warn_of_missing_address;
 pub use reports::{ReportSettings, ReportsTable};
+pub use resources::ResourceTable;
 pub use ros2::{Ros2Args, Ros2Table};
 
 use crate::placement::PlacementTable;
@@ -61,6 +63,8 @@ pub struct Settings {
     pub ros2: Option<Ros2Table>,
     /// Where reports go; none if there are to be none.
     pub reports: Option<ReportSettings>,
+    /// The resources, before they are placed on the map.
+    pub resources: Vec<ResourceTable>,
 }
 
 impl Settings {
@@ -111,6 +115,7 @@ impl Settings {
             orchestrator: file.orchestrator,
             robot: file.robot,
             ros2: file.ros2,
+            resources: file.resources,
             reports: file.reports.map(|table| table.read()).transpose()?,
         };
         if settings.tls.is_none() {

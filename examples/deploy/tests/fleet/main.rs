@@ -27,6 +27,7 @@ mod recorded;
 #[path = "../../../../fleet-zenoh/tests/loopback/relay.rs"]
 mod relay;
 mod reports;
+mod resources;
 mod ros2;
 mod says;
 mod scheduler;

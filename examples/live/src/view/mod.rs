@@ -1,6 +1,7 @@
 //! What a witness knows of its fleet, as JSON for the page.
 
 mod alerts;
+pub(crate) mod resources;
 mod robots;
 mod tasks;
 
@@ -60,6 +61,8 @@ impl<'a> View<'a> {
         });
         // Inside `json!` these lists would be copied.
         fleet["witnesses"] = self.node.config().witnesses.iter().map(witness).collect();
+        fleet["resources"] =
+            resources::resources_json(self.node, self.now, |node| self.names.robot(node.robot()));
         fleet["alerts"] = self.alerts(&active);
         fleet["robots"] = self.robots(&active);
         fleet["next_stops"] = self.next_stops(active);

@@ -84,11 +84,21 @@ pub(super) fn chargers(regions: &Regions<'_>, spots: &[Spot]) -> Result<Vec<Poin
 
 /// The point that `spot` means, if a robot can be there.
 pub(super) fn place(regions: &Regions<'_>, key: &str, spot: &Spot) -> Result<Point, Wrong> {
+    place_on(regions, key, spot, None)
+}
+
+/// Like [`place`], with x and y on `level`.
+pub(super) fn place_on(
+    regions: &Regions<'_>,
+    key: &str,
+    spot: &Spot,
+    level: Option<&str>,
+) -> Result<Point, Wrong> {
     let wrong = |message| Wrong::new(key, message);
     let point = match (spot, regions.floor, regions.site) {
         (Spot::Named(name), _, Some(site)) => site.place(name).map_err(wrong)?,
         (Spot::Named(_), _, None) => return Err(Wrong::new(key, "this floor has no named places")),
-        (&Spot::Point { x, y }, _, Some(site)) => site.point(Point::new(x, y)).map_err(wrong)?,
+        (&Spot::Point { x, y }, _, Some(site)) => site.point(level, Point::new(x, y)).map_err(wrong)?,
         (&Spot::Point { x, y }, _, None) => Point::new(x, y),
         (Spot::Cell(_), _, Some(_)) => {
             return Err(Wrong::new(
@@ -146,7 +156,7 @@ pub(super) fn zones<'z>(
     Ok(Zones { regions, zones })
 }
 
-fn check_rectangle(floor: &Floor, key: &str, rectangle: &[f64; 4]) -> Result<(), Wrong> {
+pub(super) fn check_rectangle(floor: &Floor, key: &str, rectangle: &[f64; 4]) -> Result<(), Wrong> {
     let (right, top) = match floor {
         Floor::Map(map) => (map.width() as f64 - 1.0, map.height() as f64 - 1.0),
         Floor::Open { width, height } => (*width, *height),

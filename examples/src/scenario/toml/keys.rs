@@ -48,6 +48,8 @@ pub(super) struct File {
     pub(super) partition: Vec<PartitionKeys>,
     #[serde(default)]
     pub(super) breakdown: Vec<BreakdownKeys>,
+    #[serde(default)]
+    pub(super) resources: Vec<super::resources::ResourceKeys>,
 }
 
 #[derive(Deserialize)]

@@ -1,0 +1,94 @@
+//! `fleetctl resources`.
+
+use serde_json::{Value, json};
+
+use super::Failure;
+use super::asker::Asker;
+use super::show::{self, plain};
+use crate::answers;
+use crate::ask::HOLD;
+use crate::out::outln;
+
+/// What to do with resources. Without a command they are listed.
+#[derive(clap::Args)]
+pub struct Resources {
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(clap::Subcommand)]
+enum Command {
+    /// Hold a resource for a robot of another fleet, or for a person
+    ///
+    /// Ends when the resource is held. Exit code 4 means that the request still waits. The hold ends early if the
+    /// leading orchestrator fails, so repeat the command every few seconds.
+    Hold {
+        #[command(flatten)]
+        target: Target,
+        /// The hold, or the wait, ends after this time
+        #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
+        seconds: u64,
+    },
+    /// End such a hold
+    Release(Target),
+}
+
+#[derive(clap::Args)]
+struct Target {
+    /// The name of the resource
+    resource: String,
+    /// Any name for the robot or person, in lower case
+    #[arg(long = "for", value_name = "NAME")]
+    robot: String,
+}
+
+pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<(), Failure> {
+    let (Target { resource, robot }, seconds) = match &resources.command {
+        Some(Command::Hold { target, seconds }) => (target, *seconds),
+        Some(Command::Release(target)) => (target, 0),
+        None => {
+            show::answer(
+                &answers::items(&asker.status()?["resources"]).cloned().collect(),
+                json,
+                list,
+            );
+            return Ok(());
+        }
+    };
+    let order = json!({ "resource": resource, "robot": robot, "seconds": seconds });
+    show::answer(
+        &asker.seek_named(HOLD, true, &order, |_| true)?,
+        json,
+        |answer| match seconds {
+            0 => outln!("{robot} does not hold {resource} any more"),
+            _ => outln!(
+                "{robot} holds {resource} for {seconds} s: slot {}, epoch {}",
+                answer["slot"],
+                answer["epoch"]
+            ),
+        },
+    );
+    Ok(())
+}
+
+fn list(resources: &Value) {
+    if answers::items(resources).next().is_none() {
+        outln!("no resources: name them under [[resources]] in the settings of the orchestrators");
+        return;
+    }
+    let user = |user: &Value| format!("{} ({} s)", plain(&user["robot"]), user["seconds"]);
+    let row = |resource: &Value| {
+        let facts = ["name", "kind", "capacity"].map(|key| plain(&resource[key]));
+        let users = ["holders", "waiting"].map(|key| {
+            answers::items(&resource[key])
+                .map(user)
+                .collect::<Vec<_>>()
+                .join(", ")
+        });
+        facts.into_iter().chain(users).collect()
+    };
+    show::table(
+        &["resource", "kind", "capacity", "held by", "waiting"],
+        answers::items(resources).map(row),
+    );
+}

@@ -1,0 +1,109 @@
+//! Robot processes take turns at a bay and a charger.
+
+use std::fs;
+
+use fleet_deploy::log;
+use serde_json::{Value, json};
+
+use crate::processes::{Fleet, err, folder, out, program, until, until_ok};
+
+const BAY: &str = "resources = [{ name = 'bay', kind = 'bay', regions = [[10, -2, 14, 2]] }]\n";
+
+#[track_caller]
+fn until_used_by(fleet: &Fleet, holders: usize, waiting: usize) {
+    until_ok(&format!("{holders} hold and {waiting} wait"), || {
+        let resource = fleet.json(&["resources"])[0].take();
+        let count = |key: &str| resource[key].as_array().map(Vec::len);
+        let counts = [count("holders"), count("waiting")];
+        (counts == [Some(holders), Some(waiting)])
+            .then_some(())
+            .ok_or(resource)
+    });
+}
+
+#[test]
+fn robots_wait_outside_a_bay_for_a_forklift_and_then_take_turns() {
+    let fleet = Fleet::secured_with("bay", 2, BAY);
+    let hold = [
+        "resources",
+        "hold",
+        "bay",
+        "--for",
+        "forklift",
+        "--seconds",
+        "600",
+    ];
+    until("the bay is held", || {
+        fleet.ctl(&hold).status.success().then_some(())
+    });
+    let task = |k| json!({ "id": format!("t{k}"), "robot": format!("robot-{k}"), "stops": [{ "x": 12, "y": 0, "service": 0.5 }] });
+    let submitted = fleet.ctl_with(&["submit"], &Value::from_iter([1, 2].map(task)).to_string());
+    assert!(submitted.status.success(), "{}", err(&submitted));
+    until_used_by(&fleet, 1, 2);
+    assert!(out(&fleet.ctl(&["resources"])).contains("forklift"));
+    for robot in fleet.json(&["status"])[0]["robots"].as_array().unwrap() {
+        assert!(robot["x"].as_f64().unwrap() < 10.0, "{robot}");
+    }
+    let unknown = fleet.ctl(&["resources", "hold", "bey", "--for", "forklift"]);
+    assert!(err(&unknown).contains("resource: names bey"), "{}", err(&unknown));
+
+    fleet.json(&["resources", "release", "bay", "--for", "forklift"]);
+    until("both are done", || {
+        ["t1", "t2"]
+            .iter()
+            .all(|id| fleet.task(id).0 == "done")
+            .then_some(())
+    });
+    until_used_by(&fleet, 0, 0);
+    let mut lines = log::read(&[fleet.log(1), fleet.log(2)]).unwrap();
+    lines.sort_by(|a, b| a.at.total_cmp(&b.at));
+    let work = lines
+        .iter()
+        .map(|line| line.what.as_str())
+        .filter(|what| ["begin", "end"].contains(what));
+    assert_eq!(work.collect::<Vec<_>>(), ["begin", "end", "begin", "end"]);
+}
+
+#[test]
+fn two_robots_charge_at_one_charger_in_turn() {
+    let settings = "resources = [{ name = 'plug', kind = 'charger', stops = [[5, 5]] }]\nrobot.charging_time = 2.0\n\
+        robot.battery = { capacity = 1e6, level = 0.1, reserve = 0.0, per_metre = 1.0, per_second = 0.0 }\n";
+    let fleet = Fleet::with("plug", 2, settings);
+    until_ok("both have charged", || {
+        let robots = fleet.json(&["status"])[0]["robots"].take();
+        let is_full = |k: usize| robots[k]["battery"].as_f64() > Some(0.85);
+        (is_full(0) && is_full(1)).then_some(()).ok_or(robots)
+    });
+    until_used_by(&fleet, 0, 0);
+}
+
+#[test]
+fn an_orchestrator_names_the_mistake_in_a_resource() {
+    let folder = folder("bad-resources");
+    for (keys, words) in [
+        ("name = 'Bay 1', stops = [[1, 1]]", "resources[0].name"),
+        (
+            "name = 'bay', stops = ['dock']",
+            "resources[0].stops[0]: a named place needs a map",
+        ),
+        ("name = 'bay', stops = [1, 1]", "a stop is"),
+        ("name = 'bay', regions = [[1, 1, 1, 5]]", "must have an area"),
+    ] {
+        fs::write(
+            folder.join("bad.toml"),
+            format!("resources = [{{ kind = 'bay', {keys} }}]"),
+        )
+        .unwrap();
+        let mut command = program("orchestrator");
+        let output = command
+            .current_dir(&folder)
+            .args(["--id", "orchestrator-1", "--config", "bad.toml"])
+            .output()
+            .unwrap();
+        assert!(
+            !output.status.success() && err(&output).contains(words),
+            "{}",
+            err(&output)
+        );
+    }
+}

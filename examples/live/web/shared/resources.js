@@ -1,0 +1,33 @@
+// Resources on the map and in a list: who holds each, and who waits.
+
+const QUEUE_SHOWN = 6;
+const resourceColour = ({ holders, waiting }) => (waiting.length ? "high" : holders.length ? "work" : "idle");
+
+function drawResources(context, resources) {
+  context.save();
+  context.lineWidth = 1.5;
+  for (const resource of resources) {
+    context.fillStyle = context.strokeStyle = colours[resourceColour(resource)];
+    for (const [left, bottom, right, top] of resource.areas) {
+      // Large enough to show around a robot.
+      const [width, height] = [right - left, top - bottom].map((metres) => Math.max(metres * mapView.scale, 16));
+      const box = [toX((left + right) / 2) - width / 2, toY((bottom + top) / 2) - height / 2, width, height];
+      context.globalAlpha = 0.2;
+      context.fillRect(...box);
+      context.globalAlpha = 1;
+      context.strokeRect(...box);
+    }
+  }
+  context.restore();
+}
+
+function resourceItem(resource) {
+  const { name, kind, capacity, holders, waiting } = resource;
+  const who = ({ robot, watched }) => (watched ? `${robot} (watched)` : robotLink(robot));
+  const line = (label, users, rest) => (users.length ? el("div", {}, el("small", {}, label), users.flatMap((user, i) => [i ? ", " : " ", who(user)]), rest) : null);
+  const more = waiting.length > QUEUE_SHOWN ? ` and ${waiting.length - QUEUE_SHOWN} more` : null;
+  const longest = Math.max(...waiting.map(({ seconds }) => seconds));
+  return el("li", { "data-key": name },
+    el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind}, ${holders.length} of ${capacity}`)),
+    line("Held by", holders, null), line(`Waiting up to ${longest} s:`, waiting.slice(0, QUEUE_SHOWN), more));
+}

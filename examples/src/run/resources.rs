@@ -1,0 +1,148 @@
+//! Which robot waited for which resource in a run, and when it held it.
+
+use std::collections::BTreeMap;
+
+use fleet_core::resource::{Change, Purpose, Resource};
+use fleet_core::sim::{Doing, Happening};
+use fleet_core::{Event, NodeId, Time};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::report::{Fact, SummaryGroup};
+use crate::scenario::Scenario;
+
+pub(crate) struct ResourceLog {
+    resources: Vec<Resource>,
+    robots: BTreeMap<NodeId, usize>,
+    requests: Vec<Request>,
+    open: BTreeMap<(NodeId, Purpose), usize>,
+}
+
+/// Times are seconds from the start.
+#[derive(Serialize)]
+struct Request {
+    robot: usize,
+    wanted: Vec<String>,
+    held: Vec<String>,
+    asked: f64,
+    granted: Option<f64>,
+    ended: Option<f64>,
+}
+
+/// How a resource was used. Waits are in seconds, and include those that ended without a grant.
+#[derive(Serialize)]
+pub(crate) struct Figures {
+    name: String,
+    grants: usize,
+    /// The share of the capacity that was held.
+    utilisation: f64,
+    mean_wait: f64,
+    longest_wait: f64,
+}
+
+impl ResourceLog {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        let ids = scenario.robots.iter().map(|named| named.robot.id().node());
+        ResourceLog {
+            resources: scenario.deployment.config.resources.clone(),
+            robots: ids.zip(0..).collect(),
+            requests: Vec::new(),
+            open: BTreeMap::new(),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        match happening {
+            Happening::Event {
+                node,
+                event: Event::Resource { purpose, change },
+            } => {
+                self.change(now.as_secs_f64(), (*node, purpose.clone()), change);
+            }
+            Happening::Body {
+                robot,
+                doing: Doing::Broken,
+                ..
+            } => {
+                for purpose in [Purpose::Way, Purpose::Charging] {
+                    self.change(now.as_secs_f64(), (robot.node(), purpose), &Change::Lost);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn change(&mut self, now: f64, key: (NodeId, Purpose), change: &Change) -> Option<()> {
+        match change {
+            Change::Waiting(wanted) => {
+                let robot = *self.robots.get(&key.0)?;
+                self.open.insert(key, self.requests.len());
+                self.requests.push(Request {
+                    robot,
+                    wanted: wanted.clone(),
+                    held: Vec::new(),
+                    asked: now,
+                    granted: None,
+                    ended: None,
+                });
+            }
+            Change::Granted(grant) => {
+                let request = &mut self.requests[*self.open.get(&key)?];
+                request.held = grant.slots.iter().map(|slot| slot.resource.clone()).collect();
+                request.granted = Some(now);
+            }
+            _ => self.requests[self.open.remove(&key)?].ended = Some(now),
+        }
+        Some(())
+    }
+
+    pub(crate) fn figures(&self, end: f64) -> Vec<Figures> {
+        let one = |resource: &Resource| {
+            let concerns = |request: &&Request| {
+                request
+                    .granted
+                    .map_or(&request.wanted, |_| &request.held)
+                    .contains(&resource.name)
+            };
+            let requests = || self.requests.iter().filter(concerns);
+            let waits: Vec<f64> = requests()
+                .map(|it| it.granted.or(it.ended).unwrap_or(end) - it.asked)
+                .collect();
+            let holds: Vec<f64> = requests()
+                .filter_map(|it| Some(it.ended.unwrap_or(end) - it.granted?))
+                .collect();
+            let sum = |values: &[f64]| values.iter().fold(0.0, |sum, value| sum + value);
+            Figures {
+                name: resource.name.clone(),
+                grants: holds.len(),
+                utilisation: sum(&holds) / (end.max(1e-6) * f64::from(resource.capacity)),
+                mean_wait: sum(&waits) / waits.len().max(1) as f64,
+                longest_wait: waits.into_iter().fold(0.0, f64::max),
+            }
+        };
+        self.resources.iter().map(one).collect()
+    }
+
+    /// What the report's script needs. `None` at a site without resources.
+    pub(crate) fn story(&self) -> Option<Value> {
+        let all: Value = self.resources.iter().map(fleet_live::resource_json).collect();
+        (!self.resources.is_empty()).then(|| json!({ "all": all, "requests": self.requests }))
+    }
+}
+
+impl Figures {
+    pub(crate) fn group(all: &[Figures]) -> Option<SummaryGroup> {
+        let row = |it: &Figures| {
+            let (share, mean, longest) = (it.utilisation * 100.0, it.mean_wait, it.longest_wait);
+            Fact::new(
+                &it.name,
+                format_args!("{share:.0} % used, wait {mean:.0} s, at most {longest:.0} s"),
+            )
+        };
+        (!all.is_empty()).then(|| SummaryGroup {
+            title: "Resources".into(),
+            rows: all.iter().map(row).collect(),
+        })
+    }
+}

@@ -1,0 +1,49 @@
+//! The names of `--scenario`.
+
+use clap::ValueEnum;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+
+use crate::readers::Origin;
+use crate::scenario::{Bundled, Scenario, Site, read_toml};
+
+/// A scenario with levels needs a [`Site`], which [`Bundled::read`] cannot return.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Choice {
+    Flat(Bundled),
+    Lifts,
+}
+
+impl Choice {
+    pub(super) fn parser() -> impl TypedValueParser<Value = Choice> {
+        let lifts =
+            PossibleValue::new("lifts").help("50 robots that share two lifts, a bay and four chargers");
+        let names = Bundled::ALL
+            .iter()
+            .filter_map(Bundled::to_possible_value)
+            .chain([lifts]);
+        PossibleValuesParser::new(names)
+            .map(|name| Bundled::from_str(&name, false).map_or(Choice::Lifts, Choice::Flat))
+    }
+
+    pub(super) fn read(self, seed: Option<u64>) -> (Scenario, Option<Site>) {
+        if let Choice::Flat(bundled) = self {
+            return (bundled.read(seed), None);
+        }
+        let file = |name: &str| {
+            let text = match name.rsplit(['/', '\\']).next() {
+                Some("site.toml") => include_str!("../../scenarios/lifts/site.toml"),
+                Some("ground.map") => include_str!("../../scenarios/lifts/ground.map"),
+                Some("upper.map") => include_str!("../../scenarios/lifts/upper.map"),
+                _ => return Err(Origin::file(name).wrong("is not bundled")),
+            };
+            Ok((name.to_owned(), text.into()))
+        };
+        read_toml(
+            "lifts.toml",
+            include_str!("../../scenarios/lifts.toml"),
+            seed,
+            &file,
+        )
+        .expect("the bundled scenarios are tested")
+    }
+}
