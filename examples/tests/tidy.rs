@@ -23,7 +23,7 @@ const LAYERS: &[&[&str]] = &[
         "planted",
         "quorum",
     ],
-    &["bid", "bundle", "waiting"],
+    &["bid", "bundle", "waiting", "health"],
     &["message", "wire", "transport", "journal"],
     &["schedule", "urgency", "travel", "bandwidth"],
     &["resource"],

@@ -21,6 +21,7 @@ const UUID: usize = 36;
 ///
 /// A name has lower-case letters, digits, `-`, `_` and `.`, and at most [`limits::ABILITY_BYTES`] bytes. The names
 /// `robot.<uuid>` are reserved: only the robot with this id has such an ability, whatever its settings say.
+/// `robot.unfit` and `robot.lost.<name>` are reserved for [health](crate::health).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Ability(String);

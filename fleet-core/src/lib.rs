@@ -97,6 +97,7 @@ mod config;
 mod context;
 pub mod drive;
 mod epoch;
+pub mod health;
 pub mod ids;
 mod invalid;
 pub mod journal;

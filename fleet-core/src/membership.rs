@@ -4,7 +4,9 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use crate::ability::Abilities;
 use crate::config::Config;
+use crate::health::{Effect, Restriction};
 use crate::ids::{RobotId, TaskId};
 use crate::message::{Activity, Heartbeat};
 use crate::place::Place;
@@ -15,6 +17,7 @@ use crate::time::Time;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Member {
     robot: Robot,
+    restriction: Restriction,
     boot: u32,
     /// Its number among the bidders.
     pub(crate) seat: usize,
@@ -34,6 +37,16 @@ impl Member {
     /// Returns the robot as it introduced itself, with its last known place and charge.
     pub const fn robot(&self) -> &Robot {
         &self.robot
+    }
+
+    /// Returns whether the robot's [health](crate::health) lets it take tasks.
+    pub fn is_fit(&self) -> bool {
+        self.restriction.effect == Effect::None
+    }
+
+    /// Returns the abilities that the robot has lost by bad health. [`robot`](Self::robot) has only the others.
+    pub const fn lost_abilities(&self) -> &Abilities {
+        &self.restriction.lost
     }
 
     /// Returns the robot's restart count.
@@ -110,6 +123,8 @@ pub(crate) enum Arrival {
     Joined,
     /// A robot was restarted, and has forgotten what it claimed.
     Restarted,
+    /// The robot's health allows other tasks than before.
+    Changed,
 }
 
 /// Robots that ask before they take part number their heartbeats from here or from further on, each process from
@@ -158,14 +173,17 @@ impl Members {
     /// `None` if there are too many, or the words are older than what is known.
     pub(crate) fn hello(&mut self, robot: Robot, boot: u32, now: Time, limit: usize) -> Option<Arrival> {
         let id = robot.id();
+        let (robot, restriction) = Restriction::decode(robot);
         if let Some(member) = self.members.get_mut(&id) {
             if boot < member.boot {
                 return None;
             }
             let restarted = boot > member.boot;
             (member.robot, member.boot, member.heard) = (robot, boot, now);
+            let is_same = member.restriction == restriction;
+            member.restriction = restriction;
             if !restarted {
-                return Some(Arrival::Same);
+                return Some(if is_same { Arrival::Same } else { Arrival::Changed });
             }
             (member.ask, member.alive) = (0, false);
             return Some(Arrival::Restarted);
@@ -178,6 +196,7 @@ impl Members {
         let place = robot.pose().place;
         let member = Member {
             robot,
+            restriction,
             boot,
             seat,
             ask: 0,

@@ -224,6 +224,10 @@ impl Robot {
         &self.abilities
     }
 
+    pub(crate) fn with_abilities(self, abilities: Abilities) -> Self {
+        Robot { abilities, ..self }
+    }
+
     /// Returns the largest load that the robot can carry, in each dimension.
     pub const fn capacity(&self) -> Load {
         self.capacity

@@ -132,6 +132,9 @@ pub enum Unfit {
     /// The robot has declined the task for this reason, or would decline it.
     #[error("{0}")]
     Declined(Decline),
+    /// A failed [health](crate::health) check keeps the robot from taking tasks.
+    #[error("in bad health")]
+    Unhealthy,
 }
 
 impl Waiting {

@@ -29,6 +29,8 @@ mod fleet;
 mod formats;
 #[path = "node/halts.rs"]
 mod halts;
+#[path = "node/health.rs"]
+mod health;
 #[path = "node/hearing.rs"]
 mod hearing;
 #[path = "node/hybrid.rs"]

@@ -21,6 +21,7 @@ mod extensions;
 mod follow;
 mod gate;
 mod halt;
+mod health;
 mod hearing;
 mod mode;
 mod orders;

@@ -6,6 +6,7 @@ use core::time::Duration;
 use super::{Node, Report, ReportError};
 use crate::allocate::PlanReply;
 use crate::epoch::Epoch;
+use crate::health::Restriction;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::Invalid;
 use crate::message::Drain;
@@ -90,6 +91,14 @@ impl Turn<'_> {
     /// If this node has no robot, or the level is not from 0 to 1.
     pub fn charged(&mut self, level: f64) -> Result<(), Invalid> {
         self.node.charged(self.now, level, self.travel)
+    }
+
+    /// Sets what the robot must not do because of its health. See [`Node::restrict`].
+    ///
+    /// # Errors
+    /// If this node has no robot.
+    pub fn restrict(&mut self, restriction: Restriction) -> Result<(), Invalid> {
+        self.node.restrict(self.now, restriction, self.travel)
     }
 
     /// Asks the node whether its robot may still act on `task`. Call this before each step that cannot be undone, in a

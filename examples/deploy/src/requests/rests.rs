@@ -104,7 +104,9 @@ impl Group {
             let between = |value: f64, a: f64, b: f64| (a.min(b)..=a.max(b)).contains(&value);
             point.is_some_and(|point| between(point.x(), x1, x2) && between(point.y(), y1, y2))
         };
-        member.robot().lacks(&self.abilities).is_none() && self.region.is_none_or(inside)
+        // An order to all robots with a lift is also for those whose lift is broken.
+        let needs = &self.abilities - member.lost_abilities();
+        member.robot().lacks(&needs).is_none() && self.region.is_none_or(inside)
     }
 }
 

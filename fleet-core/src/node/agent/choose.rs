@@ -8,6 +8,7 @@ use super::{Agent, Held};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
+use crate::health::Restriction;
 use crate::ids::TaskId;
 use crate::ledger::Lease;
 use crate::message::{News, Refusal};
@@ -66,7 +67,13 @@ impl Robot for Agent {
     fn may_do(&self, task: &Task) -> bool {
         let told = self.news.get(&task.id());
         let done = told.is_some_and(|told| told.news == News::Done);
-        self.robot.lacks(task.needs()).is_none() && !done && !self.has_fellow_of(task)
+        let is_able =
+            self.robot.lacks(task.needs()).is_none() && !self.restriction.forbids(task.needs(), false);
+        is_able && !done && !self.has_fellow_of(task)
+    }
+
+    fn restriction(&self) -> &Restriction {
+        &self.restriction
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {

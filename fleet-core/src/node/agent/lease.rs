@@ -64,16 +64,22 @@ impl Agent {
         self.next_heartbeat = now + self.pace(cx.config);
     }
 
-    fn introduce(&self, cx: &mut Context<'_>) {
+    pub(super) fn introduce(&mut self, cx: &mut Context<'_>) {
         let witnesses = self.claimant.quorum().all().iter();
         let strangers = witnesses.filter(|witness| !self.known.contains(witness));
         let strangers: Vec<NodeId> = strangers.copied().collect();
-        if !strangers.is_empty() {
+        let mut receivers = &strangers[..];
+        // No answer confirms a restriction or its end, and an old introduction may arrive late. So the robot repeats it.
+        if cx.now.time >= self.next_hello {
+            self.next_hello = cx.now.time + cx.config.heartbeat * 2;
+            receivers = self.claimant.quorum().all();
+        }
+        if !receivers.is_empty() {
             let hello = Message::Hello {
                 boot: self.boot,
-                robot: self.robot.clone(),
+                robot: self.restriction.encode(&self.robot),
             };
-            cx.out.send_each(&strangers, Class::State, hello);
+            cx.out.send_each(receivers, Class::State, hello);
         }
         self.remind_of_halt(&strangers, cx);
     }

@@ -2,6 +2,7 @@
 
 mod choose;
 mod halt;
+mod health;
 mod lease;
 mod order;
 mod outlook;
@@ -21,6 +22,7 @@ use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
+use crate::health::{Effect, Restriction};
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::Claimant;
@@ -66,6 +68,9 @@ pub(crate) struct Agent {
     /// Witnesses that know this robot.
     known: BTreeSet<NodeId>,
     taking: bool,
+    restriction: Restriction,
+    /// When all witnesses are told of the restriction again. Never, if the robot has always been healthy.
+    next_hello: Time,
     /// How it is to leave service, if so.
     drain: Latest<Option<Drain>>,
     /// Whether it is to stand still.
@@ -150,6 +155,8 @@ impl Agent {
             next_heartbeat: Time::ZERO,
             known: BTreeSet::new(),
             taking: true,
+            restriction: Restriction::default(),
+            next_hello: Time::NEVER,
             drain: Latest::default(),
             halt: Latest::default(),
             charging: false,
@@ -403,7 +410,8 @@ impl Agent {
 
     /// Why it takes no task at all, if so.
     fn closed(&self) -> Option<Decline> {
-        if !self.taking || self.drain.wish.is_some() || self.is_halted() {
+        let is_unfit = self.restriction.effect != Effect::None;
+        if !self.taking || is_unfit || self.drain.wish.is_some() || self.is_halted() {
             Some(Decline::NotTaking)
         } else if self.charging {
             Some(Decline::Charging)

@@ -25,6 +25,7 @@ impl Agent {
         let mut agent = Agent::new(self.robot.clone(), boot, config);
         agent.claimant = agent.claimant.asking_after(first_ask.max(self.last_ask()));
         (agent.taking, agent.halt) = (self.taking, self.halt);
+        (agent.restriction, agent.next_hello) = (self.restriction.clone(), self.next_hello);
         agent.done.clone_from(&self.done);
         agent
     }

@@ -133,6 +133,9 @@ impl Agent {
     }
 
     fn price_of(&self, task: &Task, job: Option<&Job>, cx: &mut Context<'_>) -> Result<Quote, Decline> {
+        if let Some(lost) = self.restriction.lost.intersection(task.needs()).next() {
+            return Err(Decline::Needs(lost.clone()));
+        }
         if let Some(reason) = self.closed() {
             return Err(reason);
         }

@@ -31,6 +31,7 @@ impl Coordinator {
                 let why = Reopened::Forfeited(Forfeit::Forgotten);
                 return self.awards.release(robot, &why, fleet, cx);
             }
+            Arrival::Changed => return self.reconsider(robot, cx),
             Arrival::Joined => self.ask_again(robot),
         }
         let fleet = &mut self.fleet;
@@ -41,6 +42,12 @@ impl Coordinator {
         fleet
             .timers
             .set(cx.now.time + cx.config.lease.guard(), Timer::Silent(robot));
+        self.reconsider(robot, cx);
+    }
+
+    /// A robot can do other tasks than before.
+    fn reconsider(&mut self, robot: RobotId, cx: &mut Context<'_>) {
+        let fleet = &mut self.fleet;
         fleet.offer_unsold(cx);
         fleet.plan_soon(robot, cx);
         fleet.relists = true;

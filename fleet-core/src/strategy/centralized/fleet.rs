@@ -134,7 +134,10 @@ impl Fleet {
 
     /// Whether a robot is there and takes tasks, silent for a moment or not.
     pub(super) fn takes_work(&self, robot: RobotId, member: &Member) -> bool {
-        member.is_alive() && self.services.serves(robot) && member.activity() != Activity::Charging
+        member.is_alive()
+            && member.is_fit()
+            && self.services.serves(robot)
+            && member.activity() != Activity::Charging
     }
 
     /// The robots that [take work](Self::takes_work), in the order of their ids.
@@ -143,13 +146,14 @@ impl Fleet {
         members.filter_map(|(robot, member)| self.takes_work(robot, member).then_some(member))
     }
 
-    /// The robots that are not asked for a task, and why: they lack an ability, or failed at it a while ago.
+    /// The robots that are not asked for a task, and why: they lack an ability, are unfit, or failed at it a while ago.
     pub(super) fn unable(&self, task: TaskId, now: Time) -> impl Iterator<Item = (RobotId, Decline)> + '_ {
         let needs = self.record(task).map(|record| record.task.needs());
         let alive = self.members.iter().filter(|(_, member)| member.is_alive());
         alive.filter_map(move |(robot, member)| {
             let decline = match member.robot().lacks(needs?) {
                 Some(need) => Decline::Needs(need.clone()),
+                None if !member.is_fit() => Decline::NotTaking,
                 None if self.is_barred(task, robot, now) => Decline::Failed,
                 None => return None,
             };

@@ -202,6 +202,7 @@ impl Fleet {
     fn candidates(&self, task: &Task, reach: usize, cx: &mut Context<'_>) -> Vec<RobotId> {
         let able = |(robot, member): &(RobotId, &Member)| {
             member.is_responsive(cx.now.time, cx.config)
+                && member.is_fit()
                 && member.robot().lacks(task.needs()).is_none()
                 && !self.is_barred(task.id(), *robot, cx.now.time)
         };

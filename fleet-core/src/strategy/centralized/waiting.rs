@@ -162,6 +162,8 @@ impl Fleet {
             Some(Unfit::Halted)
         } else if self.services.drain_of(robot).wish.is_some() {
             Some(Unfit::Drained)
+        } else if !member.is_fit() {
+            Some(Unfit::Unhealthy)
         } else if member.activity() == Activity::Charging {
             Some(Unfit::Declined(Decline::Charging))
         } else {

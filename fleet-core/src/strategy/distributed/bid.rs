@@ -12,6 +12,7 @@ use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
+use crate::health::Restriction;
 use crate::ids::TaskId;
 use crate::message::Refusal;
 use crate::output::{Awarded, Event};
@@ -47,6 +48,8 @@ pub(crate) trait Robot {
     fn may_do(&self, task: &Task) -> bool;
     /// Whether the task leads through a resource that the robot may not use.
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool;
+    /// What the robot's health forbids.
+    fn restriction(&self) -> &Restriction;
     /// A number for a task that may come into its plan.
     fn new_key(&mut self) -> u32;
     /// Takes a task that it chose, and claims it; `false` if it does not fit any more.
@@ -78,6 +81,8 @@ pub(super) struct Bidding {
     over: BTreeMap<TaskId, Epoch>,
     /// Whether it bids only for what can begin now.
     only_now: bool,
+    /// The restriction under which the robot last looked at the tasks.
+    restriction: Restriction,
     /// When its plan was last looked at; never if it is another since.
     planned: Option<Time>,
     /// Since when it has nothing to do, and what it may take therefore, whoever it was left to.
@@ -145,6 +150,11 @@ impl Distributed {
         }
         for task in robot.take_failures() {
             self.bidding.fail(task, cx);
+        }
+        if *robot.restriction() != self.bidding.restriction {
+            self.bidding.restriction = robot.restriction().clone();
+            self.look_at_all();
+            self.stir(cx);
         }
         let claims = robot.claims();
         if claims == self.bidding.claims {

@@ -1,0 +1,36 @@
+//! The effect of a robot's health on its tasks.
+
+use super::{Agent, Node, not_a_robot};
+use crate::health::Restriction;
+use crate::invalid::Invalid;
+use crate::time::Time;
+use crate::travel::Travel;
+
+impl Node {
+    /// Sets what the robot must not do because of its [health](crate::health). `Restriction::default()` lifts that.
+    ///
+    /// The robot hands over the forbidden tasks at once, with [`Event::Stop`](crate::Event::Stop) for its current task.
+    /// This does not count as a failed attempt. The node does not store the restriction: set it again after a restart.
+    ///
+    /// # Errors
+    /// If this node has no robot.
+    pub fn restrict(
+        &mut self,
+        now: Time,
+        restriction: Restriction,
+        travel: &mut dyn Travel,
+    ) -> Result<(), Invalid> {
+        let takes_part = self.takes_part();
+        self.with(now, travel, |parts, cx| {
+            let agent = parts.agent.as_mut().ok_or_else(|| not_a_robot("restriction"))?;
+            agent.restrict(restriction, takes_part, cx);
+            Ok(())
+        })
+    }
+
+    /// Returns the robot's [restriction](Self::restrict), without abilities that the robot never had. `None` if this
+    /// node has no robot.
+    pub fn restriction(&self) -> Option<&Restriction> {
+        self.agent.as_ref().map(Agent::restriction)
+    }
+}
