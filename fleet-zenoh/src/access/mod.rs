@@ -24,6 +24,7 @@
 //! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
 //! | `fleet/<fleet>/page/**` | orchestrators ask each other for the live page, and pass on the orders of its users |
 //! | `fleet/<fleet>/schedule/<robot>/*` | an orchestrator asks a robot for its schedule |
+//! | `fleet/<fleet>/health/<node>/*` | the health of a node, for orchestrators |
 //! | `fleet/<fleet>/map/<hash>/<piece>/<robot>` | a robot asks the orchestrators for a piece of their map |
 //! | `fleet/<fleet>/plan/<scheduler>/<verb>` | an orchestrator asks a scheduler for its `map`, or to `search` a plan |
 //! | `fleet/<fleet>/offload/1/<server>/<kind>/<name>/<robot>` | a robot [asks a server](crate::offload), which has the role orchestrator |

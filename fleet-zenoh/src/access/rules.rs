@@ -59,6 +59,7 @@ const FRAMES: &[&str] = &[
     "news/**",
     "probe/**",
     "current/**",
+    "health/**",
 ];
 const SPEECH: &[&str] = &[
     "node/*/*/{id}/*",
@@ -67,6 +68,7 @@ const SPEECH: &[&str] = &[
     "news/*/{id}/*",
     "probe/*/{id}/*",
     "current/{id}/*",
+    "health/{id}/*",
 ];
 const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 
@@ -104,6 +106,8 @@ const ORCHESTRATOR: &[Grant] = &[
     // Schedulers have this role too, so requests for plans go both ways.
     from_it(EXCHANGE, &["plan/**"]),
     to_it(EXCHANGE, &["plan/**"]),
+    from_it(SUBSCRIBE, &["health/**"]),
+    to_it(PUT, &["health/**"]),
     from_it(SUBSCRIBE, &["near/**", "news/**", "current/**"]),
     from_it(ANSWER, &["ask/**", "map/**"]),
     to_it(PUT, &["near/**", "news/**", "current/**"]),

@@ -143,6 +143,7 @@ struct End {
     /// None when it is to end.
     messages: Option<SyncSender<Message>>,
     lost: Arc<AtomicU64>,
+    refusals: AtomicU64,
     /// Disconnected when the thread has ended.
     ended: Mutex<Receiver<()>>,
 }
@@ -181,6 +182,7 @@ impl Audit {
             end: Arc::new(End {
                 messages: Some(messages),
                 lost,
+                refusals: AtomicU64::new(0),
                 ended: Mutex::new(ended),
             }),
         })
@@ -189,11 +191,19 @@ impl Audit {
     /// Adds a record to the audit, without waiting. Each text is cut to 512 bytes. If 1,024 records already wait, this
     /// one is lost, and a later line has the number of lost records.
     pub fn record(&self, record: AuditRecord) {
+        self.end
+            .refusals
+            .fetch_add(u64::from(!record.is_allowed), Ordering::Relaxed);
         let message = Message::Record(record.cut());
         let sent = self.end.messages.as_ref().map(|it| it.try_send(message));
         if !matches!(sent, Some(Ok(()))) {
             self.end.lost.fetch_add(1, Ordering::Relaxed);
         }
+    }
+
+    /// Returns how many records of refusals were added since the audit was opened.
+    pub fn refusals(&self) -> u64 {
+        self.end.refusals.load(Ordering::Relaxed)
     }
 
     /// Returns the number of lost records that no line reports yet. A record is lost if too many others wait, or the

@@ -8,7 +8,7 @@ use std::io;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::{self, JoinHandle};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 pub use answer::{Answer, AskError};
 use calendar::Calendar;
@@ -26,6 +26,8 @@ const COMMANDS: usize = 256;
 const REST: Duration = Duration::from_secs(1);
 /// How long [`Runner`] waits for its thread when it is dropped.
 const DROP: Duration = Duration::from_secs(2);
+
+type OnStep<T> = Box<dyn FnMut(&T, Duration) + Send>;
 
 /// A running node, on a thread that owns it.
 ///
@@ -100,6 +102,21 @@ where
         clock: impl FnMut() -> Time + Send + 'static,
         on_event: impl FnMut(Event, &mut Turn<'_>) + Send + 'static,
     ) -> io::Result<Self> {
+        Self::spawn_observed(driver, travel, clock, on_event, |_, _| {})
+    }
+
+    /// Like [`spawn`](Self::spawn), for metrics. After each step of the node, `on_step` gets the transport and the time
+    /// that the step took: for reading frames, planning, and writing the journal.
+    ///
+    /// # Errors
+    /// If the system cannot start a thread.
+    pub fn spawn_observed(
+        driver: Driver<T, S>,
+        travel: impl Travel + Send + 'static,
+        clock: impl FnMut() -> Time + Send + 'static,
+        on_event: impl FnMut(Event, &mut Turn<'_>) + Send + 'static,
+        on_step: impl FnMut(&T, Duration) + Send + 'static,
+    ) -> io::Result<Self> {
         let mailbox = Arc::new(Mailbox::default());
         let (end, ended) = channel();
         let owner = Owner {
@@ -107,6 +124,7 @@ where
             travel,
             clock,
             on_event,
+            on_step: Box::new(on_step),
             calendar: Calendar::default(),
         };
         let gate = Gate::new(mailbox.clone());
@@ -195,6 +213,7 @@ struct Owner<T: Arrivals, S: Storage, V, C, E> {
     travel: V,
     clock: C,
     on_event: E,
+    on_step: OnStep<T>,
     calendar: Calendar,
 }
 
@@ -211,7 +230,9 @@ where
         while !mailbox.is_stopping() {
             self.calendar.keep(self.driver.node_mut(), (self.clock)());
             self.obey(mailbox, COMMANDS);
+            let began = Instant::now();
             self.driver.step((self.clock)(), &mut self.travel);
+            (self.on_step)(self.driver.transport(), began.elapsed());
             self.tell();
             self.rest(mailbox);
         }
