@@ -9,11 +9,12 @@ use fleet_core::Event;
 use fleet_core::drive::Driver;
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::link::Metered;
-use fleet_zenoh::{Presence, Runner, Seat, Tls, ZenohTransport, monotonic};
+use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, ZenohTransport, monotonic};
 use tracing::warn;
 
 use crate::events::Events;
 use crate::folder::Folder;
+use crate::health::{Monitoring, Program};
 use crate::links::Neighbours;
 use crate::map::{self, Planner};
 use crate::node::Calendar;
@@ -64,6 +65,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     }
     map.iter().for_each(map::announce);
     let reports = Reports::start(settings, &name, "audit", &path, || true)?;
+    let mut monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), session.tls.as_ref())?;
     warn_of_missing_address(&session);
     let tls = session.tls.clone();
     let session = session.open_unless(|| {
@@ -80,7 +82,9 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let transport =
         ZenohTransport::join(&session, Seat::node(fleet.clone(), id)).map_err(|error| error.to_string())?;
     let transport = Metered::new(transport, neighbours.meter());
-    let opening = requests::opening(scribe).with_map(map.clone());
+    let opening = requests::opening(scribe)
+        .with_map(map.clone())
+        .with_health(monitoring.board());
     let inbox = opening.inbox();
     let driver = Driver::with_journal(machine, transport, journal);
     let (mut teller, mut reader) = say::channel();
@@ -91,7 +95,9 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let (plans, schedulers) = scheduler::client(&session, fleet, map::hash(map.as_ref()));
     let history = SharedHistory::default();
     let noted = history.clone();
-    let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
+    let counters = monitoring.counters();
+    let on_event = move |event: Event, turn: &mut Turn<'_>| {
+        counters.count(&event, turn);
         if let Event::Joined { boot, .. } = event {
             join.store(boot, Ordering::Relaxed);
             if folder.is_copy() && !turn.node.is_copy() {
@@ -104,10 +110,13 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         teller.tell(&event, turn);
         inbox.tell(&event, turn);
         plans.tell(event);
-    });
+    };
+    let runner = Runner::spawn_observed(driver, planner, clock, on_event, monitoring.counters().on_step());
     let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
     let handle = runner.handle();
     schedulers.start(handle.clone())?;
+    monitoring.watch(handle.clone(), neighbours.clone(), Some(audit.clone()))?;
+    monitoring.report(&session)?;
     let presence = Presence::hint(&session, fleet, handle.clone());
     let _presence = presence.map_err(|error| format!("link: {error}"))?;
     let views = Views {
@@ -133,7 +142,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         handle.clone(),
     )?;
     let topics = topics
-        .map(|topics| topics.start(&session, handle.clone()))
+        .map(|topics| topics.start(&session, handle.clone(), monitoring.state()))
         .transpose()?;
     let (mut calendar, mut is_ready) = (Calendar::default(), false);
     while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
@@ -152,6 +161,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     }
     drop(page);
     drop(topics);
+    monitoring.end(stop);
     reader.end(&handle);
     server.close();
     events.tick(&handle);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use zenoh::Wait;
 
+use crate::health::{Monitoring, Program};
 use crate::say;
 use crate::settings::{Settings, warn_of_missing_address};
 
@@ -19,12 +20,14 @@ const LOOK: Duration = Duration::from_millis(50);
 pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let session = settings.session_of_router()?;
+    let mut monitoring = Monitoring::start(settings, Program::Router, None, session.tls.as_ref())?;
     warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)
     });
     let session = session.map_err(|error| format!("link: {error}"))?;
+    monitoring.report(&session)?;
     say::milestone(format_args!(
         "router: ready at {}",
         settings.link.listen.join(", ")
@@ -32,6 +35,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     while !stop.load(Ordering::Relaxed) && !session.is_closed() {
         thread::sleep(LOOK);
     }
+    monitoring.end(stop);
     session.close().wait().map_err(|error| error.to_string())?;
     say::milestone(format_args!("router: stopped"));
     Ok(())

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, EventsArgs, Ros2Args, Settings};
+use fleet_deploy::settings::{Common, EventsArgs, MonitorArgs, Ros2Args, Settings};
 use fleet_deploy::{exit, orchestrator, say, stop};
 
 /// Coordinator and witness, one of the fleet's centre
@@ -21,6 +21,8 @@ struct Args {
     #[arg(long)]
     with_parent: bool,
     #[command(flatten)]
+    monitor: MonitorArgs,
+    #[command(flatten)]
     say: say::Options,
     #[command(flatten)]
     page: fleet_deploy::page::PageArgs,
@@ -37,6 +39,7 @@ fn main() -> ExitCode {
 fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
     args.events.apply(&mut settings);
+    args.monitor.apply(&mut settings);
     args.ros2.apply(&mut settings);
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);

@@ -8,7 +8,7 @@ use fleet_deploy::body::{Ros2, Simulated};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
 use fleet_deploy::realtime::{RealTime, doctor};
-use fleet_deploy::settings::{BodyKind, Common, Ros2Args, Settings, TracesArgs};
+use fleet_deploy::settings::{BodyKind, Common, MonitorArgs, Ros2Args, Settings, TracesArgs};
 use fleet_deploy::{exit, robot, say, stop};
 
 /// A robot's node, with a simulated body or a robot of ROS 2
@@ -53,6 +53,8 @@ struct Args {
     #[arg(long)]
     with_parent: bool,
     #[command(flatten)]
+    monitor: MonitorArgs,
+    #[command(flatten)]
     say: say::Options,
     #[command(flatten)]
     realtime: RealTime,
@@ -92,6 +94,7 @@ fn run(args: &Args) -> Result<(), String> {
     let mut settings = Settings::read(&args.common)?;
     args.traces.apply(&mut settings);
     args.placement.apply(&mut settings);
+    args.monitor.apply(&mut settings);
     args.ros2.apply(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());

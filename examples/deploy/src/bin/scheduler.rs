@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, Settings};
+use fleet_deploy::settings::{Common, MonitorArgs, Settings};
 use fleet_deploy::{exit, say, scheduler, stop};
 
 /// Searches for better plans, for the orchestrator that leads; without a scheduler, the orchestrator does that itself
@@ -16,6 +16,8 @@ struct Args {
     #[arg(long)]
     with_parent: bool,
     #[command(flatten)]
+    monitor: MonitorArgs,
+    #[command(flatten)]
     say: say::Options,
 }
 
@@ -26,7 +28,8 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let settings = Settings::read(&args.common)?;
+    let mut settings = Settings::read(&args.common)?;
+    args.monitor.apply(&mut settings);
     let stop = stop::when_told(args.with_parent)?;
     scheduler::run(&settings, &stop)
 }

@@ -8,6 +8,7 @@ mod way;
 
 use std::time::Instant;
 
+use fleet_core::health::Status;
 use fleet_core::{Place, Pose, Stop, Task};
 
 pub(crate) use on_map::OnMap;
@@ -37,6 +38,11 @@ pub trait Body: Send {
     /// [fleet's plane](fleet_maps#levels), as the stops of tasks always do.
     fn rides_lifts(&self) -> bool {
         false
+    }
+    /// New readings of its components, such as `safety`. Called often. Set `health.checks.NAME.body = true` for each,
+    /// and repeat each at least once a second.
+    fn health(&mut self) -> Vec<Status> {
+        Vec::new()
     }
 }
 

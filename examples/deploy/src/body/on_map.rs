@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use fleet_core::health::Status;
 use fleet_core::{Place, Pose, Stop, Task};
 use tracing::warn;
 
@@ -101,6 +102,10 @@ impl<B: Body> Body for OnMap<B> {
         let placed = self.map.placed().filter(|_| !self.body.rides_lifts());
         let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
         point.map_or(pose, |point| Pose::new(point.into(), pose.heading()))
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        self.body.health()
     }
 
     fn battery(&self) -> Option<f64> {

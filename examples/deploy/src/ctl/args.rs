@@ -100,6 +100,8 @@ pub enum Verb {
     Status,
     /// Make a token for the live page from your certificate; asks nobody
     Token(super::token::Token),
+    /// Show the health of the fleet, its cells and its programs
+    Health(super::health::Health),
     /// Issue certificates, rotate and revoke them, without asking anybody
     Certs(super::certs::Certs),
     /// Print completions for a shell

@@ -5,6 +5,7 @@ mod asker;
 mod certs;
 mod drain;
 mod events;
+mod health;
 mod keys;
 mod manifests;
 mod map;
@@ -139,6 +140,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::Explain { task }, _) => explain(&asker, task, json),
         (Command::Events(_) | Command::Keys(_) | Command::Place(_) | Command::Manifests(_), _) => Ok(()),
         (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
+        (Command::Health(health), _) => health::run(&asker, health, json),
         (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
         (
             Command::Completions { .. }

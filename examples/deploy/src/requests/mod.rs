@@ -27,10 +27,12 @@ use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
 
 use crate::ask::{self, QUESTION, Refusal, Verb};
+use crate::health::Board;
 use crate::links::Neighbours;
 use crate::{Wrong, node};
 pub use audit::Scribe;
 pub(crate) use news::reopening;
+pub(crate) use views::PHASES;
 use waiting::Waiting;
 
 /// Events that wait to be told.
@@ -110,6 +112,7 @@ fn busy() -> Refusal {
 /// A request server that has yet to open: what comes for it waits.
 pub struct Opening {
     inbox: Inbox,
+    health: Board,
     map: Option<SiteMap>,
     from: Receiver<Item>,
 }
@@ -145,6 +148,7 @@ pub struct RequestServer {
 
 struct Worker {
     me: Identity,
+    health: Board,
     map: Option<SiteMap>,
     node: Handle,
     from: Receiver<Item>,
@@ -175,6 +179,7 @@ pub fn opening(scribe: Scribe) -> Opening {
         },
         from,
         map: None,
+        health: Board::default(),
     }
 }
 
@@ -183,6 +188,11 @@ impl Opening {
     #[must_use]
     pub fn with_map(self, map: Option<SiteMap>) -> Self {
         Opening { map, ..self }
+    }
+
+    /// Lets `status` answer with the health of the fleet.
+    pub(crate) fn with_health(self, health: Board) -> Self {
+        Opening { health, ..self }
     }
 
     /// The way to it.
@@ -225,6 +235,7 @@ impl Opening {
         let mut worker = Worker {
             me,
             map: self.map,
+            health: self.health,
             node,
             from: self.from,
             lost: self.inbox.lost,
@@ -303,7 +314,7 @@ impl Worker {
             Verb::Reopen => self.reopen(value).map(Some),
             Verb::Pause | Verb::Resume | Verb::Halt => self.rest(verb, value).map(Some),
             Verb::List => self.list(value).map(Some),
-            Verb::Status => self.status().map(Some),
+            Verb::Status => self.status(value).map(Some),
             Verb::Explain => self.explain(value).map(Some),
         }
     }

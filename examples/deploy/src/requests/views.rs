@@ -16,7 +16,7 @@ use crate::{Wrong, links, names, say};
 
 /// Tasks in one answer.
 const PAGE: usize = 1_000;
-const PHASES: [&str; 7] = [
+pub(crate) const PHASES: [&str; 7] = [
     "submitted",
     "open",
     "held",
@@ -52,7 +52,7 @@ impl Worker {
     }
 
     /// The fleet in one answer.
-    pub(super) fn status(&self) -> Result<Value, Refusal> {
+    pub(super) fn status(&self, question: &Value) -> Result<Value, Refusal> {
         let (counts, mut robots, leads, strategy, dropped, drops, (boot, ready, outside)) =
             self.ask(|turn| {
                 let mut counts: BTreeMap<&str, usize> = PHASES.iter().map(|phase| (*phase, 0)).collect();
@@ -92,7 +92,7 @@ impl Worker {
         let kept_out = outside.map(|outside| say::kept_out(&names::node(self.me.id), &outside));
         Ok(json!({
             "resources": self.ask(|turn| fleet_live::resources_json(turn.node, turn.now, names::node))?,
-            "kept_out": kept_out, "ready": ready,
+            "kept_out": kept_out, "ready": ready, "health": (question["health"] == true).then(|| self.health.json()),
             "fleet": self.me.fleet.to_string(), "orchestrator": names::node(self.me.id), "boot": boot,
             "leads": leads, "strategy": strategy, "size": self.me.size, "tasks": counts, "robots": robots,
             "links": links, "map": self.map.as_ref().map(|map| format!("{:016x}", map.hash())),

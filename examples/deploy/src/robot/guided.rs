@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use fleet_core::health::Status;
 use fleet_core::resource::{Move, Purpose};
 use fleet_core::{Place, Stop, Task};
 use fleet_zenoh::Handle;
@@ -53,6 +54,10 @@ impl<B: Body> Guided<B> {
             step: Step::Ask(Instant::now()),
             epoch: None,
         }
+    }
+
+    pub(super) fn health(&mut self) -> Vec<Status> {
+        self.body.health()
     }
 
     /// The node has the settings of its fleet now.

@@ -11,9 +11,10 @@ use std::time::{Duration, Instant};
 use fleet_core::drive::Driver;
 use fleet_core::{Event, Node, NodeId, Place, Report};
 use fleet_zenoh::link::Metered;
-use fleet_zenoh::{Runner, Seat, ZenohTransport, monotonic};
+use fleet_zenoh::{Runner, Seat, Turn, ZenohTransport, monotonic};
 
 use crate::body::{Body, OnMap};
+use crate::health::{Monitoring, Program};
 use crate::links::{Following, Neighbours};
 use crate::log::Log;
 use crate::map::{self, Follower, Planner, RobotMap};
@@ -82,6 +83,7 @@ pub fn run_on<B: Body>(
             .map_err(|invalid| invalid.to_string())?;
     }
     let session = settings.session_of_robot(id.node())?;
+    let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), session.tls.as_ref())?;
     warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
@@ -103,15 +105,20 @@ pub fn run_on<B: Body>(
     let driver = Driver::with_journal(machine, transport, journal);
     let (mut teller, mut reader) = say::channel();
     let planner = Planner::of_robot(map.clone());
-    let runner = Runner::spawn(driver, planner, clock, move |event: Event, turn| {
+    let counters = monitoring.counters();
+    let on_event = move |event: Event, turn: &mut Turn<'_>| {
+        counters.count(&event, turn);
         if !map::is_about_map(&event) {
             teller.tell(&event, turn);
         }
         drop(tell.send(event));
-    });
+    };
+    let runner = Runner::spawn_observed(driver, planner, clock, on_event, monitoring.counters().on_step());
     let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
+    monitoring.watch(runner.handle(), neighbours.clone(), None)?;
+    monitoring.report(&session)?;
     let topics = topics
-        .map(|topics| topics.start(&session, runner.handle()))
+        .map(|topics| topics.start(&session, runner.handle(), monitoring.state()))
         .transpose()?;
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
     let _schedule = ScheduleServer::start(&session, &settings.fleet, id, runner.handle())?;
@@ -121,6 +128,7 @@ pub fn run_on<B: Body>(
         OnMap::new(body(Instant::now()), map.clone()),
         log,
         settings.config.charge_to.0,
+        monitoring.counters(),
     );
     let (mut drain, mut is_ready) = (Drain::default(), false);
     let mut calendar = Calendar::default();
@@ -141,6 +149,8 @@ pub fn run_on<B: Body>(
             Err(RecvTimeoutError::Disconnected) => break,
         }
         work.go_on();
+        work.report_health(monitoring.checks());
+        monitoring.follow(stop);
         match follower.keep(&runner.handle()) {
             Ok(true) => work.change_map(map.hash()),
             Ok(false) => {}
@@ -158,6 +168,7 @@ pub fn run_on<B: Body>(
     reader.end(&runner.handle());
     work.leave();
     drop(topics);
+    monitoring.end(stop);
     let node = node::end(runner);
     tracer.iter().for_each(Tracer::close);
     if let Some(reports) = reports {

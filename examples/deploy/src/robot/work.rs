@@ -10,8 +10,10 @@ use tracing::warn;
 
 use super::guided::Guided;
 use crate::body::{Body, Doing};
+use crate::health::Checks;
 use crate::links::Neighbours;
 use crate::log::Log;
+use crate::metrics::Counters;
 use crate::node;
 
 /// How long the node may take to answer.
@@ -43,6 +45,7 @@ pub(super) struct Work<B> {
     body: Guided<B>,
     log: Log,
     charge_to: f64,
+    counters: Counters,
     job: Option<Job>,
     /// On its way to a charger, or charging.
     charger: Option<(Place, bool)>,
@@ -50,7 +53,7 @@ pub(super) struct Work<B> {
 }
 
 impl<B: Body> Work<B> {
-    pub(super) fn new(node: Handle, body: B, log: Log, charge_to: f64) -> Self {
+    pub(super) fn new(node: Handle, body: B, log: Log, charge_to: f64, counters: Counters) -> Self {
         let (job, charger, told) = (None, None, Instant::now());
         let body = Guided::new(body, node.clone());
         Work {
@@ -58,6 +61,7 @@ impl<B: Body> Work<B> {
             body,
             log,
             charge_to,
+            counters,
             job,
             charger,
             told,
@@ -169,11 +173,20 @@ impl<B: Body> Work<B> {
         match (job.step, doing) {
             (_, Doing::Busy) => {}
             (Step::Driving | Step::Working, Doing::Failed(reason)) => {
+                self.counters.failed_attempts.inc();
                 self.report_current(Report::Failed(reason));
             }
             (Step::Driving | Step::Waiting, _) => self.begin(now),
             (Step::Working, Doing::Finished) => self.finish_stop(now),
         }
+    }
+
+    /// Passes on what the body says of its health.
+    pub(super) fn report_health(&mut self, checks: &Checks) {
+        self.body
+            .health()
+            .into_iter()
+            .for_each(|status| checks.observe(status));
     }
 
     fn go_on_charging(&mut self, doing: Doing, charging: bool, now: Instant) {

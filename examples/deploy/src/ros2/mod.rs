@@ -5,8 +5,8 @@ mod current;
 mod names;
 mod requests;
 
-use std::sync::Once;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, TryRecvError, channel};
+use std::sync::{Arc, Once};
 use std::thread;
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ use fleet_zenoh::{FleetId, Handle, ZenohSettings};
 use tracing::{error, info, warn};
 use zenoh::{Session, Wait};
 
+use crate::health::State;
 use crate::names::readable;
 use crate::settings::{BodyKind, Ros2Table, Settings};
 use crate::{Wrong, node};
@@ -89,13 +90,18 @@ impl Topics {
     }
 
     /// Publishes what `node` knows, as soon as the router answers. `session` is the fleet's.
-    pub(crate) fn start(self, session: &Session, node: Handle) -> Result<Publishing, String> {
+    pub(crate) fn start(
+        self,
+        session: &Session,
+        node: Handle,
+        health: Arc<State>,
+    ) -> Result<Publishing, String> {
         let only = matches!(self.role, Role::Robot { .. }).then_some(self.id);
         let current = Listener::new(session, &self.fleet, only).map_err(|error| format!("link: {error}"))?;
         let ((end, is_ending), (has_ended, ended)) = (channel(), channel());
         let session = session.clone();
         let work = move || {
-            if let Err(why) = self.serve(&session, &node, &current, &is_ending) {
+            if let Err(why) = self.serve(&session, &node, &current, &health, &is_ending) {
                 error!("ros2: the topics are no longer published: {why}");
             }
             drop(has_ended);
@@ -110,6 +116,7 @@ impl Topics {
         fleet: &Session,
         node: &Handle,
         current: &Listener,
+        health: &State,
         end: &Receiver<()>,
     ) -> zenoh::Result<()> {
         let Some(session) = connect(&self.link, || end.try_recv() != Err(TryRecvError::Empty))? else {
@@ -122,6 +129,7 @@ impl Topics {
             }
             Role::Robot { .. } => None,
         };
+        let _diagnostics = health.follow_diagnostics(topics.node())?;
         info!("ros2: publishes as the node /{}", self.ros.node);
         let mut was_linked = true;
         while end.recv_timeout(self.every) == Err(RecvTimeoutError::Timeout) {
@@ -144,6 +152,8 @@ impl Topics {
             report
                 .statuses
                 .extend(requests.iter().map(|requests| requests.status(&name)));
+            let leads = node.ask(|turn| turn.leads()).wait(PATIENCE) == Ok(true);
+            report.statuses.extend(health.diagnostics(leads));
             topics.publish(&report)?;
         }
         Ok(())

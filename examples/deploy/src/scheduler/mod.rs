@@ -19,7 +19,9 @@ use zenoh::Wait;
 use zenoh::handlers::RingChannel;
 use zenoh::query::Query;
 
+use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner};
+use crate::metrics::Counters;
 use crate::settings::Settings;
 use crate::{node, say};
 
@@ -38,7 +40,9 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let map = map::open(settings)?;
     map.iter().for_each(map::announce);
-    let session = settings.session_of_scheduler()?.open_unless(|| {
+    let session = settings.session_of_scheduler()?;
+    let mut monitoring = Monitoring::start(settings, Program::Scheduler, None, session.tls.as_ref())?;
+    let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
         stop.load(Ordering::Relaxed)
     });
@@ -49,10 +53,12 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         map: map::hash(map.as_ref()),
         travel: Planner::new(map.as_ref()),
         searches: 0,
+        counters: monitoring.counters(),
     };
     let link = |error: zenoh::Error| format!("link: {error}");
     let queries = session.declare_queryable(format!("{}/*", scheduler.key));
     let queries = queries.with(RingChannel::new(QUEUE)).wait().map_err(link)?;
+    monitoring.report(&session)?;
     say::milestone(format_args!("scheduler: ready as {name}"));
     while !stop.load(Ordering::Relaxed) {
         // One thread answers both verbs, so no orchestrator chooses a scheduler whose search hangs.
@@ -60,6 +66,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
             scheduler.answer(&query);
         }
     }
+    monitoring.end(stop);
     session.close().wait().map_err(link)?;
     say::milestone(format_args!(
         "scheduler: stopped after {} searches",
@@ -73,6 +80,7 @@ struct Scheduler {
     map: u64,
     travel: Planner,
     searches: u64,
+    counters: Counters,
 }
 
 impl Scheduler {
@@ -101,6 +109,7 @@ impl Scheduler {
             &mut self.travel,
         );
         self.searches += 1;
+        self.counters.plans.observe(began.elapsed().as_secs_f64());
         debug!("scheduler: searched a plan in {:.0?}", began.elapsed());
         Ok(reply.encode())
     }

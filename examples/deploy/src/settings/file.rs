@@ -9,6 +9,7 @@ use fleet_files::text;
 use serde::Deserialize;
 
 use super::events::EventsTable;
+use super::health::HealthTable;
 use super::reports::ReportsTable;
 use super::ros2::Ros2Table;
 use crate::Wrong;
@@ -57,6 +58,10 @@ pub struct File {
     pub timing: Timing,
     /// The robot.
     pub robot: RobotTable,
+    /// Health checks.
+    pub health: HealthTable,
+    /// Where metrics and probes are served, as `ADDRESS:PORT`.
+    pub metrics: Option<String>,
     /// How ROS 2 is reached; without it a program has no topics.
     pub ros2: Option<Ros2Table>,
     /// Where logs are sent; without it they stay where they are.

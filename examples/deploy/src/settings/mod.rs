@@ -3,11 +3,13 @@
 mod args;
 mod events;
 pub(crate) mod file;
+mod health;
 mod link;
 mod reports;
 mod resources;
 mod ros2;
 
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -18,6 +20,8 @@ use fleet_core::ledger::LeaseTerms;
 use fleet_core::{BatterySpec, Config, NodeId, Place, Pose, Robot, RobotId, RobotSpec};
 use fleet_files::moment::{self, TimeZone};
 use fleet_zenoh::FleetId;
+pub use health::{HealthTable, MonitorArgs};
+pub(crate) use health::{Source, Tier};
 pub(crate) use link::warn_of_missing_address;
 pub use reports::{ReportSettings, ReportsTable};
 pub use resources::ResourceTable;
@@ -59,6 +63,10 @@ pub struct Settings {
     pub page: crate::page::PageArgs,
     /// The robot, if this is one.
     pub robot: RobotTable,
+    /// Health checks.
+    pub health: HealthTable,
+    /// Where metrics and probes are served, if at all.
+    pub metrics: Option<SocketAddr>,
     /// How ROS 2 is reached, if it is used.
     pub ros2: Option<Ros2Table>,
     /// Where reports go; none if there are to be none.
@@ -98,6 +106,7 @@ impl Settings {
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
+        let metrics = file.metrics.as_deref().map(fleet_live::http::address).transpose();
         let settings = Settings {
             names_orchestrators: !file.orchestrators.is_empty(),
             fleet,
@@ -114,6 +123,8 @@ impl Settings {
             page: crate::page::PageArgs::default(),
             orchestrator: file.orchestrator,
             robot: file.robot,
+            health: file.health,
+            metrics: metrics.map_err(|error| Wrong::new("metrics", error))?,
             ros2: file.ros2,
             resources: file.resources,
             reports: file.reports.map(|table| table.read()).transpose()?,

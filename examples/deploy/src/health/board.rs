@@ -1,0 +1,154 @@
+//! The health of all programs, as an orchestrator hears it.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use fleet_core::health::{Level, Status, Summary, Threshold};
+use serde_json::{Map, Value, json};
+
+use super::Report;
+use super::checks::rounded;
+use super::threads::lock;
+use crate::node;
+
+/// Programs on the board.
+const PROGRAMS: usize = 10_000;
+/// A silent program is listed for this time. Pods never come back under the same name.
+const KEEP: Duration = Duration::from_secs(3_600);
+/// Reports from which the offset of a clock is estimated.
+const OFFSETS: usize = 8;
+
+/// The latest report of each program. Clones share the reports.
+#[derive(Clone, Default)]
+pub(crate) struct Board {
+    entries: Arc<Mutex<BTreeMap<String, Entry>>>,
+    offset_limits: Option<Threshold>,
+}
+
+struct Entry {
+    report: Arc<Report>,
+    heard: Instant,
+    clock: Clock,
+}
+
+/// How far the clock of a program is ahead of the orchestrator's.
+#[derive(Default)]
+struct Clock {
+    offsets: VecDeque<f64>,
+    level: Level,
+}
+
+/// The board at one moment.
+#[derive(Default)]
+pub(crate) struct Snapshot {
+    pub(crate) fleet: Summary,
+    pub(crate) cells: BTreeMap<String, Summary>,
+    pub(crate) nodes: Vec<(String, Arc<Report>)>,
+}
+
+impl Board {
+    pub(super) fn new(offset_limits: Option<Threshold>) -> Self {
+        Board {
+            offset_limits,
+            ..Board::default()
+        }
+    }
+
+    /// Returns `false` if the board is full.
+    pub(super) fn insert(&self, sender: &str, mut report: Report, heard: Instant) -> bool {
+        let (name, mut entries) = (report.name(sender), lock(&self.entries));
+        let mut clock = entries.remove(&name).map(|entry| entry.clock).unwrap_or_default();
+        let has_room = entries.len() < PROGRAMS;
+        if has_room && !report.last {
+            let offset = report.sent - (node::utc() - heard.elapsed()).as_secs_f64();
+            report
+                .checks
+                .extend(self.offset_limits.map(|limits| clock.observe(offset, limits)));
+            entries.insert(
+                name,
+                Entry {
+                    report: Arc::new(report),
+                    heard,
+                    clock,
+                },
+            );
+        }
+        has_room
+    }
+
+    pub(super) fn forget_old(&self, now: Instant) {
+        lock(&self.entries).retain(|_, entry| now - entry.heard < KEEP);
+    }
+
+    pub(crate) fn snapshot(&self) -> Snapshot {
+        let mut snapshot = Snapshot::default();
+        for (name, entry) in lock(&self.entries).iter() {
+            let report = entry.current();
+            let level = report.level();
+            snapshot.fleet.add(level);
+            snapshot.cells.entry(report.cell.clone()).or_default().add(level);
+            snapshot.nodes.push((name.clone(), report));
+        }
+        snapshot
+    }
+
+    /// The answer to `fleetctl health`.
+    pub(crate) fn json(&self) -> Value {
+        let Snapshot { fleet, cells, nodes } = self.snapshot();
+        let cells: Map<_, _> = cells
+            .into_iter()
+            .map(|(name, cell)| (name, summary(cell)))
+            .collect();
+        let node = |(name, report): &(String, Arc<Report>)| {
+            json!({
+                "node": name, "program": report.program, "tier": report.tier, "cell": report.cell,
+                "level": report.level(), "restriction": report.restriction, "checks": report.checks,
+            })
+        };
+        json!({ "fleet": summary(fleet), "cells": cells, "nodes": nodes.iter().map(node).collect::<Value>() })
+    }
+}
+
+impl Entry {
+    /// The report, without readings that are out of date.
+    fn current(&self) -> Arc<Report> {
+        let (mut report, age) = (self.report.clone(), self.heard.elapsed());
+        if age.as_secs_f64() > report.valid_for {
+            let mut message = format!("no report for {} s", age.as_secs());
+            let failed = report.problems().filter(|check| check.level == Level::Error);
+            message.extend(failed.map(|check| format!("; {} had failed", check.name)));
+            Arc::make_mut(&mut report).checks = vec![Status::new("report", Level::Stale, message)];
+        }
+        report
+    }
+}
+
+impl Clock {
+    fn observe(&mut self, offset: f64, limits: Threshold) -> Status {
+        self.offsets.push_front(offset);
+        self.offsets.truncate(OFFSETS);
+        // A delay in the network makes the sender's clock seem late. So the fastest report is the most accurate.
+        let ahead = self.offsets.iter().copied().fold(offset, f64::max);
+        let (size, direction) = (
+            rounded(ahead.abs(), 2),
+            if ahead > 0.0 { "ahead of" } else { "behind" },
+        );
+        self.level = limits.level(size, self.level);
+        let mut status = Status::new(
+            "clock-offset",
+            self.level,
+            format!("{size} s {direction} the orchestrator"),
+        );
+        status.value = Some(size);
+        status
+    }
+}
+
+fn summary(summary: Summary) -> Value {
+    let mut value = json!({ "level": summary.level() });
+    for level in Level::ALL {
+        value[level.name().to_lowercase()] = summary.count(level).into();
+    }
+    value
+}

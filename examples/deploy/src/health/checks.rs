@@ -1,0 +1,59 @@
+//! The checks of this program, shared between threads.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, Once};
+use std::time::Instant;
+
+use fleet_core::Time;
+use fleet_core::health::{Monitor, Status};
+use tracing::warn;
+
+use super::threads::lock;
+use crate::Wrong;
+use crate::settings::{HealthTable, Source};
+
+/// A [`Monitor`] with a clock. Clones share the monitor.
+#[derive(Clone)]
+pub(crate) struct Checks {
+    monitor: Arc<Mutex<Monitor>>,
+    pub(super) sources: Arc<BTreeMap<String, Source>>,
+    began: Instant,
+}
+
+impl Checks {
+    pub(super) fn new(table: &HealthTable) -> Result<Self, Wrong> {
+        let (monitor, sources) = table.checks()?;
+        Ok(Checks {
+            monitor: Arc::new(Mutex::new(monitor)),
+            sources: Arc::new(sources),
+            began: Instant::now(),
+        })
+    }
+
+    pub(super) fn with<R>(&self, act: impl FnOnce(&mut Monitor, Time) -> R) -> R {
+        act(&mut lock(&self.monitor), Time::ZERO + self.began.elapsed())
+    }
+
+    pub(crate) fn observe(&self, status: Status) {
+        static UNKNOWN: Once = Once::new();
+        let name = status.name.clone();
+        if self.with(|monitor, now| monitor.observe(now, status)).is_err() {
+            UNKNOWN.call_once(|| {
+                warn!("health: the body reports an unknown check: set health.checks.{name}.body = true")
+            });
+        }
+    }
+
+    /// Takes the reading of a built-in collector, unless the settings give the check another source.
+    pub(super) fn observe_built_in(&self, mut status: Status) {
+        if !self.sources.contains_key(&status.name) {
+            status.value = status.value.map(|value| rounded(value, 1));
+            self.observe(status);
+        }
+    }
+}
+
+pub(super) fn rounded(value: f64, decimals: i32) -> f64 {
+    let factor = 10_f64.powi(decimals);
+    (value * factor).round() / factor
+}

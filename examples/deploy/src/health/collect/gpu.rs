@@ -1,0 +1,50 @@
+//! Readings of NVIDIA's GPUs. The driver's library is loaded at run time.
+
+use fleet_core::health::{Level, Status};
+use nvml_wrapper::enum_wrappers::device::TemperatureSensor;
+use nvml_wrapper::error::NvmlError;
+use nvml_wrapper::{Device, Nvml};
+use tracing::debug;
+
+use super::percent;
+
+type Sensor = fn(&Device<'_>) -> Result<f64, NvmlError>;
+
+const SENSORS: [(&str, Sensor); 3] = [
+    ("gpu", |gpu| Ok(gpu.utilization_rates()?.gpu.into())),
+    ("gpu-memory", |gpu| {
+        gpu.memory_info().map(|memory| percent(memory.used, memory.total))
+    }),
+    ("gpu-temperature", |gpu| {
+        Ok(gpu.temperature(TemperatureSensor::Gpu)?.into())
+    }),
+];
+
+pub(super) fn collector() -> Option<impl FnMut() -> Vec<Status>> {
+    let nvml = Nvml::init()
+        .inspect_err(|error| debug!("health: no GPU is watched: {error}"))
+        .ok()?;
+    let count = nvml.device_count().ok()?;
+    Some(move || {
+        SENSORS
+            .iter()
+            .filter_map(|(name, sensor)| worst(&nvml, count, name, *sensor))
+            .collect()
+    })
+}
+
+/// The highest reading among `count` GPUs, or the first failure. `None` if no GPU has this sensor.
+fn worst(nvml: &Nvml, count: u32, name: &str, sensor: Sensor) -> Option<Status> {
+    let mut readings = Vec::new();
+    for index in 0..count {
+        match nvml.device_by_index(index).and_then(|gpu| sensor(&gpu)) {
+            Ok(value) => readings.push((value, index)),
+            Err(NvmlError::NotSupported | NvmlError::NoPermission | NvmlError::FailedToLoadSymbol(_)) => {}
+            Err(error) => {
+                return Some(Status::new(name, Level::Error, error.to_string()).with("device", index));
+            }
+        }
+    }
+    let (value, index) = readings.into_iter().max_by(|a, b| a.0.total_cmp(&b.0))?;
+    Some(Status::measured(name, value).with("device", index))
+}

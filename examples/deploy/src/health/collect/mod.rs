@@ -1,0 +1,101 @@
+//! The collectors.
+
+#[cfg(unix)]
+mod disk;
+mod external;
+mod gpu;
+mod host;
+mod node;
+
+use std::collections::VecDeque;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fleet_core::UtcTime;
+use fleet_core::health::Status;
+use fleet_zenoh::audit::Audit;
+
+use super::threads::Threads;
+use super::{Checks, State};
+use crate::settings::Source;
+
+const MEGABYTE: u64 = 1_000_000;
+/// Time between two readings.
+const EVERY: Duration = Duration::from_secs(1);
+
+/// Starts all collectors that need no node. `expires` is the end of the program's certificate.
+pub(super) fn start(
+    threads: &mut Threads,
+    state: &State,
+    data: Option<PathBuf>,
+    expires: Option<UtcTime>,
+) -> Result<(), String> {
+    let checks = &state.checks;
+    poll(threads, checks, "host", move || Some(host::collector(expires)))?;
+    #[cfg(unix)]
+    poll(threads, checks, "disk", || data.map(disk::collector))?;
+    poll(threads, checks, "heat", host::temperature)?;
+    poll(threads, checks, "gpu", gpu::collector)?;
+    for (name, source) in checks.sources.iter() {
+        let (check, checks) = (name.clone(), checks.clone());
+        match source.clone() {
+            Source::File(path, scale) => threads.spawn(name, move |stop| {
+                stop.repeat(EVERY, || external::read_file(&check, &path, scale, &checks));
+            })?,
+            Source::Command(command, scale) => threads.spawn(name, move |stop| {
+                external::supervise(&check, &command, scale, &checks, stop);
+            })?,
+            Source::Ros2(_) | Source::Body => {}
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn start_node(
+    threads: &mut Threads,
+    state: Arc<State>,
+    audit: Option<Audit>,
+) -> Result<(), String> {
+    poll(threads, &state.checks.clone(), "node", || {
+        Some(node::collector(state, audit))
+    })
+}
+
+/// Runs a built-in collector. `open` returns `None` if this machine has nothing to measure.
+fn poll<C: FnMut() -> Vec<Status>>(
+    threads: &mut Threads,
+    checks: &Checks,
+    name: &str,
+    open: impl FnOnce() -> Option<C> + Send + 'static,
+) -> Result<(), String> {
+    let checks = checks.clone();
+    threads.spawn(name, move |stop| {
+        if let Some(mut collect) = open() {
+            stop.repeat(EVERY, || {
+                collect()
+                    .into_iter()
+                    .for_each(|status| checks.observe_built_in(status))
+            });
+        }
+    })
+}
+
+fn percent(part: u64, whole: u64) -> f64 {
+    100.0 * part as f64 / whole.max(1) as f64
+}
+
+/// The readings of the last five minutes.
+#[derive(Default)]
+struct Window(VecDeque<f64>);
+
+impl Window {
+    const READINGS: usize = 300;
+
+    /// Adds a reading, and returns its distance from the oldest.
+    fn change(&mut self, value: f64) -> f64 {
+        self.0.push_front(value);
+        self.0.truncate(Self::READINGS);
+        self.0.back().map_or(0.0, |oldest| (value - oldest).abs())
+    }
+}

@@ -1,0 +1,84 @@
+//! Readings of the program's node: its place in the fleet, its links, its battery and its tasks.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+
+use fleet_core::Node;
+use fleet_core::health::{Level, Status};
+use fleet_core::output::Outside;
+use fleet_zenoh::audit::Audit;
+use fleet_zenoh::link::LinkReport;
+
+use super::{EVERY, Window};
+use crate::health::threads::lock;
+use crate::health::{Program, State};
+use crate::{names, say};
+
+pub(super) fn collector(state: Arc<State>, audit: Option<Audit>) -> impl FnMut() -> Vec<Status> {
+    let (mut failures, mut refusals) = (Window::default(), Window::default());
+    move || {
+        let Some((node, links)) = state.node() else {
+            return Vec::new();
+        };
+        lock(&state.unanswered).get_or_insert_with(Instant::now);
+        let (shared, network) = (state.clone(), network(&links.reports()));
+        let asked = node.ask(move |turn| read(turn.node, &shared, network));
+        let mut all = asked.wait(EVERY).unwrap_or_default();
+        if state.program == Program::Robot {
+            let total = state.counters.failed_attempts.get() + state.counters.lease_losses.get();
+            all.push(Status::measured("tasks", failures.change(total as f64)));
+        }
+        all.extend(
+            audit
+                .iter()
+                .map(|audit| Status::measured("security", refusals.change(audit.refusals() as f64))),
+        );
+        all
+    }
+}
+
+/// Runs on the node's thread. So a late answer still shows that the node is alive.
+fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
+    let has_joined = if node.body().is_some() {
+        node.takes_part()
+    } else {
+        node.is_ready()
+    };
+    *lock(&state.unanswered) = None;
+    state.has_joined.store(has_joined, Ordering::Relaxed);
+    state.is_duplicate.store(
+        matches!(node.kept_out(), Some(Outside::NameInUse { .. })),
+        Ordering::Relaxed,
+    );
+    let silent: Vec<String> = node.silent_witnesses().map(names::node).collect();
+    if !silent.is_empty() {
+        network.level = if node.hears_majority() {
+            Level::Warn
+        } else {
+            Level::Error
+        };
+        network.message = format!("does not hear {}", silent.join(", "));
+    }
+    let membership = match node.kept_out() {
+        Some(why) => Status::new("node", Level::Error, say::kept_out(&names::node(node.id()), why)),
+        None => Status::new(
+            "node",
+            Level::Ok,
+            if has_joined { "in the fleet" } else { "joining" },
+        ),
+    };
+    let battery = node.body().and_then(|robot| robot.battery());
+    let battery = battery.map(|battery| Status::measured("battery", 100.0 * battery.level()));
+    [membership, network].into_iter().chain(battery).collect()
+}
+
+/// The median round trip, so that one bad peer does not count against this node.
+fn network(links: &[LinkReport]) -> Status {
+    let mut trips: Vec<_> = links.iter().filter_map(|link| link.round_trip).collect();
+    trips.sort_unstable();
+    let bytes: f64 = links.iter().map(|link| link.bytes_per_second).sum();
+    let mut status = Status::new("network", Level::Ok, "").with("received [B/s]", bytes as u64);
+    status.value = trips.get(trips.len() / 2).map(|trip| 1e3 * trip.as_secs_f64());
+    status
+}

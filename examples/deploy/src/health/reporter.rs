@@ -1,0 +1,155 @@
+//! The thread that acts on the checks: it restricts the robot, logs changes, and sends and receives reports.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{Receiver, sync_channel};
+use std::time::{Duration, Instant};
+
+use fleet_core::health::{Level, Restriction};
+use tracing::{info, warn};
+use zenoh::pubsub::{Publisher, Subscriber};
+use zenoh::qos::{CongestionControl, Priority};
+use zenoh::sample::Sample;
+use zenoh::{Session, Wait};
+
+use super::threads::Stop;
+use super::{Program, Report, State};
+use crate::names;
+
+/// The longest time until a change takes effect.
+const TICK: Duration = Duration::from_millis(250);
+/// Reports that wait to be read.
+const INBOX: usize = 2_048;
+
+/// The sender, the bytes, and the time of arrival.
+type Arrival = (String, Vec<u8>, Instant);
+
+pub(super) struct Reporter {
+    state: Arc<State>,
+    publisher: Publisher<'static>,
+    inbox: Option<(Receiver<Arrival>, Subscriber<()>)>,
+    levels: BTreeMap<String, Level>,
+    /// The restriction that the node has.
+    applied: Restriction,
+    due: Instant,
+}
+
+impl Reporter {
+    pub(super) fn new(state: Arc<State>, session: &Session) -> zenoh::Result<Self> {
+        let publisher = session
+            .declare_publisher(format!("fleet/{}/health/{}/*", state.fleet, state.sender))
+            .priority(Priority::DataLow)
+            .congestion_control(CongestionControl::Drop)
+            .express(true)
+            .wait()?;
+        let inbox = (state.program == Program::Orchestrator)
+            .then(|| subscribe(&state, session))
+            .transpose()?;
+        Ok(Reporter {
+            state,
+            publisher,
+            inbox,
+            levels: BTreeMap::new(),
+            applied: Restriction::default(),
+            due: Instant::now(),
+        })
+    }
+
+    pub(super) fn run(mut self, stop: &Stop) {
+        stop.repeat(TICK, || {
+            if Instant::now() >= self.due || self.has_changed() {
+                let report = self.state.report();
+                self.log_changes(&report);
+                self.restrict(&report.restriction);
+                self.publish(&report);
+                self.due = Instant::now() + self.state.every - TICK / 2;
+            }
+            self.receive();
+        });
+        let mut report = self.state.report();
+        report.last = self.state.is_leaving.load(Ordering::Relaxed);
+        self.publish(&report);
+    }
+
+    fn has_changed(&self) -> bool {
+        self.state.checks.with(|monitor, now| {
+            monitor
+                .levels(now)
+                .any(|(name, level)| self.levels.get(name) != Some(&level))
+        })
+    }
+
+    fn log_changes(&mut self, report: &Report) {
+        for check in &report.checks {
+            let (name, level) = (&check.name, check.level);
+            if self.levels.insert(name.clone(), level).unwrap_or_default() == level {
+                continue;
+            }
+            self.state.counters.health_changed(name, level);
+            match level {
+                Level::Error => warn!("health: {name} is {level}: {:?}", check.message),
+                _ => info!("health: {name} is {level}: {:?}", check.message),
+            }
+        }
+    }
+
+    fn restrict(&mut self, restriction: &Restriction) {
+        let Some((node, _)) = self.state.node().filter(|_| *restriction != self.applied) else {
+            return;
+        };
+        let posted = restriction.clone();
+        // If the node's queue is full, the next report tries again.
+        if node.post(move |turn| drop(turn.restrict(posted))).is_ok() {
+            self.applied = restriction.clone();
+            match restriction.is_none() {
+                true => info!("health: the robot {restriction} again"),
+                false => warn!("health: the robot {restriction}"),
+            }
+        }
+    }
+
+    fn publish(&self, report: &Report) {
+        if !self.state.is_duplicate.load(Ordering::Relaxed)
+            && let Ok(bytes) = serde_json::to_vec(report)
+        {
+            // The next report makes up for a lost one.
+            let _ = self.publisher.put(bytes).wait();
+        }
+    }
+
+    fn receive(&self) {
+        let Some((inbox, _)) = &self.inbox else { return };
+        self.state.board.forget_old(Instant::now());
+        for (sender, bytes, at) in inbox.try_iter().take(INBOX) {
+            let sender = sender.parse().map_or(sender, names::node);
+            if !Report::decode(&bytes).is_some_and(|report| self.state.board.insert(&sender, report, at)) {
+                self.state.counters.dropped_reports.inc();
+            }
+        }
+    }
+}
+
+/// Zenoh's threads also carry the heartbeats, so they only queue the reports.
+fn subscribe(state: &State, session: &Session) -> zenoh::Result<(Receiver<Arrival>, Subscriber<()>)> {
+    let ((queue, inbox), dropped) = (sync_channel(INBOX), state.counters.dropped_reports.clone());
+    let on_sample = move |sample: Sample| {
+        let sender = sample
+            .key_expr()
+            .split('/')
+            .nth(3)
+            .filter(|_| sample.payload().len() <= Report::BYTES);
+        let arrival = sender.map(|sender| {
+            (
+                sender.to_owned(),
+                sample.payload().to_bytes().into_owned(),
+                Instant::now(),
+            )
+        });
+        if arrival.is_none_or(|arrival| queue.try_send(arrival).is_err()) {
+            dropped.inc();
+        }
+    };
+    let subscriber = session.declare_subscriber(format!("fleet/{}/health/**", state.fleet));
+    Ok((inbox, subscriber.callback(on_sample).wait()?))
+}
