@@ -108,6 +108,10 @@ impl Fleet {
                 until: now.utc + rest.until.since(now.time),
             },
             Some(_) => Waiting::NoRobot(self.why_nobody(&record.task, row, now, config)),
+            // Without a robot that takes work there is no plan, and so the task never rests.
+            None if self.members.len() > 0 && self.working().next().is_none() => {
+                Waiting::NoRobot(self.why_nobody(&record.task, row, now, config))
+            }
             None => Waiting::Auction,
         }
     }
