@@ -10,6 +10,7 @@ mod doctor;
 mod drains;
 mod encryption;
 mod events;
+mod health;
 mod majority;
 mod manifests;
 mod maps;

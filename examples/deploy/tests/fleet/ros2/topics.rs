@@ -4,11 +4,12 @@ use std::fs;
 use std::sync::mpsc::channel;
 
 use fleet_zenoh::ros2::message::{
-    DiagnosticArray, GoalState, GoalStatusArray, Message, PoseStamped, StringMessage,
+    DiagnosticArray, DiagnosticStatus, GoalState, GoalStatusArray, Level, Message, PoseStamped, StringMessage,
 };
 use zenoh::{Session, Wait};
 
 use super::{client, settings, submit, wait_for_phase};
+use crate::health::reported;
 use crate::processes::{Fleet, free_port, until, until_ok};
 use crate::relay::Relay;
 use crate::stock;
@@ -144,4 +145,40 @@ fn a_secured_fleet_works_without_the_router_and_takes_no_tasks_from_ros_by_defau
     let orchestrator = fleet.orchestrator.take().unwrap();
     orchestrator.signal("TERM");
     assert_eq!(orchestrator.end().0, Some(0));
+}
+
+#[test]
+fn health_comes_from_the_diagnostics_and_goes_there() {
+    let (_router, endpoint) = stock::router(free_port);
+    let more = settings(
+        &endpoint,
+        "health.checks.safety = { ros2 = 'base: E-Stop', stale_after = 600 }",
+    );
+    let (fleet, ros) = (Fleet::with("ros2-health", 1, &more), client(&endpoint));
+    diagnosed(&ros, "health of robot-1: disk: total [MB] = ");
+    submit(&fleet, "id,x,y,service\nt,1,0,1000\n");
+    let key = format!(
+        "0/diagnostics/{}/{}",
+        DiagnosticArray::dds_type(),
+        DiagnosticArray::HASH
+    );
+    for (level, phase) in [(Level::Ok, "running"), (Level::Error, "open")] {
+        let (name, message) = ("base: E-Stop".into(), "front button".into());
+        let status = vec![DiagnosticStatus {
+            level,
+            name,
+            message,
+            ..Default::default()
+        }];
+        let array = DiagnosticArray {
+            status,
+            ..Default::default()
+        };
+        until(phase, || {
+            ros.put(&key, array.encode()).wait().unwrap();
+            (fleet.task("t").0 == phase).then_some(())
+        });
+    }
+    assert_eq!(reported(&fleet, "robot-1", "safety", "ERROR"), "front button");
+    diagnosed(&ros, "health: cell default: ERROR = 2");
 }
