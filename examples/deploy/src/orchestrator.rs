@@ -123,6 +123,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         id,
         node: handle.clone(),
         history,
+        board: monitoring.board(),
         links: neighbours.clone(),
         map: map.clone(),
         peers: Peers::new(&session, fleet),

@@ -25,6 +25,14 @@ function audited(who, what, allowed) {
   return until(`the audit has ${what} of ${who}`, () => lines().some((line) => line.who === who && line.what === what && line.allowed === allowed));
 }
 
+async function showsWithin3s(t, tab, selector, pattern) {
+  const began = Date.now();
+  await until(`the page shows ${pattern}`, async () => pattern.test(await tab.textContent(selector)));
+  const took = Date.now() - began;
+  t.diagnostic(`shown after ${took} ms`);
+  assert.ok(took < 3000, `${took} ms`);
+}
+
 function issueCertificates() {
   // The other authority's "anna" has the same common name as the fleet's.
   for (const [authority, into] of [["authority", "anna"], ["other", "stranger"]]) {
@@ -50,7 +58,11 @@ async function freeEndpoints() {
 before(async () => {
   issueCertificates();
   const endpoints = await freeEndpoints();
-  const settings = { fleet: "depot", size: 5, orchestrators: ORCHESTRATORS, map: MAP, "link.connect": endpoints, "robot.speed": 5 };
+  const settings = {
+    fleet: "depot", size: 5, orchestrators: ORCHESTRATORS, map: MAP, "link.connect": endpoints,
+    "robot.speed": 5, "robot.abilities": ["gpu"], "health.checks.gpu-temperature.file": file("sensor"),
+  };
+  fs.writeFileSync(file("sensor"), "50\n");
   fs.writeFileSync(file("fleet.toml"), Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`).join(""));
   orchestrators = ORCHESTRATORS.map((name, k) => member("orchestrator", name, "--listen", endpoints[k], "--http", "0"));
   urls = await Promise.all(orchestrators.map((child) => child.url()));
@@ -117,16 +129,21 @@ test("an observer may not cancel", async () => {
   await screen.close();
 });
 
+test("a hot GPU is on the page within 3 s, with what follows from it", async (t) => {
+  const screen = await open(`${urls[2]}/#token=${token("screen")}&robot=robot-2`);
+  await screen.shows("#inspector", "gpu-temperatureOK");
+  fs.writeFileSync(file("sensor"), "97\n");
+  await showsWithin3s(t, screen, "#alerts", /Error. Check “gpu-temperature”: robot/);
+  await screen.shows("#inspector", "takes no tasks that need gpu");
+  await screen.close();
+});
+
 test("the leader that serves the page is killed, and the page is live within 3 s", async (t) => {
   page = await open(`${urls[0]}/#token=${token("anna")}&task=mail`);
   await page.waitForResponse(async (response) => (await response.json().catch(() => null))?.servers?.length === 3);
   await page.shows("#inspector .bid");
-  const killed = Date.now();
-  await orchestrators[0].end("SIGKILL");
-  const isLive = () => /Live.*orchestrator-[23] leads · through orchestrator-[23]/s.test(document.querySelector("header").textContent) && Date.now();
-  const took = await until("the page is live", () => page.evaluate(isLive)) - killed;
-  t.diagnostic(`live again after ${took} ms`);
-  assert.ok(took < 3000, `${took} ms`);
+  orchestrators[0].kill("SIGKILL");
+  await showsWithin3s(t, page, "header", /Live.*orchestrator-[23] leads · through orchestrator-[23]/s);
   await page.shows("#alerts", "Silent orchestrators: orchestrator-1");
   await page.button("Cancel").click();
   await page.button("Cancel the task").click();

@@ -12,6 +12,7 @@
 
 mod backend;
 mod directory;
+mod health;
 mod login;
 mod peers;
 mod schedule;

@@ -10,7 +10,8 @@ use fleet_zenoh::Handle;
 use serde_json::{Value, json};
 
 use super::peers::{Peers, Responder};
-use super::schedule;
+use super::{health, schedule};
+use crate::health::Board;
 use crate::links::{self, Neighbours};
 use crate::{names, node};
 
@@ -37,6 +38,7 @@ pub(crate) struct Views {
     pub(crate) id: NodeId,
     pub(crate) node: Handle,
     pub(crate) history: SharedHistory,
+    pub(crate) board: Board,
     pub(crate) links: Neighbours,
     pub(crate) map: Option<SiteMap>,
     pub(crate) peers: Peers,
@@ -94,8 +96,14 @@ impl Views {
             View::new(turn.node, turn.now, node::utc(), &history.lock(), &SiteNames).answer(&asked)
         })?;
         match query {
-            Query::Fleet => self.add_links(view["witnesses"].as_array_mut().into_iter().flatten()),
-            Query::Robot(_) if view.is_object() => self.add_links([&mut view]),
+            Query::Fleet => {
+                view["health"] = health::problems(&self.board);
+                self.add_links(view["witnesses"].as_array_mut().into_iter().flatten());
+            }
+            Query::Robot(_) if view.is_object() => {
+                view["health"] = health::of_robot(&self.board, &view).into();
+                self.add_links([&mut view]);
+            }
             _ => {}
         }
         Ok(view)
