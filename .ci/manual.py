@@ -25,7 +25,7 @@ LONG_SENTENCE = 35  # words
 
 # Why a command is not run here.
 ELSEWHERE = {
-    r"\bcargo (test|fmt|bench)|^bash |--features planted": "has a step of its own in .ci/run",
+    r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run",
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
     r"--config (orchestrator|robot)|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
@@ -45,13 +45,16 @@ FOREIGN = {
     "--examples",
     "--families",
     "--features",
+    "--git",
     "--ignored",
     "--lib",
+    "--locked",
     "--name",
     "--no-default-features",
     "--nocapture",
     "--once",
     "--open",
+    "--path",
     "--precise",
     "--prefix",
     "--profile",

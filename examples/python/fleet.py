@@ -517,6 +517,11 @@ def main() -> int:
     return code
 
 
-if __name__ == "__main__":
+def run() -> None:
+    """Runs as a program, which SIGTERM ends in good order."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     sys.exit(main())
+
+
+if __name__ == "__main__":
+    run()
