@@ -22,7 +22,7 @@ struct Args {
 }
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let args: Args = fleet_deploy::cli::parse("scheduler");
     say::choose(&args.say);
     exit(run(&args))
 }
