@@ -40,6 +40,12 @@ pub enum Verb {
     Cancel,
     /// Take robots out of service, or back into it.
     Drain,
+    /// What tasks are there?
+    List,
+    /// How is the fleet?
+    Status,
+    /// Why has a robot this task?
+    Explain,
     /// Let others have tasks that wait for their lost robot.
     Reopen,
     /// Let tasks rest, and robots stand still.
@@ -48,12 +54,6 @@ pub enum Verb {
     Resume,
     /// Let robots stand still.
     Halt,
-    /// What tasks are there?
-    List,
-    /// How is the fleet?
-    Status,
-    /// Why has a robot this task?
-    Explain,
 }
 
 impl Verb {
