@@ -9,6 +9,8 @@ use fleet_core::sim::{self, Violation};
 pub(crate) enum Subject {
     /// The settings of the fleet, and the store of documents.
     Settings,
+    /// A staged update of robots that work.
+    Updates,
 }
 
 impl Subject {
@@ -19,6 +21,7 @@ impl Subject {
     pub(crate) fn storm(self, seed: u64) -> (Option<Violation>, Coverage) {
         match self {
             Subject::Settings => sim::settings::storm(seed),
+            Subject::Updates => sim::updates::storm(seed),
         }
     }
 }

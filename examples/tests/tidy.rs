@@ -30,6 +30,7 @@ const LAYERS: &[&[&str]] = &[
     &["allocate", "ledger"],
     &["config", "pattern", "agreement", "placement"],
     &["output", "context", "membership", "store", "settings"],
+    &["rollout"],
     &["strategy"],
     &["node", "drive", "sim", "recurring", "old_names"],
 ];

@@ -56,6 +56,7 @@
 //! | [`ledger`] | the records of tasks, and leases |
 //! | [`message`], [`wire`], [`transport`] | the messages of nodes, their bytes, and how they travel |
 //! | [`settings`], [`store`] | the settings of a working fleet, and the versioned documents that hold them |
+//! | [`rollout`] | staged updates of the robots |
 //! | [`journal`] | the file with everything that a node must not forget |
 //! | [`node`], [`output`], [`drive`] | the state machine, what it wants done, and a loop around it |
 //! | `sim` | the simulator (feature `sim`) |
@@ -122,6 +123,7 @@ pub mod recurring;
 mod regime;
 pub mod resource;
 mod robot;
+pub mod rollout;
 pub mod schedule;
 pub mod settings;
 #[cfg(feature = "sim")]

@@ -58,6 +58,16 @@ pub enum Bug {
     HoldAndWait,
     /// The leader offers resources in the order of the ids, not of the queue.
     UnfairQueue,
+    /// A robot installs an update before it is drained.
+    UpdateAtWork,
+    /// A rollout takes robots out of service without regard to the floors.
+    NoFloor,
+    /// A rollout goes on although a group exceeds a threshold.
+    NoThreshold,
+    /// A robot that falls silent after its update counts as updated.
+    SilenceIsSuccess,
+    /// A rollout waits for a robot that is switched off.
+    WaitForAbsent,
 }
 
 impl Bug {
@@ -98,6 +108,15 @@ impl Bug {
         Bug::UnfairQueue,
     ];
 
+    /// The known bugs that storms of updates find.
+    pub const OF_UPDATES: [Bug; 5] = [
+        Bug::UpdateAtWork,
+        Bug::NoFloor,
+        Bug::NoThreshold,
+        Bug::SilenceIsSuccess,
+        Bug::WaitForAbsent,
+    ];
+
     /// Returns the name of the bug on the command line, such as `no-fencing`.
     pub const fn name(self) -> &'static str {
         match self {
@@ -126,6 +145,11 @@ impl Bug {
             Bug::VoteNotStored => "vote-not-stored",
             Bug::NoDocumentCatchUp => "no-document-catch-up",
             Bug::LateCopyWins => "late-copy-wins",
+            Bug::UpdateAtWork => "update-at-work",
+            Bug::NoFloor => "no-floor",
+            Bug::NoThreshold => "no-threshold",
+            Bug::SilenceIsSuccess => "silence-is-success",
+            Bug::WaitForAbsent => "wait-for-absent",
         }
     }
 }

@@ -22,6 +22,8 @@ mod survival;
 mod timing;
 #[path = "sim/trace.rs"]
 mod trace;
+#[path = "sim/updates.rs"]
+mod updates;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;

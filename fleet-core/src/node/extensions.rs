@@ -20,6 +20,7 @@ pub(super) struct Extensions {
     pub(super) resources: super::resources::Resources,
     pub(super) store: Store,
     pub(super) settings: super::settings::LiveSettings,
+    pub(super) updates: super::updates::Updates,
 }
 
 impl Extensions {
@@ -38,6 +39,7 @@ impl Extensions {
             .next_timeout()
             .into_iter()
             .chain(self.resources.next_timeout())
+            .chain(self.updates.next_timeout())
             .min()
     }
 }
@@ -80,6 +82,9 @@ impl Parts<'_> {
             Some(crate::resource::KIND) => {
                 self.handle_resources(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(crate::rollout::KIND) => {
+                self.handle_update(from, wire::decode_extension(frame, limit)?, cx)?
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -98,5 +103,6 @@ impl Parts<'_> {
         }
         self.step_store(cx);
         self.step_settings(cx);
+        self.step_updates(cx);
     }
 }

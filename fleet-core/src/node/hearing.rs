@@ -22,7 +22,7 @@ pub(super) struct Hearing {
     links_down: BTreeSet<NodeId>,
     silent: BTreeSet<NodeId>,
     leader: Option<NodeId>,
-    lacks_majority: bool,
+    pub(super) lacks_majority: bool,
 }
 
 impl Hearing {

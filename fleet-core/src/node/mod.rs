@@ -34,6 +34,7 @@ mod scheduler;
 mod settings;
 mod traffic;
 pub(crate) mod turn;
+mod updates;
 mod waiting;
 
 use alloc::sync::Arc;

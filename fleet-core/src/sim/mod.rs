@@ -29,6 +29,7 @@ mod setup;
 mod slot;
 mod storm;
 pub mod trial;
+pub mod updates;
 mod urgency;
 mod world;
 

@@ -301,11 +301,16 @@ impl Agent {
         }
         self.drain = drain;
         if drain.wish == Some(Drain::Reassign) {
-            let waiting = self.held.iter().filter(|(_, held)| held.stops_done.is_none());
-            let waiting: Vec<TaskId> = waiting.map(|(task, _)| *task).collect();
-            waiting
-                .into_iter()
-                .for_each(|task| self.forfeit(task, Forfeit::Drained, cx));
+            self.hand_over_waiting(cx);
         }
+    }
+
+    /// Gives back the tasks that the robot has not begun.
+    pub(super) fn hand_over_waiting(&mut self, cx: &mut Context<'_>) {
+        let waiting = self.held.iter().filter(|(_, held)| held.stops_done.is_none());
+        let waiting: Vec<TaskId> = waiting.map(|(task, _)| *task).collect();
+        waiting
+            .into_iter()
+            .for_each(|task| self.forfeit(task, Forfeit::Drained, cx));
     }
 }

@@ -10,6 +10,7 @@ mod recall;
 mod resources;
 mod sale;
 mod team;
+mod update;
 mod work;
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -75,6 +76,9 @@ pub(crate) struct Agent {
     drain: Latest<Option<Drain>>,
     /// Whether it is to stand still.
     halt: Latest<bool>,
+    /// While an update keeps the robot from tasks: the battery level in percent that the update needs.
+    update_charge: Option<u32>,
+    is_installing: bool,
     charging: bool,
     /// Whether its charger is a resource, which it must hold first.
     shares_charger: bool,
@@ -159,6 +163,8 @@ impl Agent {
             next_hello: Time::NEVER,
             drain: Latest::default(),
             halt: Latest::default(),
+            update_charge: None,
+            is_installing: false,
             charging: false,
             shares_charger: false,
             refuge: None,
@@ -408,10 +414,14 @@ impl Agent {
         }
     }
 
+    fn is_in_service(&self) -> bool {
+        let is_fit = self.restriction.effect == Effect::None;
+        self.taking && is_fit && self.drain.wish.is_none() && !self.is_halted()
+    }
+
     /// Why it takes no task at all, if so.
     fn closed(&self) -> Option<Decline> {
-        let is_unfit = self.restriction.effect != Effect::None;
-        if !self.taking || is_unfit || self.drain.wish.is_some() || self.is_halted() {
+        if !self.is_in_service() || self.update_charge.is_some() {
             Some(Decline::NotTaking)
         } else if self.charging {
             Some(Decline::Charging)

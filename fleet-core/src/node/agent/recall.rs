@@ -26,6 +26,7 @@ impl Agent {
         agent.claimant = agent.claimant.asking_after(first_ask.max(self.last_ask()));
         (agent.taking, agent.halt) = (self.taking, self.halt);
         (agent.restriction, agent.next_hello) = (self.restriction.clone(), self.next_hello);
+        (agent.update_charge, agent.is_installing) = (self.update_charge, self.is_installing);
         agent.done.clone_from(&self.done);
         agent
     }

@@ -279,7 +279,7 @@ impl Agent {
     pub(super) fn steer(&mut self, cx: &mut Context<'_>) {
         // However late the call is: what this robot may not do any longer, its body must not begin.
         self.expire(cx);
-        if self.charging || self.is_halted() {
+        if self.charging || self.is_halted() || self.is_installing {
             return;
         }
         self.put_in_order(cx);
@@ -385,7 +385,7 @@ impl Agent {
         let Some(battery) = self.robot.battery() else {
             return;
         };
-        let low = battery.level() < cx.config.charge_below.0;
+        let low = battery.level() < cx.config.charge_below.0 || self.is_too_low_for_update(battery.level());
         if !(low || self.hungry) || battery.level() >= cx.config.charge_to.0 {
             return;
         }

@@ -184,6 +184,11 @@ impl Coordinator {
         self.fleet.services.drain_of(robot).wish
     }
 
+    /// Whether people have neither drained nor halted the robot.
+    pub(crate) fn is_in_service(&self, robot: RobotId) -> bool {
+        self.fleet.services.serves(robot)
+    }
+
     pub(crate) fn halt_of(&self, robot: RobotId) -> HaltState {
         self.fleet.services.halt_of(robot)
     }

@@ -1,0 +1,225 @@
+//! What people can do to a rollout.
+
+use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::ROBOTS;
+use super::plan::{Artefact, Plan, require};
+use super::rules::{Seen, View, Wait};
+use super::state::{Rollout, Stage, Step};
+use crate::config::Config;
+use crate::invalid::{Invalid, Problem, at_most};
+
+/// Ids of commands that a rollout remembers.
+const COMMANDS: usize = 16;
+
+/// An order of an operator.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Command {
+    /// Begin a rollout. It replaces one that has ended, is paused or has stopped.
+    Start(Artefact, Box<Plan>),
+    /// Begin no more installations. Faulty robots still go back.
+    Pause,
+    /// Go on. A stopped rollout needs a choice for its faulty robots.
+    Resume(Option<Resume>),
+    /// Bring all updated robots back. Stuck robots try again.
+    Abort {
+        /// Whether to give up the floors.
+        force: bool,
+    },
+}
+
+/// What becomes of robots that failed, refused or timed out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Resume {
+    /// They try again.
+    Retry,
+    /// They keep the previous version, and count towards no threshold.
+    Skip,
+}
+
+/// Why a [`Command`] was refused.
+#[derive(Clone, PartialEq, Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum CommandError {
+    /// The plan or the artefact is wrong, or does not fit the fleet.
+    #[error(transparent)]
+    Invalid(#[from] Invalid),
+    /// This node cannot store the command.
+    #[error(transparent)]
+    Store(#[from] crate::store::WriteError),
+    /// No rollout was ever started.
+    #[error("there is no rollout: start one")]
+    NoRollout,
+    /// No robot has reported its software.
+    #[error("no robot with an installer has reported: name an installer and a key in the robots' settings")]
+    NoRobots,
+    /// Another rollout is at work.
+    #[error("the rollout of {0} is still at work: wait, or pause or abort it")]
+    Busy(String),
+    /// The command has no meaning in this stage.
+    #[error("not possible, because the rollout is {0}")]
+    Stage(Stage),
+    /// A stopped rollout was resumed without a choice.
+    #[error("the rollout has stopped ({0}): choose retry or skip for the faulty robots")]
+    NoChoice(String),
+}
+
+impl Command {
+    /// Returns the rollout after this command, which has the unique number `id`.
+    pub(crate) fn apply(
+        self,
+        id: u64,
+        before: Option<&Rollout>,
+        view: &View<'_>,
+        config: &Config,
+    ) -> Result<Rollout, CommandError> {
+        let mut rollout = match (self, before.cloned()) {
+            (Command::Start(artefact, plan), before) => {
+                artefact.check()?;
+                plan.check()?;
+                check_fit(&plan, view, config)?;
+                Rollout::start(artefact, *plan, before, view)?
+            }
+            (_, None) => return Err(CommandError::NoRollout),
+            (Command::Pause, Some(rollout)) => rollout.pause()?,
+            (Command::Resume(choice), Some(rollout)) => rollout.resume(choice)?,
+            (Command::Abort { force }, Some(rollout)) => rollout.abort(force),
+        };
+        rollout.commands.insert(0, id);
+        rollout.commands.truncate(COMMANDS);
+        Ok(rollout)
+    }
+}
+
+/// Refuses a plan that could never end with this fleet.
+fn check_fit(plan: &Plan, view: &View<'_>, config: &Config) -> Result<(), CommandError> {
+    let count = |test: &dyn Fn(&Seen<'_>) -> bool| view.robots.values().filter(|seen| test(seen)).count();
+    match count(&|seen| seen.status.is_some()) {
+        0 => return Err(CommandError::NoRobots),
+        robots => at_most("robots", robots, ROBOTS)?,
+    }
+    let rule = "must be less than the number of such robots, or none of them can be updated";
+    require(count(&|_| true) > plan.min_robots as usize, "min_robots", rule)?;
+    for (ability, least) in &plan.floor {
+        require(
+            count(&|seen| seen.has(ability)) > *least as usize,
+            &format!("floor.{ability}"),
+            rule,
+        )?;
+    }
+    for cell in plan.groups.iter().flat_map(|group| &group.cells) {
+        if count(&|seen| seen.status.is_some_and(|status| status.cell == *cell)) == 0 {
+            return Err(Invalid::new("groups.cells", Problem::Unknown(cell.clone())).into());
+        }
+    }
+    let is_reached = f64::from(plan.charge) < config.charge_to.0 * 100.0;
+    Ok(require(
+        is_reached,
+        "charge",
+        "must be below the level to which robots charge",
+    )?)
+}
+
+impl Rollout {
+    /// Returns whether the command `id` is among the last 16 that took effect.
+    pub fn has_applied(&self, id: u64) -> bool {
+        self.commands.contains(&id)
+    }
+
+    fn start(
+        artefact: Artefact,
+        plan: Plan,
+        before: Option<Rollout>,
+        view: &View<'_>,
+    ) -> Result<Self, CommandError> {
+        let mut rollout = Rollout {
+            stage: if plan.groups[0].approve {
+                Stage::Paused
+            } else {
+                Stage::Running
+            },
+            artefact,
+            plan,
+            group: 0,
+            reason: String::new(),
+            robots: BTreeMap::new(),
+            versions: Vec::new(),
+            ticket: 0,
+            commands: Vec::new(),
+        };
+        require(
+            rollout.window(view.utc) != Some(Wait::NoWindow),
+            "windows",
+            "have all closed",
+        )?;
+        if let Some(before) = before {
+            let is_active = before.robots.values().any(|progress| progress.step != Step::Idle);
+            if is_active || matches!(before.stage, Stage::Running | Stage::RollingBack) {
+                return Err(CommandError::Busy(before.artefact.version));
+            }
+            (rollout.ticket, rollout.commands) = (before.ticket, before.commands);
+            if before.artefact.version == rollout.artefact.version {
+                // Only the plan changes: updated robots must still know their way back.
+                (rollout.robots, rollout.versions) = (before.robots, before.versions);
+                for progress in rollout.robots.values_mut() {
+                    (progress.group, progress.outcome, progress.skipped) = (None, None, false);
+                }
+            }
+        }
+        rollout.enrol(view);
+        Ok(rollout)
+    }
+
+    fn pause(mut self) -> Result<Self, CommandError> {
+        if !self.stage.goes_on() && self.stage != Stage::Paused {
+            return Err(CommandError::Stage(self.stage));
+        }
+        self.stage = Stage::Paused;
+        Ok(self)
+    }
+
+    fn resume(mut self, choice: Option<Resume>) -> Result<Self, CommandError> {
+        if self.stage.goes_back() {
+            return Err(CommandError::Stage(self.stage));
+        }
+        if self.stage == Stage::Stopped && choice.is_none() {
+            return Err(CommandError::NoChoice(self.reason));
+        }
+        for progress in self.robots.values_mut().filter(|progress| progress.is_faulty()) {
+            progress.failed_reverts = 0;
+            match choice {
+                Some(Resume::Retry) => {
+                    (progress.group, progress.outcome, progress.skipped) = (None, None, false)
+                }
+                Some(Resume::Skip) => progress.skipped = true,
+                None => {}
+            }
+        }
+        (self.stage, self.reason) = (Stage::Running, String::new());
+        Ok(self)
+    }
+
+    fn abort(mut self, force: bool) -> Self {
+        if force {
+            (self.plan.min_robots, self.plan.floor) = (0, BTreeMap::new());
+        }
+        if self.reason.is_empty() {
+            self.reason = "aborted".into();
+        }
+        self.robots
+            .values_mut()
+            .for_each(|progress| progress.failed_reverts = 0);
+        self.stage = Stage::RollingBack;
+        self
+    }
+}

@@ -1,0 +1,405 @@
+//! The decisions of a leader: a function of the stored rollout and of what the leader sees.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+use alloc::{format, vec};
+use core::cmp::Reverse;
+use core::time::Duration;
+
+use super::ROBOTS;
+use super::message::{Activity, Status};
+use super::plan::{OnFailure, Plan};
+use super::state::{Outcome, Progress, Rollout, Stage, Step};
+use super::verdict::{Verdict, judge};
+use crate::ability::{Abilities, Ability};
+use crate::ids::RobotId;
+use crate::planted::{self, Bug};
+
+/// What a witness sees of the fleet. It has every robot of the rollout.
+pub(crate) struct View<'a> {
+    pub(super) robots: BTreeMap<RobotId, Seen<'a>>,
+    /// Seconds since 1970.
+    pub(super) utc: i64,
+}
+
+/// What a witness sees of one robot. Spans count only the time in which the witness has led.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Seen<'a> {
+    pub(super) status: Option<&'a Status>,
+    pub(super) abilities: Option<&'a Abilities>,
+    /// Whether the robot was heard just now.
+    pub(super) is_fresh: bool,
+    /// Whether the robot would take tasks, if there were no update.
+    pub(super) serves: bool,
+    pub(super) is_witness: bool,
+    pub(super) silence: Duration,
+    pub(super) in_step: Duration,
+}
+
+impl Seen<'_> {
+    pub(super) fn is_silent(&self, plan: &Plan) -> bool {
+        !self.is_fresh && self.silence.as_secs() >= plan.silence.into()
+    }
+
+    /// Whether the rollout goes on without this robot.
+    pub(super) fn is_away(&self, plan: &Plan) -> bool {
+        self.is_silent(plan) || self.status.is_some_and(|status| status.halted)
+    }
+
+    pub(super) fn has(&self, ability: &Ability) -> bool {
+        self.abilities.is_some_and(|all| all.contains(ability))
+    }
+}
+
+/// Why a robot whose turn has come is not updated yet.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum Wait {
+    /// The robot is silent or halted.
+    #[error("silent or halted")]
+    Away,
+    /// No time window is open.
+    #[error("outside the time windows")]
+    Window,
+    /// The last time window has closed.
+    #[error("no time window is left: pause the rollout, and start it again")]
+    NoWindow,
+    /// Too few robots would stay in service.
+    #[error("needed for min_robots")]
+    MinRobots,
+    /// Too few robots with this ability would stay in service.
+    #[error("needed for the floor of {0}")]
+    Floor(Ability),
+    /// The robot is a witness, and another witness is being updated.
+    #[error("another witness is being updated")]
+    Witness,
+    /// As many robots as allowed are being updated.
+    #[error("waits for other robots")]
+    Others,
+}
+
+/// Where a robot is to go.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Move {
+    /// The last group goes back first.
+    Back(Reverse<Option<usize>>),
+    Forward(usize),
+}
+
+/// Counts that each admission needs.
+#[derive(Default)]
+struct Census {
+    /// Robots that need the update, or needed it.
+    total: usize,
+    members: Vec<usize>,
+    active: u32,
+    is_witness_active: bool,
+    serving: u32,
+    /// Serving robots for each ability of the floor.
+    able: Vec<u32>,
+}
+
+impl Rollout {
+    /// Takes all decisions that are due.
+    pub(crate) fn advance(&mut self, view: &View<'_>) {
+        self.enrol(view);
+        let ready: Vec<_> = view
+            .robots
+            .iter()
+            .filter(|(robot, seen)| self.follow(**robot, seen))
+            .collect();
+        // Outcomes count before any further robot may install.
+        if let Some(reason) = self.excess().filter(|_| !planted::is(Bug::NoThreshold)) {
+            self.fail(reason);
+        }
+        self.release_blocked(view);
+        for (robot, seen) in ready {
+            self.install(*robot, seen);
+        }
+        self.end_stage(view);
+        self.admit(view);
+    }
+
+    pub(super) fn enrol(&mut self, view: &View<'_>) {
+        for (robot, seen) in &view.robots {
+            if let Some(status) = seen.status
+                && !self.robots.contains_key(robot)
+                && self.robots.len() < ROBOTS
+            {
+                self.set_step(*robot, Step::Idle, seen.status).has_new =
+                    status.version == self.artefact.version;
+            }
+        }
+    }
+
+    /// Applies the verdict on a robot. Returns whether the robot is ready to install.
+    fn follow(&mut self, robot: RobotId, seen: &Seen<'_>) -> bool {
+        let Some(progress) = self.robots.get_mut(&robot) else {
+            return false;
+        };
+        if let Some(status) = settled(progress, seen) {
+            progress.has_new = status.version == self.artefact.version;
+        }
+        match judge(progress, seen, &self.artefact.version, &self.plan) {
+            Verdict::Wait => {}
+            Verdict::Install => return seen.is_fresh,
+            Verdict::Postpone => self.postpone(robot, seen),
+            Verdict::Prove => _ = self.set_step(robot, Step::Proving, seen.status),
+            Verdict::End(outcome) => {
+                let progress = self.set_step(robot, Step::Idle, seen.status);
+                match (progress.reverts, outcome) {
+                    (false, _) => progress.outcome = Some(outcome),
+                    (true, Outcome::Updated) => progress.has_new = false,
+                    (true, _) => progress.failed_reverts = progress.failed_reverts.saturating_add(1),
+                }
+            }
+        }
+        false
+    }
+
+    /// Sends a robot back to work. Another robot may take its place in the group.
+    fn postpone(&mut self, robot: RobotId, seen: &Seen<'_>) {
+        let progress = self.set_step(robot, Step::Idle, seen.status);
+        if !progress.reverts {
+            progress.group = None;
+        }
+    }
+
+    fn install(&mut self, robot: RobotId, seen: &Seen<'_>) {
+        if self.robots[&robot].step == Step::Preparing {
+            let running = seen.status.map(|status| status.version.clone());
+            let old = running.filter(|version| *version != self.artefact.version);
+            self.versions
+                .extend(old.clone().filter(|old| !self.versions.contains(old)));
+            let old = self
+                .versions
+                .iter()
+                .position(|version| Some(version) == old.as_ref());
+            let progress = self.set_step(robot, Step::Installing, seen.status);
+            (progress.previous, progress.has_new) = (old.or(progress.previous), true);
+        }
+    }
+
+    /// Describes the first threshold that a group exceeds.
+    fn excess(&self) -> Option<String> {
+        let mut counts = vec![[0; 4]; self.plan.groups.len()];
+        for progress in self.robots.values().filter(|progress| !progress.skipped) {
+            match (progress.group, progress.outcome) {
+                (Some(group), Some(Outcome::Failed(_))) => counts[group][0] += 1,
+                (Some(group), Some(Outcome::Refused)) => counts[group][1] += 1,
+                (Some(group), Some(Outcome::TimedOut)) => counts[group][2] += 1,
+                (Some(group), Some(Outcome::Updated)) => counts[group][3] += 1,
+                _ => {}
+            }
+        }
+        let plan = &self.plan;
+        let kinds = [
+            ("failed", plan.failed),
+            ("refused", plan.refused),
+            ("timed out", plan.timed_out),
+        ];
+        counts.iter().zip(1..).find_map(|(counts, group)| {
+            let judged = counts.iter().sum();
+            let ((kind, _), count) = kinds
+                .iter()
+                .zip(counts)
+                .find(|((_, limit), count)| limit.is_exceeded(**count, judged))?;
+            Some(format!("group {group}: {count} of {judged} robots {kind}"))
+        })
+    }
+
+    fn fail(&mut self, reason: String) {
+        if self.stage.goes_on() || self.stage == Stage::Paused {
+            self.reason = reason;
+            self.stage = match self.plan.on_failure {
+                OnFailure::Rollback => Stage::RollingBack,
+                OnFailure::Stop => Stage::Stopped,
+            };
+        }
+    }
+
+    /// Sends preparing robots back to work if they could not be admitted now. A rollback does not wait for a proof.
+    fn release_blocked(&mut self, view: &View<'_>) {
+        let census = self.census(view);
+        for (robot, seen) in &view.robots {
+            let Some(progress) = self.robots.get(robot) else {
+                continue;
+            };
+            let may_go = progress.reverts || (self.stage.goes_on() && self.window(view.utc).is_none());
+            match progress.step {
+                Step::Preparing if !may_go || self.shortage(seen, &census, 0).is_some() => {
+                    self.postpone(*robot, seen)
+                }
+                Step::Proving if self.stage.goes_back() => _ = self.set_step(*robot, Step::Idle, seen.status),
+                _ => {}
+            }
+        }
+    }
+
+    /// Ends the group or the rollback, when only robots that are away have something left to do.
+    fn end_stage(&mut self, view: &View<'_>) {
+        let census = self.census(view);
+        let moves = self.moves(view, &census);
+        let is_away = |robot| view.robots[robot].is_away(&self.plan) && !planted::is(Bug::WaitForAbsent);
+        if census.active > 0 || !moves.iter().all(|(_, robot)| is_away(robot)) {
+            return;
+        }
+        let any = |test: fn(&Progress) -> bool| self.robots.values().any(test);
+        let is_tested = any(|progress| progress.skipped || progress.outcome == Some(Outcome::Updated));
+        match self.stage {
+            Stage::RollingBack => self.stage = Stage::RolledBack,
+            Stage::Running if is_tested => self.next_group(),
+            Stage::Running if any(Progress::is_faulty) => {
+                self.fail(format!("group {}: no robot was updated", self.group + 1))
+            }
+            // An outage must not carry an untested version past the first group.
+            Stage::Running if moves.is_empty() => self.next_group(),
+            _ => {}
+        }
+    }
+
+    fn next_group(&mut self) {
+        let Some(next) = self.plan.groups.get(self.group + 1) else {
+            // A robot that returns weeks later and fails must not roll the whole fleet back.
+            (self.stage, self.plan.on_failure) = (Stage::Completed, OnFailure::Stop);
+            return;
+        };
+        self.group += 1;
+        if next.approve {
+            self.stage = Stage::Paused;
+        }
+    }
+
+    fn admit(&mut self, view: &View<'_>) {
+        loop {
+            let census = self.census(view);
+            let moves = self.moves(view, &census).into_iter();
+            let free = moves.filter(|(way, robot)| self.wait(*robot, *way, view, &census).is_none());
+            let Some((way, robot)) = free.min() else { return };
+            let progress = self.set_step(robot, Step::Preparing, view.robots[&robot].status);
+            progress.reverts = matches!(way, Move::Back(_));
+            if let Move::Forward(group) = way {
+                progress.group = Some(group);
+            }
+        }
+    }
+
+    /// Why each robot waits whose turn has come.
+    pub(crate) fn waits(&self, view: &View<'_>) -> BTreeMap<RobotId, Wait> {
+        let census = self.census(view);
+        let moves = self.moves(view, &census).into_iter();
+        moves
+            .filter_map(|(way, robot)| Some((robot, self.wait(robot, way, view, &census)?)))
+            .collect()
+    }
+
+    /// The robots whose turn has come.
+    fn moves(&self, view: &View<'_>, census: &Census) -> Vec<(Move, RobotId)> {
+        let way = |robot, progress: &Progress| {
+            let seen = view.robots.get(robot)?;
+            // After a retry, a robot that the new version has made ill must not wait for a place in a group.
+            let is_ill = progress.has_new
+                && progress.outcome.is_none()
+                && seen.status.is_some_and(|status| status.healthy_for.is_none());
+            if self.stage.goes_back() || progress.is_faulty() || is_ill {
+                let is_due = progress.has_new && !progress.is_stuck();
+                return is_due.then_some(Move::Back(Reverse(progress.group)));
+            }
+            let is_due = self.stage.goes_on() && progress.outcome.is_none();
+            (0..=self.group)
+                .find(|group| is_due && self.has_room(*group, seen, census))
+                .map(Move::Forward)
+        };
+        let idle = self
+            .robots
+            .iter()
+            .filter(|(_, progress)| progress.step == Step::Idle && !progress.is_ahead());
+        idle.filter_map(|(robot, progress)| Some((way(robot, progress)?, *robot)))
+            .collect()
+    }
+
+    fn has_room(&self, index: usize, seen: &Seen<'_>, census: &Census) -> bool {
+        let group = &self.plan.groups[index];
+        match (group.robots, group.percent) {
+            (Some(robots), _) => census.members[index] < robots as usize,
+            (_, Some(percent)) => {
+                census.members.iter().sum::<usize>() * 100 < census.total * percent as usize
+            }
+            // A robot that this witness has not heard yet may be in the cell.
+            _ => seen
+                .status
+                .is_none_or(|status| group.cells.contains(&status.cell)),
+        }
+    }
+
+    fn wait(&self, robot: RobotId, way: Move, view: &View<'_>, census: &Census) -> Option<Wait> {
+        let seen = &view.robots[&robot];
+        if settled(&self.robots[&robot], seen).is_none_or(|status| status.halted) {
+            return Some(Wait::Away);
+        }
+        let window = self.window(view.utc).filter(|_| matches!(way, Move::Forward(_)));
+        window
+            .or((census.active >= self.plan.at_once).then_some(Wait::Others))
+            .or((seen.is_witness && census.is_witness_active).then_some(Wait::Witness))
+            .or_else(|| self.shortage(seen, census, 1))
+    }
+
+    pub(super) fn window(&self, utc: i64) -> Option<Wait> {
+        let left = self.plan.windows.iter().filter(|[_, until]| utc < *until);
+        match left.map(|[from, _]| *from).min() {
+            Some(from) => (utc < from).then_some(Wait::Window),
+            None => (!self.plan.windows.is_empty()).then_some(Wait::NoWindow),
+        }
+    }
+
+    /// The floor that needs this robot. `own` is 1 if the census counts the robot as serving.
+    fn shortage(&self, seen: &Seen<'_>, census: &Census, own: u32) -> Option<Wait> {
+        if !seen.serves || planted::is(Bug::NoFloor) {
+            return None;
+        }
+        if census.serving < self.plan.min_robots.saturating_add(own) {
+            return Some(Wait::MinRobots);
+        }
+        let mut floors = self.plan.floor.iter().zip(&census.able);
+        let short =
+            floors.find(|((ability, least), able)| seen.has(ability) && **able < least.saturating_add(own));
+        short.map(|((ability, _), _)| Wait::Floor(ability.clone()))
+    }
+
+    fn census(&self, view: &View<'_>) -> Census {
+        let mut census = Census {
+            members: vec![0; self.plan.groups.len()],
+            able: vec![0; self.plan.floor.len()],
+            ..Census::default()
+        };
+        for (robot, seen) in &view.robots {
+            let progress = self.robots.get(robot);
+            if seen.serves
+                && seen.is_fresh
+                && progress.is_none_or(|progress| settled(progress, seen).is_some())
+            {
+                census.serving += 1;
+                for (ability, able) in self.plan.floor.keys().zip(&mut census.able) {
+                    *able += u32::from(seen.has(ability));
+                }
+            }
+            let Some(progress) = progress else { continue };
+            census.total += usize::from(!progress.is_ahead() || progress.group.is_some());
+            census.active += u32::from(progress.step != Step::Idle);
+            census.is_witness_active |= seen.is_witness && progress.step != Step::Idle;
+            if let Some(group) = progress.group {
+                census.members[group] += 1;
+            }
+        }
+        census
+    }
+}
+
+/// The status of a robot that is back at work, and that no late order can take out again.
+fn settled<'a>(progress: &Progress, seen: &Seen<'a>) -> Option<&'a Status> {
+    let status = seen
+        .status
+        .filter(|_| seen.is_fresh && progress.step == Step::Idle)?;
+    (progress.is_confirmed(status) && status.activity == Activity::Idle).then_some(status)
+}

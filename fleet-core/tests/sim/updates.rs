@@ -1,0 +1,30 @@
+//! Rollouts in storms. `soak --of updates` runs more seeds.
+
+use fleet_core::sim::trial::Coverage;
+use fleet_core::sim::updates::{COVERED, storm};
+
+#[test]
+fn rollouts_keep_their_promises() {
+    let mut all = Coverage::default();
+    for seed in 0..200 {
+        let (violation, coverage) = storm(seed);
+        assert!(violation.is_none(), "seed {seed}: {violation:?}");
+        all.add(&coverage);
+    }
+    assert_eq!(COVERED.iter().find(|name| all.of(name) == 0), None);
+}
+
+#[cfg(debug_assertions)]
+#[test]
+fn planted_bugs_are_found() {
+    use fleet_core::planted::{Bug, plant};
+
+    for (bug, promise) in Bug::OF_UPDATES.into_iter().zip(["U1", "U2", "U3", "U4", "U5"]) {
+        plant(Some(bug));
+        let is_found = (0..300)
+            .filter_map(|seed| storm(seed).0)
+            .any(|violation| violation.promise == promise);
+        plant(None);
+        assert!(is_found, "{bug:?}");
+    }
+}
