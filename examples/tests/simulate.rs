@@ -14,6 +14,8 @@ mod program;
 mod refusals;
 #[path = "simulate/resources.rs"]
 mod resources;
+#[path = "simulate/rollout.rs"]
+mod rollout;
 #[path = "simulate/runs.rs"]
 mod runs;
 #[cfg(unix)]

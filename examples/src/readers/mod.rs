@@ -142,6 +142,19 @@ fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Op
     read_toml(&source.name, &source.text, options.seed, &fetch)
 }
 
+/// The rollout of the file at `path`, from which `scenario` was read.
+pub(crate) fn open_rollout(
+    path: &Path,
+    scenario: &Scenario,
+) -> Result<Option<fleet_core::sim::updates::UpdateSetup>, ReadError> {
+    // A pipe cannot be read twice.
+    let source = path.is_file().then(|| Source::open(path)).transpose()?;
+    let source = source.filter(|source| matches!(kind(path, &source.text), Some(Kind::Toml)));
+    source.map_or(Ok(None), |source| {
+        crate::scenario::read_rollout(&source.name, &source.text, scenario)
+    })
+}
+
 /// The path of a file that the one at `path` names.
 fn beside(path: &Path, name: &str) -> std::path::PathBuf {
     path.parent().unwrap_or(Path::new("")).join(name)

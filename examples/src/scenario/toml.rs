@@ -10,6 +10,7 @@ mod links;
 mod names;
 mod resources;
 mod robots;
+pub(super) mod rollout;
 mod task;
 mod tasks;
 mod values;

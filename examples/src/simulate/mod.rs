@@ -4,6 +4,7 @@ mod args;
 mod bundled;
 mod live;
 mod output;
+mod rollout;
 mod watch;
 
 use std::io::IsTerminal;
@@ -20,6 +21,7 @@ use crate::scenario::{Reveal, Scenario, Site};
 use args::Args;
 use clap::Parser;
 use fleet_core::sim::Sim;
+use fleet_core::sim::updates::Updates;
 use fleet_core::{Time, UtcTime};
 use watch::{Progress, Watcher};
 
@@ -106,6 +108,7 @@ struct Run {
     sim: Sim,
     watcher: Watcher,
     until: Option<Duration>,
+    updates: Option<Updates>,
     last_planned: Duration,
     progress: Progress,
     wall: Duration,
@@ -122,6 +125,10 @@ impl Run {
         let pool =
             matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
         let until = args.duration.or(scenario.duration).or(pool);
+        let rollout = args
+            .file
+            .as_ref()
+            .map_or(Ok(None), |file| readers::open_rollout(file, scenario))?;
         let show = !args.quiet && !args.json && std::io::stderr().is_terminal();
         let recorder = Recorder::new(scenario, !args.no_report);
         let mut setup = choices.setup(scenario);
@@ -139,6 +146,7 @@ impl Run {
             until,
             last_planned: last_planned(scenario),
             progress: Progress::new(show, scenario, until),
+            updates: rollout.map(Updates::new),
             wall: Duration::ZERO,
             interrupted: false,
         })
@@ -149,7 +157,7 @@ impl Run {
         let until = self
             .until
             .map_or(Time::from_micros(u64::MAX - 1), |until| Time::ZERO + until);
-        while !self.sim.is_over() && self.sim.step(until, &mut self.watcher) {
+        while self.step(until) {
             self.watcher.after_step(&mut self.sim)?;
             self.interrupted = stop.load(Ordering::Relaxed);
             if self.interrupted || self.stands_still() {
@@ -163,11 +171,29 @@ impl Run {
         Ok(self)
     }
 
+    /// Returns whether the run goes on.
+    fn step(&mut self, until: Time) -> bool {
+        if self.sim.is_over() && !self.is_updating() {
+            return false;
+        }
+        match &mut self.updates {
+            Some(updates) => updates.step(&mut self.sim, until, &mut self.watcher),
+            None => self.sim.step(until, &mut self.watcher),
+        }
+    }
+
+    fn is_updating(&self) -> bool {
+        self.updates
+            .as_ref()
+            .is_some_and(|updates| !updates.is_over(self.sim.now()))
+    }
+
     /// Whether nothing can be expected to happen any more: messages alone go on for ever.
     fn stands_still(&self) -> bool {
         let now = self.sim.now().since(Time::ZERO);
         self.until.is_none()
             && now > self.last_planned.saturating_add(STANDSTILL)
+            && !self.is_updating()
             && self
                 .watcher
                 .recorder
@@ -178,7 +204,13 @@ impl Run {
     fn tell(&self, args: &Args, scenario: &Scenario, choices: &Choices) -> Result<ExitCode, Failure> {
         let recorder = &self.watcher.recorder;
         let summary = Summary::new(scenario, choices, recorder, &self.sim, self.wall.as_secs_f64());
-        output::print(args, &summary, &recorder.resources.figures(summary.duration))?;
+        let rollout = self.updates.as_ref().map(rollout::RolloutSummary::new);
+        output::print(
+            args,
+            &summary,
+            &recorder.resources.figures(summary.duration),
+            rollout.as_ref(),
+        )?;
         if self.interrupted {
             let tasks = &summary.tasks;
             eprintln!(

@@ -8,25 +8,40 @@ use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
 
 use super::args::Args;
+use super::rollout::RolloutSummary;
 
-pub(crate) fn print(args: &Args, summary: &Summary, resources: &[Figures]) -> io::Result<()> {
+pub(crate) fn print(
+    args: &Args,
+    summary: &Summary,
+    resources: &[Figures],
+    rollout: Option<&RolloutSummary>,
+) -> io::Result<()> {
     #[derive(serde::Serialize)]
     struct Json<'a> {
         #[serde(flatten)]
         summary: &'a Summary,
         #[serde(skip_serializing_if = "<[_]>::is_empty")]
         resources: &'a [Figures],
+        #[serde(skip_serializing_if = "Option::is_none")]
+        rollout: Option<&'a RolloutSummary>,
     }
 
     let mut out = io::stdout().lock();
     let printed = if args.json {
-        serde_json::to_writer_pretty(&mut out, &Json { summary, resources })
-            .map_err(io::Error::from)
-            .and_then(|()| writeln!(out))
+        serde_json::to_writer_pretty(
+            &mut out,
+            &Json {
+                summary,
+                resources,
+                rollout,
+            },
+        )
+        .map_err(io::Error::from)
+        .and_then(|()| writeln!(out))
     } else if args.quiet {
         Ok(())
     } else {
-        write!(out, "{}", text(summary, resources))
+        write!(out, "{}", text(summary, resources, rollout))
     };
     match printed {
         // Whoever reads our output may stop reading.
@@ -35,10 +50,11 @@ pub(crate) fn print(args: &Args, summary: &Summary, resources: &[Figures]) -> io
     }
 }
 
-fn text(summary: &Summary, resources: &[Figures]) -> String {
+fn text(summary: &Summary, resources: &[Figures], rollout: Option<&RolloutSummary>) -> String {
     let settings = &summary.settings;
     let mut groups = rows(summary);
     groups.extend(Figures::group(resources));
+    groups.extend(rollout.map(RolloutSummary::group));
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),
         pattern => format!("{pattern} pattern\n"),

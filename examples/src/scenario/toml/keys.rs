@@ -50,6 +50,7 @@ pub(super) struct File {
     pub(super) breakdown: Vec<BreakdownKeys>,
     #[serde(default)]
     pub(super) resources: Vec<super::resources::ResourceKeys>,
+    pub(super) rollout: Option<super::rollout::RolloutKeys>,
 }
 
 #[derive(Deserialize)]

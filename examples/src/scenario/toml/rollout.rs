@@ -1,0 +1,57 @@
+//! The table `[rollout]`.
+
+use std::collections::BTreeMap;
+
+use fleet_core::rollout::Plan;
+use fleet_core::sim::updates::{Defect, UpdateSetup};
+use fleet_core::{RobotId, Time};
+use serde::Deserialize;
+
+use super::document::Document;
+use super::keys::File;
+use super::names::Names;
+use super::values::{name, seconds};
+use crate::readers::ReadError;
+use crate::scenario::{Scenario, Wrong};
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct RolloutKeys {
+    at: f64,
+    install: Option<f64>,
+    plan: Plan,
+    cells: BTreeMap<String, String>,
+    defects: BTreeMap<String, Defect>,
+}
+
+/// The rollout in the `text` from which `scenario` was read.
+pub(crate) fn read(name: &str, text: &str, scenario: &Scenario) -> Result<Option<UpdateSetup>, ReadError> {
+    let document = Document::parse(name, text)?;
+    let keys = document.deserialize::<File>()?.rollout;
+    let setup = keys
+        .map(|keys| setup(keys, &Names::of(&scenario.robots)))
+        .transpose();
+    setup.map_err(|wrong| document.wrong(wrong.within("rollout")))
+}
+
+fn setup(keys: RolloutKeys, names: &Names<'_>) -> Result<UpdateSetup, Wrong> {
+    keys.plan.check().map_err(|invalid| invalid.within("plan"))?;
+    keys.cells
+        .values()
+        .try_for_each(|cell| name("cells", cell).map(drop))?;
+    let (at, install) = (
+        seconds("at", keys.at)?,
+        seconds("install", keys.install.unwrap_or(30.0))?,
+    );
+    let mut setup = UpdateSetup::new(Time::ZERO + at, keys.plan, install);
+    setup.cells = by_id("cells", keys.cells, names)?;
+    setup.defects = by_id("defects", keys.defects, names)?;
+    Ok(setup)
+}
+
+fn by_id<T>(key: &str, table: BTreeMap<String, T>, names: &Names<'_>) -> Result<BTreeMap<RobotId, T>, Wrong> {
+    table
+        .into_iter()
+        .map(|(name, value)| Ok((names.robot(key, &name)?, value)))
+        .collect()
+}
