@@ -48,6 +48,7 @@ pub mod settings;
 pub mod stop;
 pub mod tasks;
 mod traces;
+pub mod update;
 mod wrong;
 
 pub use wrong::Wrong;

@@ -91,6 +91,52 @@ impl Calendar {
         Ok(zoned.timestamp().as_microsecond())
     }
 
+    /// The spans of daily `hours` from yesterday on, in seconds since 1970. They follow changes of the clocks.
+    ///
+    /// ```
+    /// use fleet_files::moment::{Calendar, zone};
+    ///
+    /// let calendar = Calendar::at(zone(Some("Europe/Berlin"))?, "2026-03-28T12:00Z".parse().unwrap());
+    /// let nights = calendar.daily("22:00-05:00", 2)?;
+    /// assert!(nights.iter().map(|[from, until]| (until - from) / 3600).eq([7, 6, 7]));
+    /// # Ok::<(), String>(())
+    /// ```
+    ///
+    /// # Errors
+    /// Says what to write.
+    pub fn daily(&self, hours: &str, days: i32) -> Result<Vec<[i64; 2]>, String> {
+        let time = |text: &str| {
+            strtime::parse("%H:%M", text.trim().replace("24:00", "00:00"))
+                .ok()?
+                .to_time()
+                .ok()
+        };
+        let times = hours
+            .split_once(['-', '\u{2013}'])
+            .and_then(|(from, until)| time(from).zip(time(until)));
+        let (from, until) =
+            times.ok_or_else(|| format!("write the hours as 22:00-05:00, not '{hours:.64}'"))?;
+        self.assumed.set(true);
+        let today = self.now.to_zoned_datetime(self.zone.clone()).date();
+        let second = |day: i32, time| {
+            let at = today
+                .checked_add(jiff::Span::new().try_days(day).ok()?)
+                .ok()?
+                .to_datetime(time);
+            Some(
+                self.zone
+                    .to_ambiguous_zoned_datetime(at)
+                    .compatible()
+                    .ok()?
+                    .timestamp()
+                    .as_second(),
+            )
+        };
+        let spans = (-1..days)
+            .map_while(|day| Some([second(day, from)?, second(day + i32::from(until <= from), until)?]));
+        Ok(spans.filter(|[from, until]| from < until).collect())
+    }
+
     fn civil(&self, text: &str) -> Result<DateTime, String> {
         if text.parse::<Date>().is_ok() && !text.contains(':') {
             return Err(format!("'{text}' is a day: add the time, as 2026-12-18T14:00"));

@@ -121,7 +121,15 @@ const ORCHESTRATOR: &[Grant] = &[
 
 /// What people may, whoever they are.
 const PEOPLE: &[Grant] = &[
-    from_it(QUERY, &["ask/list/{id}", "ask/status/{id}", "ask/explain/{id}"]),
+    from_it(
+        QUERY,
+        &[
+            "ask/list/{id}",
+            "ask/status/{id}",
+            "ask/explain/{id}",
+            "ask/rollout/{id}",
+        ],
+    ),
     from_it(SUBSCRIBE, &["news/**"]),
     from_it(WHO, ALIVE),
     to_it(PUT, &["news/**"]),
@@ -138,6 +146,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/cancel/{id}",
         "ask/drain/{id}",
         "ask/hold/{id}",
+        "ask/update/{id}",
         "ask/reopen/{id}",
         "ask/pause/{id}",
         "ask/resume/{id}",

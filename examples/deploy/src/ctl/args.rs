@@ -71,6 +71,9 @@ pub enum Verb {
     },
     /// Take robots out of service, or back into it
     Drain(Drain),
+    /// Update the robots group by group, while the fleet works
+    #[command(subcommand)]
+    Rollout(super::rollout::Rollout),
     /// Let other robots have tasks that wait for their lost robot
     Reopen {
         /// The tasks

@@ -12,6 +12,7 @@ mod map;
 mod place;
 mod resources;
 mod rests;
+mod rollout;
 mod show;
 mod submit;
 mod token;
@@ -105,6 +106,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     if let Command::Token(token) = &args.verb {
         return token::run(token, &args.common, args.json);
     }
+    if let Command::Rollout(command) = &args.verb {
+        return rollout::run(command, args);
+    }
     let mut places = Written::default();
     let tasks = match &args.verb {
         Command::Submit(submit) => {
@@ -132,6 +136,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         (Command::List { phases }, _) => show::tasks(&asker.tasks(phases)?, json),
         (Command::Cancel { tasks }, _) => cancel(&asker, tasks, json),
         (Command::Drain(drain), _) => drain::drain(&asker, drain, json),
+        (Command::Rollout(_), _) => Ok(()),
         (Command::Reopen { tasks }, _) => rests::reopen(&asker, tasks, json),
         (Command::Pause(pause), _) => rests::pause(&asker, Verb::Pause, pause, json),
         (Command::Resume(pause), _) => rests::pause(&asker, Verb::Resume, pause, json),

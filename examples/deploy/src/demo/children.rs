@@ -12,6 +12,7 @@ use clap::Args;
 use fleet_zenoh::FleetId;
 
 use super::certs;
+use super::update::Releases;
 use crate::say;
 use crate::settings::Common;
 
@@ -84,6 +85,7 @@ pub(super) struct Children {
     robots: Vec<Child>,
     /// Seconds of processor time of those that were killed.
     used: f64,
+    pub(super) releases: Option<Releases>,
 }
 
 /// How the processes ended.
@@ -116,10 +118,17 @@ impl Children {
             orchestrators: Vec::new(),
             robots: Vec::new(),
             used: 0.0,
+            releases: None,
         })
     }
 
-    fn spawn(&self, program: &str, name: &str, arguments: &[String]) -> Result<Child, String> {
+    /// Robots that start from now on have an installer.
+    pub(super) fn allow_updates(&mut self) -> Result<(), String> {
+        self.releases = Some(Releases::create(&self.folder, &self.programs.join("robot"))?);
+        Ok(())
+    }
+
+    fn spawn(&self, program: impl AsRef<Path>, name: &str, arguments: &[String]) -> Result<Child, String> {
         let path = self.programs.join(program);
         let log = self.folder.join("logs").join(name);
         let log = File::options()
@@ -154,7 +163,11 @@ impl Children {
 
     /// The same for an orchestrator or a robot, which is set up by the file.
     fn spawn_member(&self, program: &str, name: &str, more: Vec<String>) -> Result<Child, String> {
-        let settings = settings_in(&self.folder).display().to_string();
+        let (program, settings) = match &self.releases {
+            Some(releases) if program == "robot" => releases.install(name, &settings_in(&self.folder))?,
+            _ => (program.into(), settings_in(&self.folder)),
+        };
+        let settings = settings.display().to_string();
         let own = ["--config", &settings, "--id", name].map(str::to_owned);
         self.spawn(program, name, &[own.to_vec(), more].concat())
     }

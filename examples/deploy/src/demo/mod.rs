@@ -5,6 +5,7 @@ mod children;
 mod kills;
 mod news;
 mod report;
+mod update;
 mod work;
 
 use std::path::{Path, PathBuf};
@@ -54,6 +55,9 @@ pub struct Args {
     /// Kill the orchestrator that leads so many times, and start it again
     #[arg(long, default_value_t = 0, value_name = "TIMES")]
     pub kill_leader: u32,
+    /// Meanwhile roll out a bad version, then a good one, and kill the leader during each; 20 robots by default
+    #[arg(long)]
+    pub update: bool,
     /// Seconds after which it is given up
     #[arg(long, default_value_t = 300, value_name = "SECONDS")]
     pub limit: u64,
@@ -89,7 +93,7 @@ impl Args {
 pub fn run(args: &Args) -> Result<(), String> {
     say::begin();
     let stop = stop::when_told(false)?;
-    let robots = args.common.size.unwrap_or(50);
+    let robots = args.common.size.unwrap_or(if args.update { 20 } else { 50 });
     if !(1..=500).contains(&robots) {
         return Err(format!("--size: must be from 1 to 500 robots, but is {robots}"));
     }
@@ -128,6 +132,9 @@ fn within(args: &Args, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> 
     let (settings, endpoints) = settings(args, robots, &fleet)?;
     let fleet: FleetId = fleet.parse().map_err(|error| format!("--fleet: {error}"))?;
     let mut children = Children::new(folder, &settings, &endpoints)?;
+    if args.update {
+        children.allow_updates()?;
+    }
     let tls = match args.tls {
         true => Some(certs::issue(folder, &fleet, robots)?),
         false => None,
@@ -209,6 +216,7 @@ impl Demo {
             ));
             report.kills.push(pause);
         }
+        update::run(self, children, &news, &mut tasks, &mut report)?;
         let expected = u64::from(tasks);
         let mut told = String::new();
         self.until("all tasks have ended", children, |status| {

@@ -27,6 +27,7 @@ pub(super) struct Report {
     /// Seconds of processor time.
     pub(super) cpu: f64,
     pub(super) ended: Ended,
+    pub(super) rollouts: Vec<Value>,
     tasks: u32,
     /// How many tasks are in each phase.
     phases: BTreeMap<String, usize>,
@@ -130,6 +131,14 @@ impl Report {
             "accepted              all of the first by a majority within {:.2} s",
             self.accepting.as_secs_f64()
         );
+        for rollout in &self.rollouts {
+            let [version, stage] = ["version", "stage"].map(|key| rollout[key].as_str().unwrap_or_default());
+            outln!(
+                "version {version:<14}{stage} after {} s; it reached {} robots",
+                rollout["seconds"],
+                rollout["robots"]
+            );
+        }
         for (what, times) in [("awarded", &self.awarded), ("claimed", &self.claimed)] {
             if times.is_empty() {
                 continue; // where robots choose for themselves nobody awards
@@ -205,6 +214,7 @@ impl Report {
             "awarded": { "count": self.awarded.len(), "p50": at(&self.awarded, 0.5), "p99": at(&self.awarded, 0.99), "rate": rate(&self.awarded, 0.9) },
             "claimed": { "count": self.claimed.len(), "p50": at(&self.claimed, 0.5), "p99": at(&self.claimed, 0.99), "rate": rate(&self.claimed, 0.9) },
             "submitted_to_running": { "count": self.waits.len(), "p50": at(&self.waits, 0.5), "p99": at(&self.waits, 0.99) },
+            "rollouts": self.rollouts,
             "next_award": self.kills.iter().map(seconds).collect::<Vec<_>>(), "cpu_seconds": self.cpu,
             "ended": { "well": self.ended.well, "badly": self.ended.badly, "killed": self.ended.killed },
         })

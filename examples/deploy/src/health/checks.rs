@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, Once};
 use std::time::Instant;
 
 use fleet_core::Time;
-use fleet_core::health::{Monitor, Status};
+use fleet_core::health::{Level, Monitor, Status};
 use tracing::warn;
 
 use super::threads::lock;
@@ -32,6 +32,13 @@ impl Checks {
 
     pub(super) fn with<R>(&self, act: impl FnOnce(&mut Monitor, Time) -> R) -> R {
         act(&mut lock(&self.monitor), Time::ZERO + self.began.elapsed())
+    }
+
+    /// Whether no check reports an error or restricts the robot.
+    pub(crate) fn all_pass(&self) -> bool {
+        self.with(|monitor, now| {
+            monitor.restriction(now).is_none() && monitor.levels(now).all(|(_, level)| level != Level::Error)
+        })
     }
 
     pub(crate) fn observe(&self, status: Status) {

@@ -94,6 +94,15 @@ impl Scribe {
         }
     }
 
+    /// Writes down what a caller has begun to change, or why that was refused.
+    pub(super) fn changed(&self, caller: &str, verb: &str, outcome: Result<&str, &str>) {
+        let who = self.who(caller);
+        match outcome {
+            Ok(what) => self.task(AuditRecord::allowed(node::utc(), &who, verb), None, what),
+            Err(why) => self.refused(&who, verb, None, why),
+        }
+    }
+
     /// What the question orders, and whose it is; none if it only looks.
     fn order(&self, query: &Query) -> Option<(&'static str, String)> {
         let (verb, caller) = Verb::of(query.key_expr().as_str())?;

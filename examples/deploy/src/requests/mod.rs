@@ -5,6 +5,7 @@ mod news;
 mod orders;
 mod resources;
 mod rests;
+mod rollout;
 mod views;
 mod waiting;
 
@@ -163,6 +164,8 @@ struct Worker {
     told: BTreeMap<RobotId, Value>,
     next_look: Instant,
     next_robots: Instant,
+    /// A command is repeated until it is stored, but the audit has it once.
+    last_rollout_command: Option<u64>,
     _questions: [Queryable<()>; 2],
 }
 
@@ -248,6 +251,7 @@ impl Opening {
             told: BTreeMap::new(),
             next_look: Instant::now(),
             next_robots: Instant::now(),
+            last_rollout_command: None,
             _questions: questions,
         };
         let stop = Arc::new(AtomicBool::new(false));
@@ -300,7 +304,7 @@ impl Worker {
 
     /// The answer; none if it comes later.
     fn handle(&mut self, query: &Query) -> Result<Option<Value>, Refusal> {
-        if let Some(answer) = self.hold(query) {
+        if let Some(answer) = self.hold(query).or_else(|| self.rollout(query)) {
             return answer.map(Some);
         }
         let Some((verb, _)) = Verb::of(query.key_expr().as_str()) else {

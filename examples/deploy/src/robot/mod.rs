@@ -24,6 +24,7 @@ use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
 use crate::settings::{Settings, warn_of_missing_address};
 use crate::traces::Tracer;
+use crate::update::{self, Installer};
 use crate::{names, node, say};
 use uplink::Uplink;
 use work::Work;
@@ -56,7 +57,36 @@ pub fn run_on<B: Body>(
     body: impl FnOnce(Instant) -> B,
     stop: &AtomicBool,
 ) -> Result<(), String> {
+    run_with_installer(settings, map, body, None, stop)
+}
+
+/// Like [`run_on`]. An `installer` replaces that of the settings, which must still name the keys and the source.
+///
+/// # Errors
+/// As [`run_on`], and if a new version cannot be started.
+pub fn run_with_installer<B: Body>(
+    settings: &Settings,
+    map: &RobotMap,
+    body: impl FnOnce(Instant) -> B,
+    installer: Option<Box<dyn Installer>>,
+    stop: &AtomicBool,
+) -> Result<(), String> {
     say::begin();
+    let mut updates = update::Service::start(settings, &names::robot(settings.as_robot()?.id()), installer)?;
+    let served = serve(settings, map, body, updates.as_mut(), stop);
+    match updates.and_then(|updates| updates.successor) {
+        Some(program) if !stop.load(Ordering::Relaxed) => update::restart(&program),
+        _ => served,
+    }
+}
+
+fn serve<B: Body>(
+    settings: &Settings,
+    map: &RobotMap,
+    body: impl FnOnce(Instant) -> B,
+    mut updates: Option<&mut update::Service>,
+    stop: &AtomicBool,
+) -> Result<(), String> {
     map.get().iter().for_each(map::announce);
     let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
     let (id, name) = (robot.id(), names::robot(robot.id()));
@@ -160,6 +190,16 @@ pub fn run_on<B: Body>(
         reader.say(&runner.handle());
         calendar.keep(&runner.handle());
         following.keep(&runner.handle());
+        if let Some(updates) = &mut updates {
+            updates.keep(
+                &runner.handle(),
+                monitoring.checks(),
+                work.is_at_rest() && !stop.load(Ordering::Relaxed),
+            );
+            if updates.successor.is_some() {
+                break;
+            }
+        }
         if stop.load(Ordering::Relaxed) && drain.is_over(&name, &mut work, drain_within) {
             break;
         }

@@ -50,6 +50,7 @@ pub(super) struct Work<B> {
     /// On its way to a charger, or charging.
     charger: Option<(Place, bool)>,
     told: Instant,
+    is_still: bool,
 }
 
 impl<B: Body> Work<B> {
@@ -65,7 +66,13 @@ impl<B: Body> Work<B> {
             job,
             charger,
             told,
+            is_still: false,
         }
+    }
+
+    /// Whether the body has nothing to do, and stands still.
+    pub(super) const fn is_at_rest(&self) -> bool {
+        self.is_still && self.job.is_none() && self.charger.is_none()
     }
 
     /// The task in hand.
@@ -150,12 +157,15 @@ impl<B: Body> Work<B> {
     pub(super) fn go_on(&mut self) {
         let now = Instant::now();
         let doing = self.body.look(now);
+        self.is_still = false;
         self.tell_pose(now, doing != Doing::Busy);
         if let Some((_, charging)) = self.charger {
             return self.go_on_charging(doing, charging, now);
         }
         if self.job.is_none() && doing != Doing::Busy {
             self.body.rest(now);
+            // The body may have to leave a resource first.
+            self.is_still = !self.body.is_waiting() && self.body.look(now) != Doing::Busy;
         }
         // A robot that waits for a resource does not act, so it needs no permit.
         let Some(job) = self.job.as_mut().filter(|_| !self.body.is_waiting()) else {

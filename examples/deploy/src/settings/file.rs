@@ -64,6 +64,8 @@ pub struct File {
     pub metrics: Option<String>,
     /// How ROS 2 is reached; without it a program has no topics.
     pub ros2: Option<Ros2Table>,
+    /// How the robot takes updates; without it the robot installs nothing.
+    pub update: Option<crate::update::UpdateTable>,
     /// Where logs are sent; without it they stay where they are.
     pub reports: Option<ReportsTable>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.

@@ -69,6 +69,8 @@ pub struct Settings {
     pub metrics: Option<SocketAddr>,
     /// How ROS 2 is reached, if it is used.
     pub ros2: Option<Ros2Table>,
+    /// How the robot takes updates; without it the robot installs nothing.
+    pub update: Option<crate::update::UpdateTable>,
     /// Where reports go; none if there are to be none.
     pub reports: Option<ReportSettings>,
     /// The resources, before they are placed on the map.
@@ -127,6 +129,7 @@ impl Settings {
             metrics: metrics.map_err(|error| Wrong::new("metrics", error))?,
             ros2: file.ros2,
             resources: file.resources,
+            update: file.update,
             reports: file.reports.map(|table| table.read()).transpose()?,
         };
         if settings.tls.is_none() {

@@ -40,4 +40,5 @@ mod slow_links;
 mod stock;
 mod task_files;
 mod traces;
+mod updates;
 mod upgrade;

@@ -1,0 +1,167 @@
+//! `fleetctl rollout`: signs files, and steers their rollout.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::Subcommand;
+use fleet_core::rollout::{Command, Plan, Resume};
+use fleet_files::moment::Calendar;
+use serde_json::{Value, json};
+
+use super::{Args, Asker, Failure, show};
+use crate::out::outln;
+use crate::settings::Settings;
+use crate::update::{READ, WRITE, at, signature};
+use crate::{answers, node};
+
+/// Days for which a daily window repeats.
+const DAYS: i32 = 90;
+
+/// What can be done about updates.
+#[derive(Subcommand)]
+pub enum Rollout {
+    /// Print the public half of a signing key, and make the key if the file does not exist; asks nobody
+    Key {
+        /// The private key, Ed25519 in PEM
+        file: PathBuf,
+    },
+    /// Sign a file, and write FILE.manifest; asks nobody
+    Sign {
+        /// What robots install: a program, a settings file, an image or a bundle
+        file: PathBuf,
+        /// The version that a robot reports when it runs the file
+        #[arg(long)]
+        version: String,
+        /// The private key
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+    },
+    /// Begin to update the robots
+    Start {
+        /// The manifest that `sign` wrote
+        manifest: PathBuf,
+        /// Groups, floors and thresholds in TOML. By default one robot, 25 %, then all; the first fault rolls back
+        #[arg(long, value_name = "FILE")]
+        plan: Option<PathBuf>,
+        /// Install only in these hours of the site's time zone, as 22:00-05:00, for the next 90 days; can be repeated
+        #[arg(long, value_name = "HOURS")]
+        window: Vec<String>,
+    },
+    /// Show the rollout, and each robot's version
+    Status {
+        /// First wait until the rollout ends or needs a person. Exit code 0 completed; 1 stopped or rolled back; 4 paused
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Begin no more installations
+    Pause,
+    /// Go on after a pause or a stop, or approve the next group
+    Resume {
+        /// Robots that failed, refused or timed out try again
+        #[arg(long, conflicts_with = "skip")]
+        retry: bool,
+        /// Those robots keep the previous version
+        #[arg(long)]
+        skip: bool,
+    },
+    /// Bring all updated robots back to the previous version
+    Abort {
+        /// Ignore the plan's floors
+        #[arg(long)]
+        force: bool,
+    },
+}
+
+pub(super) fn run(rollout: &Rollout, args: &Args) -> Result<(), Failure> {
+    let command = match rollout {
+        Rollout::Key { file } if file.exists() => return print("key", signature::public_key(file), args),
+        Rollout::Key { file } => return print("key", signature::generate(file), args),
+        Rollout::Sign { file, version, key } => return print("manifest", sign(file, version, key), args),
+        Rollout::Status { wait } => return status(&Asker::open(args)?, *wait, args.json),
+        Rollout::Start {
+            manifest,
+            plan,
+            window,
+        } => start(manifest, plan.as_deref(), window, args).map_err(Failure::Input)?,
+        Rollout::Pause => Command::Pause,
+        Rollout::Resume { retry, skip } => {
+            Command::Resume(retry.then_some(Resume::Retry).or(skip.then_some(Resume::Skip)))
+        }
+        Rollout::Abort { force } => Command::Abort { force: *force },
+    };
+    let request = json!({ "id": node::process(), "command": command });
+    let answer = Asker::open(args)?.seek_named(WRITE, true, &request, |_| true)?;
+    show::answer(&answer, args.json, |answer| outln!("{}", headline(answer)));
+    Ok(())
+}
+
+fn print(name: &str, text: Result<String, String>, args: &Args) -> Result<(), Failure> {
+    let text = text.map_err(Failure::Input)?;
+    show::answer(&json!({ name: text }), args.json, |_| outln!("{text}"));
+    Ok(())
+}
+
+fn sign(file: &Path, version: &str, key: &Path) -> Result<String, String> {
+    let mut manifest = file.to_owned();
+    manifest.as_mut_os_string().push(".manifest");
+    signature::write_manifest(signature::sign(file, version, key)?, &manifest)?;
+    Ok(manifest.display().to_string())
+}
+
+fn start(manifest: &Path, plan: Option<&Path>, windows: &[String], args: &Args) -> Result<Command, String> {
+    let artefact = signature::read_manifest(manifest)?;
+    let mut plan: Plan = match plan {
+        Some(path) => toml::from_str(&signature::read_text(path)?).map_err(at(path))?,
+        None => Plan::default(),
+    };
+    let calendar = Calendar::today(Settings::read(&args.common)?.zone);
+    for hours in windows {
+        plan.windows.extend(
+            calendar
+                .daily(hours, DAYS)
+                .map_err(|error| format!("--window: {error}"))?,
+        );
+    }
+    calendar.remark().iter().for_each(|remark| eprintln!("{remark}"));
+    plan.check().map_err(|invalid| format!("plan: {invalid}"))?;
+    Ok(Command::Start(artefact, Box::new(plan)))
+}
+
+fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
+    let ask = || asker.seek_named(READ, false, &json!({}), answers::leads);
+    let mut answer = ask()?;
+    while wait && matches!(answer["stage"].as_str(), Some("running" | "rolling back")) && !asker.is_late() {
+        std::thread::sleep(Duration::from_millis(250));
+        // A rollout outlasts the restart of an orchestrator.
+        answer = ask().unwrap_or(answer);
+    }
+    show::answer(&answer, json, |answer| {
+        outln!("{}", headline(answer));
+        let columns = ["robot", "version", "group", "step", "outcome", "waits", "error"];
+        let row = |robot: &Value| {
+            columns
+                .map(|column| show::plain(&robot[column]).replace(char::is_control, " "))
+                .to_vec()
+        };
+        show::table(&columns, answers::items(&answer["robots"]).map(row));
+    });
+    match answer["stage"].as_str() {
+        _ if !wait => Ok(()),
+        Some("completed") => Ok(()),
+        None | Some("stopped" | "rolled back") => Err(Failure::Refused(headline(&answer))),
+        _ => Err(Failure::NotYet(headline(&answer))),
+    }
+}
+
+fn headline(answer: &Value) -> String {
+    if answer["stage"].is_null() {
+        return "no rollout was started".into();
+    }
+    let [version, stage, group, groups] =
+        ["version", "stage", "group", "groups"].map(|key| show::plain(&answer[key]));
+    let reason = answer["reason"].as_str().map(|reason| format!(" ({reason})"));
+    format!(
+        "version {version}: {stage} in group {group} of {groups}{}",
+        reason.unwrap_or_default()
+    )
+}
