@@ -89,7 +89,7 @@ impl Bug {
         Bug::NoSettingsCheck,
     ];
 
-    /// The known bugs that storms of settings find.
+    /// The known bugs in the store below the settings.
     pub const OF_SETTINGS: [Bug; 5] = [
         Bug::BrokenPromise,
         Bug::BlindWrite,

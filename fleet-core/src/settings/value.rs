@@ -100,6 +100,16 @@ impl Parameter {
         &self.default
     }
 
+    /// Returns the least and the greatest number that is allowed.
+    pub fn range(&self) -> (Option<f64>, Option<f64>) {
+        (self.min.map(|min| min.0), self.max.map(|max| max.0))
+    }
+
+    /// Returns the texts that are allowed. Empty if all are.
+    pub fn choices(&self) -> &[String] {
+        &self.choices
+    }
+
     pub(super) fn check(&self) -> Result<(), String> {
         let is_number = self.default.as_f64().is_some();
         if self
@@ -137,17 +147,5 @@ impl Parameter {
             _ => return Ok(()),
         };
         Err(format!("must be {wanted}, but is {value}"))
-    }
-}
-
-impl fmt::Display for Parameter {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{{ default = {}", self.default)?;
-        self.min.iter().try_for_each(|min| write!(f, ", min = {min}"))?;
-        self.max.iter().try_for_each(|max| write!(f, ", max = {max}"))?;
-        if !self.choices.is_empty() {
-            write!(f, ", choices = {:?}", self.choices)?;
-        }
-        f.write_str(" }")
     }
 }

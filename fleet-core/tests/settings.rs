@@ -1,0 +1,301 @@
+//! The settings of a fleet, and the store below them.
+
+use fleet_core::planted::{Bug, plant};
+use fleet_core::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Value};
+use fleet_core::sim::settings::storm;
+use fleet_core::store::{MAX_DOCUMENTS, MAX_VALUE, Outcome, WriteError};
+use fleet_core::transport::Destination;
+use fleet_core::{Config, Euclidean, Event, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
+use fleet_core::{Report, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime};
+
+const ROBOT: RobotId = RobotId::from_u128(1);
+
+fn value(layer: Layer, name: &str, value: Value) -> (Key, Item) {
+    (Key::Value(layer, name.into()), Item::Value(value))
+}
+
+fn declare(name: &str, parameter: Parameter) -> (Key, Item) {
+    (Key::Parameter(name.into()), Item::Parameter(parameter))
+}
+
+fn change(settings: &FleetSettings, stage: Option<&str>, items: Vec<(Key, Item)>) -> Change {
+    let mut change = Change::new(settings, "anna", "test");
+    change.stage = stage.map(String::from);
+    items.into_iter().for_each(|(key, item)| change.set(key, item));
+    change
+}
+
+fn changed(
+    settings: &FleetSettings,
+    stage: Option<&str>,
+    items: Vec<(Key, Item)>,
+) -> Result<FleetSettings, String> {
+    settings
+        .changed(&change(settings, stage, items), UtcTime::from_secs(1))
+        .map_err(|error| error.to_string())
+}
+
+fn first_items() -> Vec<(Key, Item)> {
+    let group = |name: &str| (Key::Members(name.into()), Item::Members([ROBOT].into()));
+    vec![
+        declare(
+            "speed",
+            Parameter::new(1.0.into()).with_range(Some(0.1), Some(2.0)),
+        ),
+        declare("note", Parameter::new(Value::Text(String::new()))),
+        declare("horn", Parameter::new(Value::Bool(false))),
+        group("a"),
+        group("b"),
+        value(Layer::Fleet, "attempts", Value::Integer(1)),
+        value(Layer::Group("a".into()), "speed", 0.5.into()),
+        value(Layer::Robot(ROBOT), "horn", Value::Bool(true)),
+    ]
+}
+
+fn first() -> FleetSettings {
+    changed(&FleetSettings::default(), None, first_items()).unwrap()
+}
+
+/// A robot that is the first of so many witnesses.
+fn node(witnesses: u128, boot: u32) -> Node {
+    let config = Config {
+        witnesses: (1..=witnesses).map(NodeId::from_u128).collect(),
+        ..Config::new(ROBOT.node())
+    };
+    Node::robot(
+        config,
+        Robot::new(RobotSpec::new(ROBOT, Place::at(0.0, 0.0))).unwrap(),
+        boot,
+    )
+    .unwrap()
+}
+
+fn set(node: &mut Node, stage: Option<&str>, items: Vec<(Key, Item)>) {
+    let change = change(node.fleet_settings(), stage, items);
+    node.turn(Time::ZERO, &mut Euclidean)
+        .change_settings(&change)
+        .unwrap();
+}
+
+#[test]
+fn storms_lose_and_mix_no_settings() {
+    for seed in 0..10 {
+        assert_eq!(storm(seed).0, None, "seed {seed}");
+    }
+}
+
+#[test]
+fn storms_find_planted_bugs() {
+    // Each search begins at a seed that is known to show the bug.
+    for (bug, first, promise) in [
+        (Bug::LateCopyWins, 4, "C2"),
+        (Bug::BrokenPromise, 23, "C1"),
+        (Bug::BlindWrite, 49, "C1"),
+        (Bug::VoteNotStored, 74, "C1"),
+    ] {
+        plant(Some(bug));
+        let found = (first..500).find_map(|seed| storm(seed).0);
+        assert_eq!(found.map(|violation| violation.promise), Some(promise), "{bug:?}");
+    }
+}
+
+/// Runs witnesses for 20 seconds. The frames of the store from and to the witness `cut` are lost.
+fn run(nodes: &mut [Node; 3], start: u64, cut: Option<usize>) {
+    for (tick, from) in (0..200).flat_map(|tick| [0, 1, 2].map(|from| (tick, from))) {
+        let (now, sender) = (
+            Time::from_micros(start * 1_000_000 + tick * 100_000),
+            nodes[from].id(),
+        );
+        nodes[from].handle_timeout(now, &mut Euclidean);
+        while let Some(output) = nodes[from].poll_output() {
+            if let Output::Send(sent) = output
+                && let Some(to) = nodes
+                    .iter()
+                    .position(|node| sent.to == Destination::Node(node.id()))
+                && !(sent.frame[1] == 65 && [Some(from), Some(to)].contains(&cut))
+            {
+                nodes[to].handle_frame(now, sender, &sent.frame, &mut Euclidean);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_witness_without_its_journal_votes_only_after_it_has_copied_the_documents() {
+    for (bug, survivor) in [(None, 1), (Some(Bug::NoDocumentCatchUp), 2)] {
+        plant(bug);
+        let witness =
+            |id, boot| Node::coordinator(node(3, 1).config().clone(), NodeId::from_u128(id), boot).unwrap();
+        let mut nodes = [1, 2, 3].map(|id| witness(id, 1));
+        nodes[0]
+            .write_document(Time::ZERO, "a", 0, vec![1], &mut Euclidean)
+            .unwrap();
+        run(&mut nodes, 0, Some(2));
+        nodes[1] = witness(2, 2);
+        run(&mut nodes, 20, Some(0));
+        nodes[2]
+            .write_document(Time::from_secs(40), "a", 0, vec![2], &mut Euclidean)
+            .unwrap();
+        run(&mut nodes, 40, Some(0));
+        run(&mut nodes, 60, None);
+        for node in nodes {
+            assert!(node.is_ready());
+            assert_eq!(node.document("a").unwrap().value(), [survivor]);
+        }
+    }
+}
+
+#[test]
+fn a_wrong_value_is_refused_with_its_key() {
+    let group = |name: &str| Layer::Group(name.into());
+    for (item, message) in [
+        (
+            value(Layer::Fleet, "speed", 0.0.into()),
+            "fleet.speed: must be at least 0.1",
+        ),
+        (value(Layer::Fleet, "speed", f64::NAN.into()), "must be finite"),
+        (
+            value(Layer::Fleet, "attempts", 1.5.into()),
+            "must be a whole number",
+        ),
+        (
+            value(Layer::Fleet, "strategy", Value::Text("x".into())),
+            "must be one of",
+        ),
+        (value(group("a"), "auction", 1.0.into()), "set fleet.auction"),
+        (value(group("b"), "speed", 0.6.into()), "the group a gives"),
+        (value(group("c"), "speed", 0.6.into()), "no such group"),
+        (
+            declare("speed", Parameter::new(Value::Bool(true))),
+            "group.a.speed: must be true or false",
+        ),
+        (
+            declare("x", Parameter::new(1.0.into()).with_range(Some(2.0), None)),
+            "the default must be",
+        ),
+        (declare("a b", Parameter::new(1.0.into())), "a name has"),
+        (
+            value(Layer::Fleet, "note", Value::Text("x".repeat(24_000))),
+            "24000 allowed",
+        ),
+    ] {
+        let error = changed(&first(), None, vec![item]).unwrap_err();
+        assert!(error.contains(message), "{error}");
+    }
+}
+
+#[test]
+fn a_full_history_keeps_the_version_that_other_robots_run() {
+    for length in [1, 20_000] {
+        let note = |k: u64| vec![value(Layer::Fleet, "note", Value::Text(format!("{k:length$}")))];
+        let mut settings = first();
+        for k in 0..4 {
+            settings = changed(&settings, None, note(k)).unwrap();
+        }
+        let (stable, other) = (settings.clone(), RobotId::from_u128(2));
+        while let Ok(next) = changed(&settings, Some("a"), note(settings.version())) {
+            assert_eq!(next.parameters(other), stable.parameters(other));
+            assert!(next.history().len() <= 100);
+            settings = next;
+        }
+        let promoted = changed(&settings, None, note(0)).unwrap();
+        assert!(promoted.encode().len() <= MAX_VALUE);
+        assert_eq!(
+            promoted.stable_version(settings.version()),
+            Some(stable.version())
+        );
+        assert_eq!(
+            promoted.values_at(stable.version()).as_ref(),
+            Some(stable.values())
+        );
+    }
+}
+
+#[test]
+fn built_in_parameters_change_what_a_node_does() {
+    let mut node = node(1, 1);
+    set(&mut node, None, first_items());
+    let task = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(1.0, 0.0))]);
+    let mut working = node.clone();
+    working
+        .submit(Time::ZERO, Task::new(task).unwrap(), &mut Euclidean)
+        .unwrap();
+    let mut attempts = 0;
+    for now in (0..600).map(|tick| Time::from_micros(tick * 100_000)) {
+        working.handle_timeout(now, &mut Euclidean);
+        while let Some(output) = working.poll_output() {
+            if let Output::Event(Event::Start { task, .. }) = output {
+                attempts += 1;
+                working
+                    .report(now, task.id(), Report::Failed("stuck".into()), &mut Euclidean)
+                    .unwrap();
+            }
+        }
+    }
+    assert_eq!((attempts, node.config().attempts), (1, 3));
+    assert!(
+        working
+            .record(TaskId::from_u128(7))
+            .unwrap()
+            .state
+            .phase
+            .is_terminal()
+    );
+
+    set(
+        &mut node,
+        Some("a"),
+        vec![value(Layer::Fleet, "strategy", Value::Text("hybrid".into()))],
+    );
+    assert_eq!(node.regime().strategy, Strategy::Centralized);
+    set(&mut node, None, Vec::new());
+    assert_eq!(node.regime().strategy, Strategy::Hybrid);
+    let mut back = change(node.fleet_settings(), None, Vec::new());
+    back.replace(node.fleet_settings().values(), first().values());
+    node.change_settings(Time::ZERO, &back, &mut Euclidean).unwrap();
+    assert_eq!(node.regime().strategy, Strategy::Centralized);
+}
+
+#[test]
+fn the_store_refuses_other_versions_and_keeps_its_limits() {
+    let mut node = node(1, 1);
+    let mut write = |name: &str, expected, bytes| {
+        let write = node.write_document(Time::ZERO, name, expected, vec![0; bytes], &mut Euclidean);
+        write.map(|write| node.write_outcome(write).unwrap())
+    };
+    assert_eq!(write("0", 0, MAX_VALUE), Ok(Outcome::Committed(1)));
+    assert_eq!(
+        [write("0", 0, 1), write("0", 2, 1)],
+        [Ok(Outcome::Conflict(1)); 2]
+    );
+    assert!(matches!(
+        write("0", 1, MAX_VALUE + 1),
+        Err(WriteError::TooLarge { .. })
+    ));
+    assert!((1..MAX_DOCUMENTS).all(|k| write(&k.to_string(), 0, 1).is_ok()));
+    assert_eq!(write("more", 0, 1), Err(WriteError::TooMany));
+    assert_eq!(write("0", 1, 1), Ok(Outcome::Committed(2)));
+}
+
+#[test]
+fn a_minority_commits_nothing() {
+    let mut node = node(3, 1);
+    let mut write = || node.write_document(Time::ZERO, "a", 0, vec![1], &mut Euclidean);
+    let first = write().unwrap();
+    assert_eq!(write(), Err(WriteError::Busy));
+    (0..10).for_each(|seconds| node.handle_timeout(Time::from_secs(seconds), &mut Euclidean));
+    assert_eq!(
+        (node.write_outcome(first), node.document("a")),
+        (Some(Outcome::Unknown), None)
+    );
+}
+
+#[test]
+fn a_recorded_journal_entry_gives_the_robot_its_parameters() {
+    let entry = include_bytes!("settings-1.entry");
+    let mut node = node(3, 2).with_memory([entry]).unwrap();
+    node.handle_timeout(Time::ZERO, &mut Euclidean);
+    assert_eq!(node.fleet_settings().values(), first().values());
+    let event = Output::Event(Event::Parameters(first().parameters(ROBOT).into()));
+    assert!(std::iter::from_fn(|| node.poll_output()).any(|output| output == event));
+}
