@@ -6,6 +6,7 @@ pub mod access;
 mod arrivals;
 #[cfg(feature = "tls")]
 pub mod audit;
+mod blocklist;
 #[cfg(feature = "tls")]
 pub mod certs;
 mod clock;
@@ -29,6 +30,7 @@ mod transport;
 #[cfg(feature = "tls")]
 pub use access::Access;
 pub use arrivals::Arrivals;
+pub use blocklist::Blocklist;
 pub use clock::monotonic;
 pub use key::{FleetId, FleetIdError};
 pub use presence::{Change, Presence};

@@ -8,7 +8,7 @@ use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::GeneralName;
 use x509_parser::pem::Pem;
 
-use crate::access::Access;
+use crate::access::{Access, SignedAccess};
 use crate::certs::files::{self, unfit};
 use crate::certs::{CertsError, Identity, authority};
 use crate::key::FleetId;
@@ -139,6 +139,17 @@ impl Tls {
     /// listens on all interfaces, and other nodes refuse a certificate that has only host names.
     pub const fn names_address(&self) -> bool {
         self.names_address
+    }
+
+    /// Reads a list that [`Authority::sign_access`](crate::certs::Authority::sign_access) has made.
+    ///
+    /// # Errors
+    /// If the list is damaged, or the authority of this node has not signed it.
+    pub fn verify_access(&self, signed: &[u8]) -> Result<SignedAccess, CertsError> {
+        let root = read_pem(&self.authority)?;
+        let root = parse(&self.authority, &root)?;
+        SignedAccess::verify(signed, &root.public_key().subject_public_key.data)
+            .ok_or_else(|| unfit(&self.authority, "this authority has not signed the access list"))
     }
 
     /// What Zenoh is told.

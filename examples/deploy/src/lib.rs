@@ -13,6 +13,7 @@
 
 #![forbid(unsafe_code)]
 
+mod access;
 pub mod answers;
 pub mod ask;
 pub mod body;
@@ -21,6 +22,7 @@ pub mod cli;
 pub mod ctl;
 pub mod demo;
 mod events;
+mod fleet_settings;
 mod folder;
 mod health;
 mod keys;

@@ -12,6 +12,7 @@ use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, ZenohTransport, monotonic};
 use tracing::warn;
 
+use crate::access::AccessList;
 use crate::events::Events;
 use crate::folder::Folder;
 use crate::health::{Monitoring, Program};
@@ -81,6 +82,8 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let neighbours = Neighbours::of(&session, fleet, id, witnesses)?.and_all(&session, fleet, id)?;
     let transport =
         ZenohTransport::join(&session, Seat::node(fleet.clone(), id)).map_err(|error| error.to_string())?;
+    let (access, revoked) = (scribe.list.clone(), scribe.list.revoked.clone());
+    let transport = transport.with_blocklist(revoked.clone());
     let transport = Metered::new(transport, neighbours.meter());
     let opening = requests::opening(scribe)
         .with_map(map.clone())
@@ -107,6 +110,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         noted.note(&event);
         log.tell(&event, turn);
         spans.iter_mut().for_each(|spans| spans.tell(&event, turn));
+        access.follow(&event, turn.node);
         teller.tell(&event, turn);
         inbox.tell(&event, turn);
         plans.tell(event);
@@ -128,7 +132,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         map: map.clone(),
         peers: Peers::new(&session, fleet),
     };
-    let page = Page::start(settings, views, tls.as_ref(), audit.clone())?;
+    let page = Page::start(settings, views, tls.as_ref(), revoked, audit.clone())?;
     let (fleet, size) = (fleet.clone(), settings.size);
     let server = opening.open(
         &session,
@@ -189,5 +193,7 @@ fn scribe(audit: Audit, tls: Option<&Tls>) -> Result<Scribe, String> {
         Some(access) => say::begin_with(Watch::new(audit.clone(), access, node::utc))?,
         None => say::begin(),
     }
-    Ok(Scribe::new(audit, access))
+    let mut scribe = Scribe::new(audit, access);
+    scribe.list = AccessList::new(tls.cloned());
+    Ok(scribe)
 }

@@ -128,6 +128,7 @@ const PEOPLE: &[Grant] = &[
             "ask/status/{id}",
             "ask/explain/{id}",
             "ask/rollout/{id}",
+            "ask/settings/{id}",
         ],
     ),
     from_it(SUBSCRIBE, &["news/**"]),
@@ -151,6 +152,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/pause/{id}",
         "ask/resume/{id}",
         "ask/halt/{id}",
+        "ask/configure/{id}",
     ],
 )];
 

@@ -12,7 +12,7 @@ use super::files::{self, failed, unfit};
 use super::identity::{Identity, Role};
 use super::index::{Index, Issued};
 use super::sign;
-use crate::access::Access;
+use crate::access::{Access, SignedAccess};
 use crate::key::FleetId;
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -151,6 +151,39 @@ impl Authority {
         self.index.access(&self.fleet, now)
     }
 
+    /// Returns the list of valid certificates with a signature, which [`Tls::verify_access`](crate::Tls::verify_access)
+    /// checks.
+    ///
+    /// # Errors
+    /// If the key cannot sign.
+    pub fn sign_access(&self, now: UtcTime) -> Result<String, CertsError> {
+        let list = SignedAccess {
+            access: self.access(now),
+            signed: now,
+            next_serial: self.index.next_serial()?,
+        };
+        list.sign(self.issuer.key())
+    }
+
+    /// Issues the latest certificate of a holder again, with a new key and a new end, into a new folder.
+    ///
+    /// The certificate keeps its common name, so no access list changes. The former key works until its certificate
+    /// expires: after a theft, [rotate](Self::rotate) and [revoke](Self::revoke).
+    ///
+    /// # Errors
+    /// If the holder has no valid certificate, or a file cannot be written.
+    pub fn renew(
+        &mut self,
+        of: &Identity,
+        validity: Option<Duration>,
+        now: UtcTime,
+        into: &Path,
+    ) -> Result<Issued, CertsError> {
+        let latest = self.index.latest(of.role(), of.id(), now).cloned();
+        let latest = latest.ok_or_else(|| CertsError::Unknown(of.to_string()))?;
+        self.give(latest.identity, latest.hosts, validity, now, into)
+    }
+
     /// Issues a certificate to a new holder, and writes the holder's four files to the folder `into`. A missing folder
     /// is created. Other nodes accept the holder only when they have read the new `access.json`.
     ///
@@ -249,6 +282,9 @@ impl Authority {
             let (old, new) = (&other.identity, &issued.identity);
             other.is_superseded |= (old.role(), old.id()) == (new.role(), new.id());
         }
+        self.index
+            .certificates
+            .retain(|other| other.identity != issued.identity);
         self.index.certificates.push(issued.clone());
         // First the index, so that no serial number is given twice. What then fails leaves one that nobody has.
         self.save_or(before, now)?;

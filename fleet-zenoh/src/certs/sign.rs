@@ -44,7 +44,12 @@ pub(super) fn node(
 ) -> Result<Certificate, CertsError> {
     let mut params = CertificateParams::default();
     params.distinguished_name = named(&issued.identity.to_string(), fleet);
-    params.serial_number = Some(SerialNumber::from(u64::from(issued.identity.serial())));
+    // A renewed certificate keeps its identity, and X.509 wants another serial number for it.
+    let serial = [
+        &issued.identity.serial().to_be_bytes()[..],
+        &issued.issued.as_micros().to_be_bytes(),
+    ];
+    params.serial_number = Some(SerialNumber::from(serial.concat()));
     params.not_before = calendar(issued.issued - BACKDATED);
     params.not_after = calendar(issued.expires);
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];

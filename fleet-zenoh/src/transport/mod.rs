@@ -25,6 +25,7 @@ use inbox::Inbox;
 pub use inbox::Room;
 
 use crate::arrivals::Arrivals;
+use crate::blocklist::Blocklist;
 use crate::key::{self, Address, FleetId};
 use crate::{presence, quality};
 
@@ -104,6 +105,7 @@ pub struct ZenohTransport {
     _subscribers: Vec<Subscriber<()>>,
     urgent: Courier,
     rest: Courier,
+    blocklist: Blocklist,
     session: Session,
 }
 
@@ -148,9 +150,17 @@ impl ZenohTransport {
             _subscribers: subscribers,
             urgent: Courier::start(session.clone(), "fleet-urgent")?,
             rest: Courier::start(session.clone(), "fleet-rest")?,
+            blocklist: Blocklist::default(),
             session: session.clone(),
             seat,
         })
+    }
+
+    /// Makes the transport drop all frames from the nodes in `blocklist`.
+    #[must_use]
+    pub fn with_blocklist(mut self, blocklist: Blocklist) -> Self {
+        self.blocklist = blocklist;
+        self
     }
 
     /// Returns the node that the transport works for, and the limits on its frames.
@@ -243,6 +253,8 @@ impl Transport for ZenohTransport {
     fn recv(&mut self) -> Option<Incoming> {
         if self.in_hand.is_empty() {
             self.inbox.take(&mut self.in_hand, &mut self.new_keys);
+            self.in_hand
+                .retain(|frame| !self.blocklist.blocks_node(frame.from));
             for key in self.new_keys.drain(..) {
                 // Undeclared it works as well.
                 self.keys.extend(self.session.declare_keyexpr(key).wait());

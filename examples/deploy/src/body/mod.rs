@@ -9,6 +9,7 @@ mod way;
 use std::time::Instant;
 
 use fleet_core::health::Status;
+use fleet_core::settings::Parameters;
 use fleet_core::{Place, Pose, Stop, Task};
 
 pub(crate) use on_map::OnMap;
@@ -29,6 +30,8 @@ pub trait Body: Send {
     fn halt(&mut self, now: Instant);
     /// How it gets on with what it was last told. Called often.
     fn look(&mut self, now: Instant) -> Doing;
+    /// Use these values from the settings of the fleet from now on. By default the body ignores them.
+    fn configure(&mut self, _parameters: &Parameters) {}
     /// Where it is.
     fn pose(&self) -> Pose;
     /// The charge of its battery, from 0 to 1, if it has one.

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use fleet_core::health::Status;
+use fleet_core::settings::Parameters;
 use fleet_core::{Place, Pose, Stop, Task};
 use tracing::warn;
 
@@ -95,6 +96,10 @@ impl<B: Body> Body for OnMap<B> {
         } else {
             doing
         }
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        self.body.configure(parameters);
     }
 
     fn pose(&self) -> Pose {

@@ -63,6 +63,9 @@ pub enum Verb {
     Place(super::place::Place),
     /// Write Kubernetes and Compose files for a placement; asks nobody
     Manifests(super::manifests::Manifests),
+    /// Show and change the settings of the working fleet
+    #[command(subcommand)]
+    Settings(super::settings::Command),
     /// Call tasks off
     Cancel {
         /// The tasks
@@ -105,7 +108,7 @@ pub enum Verb {
     Token(super::token::Token),
     /// Show the health of the fleet, its cells and its programs
     Health(super::health::Health),
-    /// Issue certificates, rotate and revoke them, without asking anybody
+    /// Issue certificates, rotate and revoke them, and publish the access list
     Certs(super::certs::Certs),
     /// Print completions for a shell
     Completions {

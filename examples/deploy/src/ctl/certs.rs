@@ -8,12 +8,14 @@ use fleet_core::UtcTime;
 use fleet_zenoh::certs::{Authority, CertsError, Identity, Issued, Request, Role};
 use serde_json::{Value, json};
 
-use super::{Failure, show};
+use super::{Args, Asker, Failure, settings, show};
+use crate::fleet_settings::Order;
 use crate::out::outln;
 use crate::settings::{Common, Settings};
 use crate::{names, node};
 
 const DAY: u64 = 86_400;
+const ADMIT: &str = "the others hear it when they have the new access.json, and have started again";
 
 /// Which authority, and what it is to do.
 #[derive(clap::Args)]
@@ -72,6 +74,19 @@ pub enum Verb {
     },
     /// List what was issued
     List,
+    /// Issue a certificate again with a new key and end; no other program needs to know
+    Renew {
+        #[command(flatten)]
+        whose: Whose,
+        /// A new folder for its four files
+        #[arg(long, value_name = "FOLDER")]
+        into: PathBuf,
+        /// Days for which it holds; by default a year for machines, 90 days for people
+        #[arg(long)]
+        days: Option<u64>,
+    },
+    /// Sign the access list and give it to the working fleet; needs the certificate of an operator
+    Publish,
 }
 
 /// The holder of a certificate.
@@ -107,8 +122,8 @@ impl From<CertsError> for Failure {
 ///
 /// # Errors
 /// 1 if the authority refuses, 2 if the input or the folder is wrong.
-pub(super) fn run(certs: &Certs, common: &Common, json: bool) -> Result<(), Failure> {
-    let now = node::utc();
+pub(super) fn run(certs: &Certs, args: &Args) -> Result<(), Failure> {
+    let (common, json, now) = (&args.common, args.json, node::utc());
     if matches!(certs.verb, Verb::Init) {
         return init(&certs.authority, common, now, json);
     }
@@ -126,14 +141,14 @@ pub(super) fn run(certs: &Certs, common: &Common, json: bool) -> Result<(), Fail
                 .unwrap_or_else(|| Path::new("certs").join(&whose.name));
             let mut request = Request::new(whose.role, &whose.id()?);
             (request.hosts, request.validity) = (hosts.clone(), validity(*days));
-            issued(&authority.issue(&request, now, &into)?, &into, now, json);
+            issued(&authority.issue(&request, now, &into)?, &into, ADMIT, json);
         }
         Verb::Rotate { whose, into, days } => {
             let of = Identity::new(whose.role, &whose.id()?, 0).map_err(CertsError::from)?;
             issued(
                 &authority.rotate(&of, validity(*days), now, into)?,
                 into,
-                now,
+                ADMIT,
                 json,
             );
         }
@@ -144,8 +159,28 @@ pub(super) fn run(certs: &Certs, common: &Common, json: bool) -> Result<(), Fail
             }
             revoked(&authority.revoke(&name, now)?, &certs.authority, json);
         }
+        Verb::Renew { whose, into, days } => {
+            let of = Identity::new(whose.role, &whose.id()?, 0).map_err(CertsError::from)?;
+            let renewed = authority.renew(&of, validity(*days), now, into)?;
+            issued(
+                &renewed,
+                into,
+                "copy node.key and node.pem over those of the holder",
+                json,
+            );
+        }
+        Verb::Publish => publish(authority.sign_access(now)?, args)?,
         Verb::List => list(authority.list(), now, json),
     }
+    Ok(())
+}
+
+fn publish(signed: String, args: &Args) -> Result<(), Failure> {
+    let answer = settings::order(&Asker::open(args)?, &Order::Access(signed))?;
+    show::answer(&answer, args.json, |_| {
+        outln!("stored: orchestrators and robots ignore revoked holders from now on");
+        outln!("restart programs to admit new certificates, and to stop revoked holders from listening");
+    });
     Ok(())
 }
 
@@ -177,7 +212,8 @@ fn validity(days: Option<u64>) -> Option<Duration> {
     days.map(|days| Duration::from_secs(days.saturating_mul(DAY)))
 }
 
-fn issued(issued: &Issued, into: &Path, now: UtcTime, json: bool) {
+fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
+    let now = issued.issued;
     let mut value = certificate(issued, now);
     value["folder"] = into.display().to_string().into();
     show::answer(&value, json, |_| {
@@ -187,7 +223,7 @@ fn issued(issued: &Issued, into: &Path, now: UtcTime, json: bool) {
             into.display(),
             left(issued, now)
         );
-        outln!("the others hear it when they have the new access.json, and have started again");
+        outln!("{advice}");
     });
 }
 
@@ -197,6 +233,7 @@ fn revoked(revoked: &[Identity], folder: &Path, json: bool) {
         for name in &names {
             outln!("{name} is revoked");
         }
+        outln!("fleetctl certs publish makes the working fleet ignore the holder at once");
         outln!(
             "give {} to all nodes, and start them again: orchestrators and routers first",
             folder.join("access.json").display()

@@ -13,6 +13,7 @@ mod place;
 mod resources;
 mod rests;
 mod rollout;
+mod settings;
 mod show;
 mod submit;
 mod token;
@@ -86,7 +87,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         return Ok(());
     }
     if let Command::Certs(certs) = &args.verb {
-        return certs::run(certs, &args.common, args.json);
+        return certs::run(certs, args);
     }
     if let Command::Events(command) = &args.verb {
         return events::run(command, &args.common, args.json);
@@ -134,6 +135,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     match (&args.verb, tasks) {
         (Command::Submit(_), Some(tasks)) => submit::submit(&asker, tasks, &places, json),
         (Command::List { phases }, _) => show::tasks(&asker.tasks(phases)?, json),
+        (Command::Settings(command), _) => settings::run(asker, command, json),
         (Command::Cancel { tasks }, _) => cancel(&asker, tasks, json),
         (Command::Drain(drain), _) => drain::drain(&asker, drain, json),
         (Command::Rollout(_), _) => Ok(()),

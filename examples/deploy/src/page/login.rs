@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use axum::http::Uri;
 use fleet_live::{Credentials, User};
-use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, AuditRecord};
 use fleet_zenoh::certs::Role;
+use fleet_zenoh::{Blocklist, Tls};
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
@@ -23,6 +23,7 @@ const REPEAT: Duration = Duration::from_secs(60);
 
 pub(super) struct Login {
     tls: Tls,
+    revoked: Blocklist,
     verifier: Arc<dyn ClientCertVerifier>,
     audit: Audit,
     /// When each refusal was last written. Callers cannot choose these texts, so there are few.
@@ -30,12 +31,13 @@ pub(super) struct Login {
 }
 
 impl Login {
-    pub(super) fn new(tls: &Tls, audit: Audit) -> Result<Self, String> {
+    pub(super) fn new(tls: &Tls, revoked: Blocklist, audit: Audit) -> Result<Self, String> {
         let mut roots = RootCertStore::empty();
         roots.add(read_pem(&tls.authority)?).map_err(unfit)?;
         let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), default_provider().into());
         Ok(Login {
             tls: tls.clone(),
+            revoked,
             // A browser without a certificate shows a token after the handshake.
             verifier: verifier.allow_unauthenticated().build().map_err(unfit)?,
             audit,
@@ -72,6 +74,7 @@ impl Login {
             .verify_client_cert(&certificate.into(), &[], UnixTime::now())
             .map_err(|_| "the certificate has expired, or is not of this fleet")?;
         let holder = common_name(certificate).and_then(|name| self.tls.access.holder(&name));
+        let holder = holder.filter(|holder| !self.revoked.blocks(holder.id()));
         let holder =
             holder.ok_or("the certificate is revoked, or newer than this orchestrator's access.json")?;
         match holder.role() {

@@ -10,8 +10,10 @@ use tracing::{info, warn};
 use zenoh::Wait;
 use zenoh::query::Query;
 
+use crate::access::AccessList;
 use crate::ask::Verb;
-use crate::{answers, names, node};
+use crate::fleet_settings::WRITE;
+use crate::{Wrong, answers, names, node};
 
 /// What writes it down.
 #[derive(Clone, Debug)]
@@ -19,12 +21,38 @@ pub struct Scribe {
     audit: Audit,
     /// Who the callers are, if they have certificates.
     access: Option<Access>,
+    pub(crate) list: AccessList,
 }
 
 impl Scribe {
     /// Into `audit`.
     pub fn new(audit: Audit, access: Option<Access>) -> Self {
-        Scribe { audit, access }
+        Scribe {
+            audit,
+            access,
+            list: AccessList::default(),
+        }
+    }
+
+    /// Refuses a caller whose certificate was revoked after this program started.
+    pub(super) fn check_caller(&self, query: &Query) -> Result<(), Wrong> {
+        let caller = query.key_expr().as_str().rsplit('/').next().unwrap_or_default();
+        match self.list.revoked.blocks(caller) {
+            true => Err(Wrong::new(
+                "",
+                format_args!("the certificate of {caller} is revoked"),
+            )),
+            false => Ok(()),
+        }
+    }
+
+    /// Writes down what a caller has begun to change, or why that was refused.
+    pub(super) fn configured(&self, caller: &str, outcome: Result<&str, &str>) {
+        let who = self.who(caller);
+        match outcome {
+            Ok(what) => self.task(AuditRecord::allowed(node::utc(), &who, WRITE), None, what),
+            Err(why) => self.refused(&who, WRITE, None, why),
+        }
     }
 
     /// Answers a question, after what that means is written down. Whether anybody still waits for it is not known.

@@ -6,6 +6,7 @@ mod orders;
 mod resources;
 mod rests;
 mod rollout;
+mod settings;
 mod views;
 mod waiting;
 
@@ -304,7 +305,9 @@ impl Worker {
 
     /// The answer; none if it comes later.
     fn handle(&mut self, query: &Query) -> Result<Option<Value>, Refusal> {
-        if let Some(answer) = self.hold(query).or_else(|| self.rollout(query)) {
+        self.scribe.check_caller(query)?;
+        let answer = self.hold(query).or_else(|| self.rollout(query));
+        if let Some(answer) = answer.or_else(|| self.settings(query)) {
             return answer.map(Some);
         }
         let Some((verb, _)) = Verb::of(query.key_expr().as_str()) else {

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::health::Status;
 use fleet_core::resource::{Move, Purpose};
+use fleet_core::settings::Parameters;
 use fleet_core::{Place, Stop, Task};
 use fleet_zenoh::Handle;
 
@@ -97,6 +98,10 @@ impl<B: Body> Guided<B> {
         if self.goal.is_some() {
             self.halt(now);
         }
+    }
+
+    pub(super) fn configure(&mut self, parameters: &Parameters) {
+        self.body.configure(parameters);
     }
 
     pub(super) fn halt(&mut self, now: Instant) {

@@ -13,6 +13,7 @@ use fleet_core::{Event, Node, NodeId, Place, Report};
 use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Runner, Seat, Turn, ZenohTransport, monotonic};
 
+use crate::access::AccessList;
 use crate::body::{Body, OnMap};
 use crate::health::{Monitoring, Program};
 use crate::links::{Following, Neighbours};
@@ -114,6 +115,7 @@ fn serve<B: Body>(
     }
     let session = settings.session_of_robot(id.node())?;
     let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), session.tls.as_ref())?;
+    let access = AccessList::new(session.tls.clone());
     warn_of_missing_address(&session);
     let session = session.open_unless(|| {
         say::wait_for(&settings.link.connect);
@@ -129,6 +131,7 @@ fn serve<B: Body>(
     let reports = reports(settings, id.node(), &neighbours)?;
     let transport = ZenohTransport::join(&session, Seat::robot(settings.fleet.clone(), id))
         .map_err(|error| error.to_string())?;
+    let transport = transport.with_blocklist(access.revoked.clone());
     let transport = Metered::new(transport, neighbours.meter());
     // The node tells no more than a few things for each task that it takes, which are few.
     let (tell, told) = channel();
@@ -141,6 +144,7 @@ fn serve<B: Body>(
         if !map::is_about_map(&event) {
             teller.tell(&event, turn);
         }
+        access.follow(&event, turn.node);
         drop(tell.send(event));
     };
     let runner = Runner::spawn_observed(driver, planner, clock, on_event, monitoring.counters().on_step());
@@ -174,6 +178,10 @@ fn serve<B: Body>(
                 }
             }
             Ok(event) if map::is_about_map(&event) => follower.wake(),
+            Ok(Event::Parameters(parameters)) => {
+                crate::fleet_settings::export(&parameters, &settings.data, &name);
+                work.obey(Event::Parameters(parameters));
+            }
             Ok(event) => work.obey(event),
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => break,

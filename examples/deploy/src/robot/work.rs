@@ -132,6 +132,7 @@ impl<B: Body> Work<B> {
                 self.charger = Some((at, false));
                 self.body.drive(at, now);
             }
+            Event::Parameters(parameters) => self.body.configure(&parameters),
             Event::Retreat { at } => self.body.drive(at, now),
             Event::Resource {
                 change: Change::Lost, ..

@@ -10,6 +10,7 @@ mod doctor;
 mod drains;
 mod encryption;
 mod events;
+mod fleet_settings;
 mod health;
 mod majority;
 mod manifests;

@@ -1,0 +1,74 @@
+//! Takes over the access list that `fleetctl certs publish` gives to a working fleet.
+//!
+//! Zenoh fixes its rules when a session opens. So the program itself ignores revoked holders, and writes the list to
+//! `access.json` for its next start.
+
+use std::fs::{self, File};
+use std::path::Path;
+use std::time::{Duration, UNIX_EPOCH};
+
+use fleet_core::{Event, Node, UtcTime};
+use fleet_zenoh::access::SignedAccess;
+use fleet_zenoh::{Blocklist, Tls};
+use tracing::{info, warn};
+
+/// The name of the signed list in the store.
+pub(crate) const DOCUMENT: &str = "shared/access";
+
+/// The certificates that a program started with, and the holders that were revoked since. Clones share the latter.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct AccessList {
+    tls: Option<Tls>,
+    pub(crate) revoked: Blocklist,
+}
+
+impl AccessList {
+    pub(crate) fn new(tls: Option<Tls>) -> Self {
+        AccessList {
+            tls,
+            revoked: Blocklist::default(),
+        }
+    }
+
+    pub(crate) fn verify(&self, signed: &[u8]) -> Result<SignedAccess, String> {
+        let tls = self.tls.as_ref().ok_or("the fleet runs without certificates")?;
+        tls.verify_access(signed).map_err(|error| error.to_string())
+    }
+
+    /// Takes over the list if `event` tells of a new one.
+    pub(crate) fn follow(&self, event: &Event, node: &Node) {
+        if matches!(event, Event::Document { name, .. } if name == DOCUMENT)
+            && let (Some(tls), Some(document)) = (&self.tls, node.document(DOCUMENT))
+            && let Err(error) = self.adopt(tls, document.value())
+        {
+            warn!("access list: {error}");
+        }
+    }
+
+    fn adopt(&self, tls: &Tls, signed: &[u8]) -> Result<(), String> {
+        let list = self.verify(signed)?;
+        list.revoked_holders(&tls.access)
+            .for_each(|id| self.revoked.block(id));
+        let new = list
+            .access
+            .live()
+            .filter(|identity| tls.access.holder(&identity.to_string()).is_none());
+        match new.count() {
+            0 => info!("access list: that of {} is in force", list.signed),
+            count => warn!("access list: restart this program to admit new certificates: {count}"),
+        }
+        let saved = save(&list, &tls.authority.with_file_name("access.json"));
+        saved.map_err(|error| format!("{error}: replace access.json by hand"))
+    }
+}
+
+/// Replaces the file, unless people have put a newer one there.
+fn save(list: &SignedAccess, path: &Path) -> Result<(), Box<dyn std::error::Error>> {
+    if UtcTime::from(fs::metadata(path)?.modified()?) < list.signed {
+        list.access.write(path)?;
+        // The next list is then compared by the authority's clock, and not by this machine's.
+        let signed = UNIX_EPOCH + Duration::from_micros(list.signed.as_micros().try_into()?);
+        File::options().write(true).open(path)?.set_modified(signed)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,78 @@
+//! An access list that the authority has signed, so that it can travel through the fleet.
+//!
+//! The text has two lines: the bytes of the signature as a JSON list, and the JSON object that it covers.
+
+use std::collections::BTreeSet;
+
+use fleet_core::UtcTime;
+use rcgen::{KeyPair, SigningKey};
+use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::Access;
+use crate::certs::{CertsError, Identity};
+
+const FORMAT: &str = "fleet-access-1";
+
+/// An access list whose signature [was checked](crate::Tls::verify_access).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SignedAccess {
+    /// The valid certificates.
+    pub access: Access,
+    /// When the authority signed the list.
+    pub signed: UtcTime,
+    /// The list says nothing about certificates from this serial number on.
+    pub(crate) next_serial: u32,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Body {
+    format: String,
+    fleet: String,
+    micros: i64,
+    next_serial: u32,
+    live: Vec<Identity>,
+}
+
+impl SignedAccess {
+    pub(crate) fn sign(&self, key: &KeyPair) -> Result<String, CertsError> {
+        let body = Body {
+            format: FORMAT.into(),
+            fleet: self.access.fleet().to_string(),
+            micros: self.signed.as_micros(),
+            next_serial: self.next_serial,
+            live: self.access.live().cloned().collect(),
+        };
+        let body = json!(body).to_string();
+        Ok(format!("{}\n{body}", json!(key.sign(body.as_bytes())?)))
+    }
+
+    pub(crate) fn verify(text: &[u8], public_key: &[u8]) -> Option<Self> {
+        let (signature, body) = std::str::from_utf8(text).ok()?.split_once('\n')?;
+        let signature: Vec<u8> = serde_json::from_str(signature).ok()?;
+        UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, public_key)
+            .verify(body.as_bytes(), &signature)
+            .ok()?;
+        let body = serde_json::from_str::<Body>(body)
+            .ok()
+            .filter(|body| body.format == FORMAT)?;
+        Some(SignedAccess {
+            access: Access::new(body.fleet.parse().ok()?, body.live),
+            signed: UtcTime::from_micros(body.micros),
+            next_serial: body.next_serial,
+        })
+    }
+
+    /// Returns the ids of the holders whose certificates in `admitted` have all been revoked, or have expired.
+    pub fn revoked_holders<'a>(&self, admitted: &'a Access) -> impl Iterator<Item = &'a str> {
+        let is_valid = |identity: &&Identity| {
+            identity.serial() >= self.next_serial || self.access.holder(&identity.to_string()).is_some()
+        };
+        let valid: BTreeSet<&str> = admitted.live().filter(is_valid).map(Identity::id).collect();
+        admitted
+            .live()
+            .map(Identity::id)
+            .filter(move |id| !valid.contains(id))
+    }
+}
