@@ -25,6 +25,7 @@ pub(crate) enum Program {
     Orchestrator,
     Router,
     Scheduler,
+    Offload,
 }
 
 impl Program {
@@ -34,6 +35,7 @@ impl Program {
             Program::Orchestrator => "orchestrator",
             Program::Router => "router",
             Program::Scheduler => "scheduler",
+            Program::Offload => "offload",
         }
     }
 }

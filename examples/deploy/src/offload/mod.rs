@@ -11,7 +11,7 @@ use fleet_zenoh::ZenohSettings;
 use zenoh::Session;
 
 use crate::placement::PlacementArgs;
-use crate::settings::{Common, Settings};
+use crate::settings::{Common, MonitorArgs, Settings};
 use crate::{say, stop};
 
 /// Finds dark objects in a robot's images on an edge server or in a cloud, and carries large files there
@@ -40,7 +40,7 @@ pub struct Args {
 #[derive(Subcommand)]
 enum Command {
     /// On a server: answer the probes and requests of robots, and store their files in <data>/uploads
-    Serve,
+    Serve(MonitorArgs),
     /// On a robot: find the objects in images, on the server or else here; prints one JSON line for each
     Ask(robot::Ask),
     /// On a robot: put files into a spool, and send all that waits there to the server
@@ -59,7 +59,10 @@ pub fn run(args: &Args) -> Result<(), String> {
     settings.robot.id = args.id.clone().or(settings.robot.id.take());
     let stop = stop::when_told(args.with_parent)?;
     match &args.command {
-        Command::Serve => server::run(&settings, &args.component, &stop),
+        Command::Serve(monitor) => {
+            monitor.apply(&mut settings);
+            server::run(&settings, &args.component, &stop)
+        }
         Command::Ask(ask) => ask.run(&settings, &args.component, &stop),
         Command::Send(upload) => upload.run(&settings, &args.component, &stop),
     }

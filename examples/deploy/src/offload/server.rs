@@ -10,6 +10,7 @@ use fleet_zenoh::offload::Server;
 use fleet_zenoh::spool::{ObjectSink, Target};
 
 use super::vision;
+use crate::health::{Monitoring, Program};
 use crate::settings::Settings;
 use crate::{Wrong, names, say};
 
@@ -23,6 +24,7 @@ pub(super) fn run(settings: &Settings, component: &str, stop: &AtomicBool) -> Re
     let name = name.ok_or("placement.machine: is missing: give --machine, or FLEET_MACHINE")?;
     let id = NodeId::from_u128(names::id(name).map_err(|error| Wrong::new("placement.machine", error))?);
     let link = settings.session_of_service(id)?;
+    let mut monitoring = Monitoring::start(settings, Program::Offload, None, link.tls.as_ref())?;
     let session = super::open(&link, stop)?;
     let failed = |error: &dyn Display| format!("{name}: {error}");
     let uploads = ObjectSink::open(&Target::Folder(settings.data.join("uploads")), STORE)
@@ -33,10 +35,12 @@ pub(super) fn run(settings: &Settings, component: &str, stop: &AtomicBool) -> Re
     serves
         .and_then(|()| server.receive(uploads))
         .map_err(|error| failed(&error))?;
+    monitoring.report(&session)?;
     say::milestone(format_args!("{name}: ready, serves {component}"));
     while !stop.load(Ordering::Relaxed) {
         thread::sleep(LOOK);
     }
+    monitoring.end(stop);
     say::milestone(format_args!("{name}: stopped"));
     Ok(())
 }

@@ -2,6 +2,7 @@
 //!
 //! These tools only render and check files. With `FLEET_REQUIRE_MANIFESTS=1` it is a failure that one is missing.
 
+mod pods;
 mod values;
 
 use std::fs;
