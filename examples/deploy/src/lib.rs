@@ -43,6 +43,7 @@ pub mod reports;
 pub mod requests;
 pub mod robot;
 mod ros2;
+mod rounds;
 pub mod router;
 pub mod say;
 pub mod scheduler;

@@ -23,6 +23,7 @@ use crate::page::{Page, Peers, SharedHistory, Views};
 use crate::reports::Reports;
 use crate::requests::{self, Identity, Scribe};
 use crate::ros2::Topics;
+use crate::rounds::{Round, Rounds};
 use crate::settings::{Settings, warn_of_missing_address};
 use crate::traces::{OrchestratorSpans, Tracer};
 use crate::{names, node, say, scheduler};
@@ -44,6 +45,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let settings = &settings.with_resources(map.as_ref())?;
     map.iter()
         .try_for_each(|map| map::check_config(map, &settings.config))?;
+    let mut rounds = Rounds::new(Round::all(settings, map.as_ref())?);
     let tracer = Tracer::start(settings, "orchestrator", &name)?;
     let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     let (boot, entries) = (kept.boot, kept.entries.len());
@@ -163,6 +165,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         events.tick_if_due(&handle);
         reader.say(&handle);
         calendar.keep(&handle);
+rounds.keep(&handle);
     }
     drop(page);
     drop(topics);

@@ -92,7 +92,6 @@ const NODE: &[Grant] = &[
 const ROBOT: &[Grant] = &[
     from_it(SUBSCRIBE, &["robots/**", "near/**"]),
     to_it(PUT, &["robots/**", "near/**"]),
-    from_it(ANSWER, &["schedule/{id}/*"]),
     to_it(QUERY, &["schedule/**"]),
     // All robots read the same map, so they share these rules.
     from_it(QUERY, &["map/**"]),

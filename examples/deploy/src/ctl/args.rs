@@ -115,6 +115,12 @@ pub enum Verb {
         /// The shell
         shell: Shell,
     },
+    /// Check the recurring work of a settings file, and show when it is due; asks nobody
+    Rounds {
+        /// How many times to show of each round
+        #[arg(long, value_name = "N", default_value_t = 5)]
+        next: u16,
+    },
 }
 
 /// Which tasks.

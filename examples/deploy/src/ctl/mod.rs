@@ -14,6 +14,7 @@ mod resources;
 mod rests;
 mod rollout;
 mod settings;
+mod rounds;
 mod show;
 mod submit;
 mod token;

@@ -32,6 +32,7 @@ pub(crate) struct Counters {
     ended: By<Counter>,
     frames: By<Counter>,
     dropped: By<Counter>,
+    bytes: By<Counter, 2>,
     health_changes: By<Counter, 2>,
     waits: By<Histogram>,
     steps: Histogram,
@@ -48,6 +49,7 @@ impl Counters {
             ended: By::default(),
             frames: By::default(),
             dropped: By::default(),
+bytes: By::default(),
             health_changes: By::default(),
             waits: By::new_with_constructor(|| Histogram::new(exponential_buckets(0.5, 2.0, 14))),
             steps: Histogram::new(exponential_buckets(1e-4, 4.0, 9)),
@@ -125,6 +127,15 @@ impl Counters {
             .inc();
     }
 
+    pub(super) fn copy_traffic(&self, node: &fleet_core::Node) {
+        for (class, traffic) in node.traffic() {
+            for (fate, bytes) in [("sent", traffic.sent), ("shed", traffic.shed)] {
+                let labels = [("class", format!("{class:?}").to_lowercase()), ("fate", fate.into())];
+                set(&self.bytes.get_or_create(&labels), bytes);
+            }
+        }
+    }
+
     pub(super) fn dropped(&self, cause: &str) -> Counter {
         self.dropped.get_or_create_owned(&[("cause", cause.into())])
     }
@@ -147,6 +158,7 @@ impl Counters {
                 "Attempts at tasks that failed",
                 self.failed_attempts,
             );
+            registry.register("frame_bytes", "Bytes sent, and shed to keep the budget", self.bytes);
             registry.register("frames", "Frames sent and received", self.frames);
             registry.register("frames_dropped", "Frames that were dropped", self.dropped);
             registry.register(

@@ -98,6 +98,7 @@ impl Gauges {
             "1 if this node hears most orchestrators",
             turn.node.hears_majority(),
         );
+        state.counters.copy_traffic(turn.node);
         for (cause, drops) in turn.node.drops() {
             set(&state.counters.dropped(&cause.name()), drops.frames);
         }

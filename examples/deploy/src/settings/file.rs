@@ -54,6 +54,10 @@ pub struct File {
     pub link: LinkTable,
     /// Certificates; without them all is said in the open.
     pub tls: Option<TlsTable>,
+    /// The bytes that a robot may send each second.
+    pub bandwidth: fleet_core::bandwidth::Bandwidth,
+    /// Recurring work.
+    pub round: Vec<super::RoundTable>,
     /// Timings other than the defaults.
     pub timing: Timing,
     /// The robot.
@@ -254,6 +258,9 @@ impl File {
             .zip(path.parent())
             .map(|(map, folder)| folder.join(map));
         file.map = beside.filter(|map| map.exists()).or(file.map);
+        for round in &mut file.round {
+ round.tasks = path.with_file_name(&round.tasks);
+}
         file.placement.look_beside(path);
         Ok(file)
     }

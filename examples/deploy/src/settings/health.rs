@@ -138,6 +138,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         ("clock", high("s jump", 1.0, None, 0.0)),
         ("clock-offset", high("s", 1.0, Some(30.0), 0.2)),
         ("tasks", high("failed or lost in 5 min", 3.0, None, 0.0)),
+        ("bandwidth", high("bytes shed in 5 min", 1.0, None, 0.0)),
         ("security", high("refusals in 5 min", 10.0, None, 0.0)),
         ("certificate", low("days left", 30.0, 7.0, 0.0)),
         ("node", plain()),

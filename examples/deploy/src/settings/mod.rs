@@ -16,6 +16,7 @@ use std::time::Duration;
 pub use args::Common;
 pub use events::{EventsArgs, EventsTable, TracesArgs};
 pub use file::{BodyKind, File, LinkTable, RobotTable, TlsTable};
+pub(crate) use file::span;
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::{BatterySpec, Config, NodeId, Place, Pose, Robot, RobotId, RobotSpec};
 use fleet_files::moment::{self, TimeZone};
@@ -28,6 +29,7 @@ pub use resources::ResourceTable;
 pub use ros2::{Ros2Args, Ros2Table};
 
 use crate::placement::PlacementTable;
+pub use crate::rounds::RoundTable;
 use crate::{Wrong, names};
 
 /// A fleet as its members see it.
@@ -41,6 +43,8 @@ pub struct Settings {
     pub config: Config,
     /// Whether the orchestrators are named. A robot that does not know them asks who they are.
     pub names_orchestrators: bool,
+    /// Recurring work.
+    pub rounds: Vec<RoundTable>,
     /// Links.
     pub link: LinkTable,
     /// Certificates, if there are any.
@@ -104,16 +108,22 @@ impl Settings {
         file.priority.unwrap_or_default().apply(&mut config);
         config.chargers = places(&file.chargers);
         config.refuges = places(&file.refuges);
+        config.bandwidth = file.bandwidth;
         config.check()?;
+        if !file.round.is_empty() && file.zone.is_none() {
+            // Machines in different zones would run each round once for each zone.
+            return Err(Wrong::new("zone", "is missing: rounds need the site's time zone, as Europe/Berlin"));
+        }
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
         let metrics = file.metrics.as_deref().map(fleet_live::http::address).transpose();
-        let settings = Settings {
+        let mut settings = Settings {
             names_orchestrators: !file.orchestrators.is_empty(),
             fleet,
             size: file.size,
             config,
+            rounds: file.round,
             link: file.link,
             tls: file.tls,
             map: file.map,
@@ -132,6 +142,9 @@ impl Settings {
             update: file.update,
             reports: file.reports.map(|table| table.read()).transpose()?,
         };
+        if let (Some(reports), Some(bulk)) = (&mut settings.reports, file.bandwidth.bulk) {
+reports.rate = reports.rate.min(bulk.get());
+}
         if settings.tls.is_none() {
             settings.link.zenoh(&[], None)?; // with certificates, when they are read
         }
@@ -181,7 +194,7 @@ impl Settings {
     /// # Errors
     /// If it is no time.
     pub fn drain_within(&self) -> Result<Duration, Wrong> {
-        file::span("robot.drain_within", self.robot.drain_within.unwrap_or(30.0))
+        span("robot.drain_within", self.robot.drain_within.unwrap_or(30.0))
     }
 
     /// What a simulated battery takes from empty to full.
@@ -189,7 +202,7 @@ impl Settings {
     /// # Errors
     /// If it is no time.
     pub fn charging_time(&self) -> Result<Duration, Wrong> {
-        file::span("robot.charging_time", self.robot.charging_time.unwrap_or(600.0))
+        span("robot.charging_time", self.robot.charging_time.unwrap_or(600.0))
     }
 
     /// The battery, if the robot has one.
@@ -220,13 +233,13 @@ fn config(file: &File) -> Result<Config, Wrong> {
             config.degrade = Duration::from_secs(5);
         }
     }
-    for (field, value, span) in file.timing.spans(&mut config) {
+    for (field, value, place) in file.timing.spans(&mut config) {
         if let Some(value) = value {
-            *span = file::span(&format!("timing.{field}"), value)?;
+            *place = span(&format!("timing.{field}"), value)?;
         }
     }
     if let Some(lease) = file.timing.lease {
-        let lease = file::span("timing.lease", lease)?;
+        let lease = span("timing.lease", lease)?;
         config.lease = LeaseTerms::new(lease, config.lease.drift())
             .map_err(|invalid| Wrong::from(invalid).within("timing"))?;
     }

@@ -31,6 +31,7 @@ mod relay;
 mod reports;
 mod resources;
 mod ros2;
+mod rounds;
 mod says;
 mod scheduler;
 mod secured;

@@ -20,6 +20,7 @@ pub(super) fn read(file: &File, robots: &[NamedRobot], network: &Network) -> Res
         (None, Some(_)) => return Err(Wrong::new("servers", "goes with a `pattern`: there is none")),
         (None, None) => Deployment::default(),
     };
+    deployment.config.bandwidth = file.bandwidth;
     if let Some(keys) = &file.timing {
         let timings = keys.read().map_err(|wrong| wrong.within("timing"))?;
         let applied = timings.apply(&mut deployment.config);

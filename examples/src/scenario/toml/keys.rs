@@ -42,6 +42,8 @@ pub(super) struct File {
     pub(super) task: Vec<TaskKeys>,
     #[serde(default)]
     pub(super) tasks: Vec<GroupKeys>,
+    #[serde(default)]
+    pub(super) bandwidth: fleet_core::bandwidth::Bandwidth,
     pub(super) timing: Option<TimingKeys>,
     pub(super) network: Option<NetworkKeys>,
     #[serde(default)]

@@ -17,6 +17,7 @@ use crate::{names, say};
 
 pub(super) fn collector(state: Arc<State>, audit: Option<Audit>) -> impl FnMut() -> Vec<Status> {
     let (mut failures, mut refusals) = (Window::default(), Window::default());
+    let mut shed = Window::default();
     move || {
         let Some((node, links)) = state.node() else {
             return Vec::new();
@@ -28,6 +29,10 @@ pub(super) fn collector(state: Arc<State>, audit: Option<Audit>) -> impl FnMut()
         if state.program == Program::Robot {
             let total = state.counters.failed_attempts.get() + state.counters.lease_losses.get();
             all.push(Status::measured("tasks", failures.change(total as f64)));
+        }
+        // The node counts from its start, and the check looks at the last minutes.
+        for status in all.iter_mut().filter(|status| status.name == "bandwidth") {
+            status.value = status.value.map(|total| shed.change(total));
         }
         all.extend(
             audit
@@ -70,7 +75,19 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
     };
     let battery = node.body().and_then(|robot| robot.battery());
     let battery = battery.map(|battery| Status::measured("battery", 100.0 * battery.level()));
-    [membership, network].into_iter().chain(battery).collect()
+    [membership, network].into_iter().chain(battery).chain(bandwidth(node)).collect()
+}
+
+/// The bytes that a robot with a budget has shed, and those that it has sent of each class.
+fn bandwidth(node: &Node) -> Option<Status> {
+    if node.body().is_none() || node.config().bandwidth == Default::default() {
+        return None;
+    }
+    let shed: u64 = node.traffic().map(|(_, traffic)| traffic.shed).sum();
+    let status = Status::measured("bandwidth", shed as f64);
+    Some(node.traffic().fold(status, |status, (class, traffic)| {
+        status.with(format!("{class:?} sent [B]").as_str(), traffic.sent)
+    }))
 }
 
 /// The median round trip, so that one bad peer does not count against this node.

@@ -1,0 +1,38 @@
+//! `fleetctl rounds`: checks the rounds of a settings file, and shows when they are due.
+
+use fleet_core::UtcTime;
+use fleet_files::moment::Calendar;
+use serde_json::{Value, json};
+
+use super::{Failure, show};
+use crate::out::outln;
+use crate::rounds::Round;
+use crate::settings::{Common, Settings};
+use crate::{map, node};
+
+/// Shows the `next` times of each round.
+pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure> {
+    let settings = Settings::read(common)?;
+    let rounds = Round::all(&settings, map::open(&settings)?.as_ref())?;
+    if rounds.is_empty() {
+        return Err(Failure::Input("no [[round]] is set: give --config with the file of an orchestrator".into()));
+    }
+    let mut due: Vec<(UtcTime, &Round)> = Vec::new();
+    for round in &rounds {
+        let moments = std::iter::successors(round.next(node::utc()), |at| round.next(*at));
+        due.extend(moments.take(next.into()).map(|at| (at, round)));
+    }
+    due.sort_by_key(|(at, _)| *at);
+    if json {
+        let one = |(at, round): &(UtcTime, &Round)| json!({ "round": round.name, "at": at.as_secs_f64(), "tasks": round.names(*at) });
+        outln!("{}", due.iter().map(one).collect::<Value>());
+        return Ok(());
+    }
+    let calendar = Calendar::today(settings.zone);
+    let row = |(at, round): &(UtcTime, &Round)| {
+        let names = round.names(*at);
+        vec![calendar.show(at.as_micros()), round.name.clone(), names.len().to_string(), names.first().cloned().unwrap_or_default()]
+    };
+    show::table(&[calendar.zone(), "round", "tasks", "first task"], due.iter().map(row));
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! Recurring work of a site: the orchestrator that leads submits the rounds of its settings.
+
+mod calendar;
+mod round;
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use fleet_core::recurring::Recurring;
+use fleet_core::{Turn, UtcTime};
+use fleet_zenoh::Handle;
+pub(crate) use round::Round;
+pub use round::RoundTable;
+use tracing::{info, warn};
+
+use crate::node;
+
+/// The time between two looks at the calendar.
+const LOOK: Duration = Duration::from_secs(1);
+
+/// The rounds of an orchestrator.
+pub(crate) struct Rounds {
+    /// Only the node's thread locks them.
+    rounds: Vec<Arc<Mutex<Running>>>,
+    looked: Instant,
+}
+
+struct Running {
+    recurring: Recurring<Round>,
+    /// The latest round of which a refusal was logged.
+    warned: Option<UtcTime>,
+}
+
+impl Rounds {
+    pub(crate) fn new(rounds: Vec<Round>) -> Self {
+        let start = |round: Round| {
+            let (catch_up, missed) = (round.catch_up, round.missed);
+            Arc::new(Mutex::new(Running { recurring: Recurring::new(round, catch_up, missed), warned: None }))
+        };
+        Rounds { rounds: rounds.into_iter().map(start).collect(), looked: Instant::now() }
+    }
+
+    /// Has the node submit what is due. Call this often.
+    pub(crate) fn keep(&mut self, node: &Handle) {
+        if self.looked.elapsed() < LOOK {
+            return;
+        }
+        self.looked = Instant::now();
+        for round in self.rounds.iter().cloned() {
+            // A node that is too busy now catches up at the next look.
+            let _ = node.post(move |turn| round.lock().unwrap_or_else(PoisonError::into_inner).submit(turn));
+        }
+    }
+}
+
+impl Running {
+    fn submit(&mut self, turn: &mut Turn<'_>) {
+        for round in self.recurring.submit_due(turn, node::utc()) {
+            let (name, moment) = (&self.recurring.timetable().name, round.moment);
+            match round.refused.first() {
+                None => info!("round {name} of {moment} is submitted"),
+                Some((_, error)) if self.warned < Some(moment) => {
+                    self.warned = Some(moment);
+                    warn!("round {name} of {moment}: {} tasks are refused: {error}", round.refused.len());
+                }
+                Some(_) => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! One `[[round]]` of the settings file: its calendar and its tasks.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use fleet_core::recurring::{Missed, Timetable};
+use fleet_core::{Task, TaskId, TaskSpec, UtcTime};
+use fleet_files::moment;
+use fleet_maps::SiteMap;
+use jiff::Timestamp;
+use serde::Deserialize;
+
+use super::calendar::Calendar;
+use crate::ask::TASKS;
+use crate::settings::{Settings, span};
+use crate::tasks::{self, NewIds, places};
+use crate::{Wrong, names};
+
+/// The longest name of a round. With a moment and the name of a task, it must still be a name.
+const NAME: usize = 24;
+/// The default of `catch_up`, in seconds: enough for a change of leader.
+const CATCH_UP: f64 = 60.0;
+
+/// A `[[round]]` of the settings file. Times are in seconds.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RoundTable {
+    name: String,
+    when: String,
+    pub(crate) tasks: PathBuf,
+    #[serde(default)]
+    except: Vec<toml::Value>,
+    catch_up: Option<f64>,
+    #[serde(default)]
+    missed: Missed,
+    due_within: Option<f64>,
+    deadline_within: Option<f64>,
+}
+
+/// Tasks that are submitted again and again.
+#[derive(Clone, Debug)]
+pub(crate) struct Round {
+    pub(crate) name: String,
+    pub(super) catch_up: Duration,
+    pub(super) missed: Missed,
+    calendar: Calendar,
+    tasks: Vec<Task>,
+    /// What each task is called in the ids of its copies.
+    labels: BTreeMap<TaskId, String>,
+    due_within: Option<Duration>,
+    deadline_within: Option<Duration>,
+}
+
+impl Round {
+    /// Reads and checks all rounds of the settings, with their task files.
+    pub(crate) fn all(settings: &Settings, map: Option<&SiteMap>) -> Result<Vec<Round>, Wrong> {
+        let read = |(k, table): (usize, &RoundTable)| {
+            let round = match settings.rounds[..k].iter().any(|other| other.name == table.name) {
+                true => Err(Wrong::new("name", "is that of another round")),
+                false => Round::read(table, settings, map),
+            };
+            round.map_err(|wrong| wrong.within(format_args!("round[{k}]")))
+        };
+        settings.rounds.iter().enumerate().map(read).collect()
+    }
+
+    fn read(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) -> Result<Round, Wrong> {
+        names::id(&table.name).map_err(|error| Wrong::new("name", error))?;
+        if table.name.len() > NAME {
+            return Err(Wrong::new("name", format_args!("has more than {NAME} characters")));
+        }
+        let catch_up = span("catch_up", table.catch_up.unwrap_or(CATCH_UP))?;
+        let (least, most) = (super::LOOK * 2, settings.config.remember / 2);
+        if !(least..=most).contains(&catch_up) {
+            let message = format!("must be from {least:?} to {most:?}, which is half of timing.remember");
+            return Err(Wrong::new("catch_up", message));
+        }
+        // TOML has dates without quotes too.
+        let day = |value: &toml::Value| match value {
+            toml::Value::String(text) => text.clone(),
+            toml::Value::Datetime(date) => date.to_string(),
+            other => other.to_string(),
+        };
+        let except: Vec<String> = table.except.iter().map(day).collect();
+        let within = |key, seconds: Option<f64>| seconds.map(|seconds| span(key, seconds)).transpose();
+        let lines = read_tasks(table, settings, map)
+            .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
+        let round = Round {
+            name: table.name.clone(),
+            catch_up,
+            missed: table.missed,
+            calendar: Calendar::new(&table.when, &except, settings.zone.clone())?,
+            labels: lines.iter().map(|(_, task)| (task.id(), label(task.id()))).collect(),
+            tasks: lines.into_iter().map(|(_, task)| task).collect(),
+            due_within: within("due_within", table.due_within)?,
+            deadline_within: within("deadline_within", table.deadline_within)?,
+        };
+        for task in &round.tasks {
+            round.copy(task, crate::node::utc())?;
+        }
+        Ok(round)
+    }
+
+    /// Returns the first round after `at`.
+    pub(crate) fn next(&self, at: UtcTime) -> Option<UtcTime> {
+        self.calendar.next(timestamp(at)?).map(utc)
+    }
+
+    /// Returns the names of the tasks of the round at `moment`.
+    pub(crate) fn names(&self, moment: UtcTime) -> Vec<String> {
+        self.tasks.iter().filter_map(|task| self.name_of(task.id(), moment)).collect()
+    }
+
+    fn name_of(&self, task: TaskId, moment: UtcTime) -> Option<String> {
+        let moment = timestamp(moment)?.to_string().replace(['-', ':'], "");
+        Some(format!("{}.{}Z.{}", self.name, moment.get(..15)?, self.labels.get(&task)?))
+    }
+
+    /// Returns `task` as part of the round at `moment`.
+    fn copy(&self, task: &Task, moment: UtcTime) -> Result<Task, Wrong> {
+        let mut spec = TaskSpec::from(task.clone());
+        for id in [&mut spec.id].into_iter().chain(&mut spec.after).chain(&mut spec.team) {
+            let copied = self.name_of(*id, moment).and_then(|name| names::id(&name).ok());
+            let missing = || Wrong::new("tasks", format_args!("names {}, which is not in the file", names::task(*id)));
+            *id = TaskId::from_u128(copied.ok_or_else(missing)?);
+        }
+        spec.due = self.due_within.map(|within| moment + within);
+        spec.deadline = self.deadline_within.map(|within| moment + within);
+        Ok(Task::new(spec)?)
+    }
+}
+
+impl Timetable for Round {
+    fn latest(&self, at: UtcTime) -> Option<UtcTime> {
+        self.calendar.latest(timestamp(at)?).map(utc)
+    }
+
+    fn tasks(&self, moment: UtcTime) -> Vec<Task> {
+        // Each task was copied once when the round was read.
+        self.tasks.iter().filter_map(|task| self.copy(task, moment).ok()).collect()
+    }
+}
+
+/// Returns the tasks of a round's file, each with its line.
+fn read_tasks(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) -> Result<Vec<(usize, Task)>, String> {
+    let bytes = fs::read(&table.tasks).map_err(|error| error.to_string())?;
+    // Rows without an id must get the same one on every orchestrator.
+    let mut ids = NewIds::from(TaskId::from_u128(1));
+    let today = moment::Calendar::today(settings.zone.clone());
+    let found = tasks::read_placed(&bytes, None, &mut ids, &today, &mut |task| places::resolve(task, map));
+    if let Some(bad) = found.bad.first() {
+        return Err(bad.to_string());
+    }
+    if !(1..=TASKS).contains(&found.good.len()) {
+        return Err(format!("a round has 1 to {TASKS} tasks, not {}", found.good.len()));
+    }
+    let has_moment = |task: &Task| task.release().or(task.due()).or(task.deadline()).is_some();
+    match found.good.iter().find(|(_, task)| has_moment(task)) {
+        Some((line, _)) => Err(format!("line {line}: a recurring task has no fixed moments: use due_within and deadline_within")),
+        None => Ok(found.good),
+    }
+}
+
+/// Returns the name of a task, or 16 digits if its id holds no name. A name in an id has at most 15 characters.
+fn label(task: TaskId) -> String {
+    let (name, (high, low)) = (names::task(task), task.uuid().as_u64_pair());
+    if name == task.to_string() { format!("{:016x}", high ^ low) } else { name }
+}
+
+fn timestamp(at: UtcTime) -> Option<Timestamp> {
+    Timestamp::from_microsecond(at.as_micros()).ok()
+}
+
+fn utc(at: Timestamp) -> UtcTime {
+    UtcTime::from_micros(at.as_microsecond())
+}
