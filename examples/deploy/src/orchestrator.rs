@@ -165,7 +165,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         events.tick_if_due(&handle);
         reader.say(&handle);
         calendar.keep(&handle);
-rounds.keep(&handle);
+        rounds.keep(&handle);
     }
     drop(page);
     drop(topics);

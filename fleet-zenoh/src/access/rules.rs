@@ -75,8 +75,12 @@ const OWN: &[&str] = &["node/{id}/**", "probe/{id}/**"];
 /// What every node may.
 const NODE: &[Grant] = &[
     from_it(PUT, SPEECH),
-    from_it(SUBSCRIBE, OWN),
-    // One rule for both, because each rule with `{id}` is repeated for each robot. No node listens for the other pairs.
+    // The next two rules each join two rights, because a rule with `{id}` is repeated for each robot. No node uses the
+    // other pairs of message and key.
+    from_it(
+        &["declare_subscriber", "declare_queryable", "reply"],
+        &["node/{id}/**", "probe/{id}/**", "schedule/{id}/*"],
+    ),
     from_it(
         &["liveliness_token", "query"],
         &["alive/{id}/*", "offload/1/*/*/*/{id}"],

@@ -13,14 +13,13 @@ mod place;
 mod resources;
 mod rests;
 mod rollout;
-mod settings;
 mod rounds;
+mod settings;
 mod show;
 mod submit;
 mod token;
 mod watch;
 
-use fleet_files::moment::Calendar;
 use serde_json::{Value, json};
 
 pub use args::{Args, Verb as Command};
@@ -28,8 +27,6 @@ use asker::Asker;
 
 use crate::ask::{AskError, Client, Verb};
 use crate::out::outln;
-use crate::settings::Settings;
-use crate::tasks::places::Written;
 use crate::{Wrong, answers};
 
 /// Why a command did not succeed. Each has an exit code.
@@ -83,81 +80,36 @@ impl From<Wrong> for Failure {
 /// # Errors
 /// As [`Failure`] has it.
 pub fn run(args: &Args) -> Result<(), Failure> {
-    if let Command::Completions { shell } = &args.verb {
-        args::completions(*shell);
-        return Ok(());
-    }
-    if let Command::Certs(certs) = &args.verb {
-        return certs::run(certs, args);
-    }
-    if let Command::Events(command) = &args.verb {
-        return events::run(command, &args.common, args.json);
-    }
-    if let Command::Keys(command) = &args.verb {
-        return keys::run(command, &args.common, args.json);
-    }
-    if let Command::Place(command) = &args.verb {
-        return place::run(command, args.json);
-    }
-    if let Command::Manifests(command) = &args.verb {
-        return manifests::run(command, &args.common, args.json);
-    }
-    if let Command::Map(command) = &args.verb {
-        return map::run(command, &args.common, args.json);
-    }
-    if let Command::Token(token) = &args.verb {
-        return token::run(token, &args.common, args.json);
-    }
-    if let Command::Rollout(command) = &args.verb {
-        return rollout::run(command, args);
-    }
-    let mut places = Written::default();
-    let tasks = match &args.verb {
-        Command::Submit(submit) => {
-            let settings = Settings::read(&args.common)?;
-            match crate::map::open(&settings) {
-                Ok(map) => places.map = map,
-                Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
-                // The settings may be those of an orchestrator on another machine.
-                Err(wrong) => eprintln!("places are not checked here: {wrong}"),
-            }
-            let calendar = Calendar::today(settings.zone);
-            let tasks = submit::read(submit, &calendar, &mut places)?; // before anybody is asked
-            if submit.dry_run {
-                submit::show(&tasks, &places, &calendar, args.json);
-                return Ok(());
-            }
-            Some(tasks)
+    let (common, json) = (&args.common, args.json);
+    let asker = || Asker::open(args);
+    match &args.verb {
+        Command::Cancel { tasks } => cancel(&asker()?, tasks, json),
+        Command::Certs(command) => certs::run(command, args),
+        Command::Completions { shell } => {
+            args::completions(*shell);
+            Ok(())
         }
-        _ => None,
-    };
-    let asker = Asker::open(args)?;
-    let json = args.json;
-    match (&args.verb, tasks) {
-        (Command::Submit(_), Some(tasks)) => submit::submit(&asker, tasks, &places, json),
-        (Command::List { phases }, _) => show::tasks(&asker.tasks(phases)?, json),
-        (Command::Settings(command), _) => settings::run(asker, command, json),
-        (Command::Cancel { tasks }, _) => cancel(&asker, tasks, json),
-        (Command::Drain(drain), _) => drain::drain(&asker, drain, json),
-        (Command::Rollout(_), _) => Ok(()),
-        (Command::Reopen { tasks }, _) => rests::reopen(&asker, tasks, json),
-        (Command::Pause(pause), _) => rests::pause(&asker, Verb::Pause, pause, json),
-        (Command::Resume(pause), _) => rests::pause(&asker, Verb::Resume, pause, json),
-        (Command::Resources(command), _) => resources::run(&asker, command, json),
-        (Command::Halt(halt), _) => rests::halt(&asker, halt, json),
-        (Command::Explain { task }, _) => explain(&asker, task, json),
-        (Command::Events(_) | Command::Keys(_) | Command::Place(_) | Command::Manifests(_), _) => Ok(()),
-        (Command::Status, _) => show::status(&asker.all(Verb::Status, &json!({}))?, json),
-        (Command::Health(health), _) => health::run(&asker, health, json),
-        (Command::Watch { until_done }, _) => watch::watch(&asker, *until_done, json),
-        (
-            Command::Completions { .. }
-            | Command::Certs(_)
-            | Command::Map(_)
-            | Command::Submit(_)
-            | Command::Token(_),
-            _,
-        ) => Ok(()),
+        Command::Drain(drain) => drain::drain(&asker()?, drain, json),
+        Command::Events(command) => events::run(command, common, json),
+        Command::Explain { task } => explain(&asker()?, task, json),
+        Command::Halt(halt) => rests::halt(&asker()?, halt, json),
+        Command::Health(health) => health::run(&asker()?, health, json),
+        Command::Keys(command) => keys::run(command, common, json),
+        Command::List { phases } => show::tasks(&asker()?.tasks(phases)?, json),
+        Command::Manifests(command) => manifests::run(command, common, json),
+        Command::Map(command) => map::run(command, common, json),
+        Command::Pause(pause) => rests::pause(&asker()?, Verb::Pause, pause, json),
+        Command::Place(command) => place::run(command, json),
+        Command::Reopen { tasks } => rests::reopen(&asker()?, tasks, json),
+        Command::Resources(command) => resources::run(&asker()?, command, json),
+        Command::Resume(pause) => rests::pause(&asker()?, Verb::Resume, pause, json),
+        Command::Rollout(command) => rollout::run(command, args),
+        Command::Rounds { next } => rounds::run(*next, common, json),
+        Command::Settings(command) => settings::run(asker()?, command, json),
+        Command::Status => show::status(&asker()?.all(Verb::Status, &json!({}))?, json),
+        Command::Submit(command) => submit::run(command, args),
+        Command::Token(token) => token::run(token, common, json),
+        Command::Watch { until_done } => watch::watch(&asker()?, *until_done, json),
     }
 }
 

@@ -15,7 +15,9 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
     let settings = Settings::read(common)?;
     let rounds = Round::all(&settings, map::open(&settings)?.as_ref())?;
     if rounds.is_empty() {
-        return Err(Failure::Input("no [[round]] is set: give --config with the file of an orchestrator".into()));
+        return Err(Failure::Input(
+            "no [[round]] is set: give --config with the file of an orchestrator".into(),
+        ));
     }
     let mut due: Vec<(UtcTime, &Round)> = Vec::new();
     for round in &rounds {
@@ -31,8 +33,16 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
     let calendar = Calendar::today(settings.zone);
     let row = |(at, round): &(UtcTime, &Round)| {
         let names = round.names(*at);
-        vec![calendar.show(at.as_micros()), round.name.clone(), names.len().to_string(), names.first().cloned().unwrap_or_default()]
+        vec![
+            calendar.show(at.as_micros()),
+            round.name.clone(),
+            names.len().to_string(),
+            names.first().cloned().unwrap_or_default(),
+        ]
     };
-    show::table(&[calendar.zone(), "round", "tasks", "first task"], due.iter().map(row));
+    show::table(
+        &[calendar.zone(), "round", "tasks", "first task"],
+        due.iter().map(row),
+    );
     Ok(())
 }

@@ -6,12 +6,13 @@ use fleet_core::{Task, UtcTime};
 use fleet_files::moment::Calendar;
 use serde_json::{Value, json};
 
-use super::args::Submit;
+use super::args::{Args, Submit};
 use super::asker::Asker;
 use super::{Failure, nothing_refused, refusals, show};
 use crate::answers;
 use crate::ask::{TASKS, Verb};
 use crate::out::outln;
+use crate::settings::Settings;
 use crate::tasks::places::Written;
 use crate::tasks::{self, NewIds};
 
@@ -21,8 +22,26 @@ const FILE: u64 = 256 << 20;
 /// Bytes of one question, without what is around its tasks.
 const PART: usize = crate::ask::QUESTION - 64;
 
+/// Reads and checks the whole file, and only then connects to the fleet.
+pub(super) fn run(command: &Submit, args: &Args) -> Result<(), Failure> {
+    let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
+    match crate::map::open(&settings) {
+        Ok(map) => places.map = map,
+        Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
+        // The settings may be those of an orchestrator on another machine.
+        Err(wrong) => eprintln!("places are not checked here: {wrong}"),
+    }
+    let calendar = Calendar::today(settings.zone);
+    let tasks = read(command, &calendar, &mut places)?;
+    if command.dry_run {
+        show(&tasks, &places, &calendar, args.json);
+        return Ok(());
+    }
+    submit(&Asker::open(args)?, tasks, &places, args.json)
+}
+
 /// The tasks of a file; all of them, or with `keep_going` the good ones. Says how the file was read, and which ids were made.
-pub(super) fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Vec<Task>, Failure> {
+fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Vec<Task>, Failure> {
     let name = submit.file.display();
     let bytes = bytes(&submit.file).map_err(|error| Failure::Input(format!("{name}: {error}")))?;
     let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
@@ -57,7 +76,7 @@ pub(super) fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -
 }
 
 /// Shows what was read, and asks nobody.
-pub(super) fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
+fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     if json {
         return outln!(
             "{}",
@@ -108,7 +127,7 @@ fn bytes(path: &Path) -> io::Result<Vec<u8>> {
 }
 
 /// Submits tasks, in as few questions as will do.
-pub(super) fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Result<(), Failure> {
+fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Result<(), Failure> {
     let mut sum = json!({ "accepted": [], "refused": [], "ended": [] });
     let mut result = Ok(());
     for part in parts(&tasks, places) {

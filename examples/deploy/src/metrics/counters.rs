@@ -49,7 +49,7 @@ impl Counters {
             ended: By::default(),
             frames: By::default(),
             dropped: By::default(),
-bytes: By::default(),
+            bytes: By::default(),
             health_changes: By::default(),
             waits: By::new_with_constructor(|| Histogram::new(exponential_buckets(0.5, 2.0, 14))),
             steps: Histogram::new(exponential_buckets(1e-4, 4.0, 9)),
@@ -130,7 +130,10 @@ bytes: By::default(),
     pub(super) fn copy_traffic(&self, node: &fleet_core::Node) {
         for (class, traffic) in node.traffic() {
             for (fate, bytes) in [("sent", traffic.sent), ("shed", traffic.shed)] {
-                let labels = [("class", format!("{class:?}").to_lowercase()), ("fate", fate.into())];
+                let labels = [
+                    ("class", format!("{class:?}").to_lowercase()),
+                    ("fate", fate.into()),
+                ];
                 set(&self.bytes.get_or_create(&labels), bytes);
             }
         }
@@ -158,7 +161,11 @@ bytes: By::default(),
                 "Attempts at tasks that failed",
                 self.failed_attempts,
             );
-            registry.register("frame_bytes", "Bytes sent, and shed to keep the budget", self.bytes);
+            registry.register(
+                "frame_bytes",
+                "Bytes sent, and shed to keep the budget",
+                self.bytes,
+            );
             registry.register("frames", "Frames sent and received", self.frames);
             registry.register("frames_dropped", "Frames that were dropped", self.dropped);
             registry.register(

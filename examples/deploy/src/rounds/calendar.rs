@@ -20,15 +20,24 @@ pub(super) struct Calendar {
 impl Calendar {
     pub(super) fn new(when: &str, except: &[String], zone: TimeZone) -> Result<Self, Wrong> {
         // So "30 2,14 * * *" runs once at night, also when clocks skip or repeat that hour.
-        let parser = CronParser::builder().fixed_time_rule(FixedTimeRule::NoWildcard).build();
+        let parser = CronParser::builder()
+            .fixed_time_rule(FixedTimeRule::NoWildcard)
+            .build();
         let cron = parser.parse(when).map_err(|error| {
-            Wrong::new("when", format_args!("is no cron pattern such as \"0 6 * * MON-FRI\": {error}"))
+            Wrong::new(
+                "when",
+                format_args!("is no cron pattern such as \"0 6 * * MON-FRI\": {error}"),
+            )
         })?;
         let except = except.iter().map(|text| {
             let message = format!("has '{text}': write 2026-12-24, or 2026-12-24..2027-01-01");
             days(text).ok_or_else(|| Wrong::new("except", message))
         });
-        let calendar = Calendar { cron, zone, except: except.collect::<Result<_, _>>()? };
+        let calendar = Calendar {
+            cron,
+            zone,
+            except: except.collect::<Result<_, _>>()?,
+        };
         match calendar.next(Timestamp::UNIX_EPOCH) {
             Some(_) => Ok(calendar),
             None => Err(Wrong::new("when", "names a day that never comes")),
@@ -37,26 +46,36 @@ impl Calendar {
 
     /// Returns the last round at or before `at`.
     pub(super) fn latest(&self, at: Timestamp) -> Option<Timestamp> {
-        let mut at = Timestamp::from_second(at.as_second()).ok()?.to_zoned_datetime(self.zone.clone());
+        let mut at = Timestamp::from_second(at.as_second())
+            .ok()?
+            .to_zoned_datetime(self.zone.clone());
         loop {
             let found = self.cron.find_previous_occurrence(&at, true).ok()?;
             let Some(days) = self.exception(found.date()) else {
                 return Some(found.timestamp());
             };
             let start = self.midnight(*days.start())?.min(found.timestamp());
-            at = start.checked_sub(1.second()).ok()?.to_zoned_datetime(self.zone.clone());
+            at = start
+                .checked_sub(1.second())
+                .ok()?
+                .to_zoned_datetime(self.zone.clone());
         }
     }
 
     /// Returns the first round after `at`.
     pub(super) fn next(&self, at: Timestamp) -> Option<Timestamp> {
-        let mut at = Timestamp::from_second(at.as_second()).ok()?.to_zoned_datetime(self.zone.clone());
+        let mut at = Timestamp::from_second(at.as_second())
+            .ok()?
+            .to_zoned_datetime(self.zone.clone());
         loop {
             let found = self.cron.find_next_occurrence(&at, false).ok()?;
             let Some(days) = self.exception(found.date()) else {
                 return Some(found.timestamp());
             };
-            let end = self.midnight(days.end().tomorrow().ok()?)?.checked_sub(1.second()).ok()?;
+            let end = self
+                .midnight(days.end().tomorrow().ok()?)?
+                .checked_sub(1.second())
+                .ok()?;
             at = end.max(found.timestamp()).to_zoned_datetime(self.zone.clone());
         }
     }
@@ -83,7 +102,9 @@ mod tests {
     fn rounds(when: &str, except: &[String], from: &str) -> Vec<String> {
         let calendar = Calendar::new(when, except, TimeZone::get("Europe/Berlin").unwrap()).unwrap();
         let next = |at: &Timestamp| calendar.next(*at);
-        let rounds: Vec<_> = std::iter::successors(next(&from.parse().unwrap()), next).take(3).collect();
+        let rounds: Vec<_> = std::iter::successors(next(&from.parse().unwrap()), next)
+            .take(3)
+            .collect();
         for pair in rounds.windows(2) {
             for second in (pair[0].as_second()..pair[1].as_second()).step_by(599) {
                 let at = Timestamp::from_second(second).unwrap();
@@ -95,13 +116,22 @@ mod tests {
 
     #[test]
     fn a_round_runs_once_in_the_nights_when_clocks_change() {
-        assert_eq!(rounds("30 2 * * *", &[], "2027-03-27T00:00Z"), ["03-27T01:30", "03-28T01:00", "03-29T00:30"]);
-        assert_eq!(rounds("30 2,14 * * *", &[], "2027-10-30T12:00Z"), ["10-30T12:30", "10-31T00:30", "10-31T13:30"]);
+        assert_eq!(
+            rounds("30 2 * * *", &[], "2027-03-27T00:00Z"),
+            ["03-27T01:30", "03-28T01:00", "03-29T00:30"]
+        );
+        assert_eq!(
+            rounds("30 2,14 * * *", &[], "2027-10-30T12:00Z"),
+            ["10-30T12:30", "10-31T00:30", "10-31T13:30"]
+        );
     }
 
     #[test]
     fn exceptions_are_whole_days_of_the_site() {
         let except = ["2026-12-24..2026-12-27".to_owned(), "2026-12-29".to_owned()];
-        assert_eq!(rounds("0 0 * * *", &except, "2026-12-22T12:00Z"), ["12-22T23:00", "12-27T23:00", "12-29T23:00"]);
+        assert_eq!(
+            rounds("0 0 * * *", &except, "2026-12-22T12:00Z"),
+            ["12-22T23:00", "12-27T23:00", "12-29T23:00"]
+        );
     }
 }

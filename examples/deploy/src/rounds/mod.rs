@@ -35,9 +35,15 @@ impl Rounds {
     pub(crate) fn new(rounds: Vec<Round>) -> Self {
         let start = |round: Round| {
             let (catch_up, missed) = (round.catch_up, round.missed);
-            Arc::new(Mutex::new(Running { recurring: Recurring::new(round, catch_up, missed), warned: None }))
+            Arc::new(Mutex::new(Running {
+                recurring: Recurring::new(round, catch_up, missed),
+                warned: None,
+            }))
         };
-        Rounds { rounds: rounds.into_iter().map(start).collect(), looked: Instant::now() }
+        Rounds {
+            rounds: rounds.into_iter().map(start).collect(),
+            looked: Instant::now(),
+        }
     }
 
     /// Has the node submit what is due. Call this often.
@@ -61,7 +67,10 @@ impl Running {
                 None => info!("round {name} of {moment} is submitted"),
                 Some((_, error)) if self.warned < Some(moment) => {
                     self.warned = Some(moment);
-                    warn!("round {name} of {moment}: {} tasks are refused: {error}", round.refused.len());
+                    warn!(
+                        "round {name} of {moment}: {} tasks are refused: {error}",
+                        round.refused.len()
+                    );
                 }
                 Some(_) => {}
             }

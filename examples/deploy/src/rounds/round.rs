@@ -69,7 +69,10 @@ impl Round {
     fn read(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) -> Result<Round, Wrong> {
         names::id(&table.name).map_err(|error| Wrong::new("name", error))?;
         if table.name.len() > NAME {
-            return Err(Wrong::new("name", format_args!("has more than {NAME} characters")));
+            return Err(Wrong::new(
+                "name",
+                format_args!("has more than {NAME} characters"),
+            ));
         }
         let catch_up = span("catch_up", table.catch_up.unwrap_or(CATCH_UP))?;
         let (least, most) = (super::LOOK * 2, settings.config.remember / 2);
@@ -92,7 +95,10 @@ impl Round {
             catch_up,
             missed: table.missed,
             calendar: Calendar::new(&table.when, &except, settings.zone.clone())?,
-            labels: lines.iter().map(|(_, task)| (task.id(), label(task.id()))).collect(),
+            labels: lines
+                .iter()
+                .map(|(_, task)| (task.id(), label(task.id())))
+                .collect(),
             tasks: lines.into_iter().map(|(_, task)| task).collect(),
             due_within: within("due_within", table.due_within)?,
             deadline_within: within("deadline_within", table.deadline_within)?,
@@ -110,20 +116,37 @@ impl Round {
 
     /// Returns the names of the tasks of the round at `moment`.
     pub(crate) fn names(&self, moment: UtcTime) -> Vec<String> {
-        self.tasks.iter().filter_map(|task| self.name_of(task.id(), moment)).collect()
+        self.tasks
+            .iter()
+            .filter_map(|task| self.name_of(task.id(), moment))
+            .collect()
     }
 
     fn name_of(&self, task: TaskId, moment: UtcTime) -> Option<String> {
         let moment = timestamp(moment)?.to_string().replace(['-', ':'], "");
-        Some(format!("{}.{}Z.{}", self.name, moment.get(..15)?, self.labels.get(&task)?))
+        Some(format!(
+            "{}.{}Z.{}",
+            self.name,
+            moment.get(..15)?,
+            self.labels.get(&task)?
+        ))
     }
 
     /// Returns `task` as part of the round at `moment`.
     fn copy(&self, task: &Task, moment: UtcTime) -> Result<Task, Wrong> {
         let mut spec = TaskSpec::from(task.clone());
-        for id in [&mut spec.id].into_iter().chain(&mut spec.after).chain(&mut spec.team) {
+        for id in [&mut spec.id]
+            .into_iter()
+            .chain(&mut spec.after)
+            .chain(&mut spec.team)
+        {
             let copied = self.name_of(*id, moment).and_then(|name| names::id(&name).ok());
-            let missing = || Wrong::new("tasks", format_args!("names {}, which is not in the file", names::task(*id)));
+            let missing = || {
+                Wrong::new(
+                    "tasks",
+                    format_args!("names {}, which is not in the file", names::task(*id)),
+                )
+            };
             *id = TaskId::from_u128(copied.ok_or_else(missing)?);
         }
         spec.due = self.due_within.map(|within| moment + within);
@@ -139,26 +162,40 @@ impl Timetable for Round {
 
     fn tasks(&self, moment: UtcTime) -> Vec<Task> {
         // Each task was copied once when the round was read.
-        self.tasks.iter().filter_map(|task| self.copy(task, moment).ok()).collect()
+        self.tasks
+            .iter()
+            .filter_map(|task| self.copy(task, moment).ok())
+            .collect()
     }
 }
 
 /// Returns the tasks of a round's file, each with its line.
-fn read_tasks(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) -> Result<Vec<(usize, Task)>, String> {
+fn read_tasks(
+    table: &RoundTable,
+    settings: &Settings,
+    map: Option<&SiteMap>,
+) -> Result<Vec<(usize, Task)>, String> {
     let bytes = fs::read(&table.tasks).map_err(|error| error.to_string())?;
     // Rows without an id must get the same one on every orchestrator.
     let mut ids = NewIds::from(TaskId::from_u128(1));
     let today = moment::Calendar::today(settings.zone.clone());
-    let found = tasks::read_placed(&bytes, None, &mut ids, &today, &mut |task| places::resolve(task, map));
+    let found = tasks::read_placed(&bytes, None, &mut ids, &today, &mut |task| {
+        places::resolve(task, map)
+    });
     if let Some(bad) = found.bad.first() {
         return Err(bad.to_string());
     }
     if !(1..=TASKS).contains(&found.good.len()) {
-        return Err(format!("a round has 1 to {TASKS} tasks, not {}", found.good.len()));
+        return Err(format!(
+            "a round has 1 to {TASKS} tasks, not {}",
+            found.good.len()
+        ));
     }
     let has_moment = |task: &Task| task.release().or(task.due()).or(task.deadline()).is_some();
     match found.good.iter().find(|(_, task)| has_moment(task)) {
-        Some((line, _)) => Err(format!("line {line}: a recurring task has no fixed moments: use due_within and deadline_within")),
+        Some((line, _)) => Err(format!(
+            "line {line}: a recurring task has no fixed moments: use due_within and deadline_within"
+        )),
         None => Ok(found.good),
     }
 }
@@ -166,7 +203,11 @@ fn read_tasks(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) ->
 /// Returns the name of a task, or 16 digits if its id holds no name. A name in an id has at most 15 characters.
 fn label(task: TaskId) -> String {
     let (name, (high, low)) = (names::task(task), task.uuid().as_u64_pair());
-    if name == task.to_string() { format!("{:016x}", high ^ low) } else { name }
+    if name == task.to_string() {
+        format!("{:016x}", high ^ low)
+    } else {
+        name
+    }
 }
 
 fn timestamp(at: UtcTime) -> Option<Timestamp> {

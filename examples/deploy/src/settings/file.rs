@@ -259,8 +259,8 @@ impl File {
             .map(|(map, folder)| folder.join(map));
         file.map = beside.filter(|map| map.exists()).or(file.map);
         for round in &mut file.round {
- round.tasks = path.with_file_name(&round.tasks);
-}
+            round.tasks = path.with_file_name(&round.tasks);
+        }
         file.placement.look_beside(path);
         Ok(file)
     }

@@ -15,8 +15,8 @@ use std::time::Duration;
 
 pub use args::Common;
 pub use events::{EventsArgs, EventsTable, TracesArgs};
-pub use file::{BodyKind, File, LinkTable, RobotTable, TlsTable};
 pub(crate) use file::span;
+pub use file::{BodyKind, File, LinkTable, RobotTable, TlsTable};
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::{BatterySpec, Config, NodeId, Place, Pose, Robot, RobotId, RobotSpec};
 use fleet_files::moment::{self, TimeZone};
@@ -112,7 +112,10 @@ impl Settings {
         config.check()?;
         if !file.round.is_empty() && file.zone.is_none() {
             // Machines in different zones would run each round once for each zone.
-            return Err(Wrong::new("zone", "is missing: rounds need the site's time zone, as Europe/Berlin"));
+            return Err(Wrong::new(
+                "zone",
+                "is missing: rounds need the site's time zone, as Europe/Berlin",
+            ));
         }
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
@@ -143,8 +146,8 @@ impl Settings {
             reports: file.reports.map(|table| table.read()).transpose()?,
         };
         if let (Some(reports), Some(bulk)) = (&mut settings.reports, file.bandwidth.bulk) {
-reports.rate = reports.rate.min(bulk.get());
-}
+            reports.rate = reports.rate.min(bulk.get());
+        }
         if settings.tls.is_none() {
             settings.link.zenoh(&[], None)?; // with certificates, when they are read
         }

@@ -75,7 +75,11 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
     };
     let battery = node.body().and_then(|robot| robot.battery());
     let battery = battery.map(|battery| Status::measured("battery", 100.0 * battery.level()));
-    [membership, network].into_iter().chain(battery).chain(bandwidth(node)).collect()
+    [membership, network]
+        .into_iter()
+        .chain(battery)
+        .chain(bandwidth(node))
+        .collect()
 }
 
 /// The bytes that a robot with a budget has shed, and those that it has sent of each class.
