@@ -162,7 +162,25 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         halt().prop_map(Entry::Halt),
         any::<u32>().prop_map(Entry::Started),
         ("[a-z/]{1,20}", document_change()).prop_map(|(name, change)| Entry::Document { name, change }),
+        resource_record().prop_map(Entry::Resource),
     ]
+}
+
+/// Only a witness makes these records, so they are read from the bytes of their variant and fields.
+fn resource_record() -> impl Strategy<Value = fleet_core::resource::Record> {
+    let granted = (
+        Just(0u8),
+        "[a-z]{1,20}",
+        0..64u32,
+        node(),
+        any::<(u64, u32, u64, u64)>(),
+    );
+    let floor = (Just(1u8), any::<(Option<u32>, u64)>());
+    let bytes = prop_oneof![
+        granted.prop_map(|fields| postcard::to_allocvec(&fields).unwrap()),
+        floor.prop_map(|fields| postcard::to_allocvec(&fields).unwrap()),
+    ];
+    bytes.prop_map(|bytes| postcard::from_bytes(&bytes).unwrap())
 }
 
 fn document_change() -> impl Strategy<Value = DocumentChange> {
