@@ -132,17 +132,16 @@ impl ResourceLog {
 }
 
 impl Figures {
-    pub(crate) fn group(all: &[Figures]) -> Option<SummaryGroup> {
-        let row = |it: &Figures| {
-            let (share, mean, longest) = (it.utilisation * 100.0, it.mean_wait, it.longest_wait);
-            Fact::new(
-                &it.name,
-                format_args!("{share:.0} % used, wait {mean:.0} s, at most {longest:.0} s"),
-            )
+    pub(crate) fn groups(all: &[Figures]) -> impl Iterator<Item = SummaryGroup> {
+        let group = |title: &str, value: fn(&Figures) -> String| SummaryGroup {
+            title: title.into(),
+            rows: all.iter().map(|it| Fact::new(&it.name, value(it))).collect(),
         };
-        (!all.is_empty()).then(|| SummaryGroup {
-            title: "Resources".into(),
-            rows: all.iter().map(row).collect(),
-        })
+        let groups = [
+            group("Resources held", |it| format!("{:.0} %", it.utilisation * 100.0)),
+            group("Queued, mean", |it| format!("{:.0} s", it.mean_wait)),
+            group("Queued, longest", |it| format!("{:.0} s", it.longest_wait)),
+        ];
+        groups.into_iter().filter(|group| !group.rows.is_empty())
     }
 }

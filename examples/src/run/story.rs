@@ -36,7 +36,7 @@ pub(super) fn report_of(
     report.summary = rows(summary);
     report
         .summary
-        .extend(super::Figures::group(&recorder.resources.figures(teller.end)));
+        .extend(super::Figures::groups(&recorder.resources.figures(teller.end)));
     report.map = picture(&scenario.floor);
     report.chargers = scenario
         .chargers

@@ -53,7 +53,7 @@ pub(crate) fn print(
 fn text(summary: &Summary, resources: &[Figures], rollout: Option<&RolloutSummary>) -> String {
     let settings = &summary.settings;
     let mut groups = rows(summary);
-    groups.extend(Figures::group(resources));
+    groups.extend(Figures::groups(resources));
     groups.extend(rollout.map(RolloutSummary::group));
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),
