@@ -192,6 +192,6 @@ mod tests {
                 .iter()
                 .all(|part| !part.contains("</script") && !part.contains("<!--"))
         );
-        assert!(!STYLE.contains("</style"));
+        assert!(!SHARED_STYLE.contains("</style"));
     }
 }

@@ -52,7 +52,7 @@ impl Rounds {
             return;
         }
         self.looked = Instant::now();
-        for round in self.rounds.iter().cloned() {
+        for round in self.rounds.iter().map(Arc::clone) {
             // A node that is too busy now catches up at the next look.
             let _ = node.post(move |turn| round.lock().unwrap_or_else(PoisonError::into_inner).submit(turn));
         }
