@@ -57,7 +57,7 @@ pub fn open(path: impl AsRef<Path>, options: &Options) -> Result<Scenario, ReadE
     }
 }
 
-/// Like [`open`], but takes all kinds of maps. If there is a [`Site`], the simulation must use its [`travel`](Site::travel).
+/// Like [`open()`], but takes all kinds of maps. If there is a [`Site`], the simulation must use its [`travel`](Site::travel).
 ///
 /// # Errors
 /// The first thing that is wrong: which file, where, and what.

@@ -67,7 +67,10 @@ fn readings_are_understood_or_the_message_says_why_not() {
 fn a_wrong_setting_is_named() {
     let folder = folder("health-settings");
     for (text, expected) in [
-        ("health.checks.cpus.warn = 5", "one of these names: battery, "),
+        (
+            "health.checks.cpus.warn = 5",
+            "one of these names: bandwidth, battery, ",
+        ),
         (
             "health.checks.cpu = { warn = 90, error = 80 }",
             "health.checks.cpu.warn: must not be above",
