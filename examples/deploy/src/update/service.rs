@@ -75,8 +75,10 @@ impl Service {
             Err(_) => {}
         }
         (self.software.healthy, self.software.safe) = (checks.all_pass(), is_safe);
-        let (software, result, jobs) = (self.software.clone(), self.result.clone(), self.jobs.clone());
+        let (mut software, result, jobs) = (self.software.clone(), self.result.clone(), self.jobs.clone());
         let posted = node.post(move |turn| {
+            // The proof begins when the robot is back in the fleet. Trouble while it joins is no relapse.
+            software.healthy &= turn.node.takes_part() && turn.node.hears_majority();
             // The version and the cell are checked already.
             let _ = turn.set_software(software);
             if let Some(result) = result {

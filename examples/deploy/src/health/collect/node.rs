@@ -58,7 +58,8 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
     );
     let silent: Vec<String> = node.silent_witnesses().map(names::node).collect();
     if !silent.is_empty() {
-        network.level = if node.hears_majority() {
+        // A node that is joining sends no heartbeats, so it gets no answers.
+        network.level = if node.hears_majority() || !node.takes_part() {
             Level::Warn
         } else {
             Level::Error
