@@ -20,7 +20,20 @@ EXAMPLES = ["simulate", "compare", "soak", "solve"]
 PROGRAMS = ["orchestrator", "robot", "router", "scheduler", "fleetctl", "demo", "offload"]
 
 SECONDS = 8  # a command that takes longer is ended as by Ctrl-C: it has begun, so its arguments were right
-LONG_PAGE = 2_000  # words
+# Budgets, in words as `words` counts them.
+MANUAL_BUDGET = 25_000
+PAGE_BUDGET = 1_000
+LONGER_PAGES = {
+    "client.md": 1_400,
+    "embedding.md": 1_500,
+    "guarantees.md": 2_000,
+    "operations.md": 1_600,
+    "performance.md": 2_500,
+    "scenario-file.md": 1_500,
+    "security.md": 1_300,
+    "settings.md": 1_600,
+    "simulator.md": 1_200,
+}
 LONG_SENTENCE = 35  # words
 
 # Why a command is not run here.
@@ -126,6 +139,21 @@ def sentences(text: str) -> Iterator[str]:
         yield from re.split(r"(?<=[.:!?])\s+", " ".join(paragraph.split()))
 
 
+def words(text: str) -> int:
+    """The number of words, with those in code. Table bars and other marks without a letter or digit do not count."""
+    return sum(any(character.isalnum() for character in word) for word in text.split())
+
+
+def over_budget(texts: dict[Path, str]) -> Iterator[str]:
+    """Names the pages that are too long, and the manual if it is."""
+    for page, text in texts.items():
+        if words(text) > (budget := LONGER_PAGES.get(page.name, PAGE_BUDGET)):
+            yield f"{page} has {words(text)} words, and a budget of {budget}"
+    total = sum(words(text) for page, text in texts.items() if page.is_relative_to("docs"))
+    if total > MANUAL_BUDGET:
+        yield f"the manual has {total} words, and a budget of {MANUAL_BUDGET}"
+
+
 def main() -> int:
     """Prints what is wrong, and what reads badly. The exit code is 1 if anything is wrong."""
     texts = {page.relative_to(ROOT): page.read_text(encoding="utf-8") for page in pages()}
@@ -135,11 +163,11 @@ def main() -> int:
     for page, text in texts.items():
         code = " ".join(re.findall(r"`[^`\n]+`", text)) + " ".join(blocks(text))
         wrong += [f"{page}: no program has the flag {flag}" for flag in sorted(flags(code) - known - FOREIGN)]
-        if len(text.split()) > LONG_PAGE:
-            print(f"warning: {page} has {len(text.split())} words")
         for sentence in sentences(text):
             if len(sentence.split()) > LONG_SENTENCE:
                 print(f"warning: {page}: a sentence of {len(sentence.split())} words: {sentence[:80]}...")
+    for warning in over_budget(texts):
+        print(f"warning: {warning}")
     unmentioned = known - set().union(*map(flags, texts.values()))
     print(f"warning: not in the manual: {' '.join(sorted(unmentioned))}")
     with tempfile.TemporaryDirectory() as scratch:
