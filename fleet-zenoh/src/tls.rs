@@ -19,8 +19,9 @@ use crate::key::FleetId;
 /// A node connects only if the other end's certificate names the address. Only [allowed](crate::access) messages pass.
 /// A link closes when the certificate at its other end expires.
 ///
-/// A session that listens reads the files once, at its start: restart it to show a new certificate. A session that connects
-/// reads them for each link, so they must stay where they are.
+/// A session reads certificate and key again for each link. So the files must stay where they are, and you can replace
+/// them with [renewed](crate::certs::Authority::renew) ones at any time. Without the [fix](crate::has_tls_fix) for TLS
+/// links, a session that listens reads them only at its start.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Tls {
@@ -118,6 +119,15 @@ impl Tls {
             expires,
             names_address,
         })
+    }
+
+    /// Reads the certificate and its key again, since they may have been renewed. The access list stays the same.
+    ///
+    /// # Errors
+    /// If a file is missing or damaged, or the files do not belong together.
+    pub fn reload(&self) -> Result<Self, CertsError> {
+        let old = self.clone();
+        Tls::new(old.certificate, old.key, old.authority, old.access)
     }
 
     /// Returns the identity of this node, as its certificate names it.

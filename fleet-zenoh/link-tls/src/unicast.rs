@@ -13,7 +13,7 @@ use rustls::pki_types::ServerName;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
+use tokio_rustls::{TlsConnector, TlsStream};
 use tokio_util::sync::CancellationToken;
 use zenoh_link_commons::tcp::get_tcp_addrs;
 use zenoh_link_commons::{
@@ -23,6 +23,7 @@ use zenoh_link_commons::{
 use zenoh_protocol::core::{EndPoint, Locator};
 use zenoh_result::ZResult;
 
+use crate::acceptor::Acceptor;
 use crate::config::{Common, resolve};
 use crate::ends;
 use crate::link::Link;
@@ -69,7 +70,7 @@ impl LinkManagerUnicastTrait for LinkManagerUnicastTls {
         let address = resolve(endpoint.address().as_str()).await.map_err(failed)?;
         let parameters = endpoint.config();
         let common = Common::read(&parameters).await.map_err(failed)?;
-        let acceptor = TlsAcceptor::from(Arc::new(ends::server(&parameters).await.map_err(failed)?));
+        let acceptor = Arc::new(Acceptor::open(endpoint.clone()).await.map_err(failed)?);
         let (socket, address) = common.socket.new_listener(&address).map_err(failed)?;
 
         // With the port that the system has chosen if none was asked for.
@@ -144,7 +145,7 @@ async fn within<T>(time: Duration, handshake: impl Future<Output = io::Result<T>
 /// What the handshakes of a listener need.
 #[derive(Clone)]
 struct Listener {
-    acceptor: TlsAcceptor,
+    acceptor: Arc<Acceptor>,
     handshake: Duration,
     closes_on_expiration: bool,
     accepted: NewLinkChannelSender,
@@ -179,7 +180,8 @@ impl Listener {
 
     async fn greet(&self, stream: TcpStream, from: SocketAddr) -> ZResult<()> {
         let here = stream.local_addr()?;
-        let stream = TlsStream::from(within(self.handshake, self.acceptor.accept(stream)).await?);
+        let handshake = async { self.acceptor.current().await.accept(stream).await };
+        let stream = TlsStream::from(within(self.handshake, handshake).await?);
         let peer = Peer::of(stream.get_ref().1)?;
         let name = peer.name.as_deref().unwrap_or("None");
         tracing::debug!("Accepted TLS connection on {here:?}: {from:?}. Common Name: {name}.");

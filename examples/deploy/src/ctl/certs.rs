@@ -17,7 +17,7 @@ use crate::{names, node};
 const DAY: u64 = 86_400;
 const ADMIT: &str = "the others hear it when they have the new access.json, and have started again";
 
-/// Which authority, and what it is to do.
+/// The arguments of `fleetctl certs`.
 #[derive(clap::Args)]
 pub struct Certs {
     /// The folder of the authority; its key must not leave it
@@ -29,15 +29,15 @@ pub struct Certs {
         value_name = "FOLDER"
     )]
     pub authority: PathBuf,
-    /// What to do.
+    /// The command to run.
     #[command(subcommand)]
     pub verb: Verb,
 }
 
-/// What an authority does.
+/// The commands of `fleetctl certs`.
 #[derive(Subcommand)]
 pub enum Verb {
-    /// Begin an authority for the fleet
+    /// Create an authority for the fleet
     Init,
     /// Issue a certificate to somebody who has none
     Issue {
@@ -49,22 +49,22 @@ pub enum Verb {
         /// The folder for its four files; by default certs/NAME
         #[arg(long, value_name = "FOLDER")]
         into: Option<PathBuf>,
-        /// Days for which it holds; by default a year for machines, 90 days for people
+        /// Days for which it is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },
-    /// Issue the next certificate to somebody who has one; both hold
+    /// Issue the next certificate to somebody who has one; both are valid
     Rotate {
         #[command(flatten)]
         whose: Whose,
         /// A new folder for its four files
         #[arg(long, value_name = "FOLDER")]
         into: PathBuf,
-        /// Days for which it holds; by default a year for machines, 90 days for people
+        /// Days for which it is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },
-    /// Take back the certificates of somebody, or one of them
+    /// Revoke all certificates of a holder, or one of them
     Revoke {
         #[command(flatten)]
         whose: Whose,
@@ -74,14 +74,14 @@ pub enum Verb {
     },
     /// List what was issued
     List,
-    /// Issue a certificate again with a new key and end; no other program needs to know
+    /// Issue a certificate again with a new key and expiry; no program needs a restart
     Renew {
         #[command(flatten)]
         whose: Whose,
         /// A new folder for its four files
         #[arg(long, value_name = "FOLDER")]
         into: PathBuf,
-        /// Days for which it holds; by default a year for machines, 90 days for people
+        /// Days for which it is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },
@@ -165,7 +165,7 @@ pub(super) fn run(certs: &Certs, args: &Args) -> Result<(), Failure> {
             issued(
                 &renewed,
                 into,
-                "copy node.key and node.pem over those of the holder",
+                "copy node.key and node.pem over those of the holder, which needs no restart",
                 json,
             );
         }

@@ -27,9 +27,9 @@ use tracing_subscriber::registry::LookupSpan;
 
 /// How much a program says, and in which form.
 #[derive(Args, Clone, Debug, Default)]
-#[command(next_help_heading = "What it says")]
+#[command(next_help_heading = "Logs")]
 pub struct Options {
-    /// How much it says on the standard error: off, error, warn, info, debug or trace; also for parts, as info,fleet_zenoh=debug,zenoh=warn
+    /// How much the program logs to the standard error: off, error, warn, info, debug or trace; also for parts, as info,fleet_zenoh=debug,zenoh=warn
     #[arg(long = "log-level", value_name = "LEVEL", env = "FLEET_LOG")]
     pub level: Option<Levels>,
     /// As lines of text, or one JSON object a line
@@ -84,6 +84,8 @@ fn with_zenoh(levels: Targets) -> Targets {
     let zenoh = Targets::new()
         .with_default(default)
         .with_target("zenoh", LevelFilter::ERROR.min(default))
+        // People must learn that a renewed certificate is unusable before the old one expires.
+        .with_target("zenoh_link_tls::acceptor", LevelFilter::WARN.min(default))
         // It takes for an error that nobody waits for more answers.
         .with_target("zenoh::api::handlers", LevelFilter::OFF);
     zenoh.with_targets(levels)

@@ -1,6 +1,11 @@
 //! Access lists and certificates change while the fleet works.
 
 use std::fs;
+use std::path::Path;
+use std::time::{Duration, SystemTime};
+
+use fleet_zenoh::Tls;
+use fleet_zenoh::certs::Authority;
 
 use super::fails;
 use crate::processes::{Fleet, until};
@@ -43,4 +48,53 @@ fn a_renewed_certificate_works_and_a_revoked_one_stops_working_without_a_restart
     until("the audit has it", || {
         fs::read_to_string(&audit).ok()?.find("\"access list\"")
     });
+}
+
+#[test]
+fn an_orchestrator_shows_a_renewed_certificate_without_a_restart() {
+    let mut fleet = Fleet::secured("renewal", 0);
+    let authority = fleet.folder.join("authority");
+    let [own, renewed, expired] = ["orchestrator-1", "renewed", "expired"].map(|name| fleet.certs(name));
+    let renew = ["renew", "orchestrator", "orchestrator-1", "--into", &renewed];
+    let output = fleet.ctl(&[&["certs", "--authority", authority.to_str().unwrap()], &renew[..]].concat());
+    assert!(output.status.success(), "{output:?}");
+    let (now, day) = (SystemTime::now(), Duration::from_secs(86_400));
+    let first = Tls::open(own.as_ref(), now.into()).unwrap();
+    Authority::open(&authority)
+        .unwrap()
+        .renew(
+            first.identity(),
+            Some(day),
+            (now - 2 * day).into(),
+            expired.as_ref(),
+        )
+        .unwrap();
+    let install = |from: &str, file: &str| {
+        fs::copy(Path::new(from).join(file), Path::new(&own).join(file)).unwrap();
+    };
+
+    install(&expired, "node.key");
+    install(&expired, "node.pem");
+    assert!(first.reload().unwrap().expires() < now.into());
+    let refused = fleet.command("fleetctl").arg("status").output().unwrap();
+    assert_eq!(refused.status.code(), Some(3), "{refused:?}");
+
+    install(&renewed, "node.key");
+    install(&renewed, "node.pem");
+    fleet.json(&["status"]);
+
+    // Half a renewal: the key is not that of the certificate.
+    install(&expired, "node.key");
+    for _ in 0..2 {
+        fleet.json(&["status"]);
+    }
+    let orchestrator = fleet.orchestrator.take().unwrap();
+    orchestrator.signal("TERM");
+    let (code, said) = orchestrator.end();
+    assert_eq!(code, Some(0), "{said}");
+    assert_eq!(
+        said.matches("keeps its previous certificate").count(),
+        1,
+        "{said}"
+    );
 }
