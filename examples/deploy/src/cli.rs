@@ -1,12 +1,55 @@
-//! Gives the command line of each program `--completions` and `--man-pages`.
+//! The parts of the command line that programs share.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::{env, fs, process};
 
 use clap::{ArgMatches, Args, Command, FromArgMatches, Parser};
 use clap_complete::Shell;
 
 use crate::out::outln;
+use crate::settings::{Common, MonitorArgs, Settings};
+use crate::{Wrong, say, stop};
+
+/// The flags of each program that runs until it is stopped: `orchestrator`, `robot`, `router` and `scheduler`.
+#[derive(Args, Clone, Debug)]
+pub struct ServiceArgs {
+    /// End when the standard input does
+    #[arg(long)]
+    with_parent: bool,
+    #[command(flatten)]
+    common: Common,
+    #[command(flatten)]
+    monitor: MonitorArgs,
+    #[command(flatten)]
+    log: say::Options,
+}
+
+impl ServiceArgs {
+    /// Sets the level and the format of the log. Call this first, so that errors have that format too.
+    pub fn choose_log(&self) {
+        say::choose(&self.log);
+    }
+
+    /// Reads the settings file, and overrides it with these flags.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or a setting is wrong.
+    pub fn settings(&self) -> Result<Settings, Wrong> {
+        let mut settings = Settings::read(&self.common)?;
+        self.monitor.apply(&mut settings);
+        Ok(settings)
+    }
+
+    /// Returns a flag that is set when the program is [told to stop](stop::when_told).
+    ///
+    /// # Errors
+    /// If the signal handler cannot be installed.
+    pub fn stop_flag(&self) -> Result<Arc<AtomicBool>, String> {
+        stop::when_told(self.with_parent)
+    }
+}
 
 // No doc comment: clap would take it for the description of the program.
 #[derive(Parser)]
@@ -20,7 +63,8 @@ struct Generate {
     man_pages: Option<PathBuf>,
 }
 
-/// Parses the arguments of the program `name`. Ends the process after help, completions, man pages or a mistake.
+/// Parses the arguments of the program `name`, and adds `--completions` and `--man-pages`. Ends the process after
+/// those, after help, or after a mistake.
 pub fn parse<P: Parser>(name: &'static str) -> P {
     FromArgMatches::from_arg_matches(&matches(P::command().name(name))).unwrap_or_else(|error| error.exit())
 }

@@ -1,15 +1,18 @@
 //! The links of a program, as it measures them itself.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
 use fleet_core::pattern::LinkBudget;
 use fleet_zenoh::link::{LinkReport, LinkSettings, Links, Meter, worst};
-use fleet_zenoh::{Change, FleetId, Handle, Presence};
+use fleet_zenoh::{Change, FleetId, Handle, Presence, ZenohSettings};
 use serde_json::{Value, json};
 use zenoh::Session;
+
+use crate::say;
 
 /// Who has been silent for so long is not asked any more, until it has a link again; but for those that were named.
 const GONE: Duration = Duration::from_secs(600);
@@ -20,7 +23,16 @@ const FOLLOW: Duration = Duration::from_secs(10);
 /// Chance that is taken of losing a lease for want of answers.
 const RISK: f64 = 1e-9;
 
-/// The links to other nodes. A copy is the same.
+/// Opens a session. A client waits for its first link, and says so, until `stop` is set.
+pub(crate) fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
+    let session = link.open_unless(|| {
+        say::wait_for(&link.connect);
+        stop.load(Ordering::Relaxed)
+    });
+    session.map_err(|error| format!("link: {error}"))
+}
+
+/// The measured links to other nodes. Clones share the measurements.
 #[derive(Clone)]
 pub struct Neighbours {
     links: Arc<Links>,
@@ -29,7 +41,7 @@ pub struct Neighbours {
 }
 
 impl Neighbours {
-    /// Those of `me` to these nodes.
+    /// Starts to measure the links from `me` to the given nodes.
     ///
     /// # Errors
     /// If the session is closed, or the machine gives no thread.
@@ -65,7 +77,7 @@ impl Neighbours {
         self.named.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// And to all others that have a link, now or later.
+    /// Also measures the links to all other nodes that are connected, now or later.
     ///
     /// # Errors
     /// If the session is closed.
@@ -83,12 +95,12 @@ impl Neighbours {
         })
     }
 
-    /// To count what arrives.
+    /// Returns the meter with which a transport counts the bytes that arrive.
     pub fn meter(&self) -> Meter {
         self.links.meter()
     }
 
-    /// How they are now.
+    /// Returns the current measurements of each link.
     pub fn reports(&self) -> Vec<LinkReport> {
         let mut reports = self.links.reports();
         let named = self.named().clone();
@@ -121,14 +133,14 @@ fn gone(reports: &[LinkReport], named: &BTreeSet<NodeId>) -> Vec<NodeId> {
         .collect()
 }
 
-/// Lets a robot's patience with silent orchestrators follow its links, now and then.
+/// Adapts to the measured links how long a robot waits for silent orchestrators.
 pub struct Following {
     neighbours: Neighbours,
     next: Instant,
 }
 
 impl Following {
-    /// These links.
+    /// Follows the links that `neighbours` measures.
     pub fn new(neighbours: Neighbours) -> Self {
         Following {
             neighbours,
@@ -136,7 +148,7 @@ impl Following {
         }
     }
 
-    /// Does so, if that is due. If the node has ended nobody minds.
+    /// Tells the node of its links when that is due. Call this regularly; it does nothing if the node has ended.
     pub fn keep(&mut self, node: &Handle) {
         if Instant::now() < self.next {
             return;
@@ -149,7 +161,7 @@ impl Following {
     }
 }
 
-/// A link as people see it: times in seconds.
+/// Returns a link's report as JSON, with times in seconds.
 pub fn json(report: &LinkReport) -> Value {
     let seconds = |time: Option<Duration>| time.map(|time| time.as_secs_f64());
     json!({

@@ -7,13 +7,13 @@ use std::time::Duration;
 use zenoh::Wait;
 
 use crate::health::{Monitoring, Program};
-use crate::say;
 use crate::settings::{Settings, warn_of_missing_address};
+use crate::{links, say};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
 
-/// Runs until `stop`.
+/// Runs a router until `stop` is set.
 ///
 /// # Errors
 /// If it cannot begin, or its session does not close.
@@ -22,11 +22,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let session = settings.session_of_router()?;
     let mut monitoring = Monitoring::start(settings, Program::Router, None, session.tls.as_ref())?;
     warn_of_missing_address(&session);
-    let session = session.open_unless(|| {
-        say::wait_for(&settings.link.connect);
-        stop.load(Ordering::Relaxed)
-    });
-    let session = session.map_err(|error| format!("link: {error}"))?;
+    let session = links::open(&session, stop)?;
     monitoring.report(&session)?;
     say::milestone(format_args!(
         "router: ready at {}",

@@ -5,25 +5,24 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 use fleet_deploy::body::{Ros2, Simulated};
+use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
 use fleet_deploy::realtime::{RealTime, doctor};
-use fleet_deploy::settings::{BodyKind, Common, MonitorArgs, Ros2Args, Settings, TracesArgs};
-use fleet_deploy::{exit, robot, say, stop};
+use fleet_deploy::settings::{BodyKind, Ros2Args, TracesArgs};
+use fleet_deploy::{exit, robot};
 
 /// A robot's node, with a simulated body or a robot of ROS 2
 #[derive(Parser)]
 #[command(version)]
 struct Args {
-    #[command(flatten)]
-    common: Common,
-    /// Its name, or UUID
+    /// The robot's name or UUID
     #[arg(long, value_name = "ROBOT_ID", env = "ROBOT_ID")]
     id: Option<String>,
-    /// Where it is at first, in metres
+    /// Where the robot starts, in metres
     #[arg(long, value_name = "X,Y", value_parser = place, allow_hyphen_values = true)]
     at: Option<[f64; 2]>,
-    /// The level of the map that it is on at first
+    /// The level of the map on which the robot starts
     #[arg(
         id = "map-level",
         long = "level",
@@ -32,7 +31,7 @@ struct Args {
         allow_hyphen_values = true
     )]
     level: Option<String>,
-    /// The named place of the map where it is at first
+    /// The named place of the map where the robot starts
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
     /// What moves: nothing, or a robot of ROS 2
@@ -49,13 +48,8 @@ struct Args {
     log: Option<PathBuf>,
     #[command(flatten)]
     ros2: Ros2Args,
-    /// End when the standard input does
-    #[arg(long)]
-    with_parent: bool,
     #[command(flatten)]
-    monitor: MonitorArgs,
-    #[command(flatten)]
-    say: say::Options,
+    service: ServiceArgs,
     #[command(flatten)]
     realtime: RealTime,
     #[command(flatten)]
@@ -82,8 +76,8 @@ fn place(text: &str) -> Result<[f64; 2], String> {
 }
 
 fn main() -> ExitCode {
-    let args: Args = fleet_deploy::cli::parse("robot");
-    say::choose(&args.say);
+    let args: Args = cli::parse("robot");
+    args.service.choose_log();
     match &args.command {
         Some(Command::Doctor(options)) => doctor::run(options, &args.realtime),
         None => exit(args.realtime.apply().and_then(|()| run(&args))),
@@ -91,10 +85,9 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let mut settings = Settings::read(&args.common)?;
+    let mut settings = args.service.settings()?;
     args.traces.apply(&mut settings);
     args.placement.apply(&mut settings);
-    args.monitor.apply(&mut settings);
     args.ros2.apply(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());
@@ -119,7 +112,7 @@ fn run(args: &Args) -> Result<(), String> {
     }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
     let map = RobotMap::open(&settings)?;
-    let stop = stop::when_told(args.with_parent)?;
+    let stop = args.service.stop_flag()?;
     match settings.robot.body.unwrap_or_default() {
         BodyKind::Simulated => {
             let body = |now| Simulated::new(&robot, charging, now).with_map(map.clone());

@@ -1,35 +1,27 @@
-//! `router`: passes on what others send.
+//! `router`: forwards messages.
 
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, MonitorArgs, Settings};
-use fleet_deploy::{exit, router, say, stop};
+use fleet_deploy::cli::{self, ServiceArgs};
+use fleet_deploy::{exit, router};
 
-/// Passes on what programs say to each other that have no link, at one site and between sites
+/// Forwards messages between programs that have no direct link, at one site and between sites
 #[derive(Parser)]
 #[command(version)]
 struct Args {
     #[command(flatten)]
-    common: Common,
-    /// End when the standard input does
-    #[arg(long)]
-    with_parent: bool,
-    #[command(flatten)]
-    monitor: MonitorArgs,
-    #[command(flatten)]
-    say: say::Options,
+    service: ServiceArgs,
 }
 
 fn main() -> ExitCode {
-    let args: Args = fleet_deploy::cli::parse("router");
-    say::choose(&args.say);
+    let args: Args = cli::parse("router");
+    args.service.choose_log();
     exit(run(&args))
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let mut settings = Settings::read(&args.common)?;
-    args.monitor.apply(&mut settings);
-    let stop = stop::when_told(args.with_parent)?;
+    let settings = args.service.settings()?;
+    let stop = args.service.stop_flag()?;
     router::run(&settings, &stop)
 }

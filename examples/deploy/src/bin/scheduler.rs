@@ -3,33 +3,25 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use fleet_deploy::settings::{Common, MonitorArgs, Settings};
-use fleet_deploy::{exit, say, scheduler, stop};
+use fleet_deploy::cli::{self, ServiceArgs};
+use fleet_deploy::{exit, scheduler};
 
 /// Searches for better plans, for the orchestrator that leads; without a scheduler, the orchestrator does that itself
 #[derive(Parser)]
 #[command(version)]
 struct Args {
     #[command(flatten)]
-    common: Common,
-    /// End when the standard input does
-    #[arg(long)]
-    with_parent: bool,
-    #[command(flatten)]
-    monitor: MonitorArgs,
-    #[command(flatten)]
-    say: say::Options,
+    service: ServiceArgs,
 }
 
 fn main() -> ExitCode {
-    let args: Args = fleet_deploy::cli::parse("scheduler");
-    say::choose(&args.say);
+    let args: Args = cli::parse("scheduler");
+    args.service.choose_log();
     exit(run(&args))
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let mut settings = Settings::read(&args.common)?;
-    args.monitor.apply(&mut settings);
-    let stop = stop::when_told(args.with_parent)?;
+    let settings = args.service.settings()?;
+    let stop = args.service.stop_flag()?;
     scheduler::run(&settings, &stop)
 }

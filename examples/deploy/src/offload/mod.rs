@@ -4,11 +4,7 @@ mod robot;
 mod server;
 mod vision;
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use clap::{Parser, Subcommand};
-use fleet_zenoh::ZenohSettings;
-use zenoh::Session;
 
 use crate::placement::PlacementArgs;
 use crate::settings::{Common, MonitorArgs, Settings};
@@ -66,12 +62,4 @@ pub fn run(args: &Args) -> Result<(), String> {
         Command::Ask(ask) => ask.run(&settings, &args.component, &stop),
         Command::Send(upload) => upload.run(&settings, &args.component, &stop),
     }
-}
-
-fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
-    let session = link.open_unless(|| {
-        say::wait_for(&link.connect);
-        stop.load(Ordering::Relaxed)
-    });
-    session.map_err(|error| format!("link: {error}"))
 }

@@ -25,7 +25,7 @@ pub(super) fn run(settings: &Settings, component: &str, stop: &AtomicBool) -> Re
     let id = NodeId::from_u128(names::id(name).map_err(|error| Wrong::new("placement.machine", error))?);
     let link = settings.session_of_service(id)?;
     let mut monitoring = Monitoring::start(settings, Program::Offload, None, link.tls.as_ref())?;
-    let session = super::open(&link, stop)?;
+    let session = crate::links::open(&link, stop)?;
     let failed = |error: &dyn Display| format!("{name}: {error}");
     let uploads = ObjectSink::open(&Target::Folder(settings.data.join("uploads")), STORE)
         .map_err(|error| failed(&error))?;

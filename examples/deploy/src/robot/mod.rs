@@ -26,7 +26,7 @@ use crate::ros2::{Announcer, Topics};
 use crate::settings::{Settings, warn_of_missing_address};
 use crate::traces::Tracer;
 use crate::update::{self, Installer};
-use crate::{names, node, say};
+use crate::{links, names, node, say};
 use uplink::Uplink;
 use work::Work;
 
@@ -117,11 +117,7 @@ fn serve<B: Body>(
     let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), session.tls.as_ref())?;
     let access = AccessList::new(session.tls.clone());
     warn_of_missing_address(&session);
-    let session = session.open_unless(|| {
-        say::wait_for(&settings.link.connect);
-        stop.load(Ordering::Relaxed)
-    });
-    let session = session.map_err(|error| format!("link: {error}"))?;
+    let session = links::open(&session, stop)?;
     let _placement = placement
         .map(|prepared| prepared.start(settings, &session))
         .transpose()?;

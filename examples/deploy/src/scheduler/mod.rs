@@ -12,7 +12,7 @@ mod client;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-pub(crate) use client::client;
+pub(crate) use client::{Requests, client};
 use fleet_core::allocate::PlanRequest;
 use tracing::{debug, warn};
 use zenoh::Wait;
@@ -23,7 +23,7 @@ use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner};
 use crate::metrics::Counters;
 use crate::settings::Settings;
-use crate::{node, say};
+use crate::{links, node, say};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
@@ -42,11 +42,7 @@ pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     map.iter().for_each(map::announce);
     let session = settings.session_of_scheduler()?;
     let mut monitoring = Monitoring::start(settings, Program::Scheduler, None, session.tls.as_ref())?;
-    let session = session.open_unless(|| {
-        say::wait_for(&settings.link.connect);
-        stop.load(Ordering::Relaxed)
-    });
-    let session = session.map_err(|error| format!("link: {error}"))?;
+    let session = links::open(&session, stop)?;
     let name = format!("{:016x}", node::process());
     let mut scheduler = Scheduler {
         key: format!("fleet/{}/plan/{name}", settings.fleet),

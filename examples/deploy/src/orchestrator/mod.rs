@@ -1,0 +1,225 @@
+//! An orchestrator: coordinator and witness.
+
+mod network;
+mod observers;
+mod storage;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::thread;
+use std::time::Duration;
+
+use fleet_core::drive::Driver;
+use fleet_core::{NodeId, Time};
+use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
+
+use crate::health::{Monitoring, Program};
+use crate::map::{self, Planner, SiteMap};
+use crate::node::{Calendar, Running};
+use crate::page::{Page, Peers, SharedHistory, Views};
+use crate::requests::{self, Identity, RequestServer};
+use crate::ros2::Topics;
+use crate::rounds::{Round, Rounds};
+use crate::settings::Settings;
+use crate::traces::OrchestratorSpans;
+use crate::{names, node, say, scheduler};
+use network::Network;
+use observers::Observers;
+use storage::{Records, Restored};
+
+/// Time between two looks at the flag.
+const LOOK: Duration = Duration::from_millis(50);
+
+/// Runs an orchestrator until `stop` is set.
+///
+/// # Errors
+/// If the orchestrator cannot begin, or its node ends by itself.
+pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
+    // Settings are checked before any file is written or any port is opened.
+    let (at, id) = settings.as_orchestrator()?;
+    let topics = Topics::of_orchestrator(settings, id)?;
+    let map = map::open(settings)?;
+    let map = map.as_ref();
+    let settings = &settings.with_resources(map)?;
+    map.map_or(Ok(()), |map| map::check_config(map, &settings.config))?;
+    let rounds = Rounds::new(Round::all(settings, map)?);
+    let link = settings.session_of_orchestrator(at, id)?;
+
+    let (tls, clock) = (link.tls.as_ref(), monotonic());
+    let (restored, records) = storage::open(settings, id, map, tls, &clock)?;
+    map.into_iter().for_each(map::announce);
+    let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
+    let network = Network::open(settings, &link, id, map, stop)?;
+    let mut orchestrator = Orchestrator {
+        settings,
+        id,
+        map,
+        tls,
+        monitoring,
+        records,
+        network,
+        history: SharedHistory::default(),
+    };
+    let mut node = orchestrator.start_node(restored, clock)?;
+    let _presence = orchestrator.watch(&node)?;
+    let page = orchestrator.start_page(&node)?;
+    let (session, health) = (&orchestrator.network.session, orchestrator.monitoring.state());
+    let topics = topics
+        .map(|topics| topics.start(session, node.runner.handle(), health))
+        .transpose()?;
+
+    orchestrator.work(&mut node, &page, rounds, stop);
+    drop((page, topics));
+    orchestrator.end(node, stop)
+}
+
+/// The parts of the program around its node.
+struct Orchestrator<'a> {
+    settings: &'a Settings,
+    id: NodeId,
+    map: Option<&'a SiteMap>,
+    tls: Option<&'a Tls>,
+    history: SharedHistory,
+    monitoring: Monitoring,
+    network: Network,
+    records: Records,
+}
+
+/// A node that runs on its own thread, and answers clients.
+struct Started {
+    server: RequestServer,
+    runner: Running,
+    reader: say::Reader,
+    /// The restart count under which the node has joined the fleet; 0 until then.
+    joined: Arc<AtomicU32>,
+    /// The number of entries that its journal had at the start.
+    entries: usize,
+}
+
+impl Orchestrator<'_> {
+    fn start_node(
+        &self,
+        restored: Restored,
+        clock: impl Fn() -> Time + Send + 'static,
+    ) -> Result<Started, String> {
+        let (fleet, session) = (&self.settings.fleet, &self.network.session);
+        let access = self.records.scribe.list.clone();
+        let transport = self
+            .network
+            .transport(Seat::node(fleet.clone(), self.id), access.revoked.clone())?;
+        let opening = requests::opening(self.records.scribe.clone())
+            .with_map(self.map.cloned())
+            .with_health(self.monitoring.board());
+        let (teller, reader) = say::channel();
+        let (plans, schedulers) = scheduler::client(session, fleet, map::hash(self.map));
+        let joined = Arc::new(AtomicU32::new(0));
+        let mut observers = Observers {
+            joined: joined.clone(),
+            folder: restored.folder,
+            counters: self.monitoring.counters(),
+            history: self.history.clone(),
+            log: self.records.events.queue(),
+            spans: self.records.tracer.clone().map(OrchestratorSpans::new),
+            access,
+            teller,
+            inbox: opening.inbox(),
+            plans,
+        };
+        let runner = Runner::spawn_observed(
+            Driver::with_journal(restored.node, transport, restored.journal),
+            Planner::new(self.map),
+            clock,
+            move |event, turn: &mut Turn<'_>| observers.tell(event, turn),
+            self.monitoring.counters().on_step(),
+        );
+        let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
+        schedulers.start(runner.handle())?;
+        let server = opening.open(session, self.identity(restored.boot), runner.handle())?;
+        Ok(Started {
+            server,
+            runner,
+            reader,
+            joined,
+            entries: restored.entries,
+        })
+    }
+
+    fn identity(&self, boot: u32) -> Identity {
+        Identity {
+            fleet: self.settings.fleet.clone(),
+            id: self.id,
+            size: self.settings.size,
+            boot,
+            neighbours: self.network.neighbours.clone(),
+            zone: self.settings.zone.clone(),
+        }
+    }
+
+    /// Reports the node's health, and tells the node of lost links until the result is dropped.
+    fn watch(&mut self, node: &Started) -> Result<Presence, String> {
+        let (session, links) = (&self.network.session, self.network.neighbours.clone());
+        self.monitoring
+            .watch(node.runner.handle(), links, Some(self.records.audit.clone()))?;
+        self.monitoring.report(session)?;
+        Presence::hint(session, &self.settings.fleet, node.runner.handle())
+            .map_err(|error| format!("link: {error}"))
+    }
+
+    fn start_page(&self, node: &Started) -> Result<Page, String> {
+        let views = Views {
+            id: self.id,
+            node: node.runner.handle(),
+            history: self.history.clone(),
+            board: self.monitoring.board(),
+            links: self.network.neighbours.clone(),
+            map: self.map.cloned(),
+            peers: Peers::new(&self.network.session, &self.settings.fleet),
+        };
+        let revoked = self.records.scribe.list.revoked.clone();
+        Page::start(
+            self.settings,
+            views,
+            self.tls,
+            revoked,
+            self.records.audit.clone(),
+        )
+    }
+
+    /// Does the periodic work of the main thread, until `stop` is set or the node ends.
+    fn work(&mut self, node: &mut Started, page: &Page, mut rounds: Rounds, stop: &AtomicBool) {
+        let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
+        let (mut calendar, mut is_ready) = (Calendar::default(), false);
+        while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
+            thread::sleep(LOOK);
+            let boot = node.joined.load(Ordering::Relaxed);
+            if boot > 0 && !is_ready {
+                is_ready = true;
+                say::milestone(format_args!(
+                    "{name}: ready, start {boot}, {entries} entries in its journal"
+                ));
+            }
+            page.keep();
+            self.records.events.tick_if_due(&handle);
+            node.reader.say(&handle);
+            calendar.keep(&handle);
+            rounds.keep(&handle);
+        }
+    }
+
+    fn end(mut self, node: Started, stop: &AtomicBool) -> Result<(), String> {
+        let handle = node.runner.handle();
+        self.monitoring.end(stop);
+        node.reader.end(&handle);
+        node.server.close();
+        self.records.events.tick(&handle);
+        // The records are closed even if the node has failed: they may say why.
+        let ended = node::end(node.runner);
+        self.records.close();
+        ended?;
+        if !stop.load(Ordering::Relaxed) {
+            return Err("the node has ended by itself".to_owned());
+        }
+        say::milestone(format_args!("{}: stopped", names::node(self.id)));
+        Ok(())
+    }
+}

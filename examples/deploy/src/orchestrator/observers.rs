@@ -1,0 +1,51 @@
+//! Hands each event of an orchestrator's node to the parts of the program that need it.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use fleet_core::Event;
+use fleet_zenoh::Turn;
+
+use crate::access::AccessList;
+use crate::folder::Folder;
+use crate::metrics::Counters;
+use crate::page::SharedHistory;
+use crate::requests::Inbox;
+use crate::traces::OrchestratorSpans;
+use crate::{events, say, scheduler};
+
+/// The receivers of events. They run on the node's thread, which waits for them.
+pub(super) struct Observers {
+    /// The restart count under which the node has joined the fleet; 0 until then.
+    pub(super) joined: Arc<AtomicU32>,
+    pub(super) folder: Folder,
+    pub(super) counters: Counters,
+    pub(super) history: SharedHistory,
+    pub(super) log: events::Queue,
+    pub(super) spans: Option<OrchestratorSpans>,
+    pub(super) access: AccessList,
+    pub(super) teller: say::Teller,
+    pub(super) inbox: Inbox,
+    pub(super) plans: scheduler::Requests,
+}
+
+impl Observers {
+    pub(super) fn tell(&mut self, event: Event, turn: &mut Turn<'_>) {
+        self.counters.count(&event, turn);
+        if let Event::Joined { boot, .. } = event {
+            self.joined.store(boot, Ordering::Relaxed);
+            if self.folder.is_copy() && !turn.node.is_copy() {
+                self.folder.settle();
+            }
+        }
+        self.history.note(&event);
+        self.log.tell(&event, turn);
+        if let Some(spans) = &mut self.spans {
+            spans.tell(&event, turn);
+        }
+        self.access.follow(&event, turn.node);
+        self.teller.tell(&event, turn);
+        self.inbox.tell(&event, turn);
+        self.plans.tell(event);
+    }
+}

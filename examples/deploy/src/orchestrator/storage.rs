@@ -1,0 +1,114 @@
+//! What an orchestrator writes down: the journal of its node, and records for people.
+
+use std::time::Duration;
+
+use fleet_core::journal::Journal;
+use fleet_core::{Node, NodeId, Time};
+use fleet_zenoh::Tls;
+use fleet_zenoh::audit::{Audit, Keep, Watch};
+use tracing::warn;
+
+use crate::access::AccessList;
+use crate::events::Events;
+use crate::folder::Folder;
+use crate::map::{self, SiteMap};
+use crate::node::Disk;
+use crate::reports::Reports;
+use crate::requests::Scribe;
+use crate::settings::Settings;
+use crate::traces::Tracer;
+use crate::{names, node, say};
+
+/// How long the last lines of the audit may take to be written.
+const WRITTEN: Duration = Duration::from_secs(2);
+
+/// A node with what its journal remembers.
+pub(super) struct Restored {
+    pub(super) node: Node,
+    pub(super) journal: Journal<Disk>,
+    pub(super) folder: Folder,
+    pub(super) boot: u32,
+    /// The number of entries that the journal had.
+    pub(super) entries: usize,
+}
+
+/// Event log, traces, audit, and the reports that send the audit elsewhere.
+pub(super) struct Records {
+    pub(super) events: Events,
+    pub(super) tracer: Option<Tracer>,
+    pub(super) audit: Audit,
+    pub(super) scribe: Scribe,
+    reports: Option<Reports>,
+}
+
+/// Opens the data folder of the orchestrator `id`, and starts the program's log.
+pub(super) fn open(
+    settings: &Settings,
+    id: NodeId,
+    map: Option<&SiteMap>,
+    tls: Option<&Tls>,
+    clock: impl Fn() -> Time,
+) -> Result<(Restored, Records), String> {
+    let name = names::node(id);
+    let tracer = Tracer::start(settings, "orchestrator", &name)?;
+    // The journal comes first: its lock keeps a second process away from the other files.
+    let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    let (boot, entries) = (kept.boot, kept.entries.len());
+    let events = Events::start(settings, &name, map)?;
+    let node = events.coordinator(settings.config.clone(), id, boot);
+    let mut node = node::restored(node, kept.entries, clock())?;
+    node.set_map(map::hash(map));
+
+    let path = settings.data.join(format!("{name}.audit.jsonl"));
+    let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
+    let scribe = scribe(audit.clone(), tls)?;
+    let folder = Folder::of(&settings.data, &name);
+    if folder.is_copy() {
+        node = node.copied();
+        let data = settings.data.display();
+        warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
+    }
+    let reports = Reports::start(settings, &name, "audit", &path, || true)?;
+    let restored = Restored {
+        node,
+        journal,
+        folder,
+        boot,
+        entries,
+    };
+    Ok((
+        restored,
+        Records {
+            events,
+            tracer,
+            audit,
+            scribe,
+            reports,
+        },
+    ))
+}
+
+impl Records {
+    /// Writes and sends what still waits.
+    pub(super) fn close(self) {
+        self.events.close();
+        self.tracer.iter().for_each(Tracer::close);
+        if let Some(reports) = self.reports {
+            // What is not written by then is in the reports of the next start.
+            let _ = self.audit.flush(WRITTEN);
+            reports.end();
+        }
+    }
+}
+
+/// What writes the audit; with certificates it also has what Zenoh refuses.
+fn scribe(audit: Audit, tls: Option<&Tls>) -> Result<Scribe, String> {
+    let access = tls.map(|tls| tls.access.clone());
+    match access.clone() {
+        Some(access) => say::begin_with(Watch::new(audit.clone(), access, node::utc))?,
+        None => say::begin(),
+    }
+    let mut scribe = Scribe::new(audit, access);
+    scribe.list = AccessList::new(tls.cloned());
+    Ok(scribe)
+}
