@@ -2,12 +2,12 @@
 
 use serde_json::Value;
 
-/// What a list has; nothing if it is none.
+/// Returns the items of a JSON list, or no items if the value is not a list.
 pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// The texts of a list.
+/// Returns the strings in a JSON list.
 pub fn texts(list: &Value) -> impl Iterator<Item = &str> {
     items(list).filter_map(Value::as_str)
 }
@@ -17,12 +17,12 @@ pub fn leads(status: &Value) -> bool {
     status["leads"] == true
 }
 
-/// Of several statuses that of the orchestrator that leads, or else any.
+/// Returns the status of the leading orchestrator, or any status if none leads.
 pub fn best(statuses: &[Value]) -> Option<&Value> {
     statuses.iter().find(|status| leads(status)).or(statuses.first())
 }
 
-/// The robots of a status that are there.
+/// Returns the number of robots that a status lists as alive.
 pub fn alive(status: &Value) -> usize {
     items(&status["robots"])
         .filter(|robot| robot["alive"] == true)

@@ -15,9 +15,9 @@ use zenoh::{Session, Wait};
 
 use crate::{Wrong, answers};
 
-/// Bytes of a question at most.
+/// The largest size of a question, in bytes.
 pub const QUESTION: usize = 1 << 20;
-/// Tasks of one question at most.
+/// The most tasks that one question may have.
 pub const TASKS: usize = 1_000;
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -31,7 +31,7 @@ const OTHERS: Duration = Duration::from_millis(500);
 /// The verb of the order to hold a resource for a watched robot.
 pub(crate) const HOLD: &str = "hold";
 
-/// What can be asked.
+/// The kind of a question to the orchestrators.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Verb {
     /// Take these tasks; answered when a majority of the orchestrators has them.
@@ -70,7 +70,7 @@ impl Verb {
         (Verb::Explain, "explain"),
     ];
 
-    /// As keys name it.
+    /// Returns the name of the verb in Zenoh keys.
     pub fn name(self) -> &'static str {
         Verb::ALL
             .iter()
@@ -78,12 +78,12 @@ impl Verb {
             .map_or("", |(_, name)| name)
     }
 
-    /// Whether it changes something; the others only look.
+    /// Returns whether the verb changes the fleet. The other verbs only read.
     pub fn is_order(self) -> bool {
         !matches!(self, Verb::List | Verb::Status | Verb::Explain)
     }
 
-    /// What is asked, and by whom, under `key`.
+    /// Returns the verb and the caller that a Zenoh key names.
     pub fn of(key: &str) -> Option<(Verb, &str)> {
         let mut parts = key.rsplitn(3, '/');
         let (caller, verb) = (parts.next()?, parts.next()?);
@@ -118,14 +118,14 @@ pub fn patience(query: &Query) -> Option<Duration> {
 /// Why an orchestrator does not do what it was asked.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Refusal {
-    /// What is wrong.
+    /// The refused field, and the reason.
     pub wrong: Wrong,
-    /// Whether it is worth asking again.
+    /// Whether the same question may succeed later.
     pub again: bool,
 }
 
 impl Refusal {
-    /// What it is asked for cannot be done now, and may be later.
+    /// Creates a refusal that tells the client to ask again later.
     pub fn for_now(message: impl fmt::Display) -> Self {
         Refusal {
             wrong: Wrong::new("", message),
@@ -133,7 +133,7 @@ impl Refusal {
         }
     }
 
-    /// As an answer has it.
+    /// Returns the refusal as the JSON of an answer.
     pub fn json(&self) -> Value {
         let Refusal { wrong, again } = self;
         json!({ "error": { "field": wrong.field, "message": wrong.message, "again": again } })
@@ -163,21 +163,21 @@ pub enum AskError {
     Send(String),
 }
 
-/// Who asks, and for how long.
+/// A client that sends questions to the orchestrators of a fleet.
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// The session.
+    /// The Zenoh session that carries the questions.
     pub session: Session,
-    /// The fleet.
+    /// The name of the fleet to ask.
     pub fleet: FleetId,
     /// The caller's name.
     pub caller: String,
-    /// How long an answer is waited for.
+    /// How long the client waits for an answer.
     pub within: Duration,
 }
 
 impl Client {
-    /// The first good answer.
+    /// Asks all orchestrators, and returns the first answer that is no refusal.
     ///
     /// # Errors
     /// If there is none in time, or it was refused.
@@ -185,7 +185,7 @@ impl Client {
         self.seek(verb, question, |_| true)
     }
 
-    /// The first answer that is `best`; if there is none of them, any good one.
+    /// Asks all orchestrators. Returns the first answer that `best` accepts, or else any that is no refusal.
     ///
     /// # Errors
     /// As [`ask`](Self::ask).
@@ -237,7 +237,7 @@ impl Client {
         )
     }
 
-    /// How the fleet is, as the orchestrator that leads says; if none does, any.
+    /// Returns the fleet's status from the leading orchestrator, or from any if none leads.
     ///
     /// # Errors
     /// As [`ask`](Self::ask).

@@ -49,7 +49,7 @@ pub enum Scheme {
 }
 
 impl Strategy {
-    /// Sets it.
+    /// Writes this strategy into `config`.
     pub fn apply(self, config: &mut Config) {
         config.strategy = match self {
             Strategy::Centralized => fleet_core::Strategy::Centralized,
@@ -60,7 +60,7 @@ impl Strategy {
 }
 
 impl Algorithm {
-    /// Sets it.
+    /// Writes this algorithm into `config`.
     pub fn apply(self, config: &mut Config) {
         config.rule = match self {
             Algorithm::AuctionBased | Algorithm::PlanBased => Rule::LowestBid,
@@ -74,7 +74,7 @@ impl Algorithm {
 }
 
 impl Scheme {
-    /// Sets it.
+    /// Writes this priority scheme into `config`.
     pub fn apply(self, config: &mut Config) {
         use fleet_core::urgency::Scheme as Core;
         config.scheme = match self {

@@ -2,7 +2,7 @@
 //!
 //! | program | what |
 //! |---|---|
-//! | `orchestrator` | coordinator and witness, one of the fleet's centre; answers what people ask |
+//! | `orchestrator` | gives tasks to robots, records who owns them, and answers clients |
 //! | `robot` | a robot's node, with a [body](body::Body) |
 //! | `router` | passes on what programs say to each other that have no link |
 //! | `scheduler` | searches for better plans, for the orchestrator that leads |

@@ -22,7 +22,7 @@ use tracing::error;
 use crate::traces::{RobotSpans, Tracer};
 use crate::{names, node};
 
-/// An execution log that is written; or none, if nobody wants one.
+/// The writer of a robot's execution log. Without a file, it discards the lines.
 #[derive(Debug)]
 pub struct Log {
     file: Option<File>,
@@ -31,7 +31,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Adds to the file at `path`.
+    /// Opens the file at `path` for appending. With `None`, the log discards its lines.
     ///
     /// # Errors
     /// If the system refuses.
@@ -54,12 +54,12 @@ impl Log {
         self
     }
 
-    /// Something that is about no task.
+    /// Writes a line about the program itself, such as `up` or `down`.
     pub fn process(&mut self, what: &str) {
         self.write(&json!({ "at": node::utc().as_secs_f64(), "robot": self.robot, "what": what }));
     }
 
-    /// Something about `task`.
+    /// Writes a line about `task`, such as `start` or `end`.
     pub fn task(&mut self, at: UtcTime, what: &str, task: TaskId, epoch: Epoch, why: &str) {
         if let Some(spans) = &mut self.spans {
             spans.tell(at, what, task, epoch, why);
@@ -79,21 +79,21 @@ impl Log {
     }
 }
 
-/// One line.
+/// One line of an execution log.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Line {
-    /// Seconds since 1970.
+    /// The time of the event, in seconds since 1970.
     pub at: f64,
-    /// Who.
+    /// The name of the robot that wrote the line.
     pub robot: String,
-    /// What.
+    /// The kind of event, such as `start` or `end`.
     pub what: String,
     /// The task, if it is about one.
     #[serde(default)]
     pub task: Option<String>,
 }
 
-/// All lines of these files. One that was cut short by a kill is left out.
+/// Reads all lines of these execution logs. It skips a line that a killed program left unfinished.
 ///
 /// # Errors
 /// If a file cannot be read.
@@ -109,7 +109,7 @@ pub fn read(paths: &[PathBuf]) -> Result<Vec<Line>, String> {
     Ok(lines)
 }
 
-/// What the logs of all robots come to.
+/// The result of comparing the execution logs of all robots.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Verdict {
     /// Times at which two robots acted on one task, in words.
@@ -118,7 +118,7 @@ pub struct Verdict {
     pub repeated: Vec<String>,
     /// When work at each task first began, in seconds since 1970.
     pub begun: BTreeMap<String, f64>,
-    /// Tasks that a robot has finished.
+    /// How often each task was finished.
     pub finished: BTreeMap<String, u32>,
 }
 

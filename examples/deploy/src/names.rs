@@ -11,7 +11,7 @@ const LONGEST: usize = 64;
 /// Characters that fit into an id; its last byte is zero.
 const SHORT: usize = 15;
 
-/// What cannot be a name.
+/// The error for a text that is neither a valid name nor a UUID.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("'{0}' is neither a UUID nor a name of 1 to {LONGEST} ASCII letters, digits, '-', '_' and '.'")]
 pub struct NameError(String);
@@ -48,17 +48,17 @@ pub fn name(id: u128) -> String {
     }
 }
 
-/// How people call this task.
+/// Returns the task's name, or its UUID if the id contains no name.
 pub fn task(task: TaskId) -> String {
     name(task.uuid().as_u128())
 }
 
-/// How people call this robot.
+/// Returns the robot's name, or its UUID if the id contains no name.
 pub fn robot(robot: RobotId) -> String {
     name(robot.uuid().as_u128())
 }
 
-/// How people call this node.
+/// Returns the node's name, or its UUID if the id contains no name.
 pub fn node(node: NodeId) -> String {
     name(node.uuid().as_u128())
 }
@@ -74,7 +74,7 @@ pub fn in_certificate(role: Role, name: &str) -> Result<String, NameError> {
     }
 }
 
-/// The same text with names in the place of the UUIDs that they stand for.
+/// Returns `text` with names in the place of the UUIDs that they stand for.
 pub fn readable(text: &str) -> String {
     const UUID: usize = 36;
     let (mut readable, mut rest) = (String::new(), text);

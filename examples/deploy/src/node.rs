@@ -12,7 +12,7 @@ use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Handle, Runner, ZenohTransport};
 use tracing::{error, info};
 
-/// A node at work.
+/// A node that runs on its own thread, over Zenoh and with a journal on disk.
 pub type Running = Runner<Metered<ZenohTransport>, Disk>;
 
 /// Time between two looks at the system's calendar.
@@ -20,7 +20,7 @@ const CALENDAR: Duration = Duration::from_secs(10);
 /// How long a node may take to end.
 const END: Duration = Duration::from_secs(5);
 
-/// A file, which says when it begins to fail, and when it works again: while it fails the node falls silent.
+/// The file of a journal. It logs when writing fails and when it works again; in between the node is silent.
 #[derive(Debug)]
 pub struct Disk {
     storage: Encrypted<FileStorage>,
@@ -104,7 +104,7 @@ pub fn journal_with_keys(data: &Path, name: &str, keys: Keys) -> Result<(Journal
     .map_err(|error| format!("data: the journal of {name}: {error}"))
 }
 
-/// The system's calendar.
+/// Returns the current time by the system's calendar.
 pub fn utc() -> UtcTime {
     SystemTime::now().into()
 }
@@ -129,7 +129,7 @@ pub fn process() -> u64 {
     RandomState::new().build_hasher().finish()
 }
 
-/// Sets a node's calendar by the system's, which may have been set, now and then.
+/// Keeps a node's calendar in step with the system's, which people or NTP may set.
 #[derive(Debug)]
 pub struct Calendar {
     set: Instant,
@@ -143,7 +143,7 @@ impl Default for Calendar {
 }
 
 impl Calendar {
-    /// Sets it, if that is due. If the node has ended nobody minds.
+    /// Sets the node's calendar when that is due. Call this regularly; it does nothing if the node has ended.
     pub fn keep(&mut self, node: &Handle) {
         if self.set.elapsed() >= CALENDAR {
             self.set = Instant::now();

@@ -25,7 +25,7 @@ const END: Duration = Duration::from_secs(2);
 /// How long all of that takes at most, whatever the disk does.
 const ALL: Duration = Duration::from_secs(10);
 
-/// Reports at work.
+/// Sends the new lines of a log to the place that `reports.to` names, in the background.
 #[derive(Debug)]
 pub struct Reports {
     /// Dropped when they are to end.

@@ -7,12 +7,12 @@ use fleet_core::Invalid;
 pub struct Wrong {
     /// The path of the field: `stops[1].service`; empty if it is about the whole.
     pub field: String,
-    /// What is wrong with it, and what to do.
+    /// What is wrong with the value, and what to do.
     pub message: String,
 }
 
 impl Wrong {
-    /// `field` is wrong in this way.
+    /// Creates the error that `field` is wrong, for the reason in `message`.
     pub fn new(field: impl Into<String>, message: impl fmt::Display) -> Self {
         Wrong {
             field: field.into(),
@@ -20,7 +20,7 @@ impl Wrong {
         }
     }
 
-    /// The same, seen from what holds it.
+    /// Puts `parent` before the field's path, so that `service` becomes `stops[1].service`.
     #[must_use]
     pub fn within(mut self, parent: impl fmt::Display) -> Self {
         self.field = match self.field.is_empty() {

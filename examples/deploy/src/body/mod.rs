@@ -49,7 +49,7 @@ pub trait Body: Send {
     }
 }
 
-/// How a body gets on.
+/// The progress of a body with its current command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Doing {
     /// It is at it.

@@ -32,7 +32,7 @@ enum Act {
 }
 
 impl Simulated {
-    /// Of this robot, where it is at first.
+    /// Creates a body at the robot's pose. Its battery charges from empty to full in `charging_time`.
     pub fn new(robot: &Robot, charging_time: Duration, now: Instant) -> Self {
         Simulated {
             place: robot.pose().place,

@@ -28,12 +28,12 @@ pub struct Args {
     /// Who asks; by default whom the certificate names, or fleetctl
     #[arg(long = "as", global = true, env = "FLEET_CALLER", value_name = "NAME")]
     pub caller: Option<String>,
-    /// What to do.
+    /// The command to run.
     #[command(subcommand)]
     pub verb: Verb,
 }
 
-/// What can be done.
+/// The commands of `fleetctl`.
 #[derive(Subcommand)]
 pub enum Verb {
     /// Submit tasks from a file, or from the standard input
@@ -123,7 +123,7 @@ pub enum Verb {
     },
 }
 
-/// Which tasks.
+/// The arguments of `fleetctl submit`.
 #[derive(clap::Args)]
 pub struct Submit {
     /// The file, or - for the standard input
@@ -212,7 +212,7 @@ impl FromStr for Region {
     }
 }
 
-/// Which robots, and how.
+/// The arguments of `fleetctl drain`.
 #[derive(clap::Args)]
 pub struct Drain {
     /// The robots

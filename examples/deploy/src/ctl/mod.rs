@@ -47,7 +47,7 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// 1 if it was refused, 2 if the input is wrong, 3 if nobody answered, 4 if it is not done yet.
+    /// Returns the exit code: 1 for a refusal, 2 for wrong input, 3 if nobody answered, 4 if not done yet.
     pub fn code(&self) -> u8 {
         match self {
             Failure::Refused(_) => 1,
@@ -113,7 +113,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     }
 }
 
-/// All tasks in these phases, or in any.
+/// Returns the fleet's tasks in these phases, or all tasks if `phases` is empty.
 ///
 /// # Errors
 /// If the orchestrators do not answer.

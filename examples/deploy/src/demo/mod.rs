@@ -40,7 +40,7 @@ const CALLER: &str = "demo";
 #[derive(Parser, Clone, Debug)]
 #[command(name = "demo", version)]
 pub struct Args {
-    /// What the fleet is like; the number of robots is its size.
+    /// The fleet's settings. `size` is the number of robots to start.
     #[command(flatten)]
     pub common: Common,
     /// Tasks that are submitted at once
@@ -86,7 +86,7 @@ impl Args {
     }
 }
 
-/// Runs it.
+/// Starts the demo's fleet, submits its tasks, and checks the result.
 ///
 /// # Errors
 /// If it cannot begin, takes too long, or a promise did not hold.

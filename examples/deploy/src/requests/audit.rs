@@ -15,7 +15,7 @@ use crate::ask::Verb;
 use crate::fleet_settings::WRITE;
 use crate::{Wrong, answers, names, node};
 
-/// What writes it down.
+/// Writes the orders of clients, and their refusals, into the audit.
 #[derive(Clone, Debug)]
 pub struct Scribe {
     audit: Audit,
@@ -25,7 +25,7 @@ pub struct Scribe {
 }
 
 impl Scribe {
-    /// Into `audit`.
+    /// Creates a writer for `audit`. `access` is the list of valid certificates, if the fleet has any.
     pub fn new(audit: Audit, access: Option<Access>) -> Self {
         Scribe {
             audit,

@@ -72,7 +72,7 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// Something happened at the node. Never blocks: news that find no room are counted and dropped.
+    /// Passes an event of the node to the request server. Never blocks: if the queue is full, news is counted and dropped.
     pub fn tell(&self, event: &Event, turn: &Turn<'_>) {
         if news::is_news(event) && turn.leads() {
             let why = match event {
@@ -126,17 +126,17 @@ struct Auction {
     declined: Vec<(RobotId, Decline)>,
 }
 
-/// Who answers.
+/// What a request server knows of its orchestrator.
 pub struct Identity {
-    /// The fleet.
+    /// The name of the orchestrator's fleet.
     pub fleet: FleetId,
-    /// The orchestrator.
+    /// The id of the orchestrator's node.
     pub id: NodeId,
-    /// Robots that belong to the fleet, if that is known.
+    /// The number of robots in the fleet, if it is known.
     pub size: Option<usize>,
-    /// Its restart count.
+    /// The orchestrator's restart count.
     pub boot: u32,
-    /// Its links.
+    /// The orchestrator's measured links.
     pub neighbours: Neighbours,
     /// The site's time zone, for moments that are written without one.
     pub zone: TimeZone,
@@ -199,7 +199,7 @@ impl Opening {
         Opening { health, ..self }
     }
 
-    /// The way to it.
+    /// Returns the inbox through which the node's events reach the server.
     pub fn inbox(&self) -> Inbox {
         self.inbox.clone()
     }
@@ -269,7 +269,7 @@ impl Opening {
 }
 
 impl RequestServer {
-    /// Answers what it has taken, and closes. What waits for a majority is waited for as long as ever.
+    /// Answers the questions that the server has taken, and closes it. Orders wait for a majority as long as usual.
     pub fn close(mut self) {
         self.stop.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {

@@ -7,7 +7,7 @@ use clap::Args;
 use super::file::{File, TlsTable};
 use crate::choices::{Algorithm, Scheme, Strategy};
 
-/// Flags that all programs have. A flag beats the environment, which beats the file.
+/// Flags that all programs have. A flag overrides the environment, which overrides the file.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "The fleet")]
 pub struct Common {
@@ -17,7 +17,7 @@ pub struct Common {
     /// The fleet's name
     #[arg(long, value_name = "FLEET_ID", env = "FLEET_ID", global = true)]
     pub fleet: Option<String>,
-    /// Robots that belong to it
+    /// The number of robots in the fleet, for `status`
     #[arg(long, value_name = "FLEET_SIZE", env = "FLEET_SIZE", global = true)]
     pub size: Option<usize>,
     /// Who decides which robot does what
@@ -66,7 +66,7 @@ pub struct Common {
         global = true
     )]
     pub listen: Vec<String>,
-    /// The folder for what nodes must not forget
+    /// The folder for journals, the audit and waiting reports
     #[arg(long, value_name = "FOLDER", env = "FLEET_DATA_DIR", global = true)]
     pub data: Option<PathBuf>,
     /// Encrypt journals, spools and event logs with the keys in this file; or put the keys into FLEET_KEY

@@ -22,7 +22,7 @@ use crate::placement::PlacementTable;
 pub struct File {
     /// The fleet's name.
     pub fleet: Option<String>,
-    /// Robots that belong to it.
+    /// The number of robots in the fleet.
     pub size: Option<usize>,
     /// Who decides which robot does what.
     pub strategy: Option<Strategy>,
@@ -32,9 +32,9 @@ pub struct File {
     pub priority: Option<Scheme>,
     /// The orchestrators, by name or UUID, in the order in which they lead: one, three or five.
     pub orchestrators: Vec<String>,
-    /// Which of them this is.
+    /// The name of this orchestrator: one of `orchestrators`.
     pub orchestrator: Option<String>,
-    /// The folder for what nodes must not forget.
+    /// The folder for journals, the audit and waiting reports.
     pub data: Option<PathBuf>,
     /// The keys that encrypt the journals, spools and event logs in the data folder.
     pub key_file: Option<PathBuf>,
@@ -48,11 +48,11 @@ pub struct File {
     pub placement: PlacementTable,
     /// Where robots can charge.
     pub chargers: Vec<[f64; 2]>,
-    /// Where robots wait that must not stay where they are.
+    /// Where robots retreat to that were cut off and lost their task.
     pub refuges: Vec<[f64; 2]>,
-    /// Links.
+    /// How this program connects to the others.
     pub link: LinkTable,
-    /// Certificates; without them all is said in the open.
+    /// The program's certificate. Without one, links are not encrypted.
     pub tls: Option<TlsTable>,
     /// The bytes that a robot may send each second.
     pub bandwidth: fleet_core::bandwidth::Bandwidth,
@@ -60,7 +60,7 @@ pub struct File {
     pub round: Vec<super::RoundTable>,
     /// Timings other than the defaults.
     pub timing: Timing,
-    /// The robot.
+    /// The robot that this program runs.
     pub robot: RobotTable,
     /// Health checks.
     pub health: HealthTable,
@@ -70,7 +70,7 @@ pub struct File {
     pub ros2: Option<Ros2Table>,
     /// How the robot takes updates; without it the robot installs nothing.
     pub update: Option<crate::update::UpdateTable>,
-    /// Where logs are sent; without it they stay where they are.
+    /// Where logs are sent. Without this table they stay on the machine.
     pub reports: Option<ReportsTable>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<super::ResourceTable>,
@@ -87,21 +87,21 @@ pub struct LinkTable {
     pub listen: Vec<String>,
     /// Whom to connect to: the orchestrators, in the order of `orchestrators`, or routers.
     pub connect: Vec<String>,
-    /// Time between two tries.
+    /// Seconds between two attempts to connect.
     pub retry: Option<f64>,
     /// Silence of this program after which the other end gives up the link.
     pub lease: Option<f64>,
     /// Whether peers are looked for on the local network.
     pub multicast: bool,
-    /// Whether peers tell of peers.
+    /// Whether programs tell each other the addresses of further programs.
     pub gossip: bool,
-    /// Bytes that the system holds of a link.
+    /// The size of the system's send buffer for each link, in bytes.
     pub send_buffer: Option<u32>,
-    /// Bytes that may be under way on a link.
+    /// The size of the system's receive buffer for each link, in bytes.
     pub receive_buffer: Option<u32>,
     /// Bytes that are sent together.
     pub batch: Option<u16>,
-    /// What all timings follow from, but for those that `[timing]` has.
+    /// The worst expected link. All timings follow from it, except those that `[timing]` sets.
     pub assumed: Option<Assumed>,
 }
 
@@ -115,7 +115,7 @@ pub struct Assumed {
     pub loss: f64,
     /// Longest time in which nothing gets through, in seconds.
     pub outage: f64,
-    /// Chance that is taken of losing a lease for want of answers.
+    /// The accepted chance, at each renewal, of losing a lease because answers are missing.
     pub risk: Option<f64>,
 }
 
@@ -134,7 +134,7 @@ impl Assumed {
     }
 }
 
-/// Whose certificate a program has.
+/// Where a program finds its certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsTable {
@@ -142,7 +142,7 @@ pub struct TlsTable {
     pub folder: PathBuf,
 }
 
-/// A part in Zenoh's network.
+/// The role of a program in Zenoh's network.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
@@ -150,7 +150,7 @@ pub enum Mode {
     Peer,
     /// Talks to one router or peer at a time.
     Client,
-    /// Passes on what others send.
+    /// Forwards the messages of other programs.
     Router,
 }
 
@@ -212,33 +212,33 @@ pub enum BodyKind {
     Ros2,
 }
 
-/// One robot.
+/// The table `[robot]` of a settings file.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RobotTable {
-    /// Its name or UUID.
+    /// The robot's name or UUID.
     pub id: Option<String>,
     /// What moves; by default nothing does, and the body is simulated.
     pub body: Option<BodyKind>,
-    /// Metres a second.
+    /// The robot's speed for planning, in metres a second.
     pub speed: Option<f64>,
-    /// Where it is at first.
+    /// Where the robot starts: x and y in metres.
     pub at: Option<[f64; 2]>,
     /// The level of the map that it is on at first.
     pub level: Option<String>,
     /// The named place where it is at first, in place of `at` and `level`.
     pub site: Option<String>,
-    /// What it can do.
+    /// What the robot can do. Tasks name these abilities in `needs`.
     pub abilities: Abilities,
-    /// What it can carry.
+    /// What the robot can carry, in up to four dimensions.
     pub capacity: Vec<f64>,
-    /// Its battery.
+    /// The robot's battery. Without one, the robot never charges.
     pub battery: Option<BatterySpec>,
-    /// From empty to full.
+    /// Seconds in which the simulated body charges from empty to full.
     pub charging_time: Option<f64>,
-    /// The file that its execution log is added to.
+    /// The file to which the robot appends its execution log.
     pub log: Option<PathBuf>,
-    /// How long it may finish what it is at when it is told to stop.
+    /// Seconds that the robot has to finish its current task when it is told to stop.
     pub drain_within: Option<f64>,
 }
 
@@ -265,7 +265,7 @@ impl File {
         Ok(file)
     }
 
-    /// Reads `text`.
+    /// Parses the TOML text of a settings file.
     ///
     /// # Errors
     /// Names the line and field that are wrong.

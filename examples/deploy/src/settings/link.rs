@@ -68,7 +68,7 @@ pub(crate) fn warn_of_missing_address(link: &ZenohSettings) {
 }
 
 impl Settings {
-    /// The session of the robot `id`.
+    /// Returns the Zenoh settings for the robot `id`.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -78,7 +78,7 @@ impl Settings {
         self.link.zenoh(&self.link.connect, tls)
     }
 
-    /// The session of a program of people, who are an operator or an observer.
+    /// Returns the Zenoh settings for the client of an operator or an observer.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -162,7 +162,7 @@ impl Settings {
         self.link.zenoh(&self.link.connect, tls)
     }
 
-    /// The session of a router.
+    /// Returns the Zenoh settings for a router.
     ///
     /// # Errors
     /// Names the field that is wrong.

@@ -32,24 +32,24 @@ use crate::placement::PlacementTable;
 pub use crate::rounds::RoundTable;
 use crate::{Wrong, names};
 
-/// A fleet as its members see it.
+/// The checked settings of one program, from its file, environment and flags.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Its name.
+    /// The fleet's name.
     pub fleet: FleetId,
-    /// Robots that belong to it, if that is known.
+    /// The number of robots in the fleet, if it is known.
     pub size: Option<usize>,
-    /// What its nodes agree on.
+    /// The settings for the program's node: witnesses, strategy and timings.
     pub config: Config,
     /// Whether the orchestrators are named. A robot that does not know them asks who they are.
     pub names_orchestrators: bool,
     /// Recurring work.
     pub rounds: Vec<RoundTable>,
-    /// Links.
+    /// How this program connects to the others.
     pub link: LinkTable,
     /// Certificates, if there are any.
     pub tls: Option<TlsTable>,
-    /// Where nodes keep what they must not forget.
+    /// The folder for journals, the audit and waiting reports.
     pub data: PathBuf,
     /// The keys that encrypt the journals, spools and event logs in the data folder.
     pub key_file: Option<PathBuf>,
@@ -75,14 +75,14 @@ pub struct Settings {
     pub ros2: Option<Ros2Table>,
     /// How the robot takes updates; without it the robot installs nothing.
     pub update: Option<crate::update::UpdateTable>,
-    /// Where reports go; none if there are to be none.
+    /// Where and how often reports are sent. `None` if the program sends none.
     pub reports: Option<ReportSettings>,
     /// The resources, before they are placed on the map.
     pub resources: Vec<ResourceTable>,
 }
 
 impl Settings {
-    /// From the file and what `common` says over it.
+    /// Reads the settings file that `common` names, and overrides it with the flags in `common`.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -95,7 +95,7 @@ impl Settings {
         Settings::of(file)
     }
 
-    /// From what a file says.
+    /// Checks the content of a settings file, and fills in the defaults.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -154,7 +154,7 @@ impl Settings {
         Ok(settings)
     }
 
-    /// Which of the orchestrators this one is, and its id.
+    /// Returns this orchestrator's position in `orchestrators`, from 0, and its id.
     ///
     /// # Errors
     /// If it is not named, or not among them.
@@ -174,7 +174,7 @@ impl Settings {
         Ok((at.ok_or_else(|| Wrong::new("orchestrator", unknown()))?, id))
     }
 
-    /// The robot as it is at first.
+    /// Returns the robot as it starts.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -192,7 +192,7 @@ impl Settings {
         Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))
     }
 
-    /// How long a robot that is told to stop may finish what it is at.
+    /// Returns the time that a robot has to finish its current task when it is told to stop.
     ///
     /// # Errors
     /// If it is no time.
@@ -200,7 +200,7 @@ impl Settings {
         span("robot.drain_within", self.robot.drain_within.unwrap_or(30.0))
     }
 
-    /// What a simulated battery takes from empty to full.
+    /// Returns the time in which a simulated battery charges from empty to full.
     ///
     /// # Errors
     /// If it is no time.

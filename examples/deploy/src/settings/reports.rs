@@ -17,10 +17,10 @@ const SHORTEST: Duration = Duration::from_millis(100);
 pub struct ReportsTable {
     /// A folder, or `s3://bucket/prefix`.
     pub to: String,
-    /// Bytes a second.
+    /// The highest rate of sending, in bytes a second.
     #[serde(default = "rate")]
     pub rate: u32,
-    /// Bytes that wait at most.
+    /// The most bytes of reports that wait on disk. Beyond that the oldest are dropped.
     #[serde(default = "keep")]
     pub keep: u64,
     /// Seconds between two reports.
@@ -40,14 +40,14 @@ const fn every() -> f64 {
     60.0
 }
 
-/// Reports that are to be sent.
+/// The checked settings for reports.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReportSettings {
-    /// Where to.
+    /// The folder or bucket that receives the reports.
     pub to: Target,
-    /// Bytes a second.
+    /// The highest rate of sending, in bytes a second.
     pub rate: u32,
-    /// How much waits at most.
+    /// The limits for reports that wait on disk.
     pub keep: Keep,
     /// Time between two reports.
     pub every: Duration,

@@ -3,7 +3,7 @@ use serde_json::{Map, Value, json as object};
 
 use crate::names;
 
-/// As [`task`](super::task) reads it; what is as usual is left out.
+/// Returns the task as the JSON that [`task`](super::task) reads, without the fields that have their default.
 pub fn json(task: &Task) -> Value {
     let mut map = Map::new();
     map.insert("id".into(), names::task(task.id()).into());

@@ -26,7 +26,7 @@ pub use read::{Fields, task, task_in};
 /// What a line of a file says of a task.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Row {
-    /// Where it begins, from 1.
+    /// The number of the line on which the task begins, from 1.
     pub line: usize,
     /// The task, as a JSON object.
     pub value: Value,
@@ -35,9 +35,9 @@ pub struct Row {
 /// A line that is no task.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BadLine {
-    /// Which, from 1.
+    /// The number of the line, from 1.
     pub line: usize,
-    /// What is wrong with it.
+    /// Why the line is no valid task.
     pub wrong: Wrong,
 }
 
@@ -47,7 +47,7 @@ impl fmt::Display for BadLine {
     }
 }
 
-/// How a file is written.
+/// The format of a task file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Format {
     /// One object, a list of objects, or objects one after the other.
@@ -73,7 +73,7 @@ pub fn parse(text: &str, format: Format) -> (Vec<(usize, Task)>, Vec<BadLine>) {
     parse_with(text, format, &mut NewIds::random())
 }
 
-/// The same, where tasks without an id get those of `ids`: the same ones for the same text.
+/// Like [`parse`], but tasks without an id get one from `ids`. The same text gets the same ids.
 pub fn parse_with(text: &str, format: Format, ids: &mut NewIds) -> (Vec<(usize, Task)>, Vec<BadLine>) {
     let found = read(
         text.as_bytes(),

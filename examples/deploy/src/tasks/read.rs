@@ -116,7 +116,7 @@ fn task_id(field: &str, text: &str) -> Result<TaskId, Wrong> {
 pub struct Fields<'a>(&'a Map<String, Value>);
 
 impl<'a> Fields<'a> {
-    /// Of `value`.
+    /// Returns the fields of `value`, which must be a JSON object.
     ///
     /// # Errors
     /// If it is no object.
@@ -127,7 +127,7 @@ impl<'a> Fields<'a> {
             .ok_or_else(|| Wrong::new("", format_args!("must be an object, but is {}", kind(value))))
     }
 
-    /// That there are no others.
+    /// Checks that the object has no fields but the `known` ones.
     ///
     /// # Errors
     /// Names the first that is none of `known`.
@@ -141,12 +141,12 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// A field that is not null.
+    /// Returns a field, or `None` if it is missing or null.
     pub fn get(&self, field: &str) -> Option<&'a Value> {
         self.0.get(field).filter(|value| !value.is_null())
     }
 
-    /// A text.
+    /// Returns a field that must be a string, or `None` if it is missing.
     ///
     /// # Errors
     /// If it is something else.
@@ -157,7 +157,7 @@ impl<'a> Fields<'a> {
             .transpose()
     }
 
-    /// A number.
+    /// Returns a field that must be a number, or `None` if it is missing.
     ///
     /// # Errors
     /// If it is something else.
@@ -168,7 +168,7 @@ impl<'a> Fields<'a> {
             .transpose()
     }
 
-    /// Yes or no; no if it is missing.
+    /// Returns a field that must be a boolean, or `false` if it is missing.
     ///
     /// # Errors
     /// If it is something else.
@@ -183,7 +183,7 @@ impl<'a> Fields<'a> {
             .map_or(Ok(false), |value| value.as_bool().ok_or_else(|| wrong(value)))
     }
 
-    /// A list; empty if it is missing.
+    /// Returns a field that must be a list, or an empty list if it is missing.
     ///
     /// # Errors
     /// If it is something else.
@@ -195,7 +195,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// A list of texts.
+    /// Returns a field that must be a list of strings.
     ///
     /// # Errors
     /// If it is something else.
