@@ -1,4 +1,4 @@
-//! Writes a recording, format 1.
+//! Writes a recording, format 2.
 //!
 //! The files of a run hold [`MAGIC`] once, then frames: `length 4 | CRC-32 of the length 4 | CRC-32 4 | payload`. The
 //! last checksum covers all payloads of the run so far. The payloads are one deflate stream, flushed after each
@@ -17,15 +17,23 @@ use super::line::crc;
 use super::map::PackedMap;
 use super::{Ending, Map, Options};
 
-pub(super) const MAGIC: &[u8] = b"fleet replay 1\n";
+pub(super) const MAGIC: &[u8] = b"fleet replay 2\n";
 /// Bytes of a frame before its payload.
 pub(super) const HEAD: usize = 12;
 
 #[derive(Serialize, Deserialize)]
 pub(super) enum Record {
-    Start { release: String, map: PackedMap },
-    Inputs { at: f64, recording: Recording },
+    Start {
+        release: String,
+        map: PackedMap,
+    },
+    Inputs {
+        at: f64,
+        recording: Recording,
+    },
     End(Ending),
+    /// The settings for the next inputs. They are JSON, so that a release with more settings can read them.
+    Config(String),
 }
 
 pub(super) struct RecordingWriter {
@@ -55,7 +63,12 @@ impl RecordingWriter {
     }
 
     /// Returns the writer unless the recording has ended.
-    pub(super) fn add(mut self, at: f64, recording: Recording) -> Result<Self, String> {
+    pub(super) fn add(mut self, at: f64, mut recording: Recording) -> Result<Self, String> {
+        if let Some(config) = recording.config.take() {
+            let json = serde_json::to_string(&config).expect("settings are serialisable");
+            let frame = self.frame(&Record::Config(json));
+            self.files.write(&frame)?;
+        }
         let frame = self.frame(&Record::Inputs { at, recording });
         self.files.write(&frame)?;
         if self.files.written < self.limit {

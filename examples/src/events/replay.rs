@@ -5,8 +5,8 @@ use std::mem;
 use std::path::Path;
 
 use flate2::write::DeflateDecoder;
-use fleet_core::node::Replay;
-use fleet_core::{Euclidean, Event, Travel};
+use fleet_core::node::{Replay, ReplayError};
+use fleet_core::{Config, Euclidean, Event, Travel};
 use fleet_encryption::Keys;
 use serde::{Deserialize, Serialize};
 
@@ -81,6 +81,7 @@ pub fn replay(
         travel: Box::new(Euclidean),
         decompressor: DeflateDecoder::new(Vec::new()),
         chain: 0,
+        config: None,
         start: None,
         result: Replayed {
             run,
@@ -105,6 +106,7 @@ struct Player<'a> {
     travel: Box<dyn Travel>,
     decompressor: DeflateDecoder<Vec<u8>>,
     chain: u32,
+    config: Option<Box<Config>>,
     start: Option<f64>,
     result: Replayed,
     each: &'a mut dyn FnMut(&Event),
@@ -118,7 +120,7 @@ impl Player<'_> {
             .zip(magic)
             .any(|(found, expected)| found != expected)
         {
-            return Err(unreadable(path, "does not start like a recording of format 1"));
+            return Err(unreadable(path, "does not start like a recording of format 2"));
         }
         let mut at = magic.len();
         // A frame that the file ends in was being written. If more files follow, their checksums fail.
@@ -156,14 +158,28 @@ impl Player<'_> {
                     .ok_or_else(|| unreadable(path, format!("its map needs release {release}")))?;
                 result.release = release;
             }
-            Record::Inputs { at, recording } => {
+            Record::Config(json) => {
+                let unknown = |error| {
+                    unreadable(
+                        path,
+                        format!("its settings need release {}: {error}", result.release),
+                    )
+                };
+                self.config = Some(serde_json::from_str(&json).map_err(unknown)?);
+            }
+            Record::Inputs { at, mut recording } => {
+                recording.config = self.config.take();
                 result.seconds = at - *self.start.get_or_insert(at);
                 let events = self.replay.play(&recording, &mut *self.travel).map_err(|error| {
                     let Replayed { seconds, release, .. } = &result;
-                    ReadError::Diverged(format!(
+                    let text = format!(
                         "{}: second {seconds:.0}, recorded by {release}: {error}",
                         path.display()
-                    ))
+                    );
+                    match error {
+                        ReplayError::Diverged { .. } => ReadError::Diverged(text),
+                        _ => ReadError::Unreadable(text),
+                    }
                 })?;
                 (result.inputs, result.decisions) = (self.replay.inputs(), self.replay.decisions());
                 for event in &events {

@@ -295,7 +295,7 @@ fn the_log_continues_after_a_disk_failure_and_says_what_it_lacks() {
 }
 
 #[test]
-fn files_of_format_1_open() {
+fn a_log_of_format_1_opens() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/events-1");
     let report = run::report_of_history(&history(&folder)).unwrap();
     assert_eq!(report.robots.len(), 6);
@@ -305,9 +305,16 @@ fn files_of_format_1_open() {
             .iter()
             .any(|task| task.finished.is_some() && !task.auctions.is_empty())
     );
-    // A later release may decide differently, but must not take the recording for damaged.
-    assert!(matches!(
-        replay(&Options::new(folder), 1),
-        Ok(_) | Err(ReadError::Diverged(_))
-    ));
+}
+
+/// The file lacks the settings `bandwidth` and `limits.lots`, like one from a release before them. All its inputs are in
+/// one record, so the replay reads them all before it compares the decisions, which any release may change.
+#[test]
+fn a_recording_of_format_2_is_read_by_a_release_with_more_settings() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/replay-2");
+    match replay(&Options::new(folder), 1) {
+        Ok(replayed) => assert!(replayed.awards > 0),
+        Err(ReadError::Diverged(_)) => {}
+        Err(error) => panic!("{error}"),
+    }
 }

@@ -26,7 +26,7 @@ const MAX_UNTAKEN: usize = 1 << 28;
 /// One call of a coordinator's method, with its arguments. Recordings store this enum: add variants at the end only.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Input<'a> {
-    Create(Box<Config>, NodeId, u32),
+    Create(NodeId, u32),
     Memory(Vec<Vec<u8>>),
     Joining(u64),
     Copied,
@@ -53,6 +53,9 @@ pub(super) enum Input<'a> {
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Recording {
+    /// The settings of the node, in its first recording only. Releases add settings, so store these in a format with
+    /// named fields, such as JSON. The rest of a recording may be stored in any format.
+    pub config: Option<Box<Config>>,
     pub(super) inputs: Vec<u8>,
     pub(super) decisions: Decisions,
     #[serde(skip)]
@@ -149,8 +152,8 @@ impl Node {
     /// As for [`coordinator`](Self::coordinator).
     pub fn recording_coordinator(config: Config, id: NodeId, boot: u32) -> Result<Self, Invalid> {
         let mut node = Node::coordinator(config.clone(), id, boot)?;
-        node.recorder = Some(Recorder::default());
-        node.note(|| Input::Create(Box::new(config), id, boot));
+        node.recorder.insert(Recorder::default()).untaken.config = Some(Box::new(config));
+        node.note(|| Input::Create(id, boot));
         Ok(node)
     }
 

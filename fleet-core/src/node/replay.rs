@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::Node;
 use super::recording::{Decisions, Input, Recording};
+use crate::config::Config;
 use crate::output::{Event, Output};
 use crate::travel::Travel;
 
@@ -43,7 +44,7 @@ pub enum ReplayError {
         "input {0} cannot be used: the recording is damaged, lacks its start, or is from another release"
     )]
     Input(u64),
-    /// The replayed node has sent or stored something else than the recorded node.
+    /// The replayed node has sent or stored something other than the recorded node.
     #[error(
         "the decisions differ after the first {same}: replay with the release and the map of the recording"
     )]
@@ -68,7 +69,8 @@ impl Replay {
             self.inputs += 1;
             let unusable = ReplayError::Input(self.inputs);
             let (input, next) = postcard::take_from_bytes(rest).map_err(|_| unusable)?;
-            self.apply(input, travel).ok_or(unusable)?;
+            self.apply(input, recording.config.as_deref(), travel)
+                .ok_or(unusable)?;
             rest = next;
         }
         let same = self.decisions.count;
@@ -109,11 +111,11 @@ impl Replay {
         events
     }
 
-    fn apply(&mut self, input: Input<'_>, travel: &mut dyn Travel) -> Option<()> {
+    fn apply(&mut self, input: Input<'_>, config: Option<&Config>, travel: &mut dyn Travel) -> Option<()> {
         let node = &mut self.node;
         // The results of commands are dropped: the recorded node has refused the same commands.
         match input {
-            Input::Create(config, id, boot) => *node = Some(Node::coordinator(*config, id, boot).ok()?),
+            Input::Create(id, boot) => *node = Some(Node::coordinator(config?.clone(), id, boot).ok()?),
             Input::Memory(entries) => *node = Some(node.take()?.with_memory(entries).ok()?),
             Input::Joining(process) => *node = Some(node.take()?.joining(process)),
             Input::Copied => *node = Some(node.take()?.copied()),
