@@ -29,6 +29,8 @@ struct Check {
     /// The last reading, with its level before any delay.
     last: Option<(Time, Status)>,
     level: Level,
+    /// The level of the last value alone. The hysteresis applies only to limits that a value has reached.
+    reached: Level,
     /// Whether readings are better or worse than `level`, and since when.
     trend: (Ordering, Time),
 }
@@ -56,6 +58,7 @@ impl Monitor {
             rule,
             last: None,
             level: Level::Ok,
+            reached: Level::Ok,
             trend: (Ordering::Equal, Time::ZERO),
         };
         self.checks.insert(name.into(), check);
@@ -109,8 +112,8 @@ impl Monitor {
 impl Check {
     fn observe(&mut self, now: Time, mut status: Status) {
         if let Some((threshold, value)) = self.rule.threshold.zip(status.value) {
-            let before = self.last.as_ref().map_or(Level::Ok, |(_, last)| last.level);
-            status.level = status.level.max(threshold.level(value, before));
+            self.reached = threshold.level(value, self.reached);
+            status.level = status.level.max(self.reached);
         }
         if self.is_stale(now) {
             // Nothing is known of the gap, so it counts towards no delay.
@@ -119,7 +122,12 @@ impl Check {
                 self.level = Level::Stale;
             }
         }
-        let direction = status.level.cmp(&self.level);
+        let level = if self.is_tolerated_gap(&status) {
+            self.level
+        } else {
+            status.level
+        };
+        let direction = level.cmp(&self.level);
         if direction != self.trend.0 {
             self.trend = (direction, now);
         }
@@ -129,9 +137,14 @@ impl Check {
             self.rule.recover_after
         };
         if now.since(self.trend.1) >= delay {
-            (self.level, self.trend) = (status.level, (Ordering::Equal, now));
+            (self.level, self.trend) = (level, (Ordering::Equal, now));
         }
         self.last = Some((now, status));
+    }
+
+    /// Whether the source of an optional check says that it has no reading. As with silence, the last level stays in effect.
+    fn is_tolerated_gap(&self, status: &Status) -> bool {
+        status.level == Level::Stale && !self.rule.required
     }
 
     fn is_stale(&self, now: Time) -> bool {
@@ -145,7 +158,11 @@ impl Check {
     }
 
     fn level(&self, now: Time) -> Option<Level> {
-        let level = if self.is_stale(now) {
+        let is_gap = self
+            .last
+            .as_ref()
+            .is_some_and(|(_, last)| self.is_tolerated_gap(last));
+        let level = if is_gap || self.is_stale(now) {
             Level::Stale
         } else {
             self.level

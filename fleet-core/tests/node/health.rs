@@ -185,6 +185,23 @@ fn short_spikes_and_short_recoveries_are_ignored() {
 }
 
 #[test]
+fn a_source_that_reports_no_reading_counts_like_a_silent_one() {
+    for (required, last, is_restricted) in [(true, 0.0, true), (false, 0.0, false), (false, 99.0, true)] {
+        let (mut monitor, now) = (monitor(|rule| rule.required = required), Time::from_secs(1));
+        levels(&mut monitor, 0, &[last]);
+        let gap = Status::new("heat", Level::Stale, "no such file");
+        monitor.observe(now, gap.clone()).unwrap();
+        assert_eq!(monitor.statuses(now), [gap]);
+        assert_eq!(monitor.restriction(now).is_none(), !is_restricted);
+        // This value is within the hysteresis of the error limit, which only 99 has reached.
+        assert_eq!(
+            levels(&mut monitor, 2, &[89.0]),
+            if last > 0.0 { "E" } else { "W" }
+        );
+    }
+}
+
+#[test]
 fn silence_fails_a_required_check_and_clears_no_error() {
     for (required, last, is_restricted) in [(true, 0.0, true), (false, 0.0, false), (false, 99.0, true)] {
         let mut monitor =
