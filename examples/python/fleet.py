@@ -160,9 +160,9 @@ class Fleet:
         return self.best("explain", {"id": task}, knows_why)
 
     def is_done(self) -> bool:
-        """Whether no task is left to do."""
-        counts = self.status()["tasks"]
-        return not any(counts.get(phase, 0) for phase in OPEN)
+        """Whether no task is left to do. False while the orchestrator that answers is without its memory."""
+        status = self.status()
+        return status.get("ready") is not False and not any(status["tasks"].get(phase, 0) for phase in OPEN)
 
     def ask(self, verb: str, question: Json) -> Json:
         """The first good answer to a question."""

@@ -17,9 +17,17 @@ pub fn leads(status: &Value) -> bool {
     status["leads"] == true
 }
 
-/// Returns the status of the leading orchestrator, or any status if none leads.
+/// Returns whether the orchestrator of this status has its memory. Otherwise the status can lack tasks and robots.
+pub fn is_ready(status: &Value) -> bool {
+    // Earlier builds do not have the field.
+    status["ready"] != false
+}
+
+/// Returns the status of the leading orchestrator, or else of one that is ready, or else any.
 pub fn best(statuses: &[Value]) -> Option<&Value> {
-    statuses.iter().find(|status| leads(status)).or(statuses.first())
+    statuses
+        .iter()
+        .min_by_key(|status| (!leads(status), !is_ready(status)))
 }
 
 /// Returns the number of robots that a status lists as alive.

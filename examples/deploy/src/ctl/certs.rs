@@ -15,7 +15,7 @@ use crate::settings::{Common, Settings};
 use crate::{names, node};
 
 const DAY: u64 = 86_400;
-const ADMIT: &str = "the others hear it when they have the new access.json, and have started again";
+const ADMIT: &str = "to admit it, copy the new access.json to the other programs, and restart them";
 
 /// The arguments of `fleetctl certs`.
 #[derive(clap::Args)]
@@ -218,7 +218,7 @@ fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
     value["folder"] = into.display().to_string().into();
     show::answer(&value, json, |_| {
         outln!(
-            "{} is in {}, and holds for {}",
+            "{} is in {}, and is valid for {}",
             issued.identity,
             into.display(),
             left(issued, now)

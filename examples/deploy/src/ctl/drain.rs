@@ -48,7 +48,8 @@ fn wait(asker: &Asker, answer: &Value, json: bool) -> Result<(), Failure> {
         let (there, gone): (Vec<&Value>, Vec<&Value>) = answers::items(&status["robots"])
             .filter(left)
             .partition(|robot| robot["alive"] == true);
-        if there.is_empty() && gone.is_empty() {
+        let is_known = answers::is_ready(&status);
+        if is_known && there.is_empty() && gone.is_empty() {
             show::answer(answer, json, |_| {
                 outln!("{} robots have nothing left", drained.len())
             });
@@ -56,7 +57,7 @@ fn wait(asker: &Asker, answer: &Value, json: bool) -> Result<(), Failure> {
         }
         let why = if stop.load(Ordering::Relaxed) {
             Some("interrupted")
-        } else if there.is_empty() {
+        } else if is_known && there.is_empty() {
             Some("the others have nothing left")
         } else if asker.is_late() {
             Some("the time is over")

@@ -111,7 +111,7 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
         let state = match answer {
             _ if answers::leads(answer) => "leads",
             _ if !answer["kept_out"].is_null() => "kept out",
-            _ if answer["ready"] == false => "not ready",
+            _ if !answers::is_ready(answer) => "not ready",
             _ => "ready",
         };
         vec![
@@ -120,7 +120,10 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
             plain(&answer["boot"]),
         ]
     };
-    table(&["orchestrator", "is", "start"], statuses.iter().map(row));
+    // Answers arrive in any order.
+    let mut rows: Vec<_> = statuses.iter().map(row).collect();
+    rows.sort();
+    table(&["orchestrator", "is", "start"], rows.into_iter());
     for answer in statuses {
         if let Some(why) = answer["kept_out"].as_str() {
             outln!("{why}");

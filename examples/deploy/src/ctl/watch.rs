@@ -39,11 +39,14 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
             status = asker.all(Verb::Status, &json!({}))?;
             counted = Instant::now();
         }
-        let left = if until_done { left(&status) } else { 0 };
+        let left = if until_done { left(&status) } else { Some(0) };
         if asker.is_late() {
             return match left {
-                0 => Ok(()),
-                _ => Err(Failure::NotYet(format!(
+                Some(0) => Ok(()),
+                None => Err(Failure::NotYet(
+                    "the time is over, and no orchestrator is ready".to_owned(),
+                )),
+                Some(left) => Err(Failure::NotYet(format!(
                     "the time is over, and {left} tasks are left"
                 ))),
             };
@@ -53,18 +56,18 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
             heard.and_then(|sample| serde_json::from_slice::<Value>(&sample.payload().to_bytes()).ok())
         {
             tell(&value, json);
-        } else if until_done && left == 0 {
+        } else if until_done && left == Some(0) {
             return Ok(());
         }
     }
     Ok(())
 }
 
-/// Tasks that have not ended.
-fn left(status: &[Value]) -> u64 {
-    let best = answers::best(status);
-    let count = |phase: &&str| best.map_or(0, |best| best["tasks"][*phase].as_u64().unwrap_or(0));
-    ["submitted", "open", "held", "running"].iter().map(count).sum()
+/// The number of tasks that have not ended. `None` while no orchestrator has its memory.
+fn left(status: &[Value]) -> Option<u64> {
+    let best = answers::best(status).filter(|best| answers::is_ready(best))?;
+    let count = |phase: &&str| best["tasks"][*phase].as_u64().unwrap_or(0);
+    Some(["submitted", "open", "held", "running"].iter().map(count).sum())
 }
 
 fn tell(news: &Value, json: bool) {

@@ -96,7 +96,7 @@ fn status(turn: &Turn<'_>) -> Value {
         })
     };
     json!({
-        "leads": turn.leads(),
+        "leads": super::views::leads(turn),
         "version": rollout.map(|rollout| &rollout.artefact.version),
         "stage": rollout.map(|rollout| rollout.stage.to_string()),
         "group": rollout.map(|rollout| rollout.group + 1),

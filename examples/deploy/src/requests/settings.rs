@@ -76,7 +76,7 @@ fn state(turn: &Turn<'_>) -> State {
             .map(|(robot, version)| (names::robot(robot), version)),
     );
     State {
-        leads: turn.leads(),
+        leads: super::views::leads(turn),
         settings: turn.node.fleet_settings().encode(),
         robots,
     }

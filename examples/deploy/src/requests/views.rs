@@ -44,7 +44,7 @@ impl Worker {
             };
             let records = turn.node.records().filter(fits).take(limit + 1);
             let page: Vec<_> = records.map(|record| seen(turn, record)).collect();
-            (page, turn.leads())
+            (page, leads(turn))
         })?;
         let more = page.len() > limit;
         let tasks: Value = page.iter().take(limit).map(|seen| self.described(seen)).collect();
@@ -70,7 +70,7 @@ impl Worker {
                 (
                     counts,
                     robots,
-                    turn.leads(),
+                    leads(turn),
                     turn.node.regime().strategy,
                     turn.node.dropped(),
                     turn.node.drops().map(drop_count).collect::<Value>(),
@@ -105,7 +105,7 @@ impl Worker {
         let task = asked(value)?;
         let (found, leads) = self.ask(move |turn| {
             let found = turn.node.record(task).map(|record| seen(turn, record));
-            (found, turn.leads())
+            (found, leads(turn))
         })?;
         let Some(found) = found else {
             let message = format!("{} is no task's that this orchestrator keeps", names::task(task));
@@ -123,6 +123,12 @@ impl Worker {
         answer["unsold"] = unsold.map_or(Value::Null, |list| list.iter().map(declined).collect());
         Ok(answer)
     }
+}
+
+/// Whether an answer may say that this orchestrator leads. Clients prefer that answer, and people take it as a sign
+/// that they may stop another orchestrator. A node that is still joining does not know yet what it has forgotten.
+pub(super) fn leads(turn: &Turn<'_>) -> bool {
+    turn.leads() && turn.node.is_ready()
 }
 
 /// Frames that were not used for one cause.

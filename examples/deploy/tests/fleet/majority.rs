@@ -9,12 +9,12 @@ use crate::processes::{
     Fleet, Process, err, fed, folder, free_port, out, program, three_orchestrators, until,
 };
 
-/// Three orchestrators of which one is up.
-fn one_of_three(name: &str) -> (std::path::PathBuf, Process) {
+/// Three orchestrators of which one is up, with `more` at the end of its settings file.
+fn one_of_three(name: &str, more: &str) -> (std::path::PathBuf, Process) {
     let folder = folder(name);
     let (endpoints, text) = three_orchestrators(name, &folder);
     let file = folder.join("fleet.toml");
-    fs::write(&file, text).unwrap();
+    fs::write(&file, text + more).unwrap();
     let mut first = program("orchestrator");
     let first = first
         .args(["--id", "o1", "--listen", &endpoints[0], "--config"])
@@ -31,7 +31,7 @@ fn ctl(file: &std::path::Path, arguments: &[&str]) -> Command {
 
 #[test]
 fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_new_tasks() {
-    let (file, _first) = one_of_three("majority");
+    let (file, _first) = one_of_three("majority", "");
     until("it answers", || {
         let output = ctl(&file, &["status"]).output().unwrap();
         output.status.success().then_some(())
@@ -56,6 +56,21 @@ fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_ne
         .filter_map(|task| task["waits"].as_str())
         .collect();
     assert_eq!(waits, ["there is no majority: silent are o2, o3"; 2], "{list}");
+}
+
+#[test]
+fn an_orchestrator_with_an_empty_disk_neither_leads_nor_says_that_all_is_done() {
+    // It waits so long for the others before it joins.
+    let (file, _first) = one_of_three("empty-disk", "timing = { suspicion = 600, lease = 900 }");
+    let status = until("it answers", || {
+        let output = ctl(&file, &["status"]).output().unwrap();
+        output.status.success().then(|| out(&output))
+    });
+    assert!(status.contains("not ready"), "{status}");
+    let output = ctl(&file, &["watch", "--until-done", "--timeout", "3"])
+        .output()
+        .unwrap();
+    assert_eq!(output.status.code(), Some(4), "{}", err(&output));
 }
 
 #[test]
