@@ -4,16 +4,17 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use fleet_core::Turn;
 use fleet_core::health::{Level, Status, Summary, Threshold};
 use serde_json::{Map, Value, json};
 
 use super::Report;
 use super::checks::rounded;
 use super::threads::lock;
-use crate::node;
+use crate::{names, node};
 
-/// Programs on the board.
-const PROGRAMS: usize = 10_000;
+/// The board lists at most this many programs.
+pub(super) const PROGRAMS: usize = 10_000;
 /// A silent program is listed for this time. Pods never come back under the same name.
 const KEEP: Duration = Duration::from_secs(3_600);
 /// Reports from which the offset of a clock is estimated.
@@ -22,13 +23,15 @@ const OFFSETS: usize = 8;
 /// The latest report of each program. Clones share the reports.
 #[derive(Clone, Default)]
 pub(crate) struct Board {
-    entries: Arc<Mutex<BTreeMap<String, Entry>>>,
+    entries: Arc<Mutex<BTreeMap<String, Latest>>>,
     offset_limits: Option<Threshold>,
 }
 
-struct Entry {
+struct Latest {
     report: Arc<Report>,
     heard: Instant,
+    /// Whether the program is a robot whose heartbeats arrive.
+    is_responsive: bool,
     clock: Clock,
 }
 
@@ -58,7 +61,10 @@ impl Board {
     /// Returns `false` if the board is full.
     pub(super) fn insert(&self, sender: &str, mut report: Report, heard: Instant) -> bool {
         let (name, mut entries) = (report.name(sender), lock(&self.entries));
-        let mut clock = entries.remove(&name).map(|entry| entry.clock).unwrap_or_default();
+        let (mut clock, is_responsive) = entries
+            .remove(&name)
+            .map(|entry| (entry.clock, entry.is_responsive))
+            .unwrap_or_default();
         let has_room = entries.len() < PROGRAMS;
         if has_room && !report.last {
             let offset = report.sent - (node::utc() - heard.elapsed()).as_secs_f64();
@@ -67,9 +73,10 @@ impl Board {
                 .extend(self.offset_limits.map(|limits| clock.observe(offset, limits)));
             entries.insert(
                 name,
-                Entry {
+                Latest {
                     report: Arc::new(report),
                     heard,
+                    is_responsive,
                     clock,
                 },
             );
@@ -77,8 +84,22 @@ impl Board {
         has_room
     }
 
+    /// Notes which robots the orchestrator's node hears.
+    pub(super) fn follow_heartbeats(&self, turn: &Turn<'_>) {
+        let mut entries = lock(&self.entries);
+        for member in turn.node.members() {
+            if let Some(entry) = entries.get_mut(&names::robot(member.robot().id())) {
+                entry.is_responsive = member.is_responsive(turn.now, turn.node.config());
+            }
+        }
+    }
+
     pub(super) fn forget_old(&self, now: Instant) {
         lock(&self.entries).retain(|_, entry| now - entry.heard < KEEP);
+    }
+
+    pub(crate) fn report(&self, name: &str) -> Option<Arc<Report>> {
+        lock(&self.entries).get(name).map(Latest::current)
     }
 
     pub(crate) fn snapshot(&self) -> Snapshot {
@@ -110,11 +131,12 @@ impl Board {
     }
 }
 
-impl Entry {
+impl Latest {
     /// The report, without readings that are out of date.
     fn current(&self) -> Arc<Report> {
         let (mut report, age) = (self.report.clone(), self.heard.elapsed());
-        if age.as_secs_f64() > report.valid_for {
+        let extension = if self.is_responsive { report.extension } else { 0.0 };
+        if age.as_secs_f64() > report.valid_for + extension {
             let mut message = format!("no report for {} s", age.as_secs());
             let failed = report.problems().filter(|check| check.level == Level::Error);
             message.extend(failed.map(|check| format!("; {} had failed", check.name)));

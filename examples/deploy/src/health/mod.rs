@@ -56,7 +56,7 @@ impl Monitoring {
             &mut threads,
             &state,
             id.map(|_| settings.data.clone()),
-            tls.map(Tls::expires),
+            tls.cloned(),
         )?;
         Ok(Monitoring {
             _server: server,

@@ -23,6 +23,9 @@ pub(crate) struct Report {
     pub(super) sent: f64,
     /// Seconds after which the report is stale.
     pub(super) valid_for: f64,
+    /// Further seconds for which the report is valid while the orchestrator hears the robot's heartbeats.
+    #[serde(default)]
+    pub(super) extension: f64,
     /// Whether the program stops on purpose, and this is its last report.
     pub(super) last: bool,
     pub(crate) restriction: Restriction,
@@ -42,6 +45,7 @@ impl Report {
             instance: None,
             sent: 0.0,
             valid_for: valid_for.as_secs_f64(),
+            extension: 0.0,
             last: false,
             restriction: Restriction::default(),
             checks: Vec::new(),

@@ -42,13 +42,15 @@ pub(super) fn supervise(name: &str, command: &[String], scale: f64, checks: &Che
             Some(Ok(Some(exit))) if !exit.success() => fail(&exit),
             _ => {}
         }
+        // The old children must release the sensor before the new process opens it.
+        drop(running.take());
         running = Collector::start(name, command, scale, checks)
             .inspect_err(|error| fail(error))
             .ok();
     });
 }
 
-/// A process that is killed when this is dropped.
+/// A process that is killed, with its children, when this is dropped.
 struct Collector(Child);
 
 impl Collector {
@@ -77,6 +79,12 @@ impl Collector {
 
 impl Drop for Collector {
     fn drop(&mut self) {
+        // The children of a script would live on, and their readings would hide that the script has died.
+        #[cfg(unix)]
+        let _ = nix::sys::signal::killpg(
+            nix::unistd::Pid::from_raw(self.0.id().cast_signed()),
+            nix::sys::signal::Signal::SIGKILL,
+        );
         // The process may have ended already.
         let _ = self.0.kill();
         let _ = self.0.wait();

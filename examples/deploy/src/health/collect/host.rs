@@ -1,9 +1,10 @@
 //! Readings of the machine.
 
+use std::fs;
 use std::time::Instant;
 
-use fleet_core::UtcTime;
 use fleet_core::health::Status;
+use fleet_zenoh::Tls;
 use sysinfo::{Components, MemoryRefreshKind, System};
 
 use super::{MEGABYTE, Window, percent};
@@ -11,8 +12,8 @@ use crate::node::utc;
 
 const DAY: f64 = 86_400.0;
 
-/// CPU, memory, jumps of the clock, and the time until the certificate `expires`.
-pub(super) fn collector(expires: Option<UtcTime>) -> impl FnMut() -> Vec<Status> {
+/// CPU, memory, and jumps of the clock.
+pub(super) fn collector() -> impl FnMut() -> Vec<Status> {
     let (mut system, mut clock, began) = (System::new(), Window::default(), Instant::now());
     move || {
         system.refresh_cpu_usage();
@@ -21,8 +22,26 @@ pub(super) fn collector(expires: Option<UtcTime>) -> impl FnMut() -> Vec<Status>
         let jump = clock.change(utc().as_secs_f64() - began.elapsed().as_secs_f64());
         let mut all = vec![cpu, Status::measured("clock", jump)];
         all.extend(memory(&mut system));
-        all.extend(expires.map(|end| Status::measured("certificate", end.since(utc()).as_secs_f64() / DAY)));
         all
+    }
+}
+
+/// The days until the certificate expires. An operator can renew it while the program runs.
+pub(super) fn certificate(mut tls: Tls) -> impl FnMut() -> Vec<Status> {
+    let mut loaded = None;
+    move || {
+        let modified = fs::metadata(&tls.certificate)
+            .and_then(|file| file.modified())
+            .ok();
+        if modified != loaded
+            && let Ok(renewed) = tls.reload()
+        {
+            (tls, loaded) = (renewed, modified);
+        }
+        vec![Status::measured(
+            "certificate",
+            tls.expires().since(utc()).as_secs_f64() / DAY,
+        )]
     }
 }
 

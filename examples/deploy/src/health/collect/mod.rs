@@ -12,8 +12,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fleet_core::UtcTime;
 use fleet_core::health::Status;
+use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
 
 use super::threads::Threads;
@@ -24,15 +24,16 @@ const MEGABYTE: u64 = 1_000_000;
 /// Time between two readings.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Starts all collectors that need no node. `expires` is the end of the program's certificate.
+/// Starts all collectors that need no node.
 pub(super) fn start(
     threads: &mut Threads,
     state: &State,
     data: Option<PathBuf>,
-    expires: Option<UtcTime>,
+    tls: Option<Tls>,
 ) -> Result<(), String> {
     let checks = &state.checks;
-    poll(threads, checks, "host", move || Some(host::collector(expires)))?;
+    poll(threads, checks, "host", || Some(host::collector()))?;
+    poll(threads, checks, "cert", || tls.map(host::certificate))?;
     #[cfg(unix)]
     poll(threads, checks, "disk", || data.map(disk::collector))?;
     poll(threads, checks, "heat", host::temperature)?;

@@ -4,7 +4,7 @@ use std::process::Command;
 use std::{fs, io};
 
 use super::{Site, reported};
-use crate::processes::{folder, leave_out, out, outside_of_fleets};
+use crate::processes::{folder, leave_out, out, outside_of_fleets, until};
 use crate::relay::Relay;
 
 #[test]
@@ -110,7 +110,8 @@ fn a_robot_without_its_collector_gets_no_tasks_until_that_runs_again() {
         "health.checks.lidar = { command = ['sh', 'lidar.sh'], recover_after = 0 }",
     );
     let script = "echo $$ >pid; while echo ok: spinning; do sleep 0.2; done";
-    site.write("lidar.sh", script);
+    // The loop runs in a child process, which the kill below does not reach.
+    site.write("lidar.sh", &format!("{script} & echo $! >child; wait"));
     let near = site.start(&mut site.fleet.command("robot"));
     assert_eq!(reported(&site.fleet, "near", "lidar", "OK"), "spinning");
     let kill = |signal: &str| {
@@ -129,6 +130,10 @@ fn a_robot_without_its_collector_gets_no_tasks_until_that_runs_again() {
         .shows("health_check_level", &["near", "lidar"], 3.0);
     site.submit("during", &[], 0.0);
     site.expect("during", "held", "far");
+    let child = fs::read_to_string(site.fleet.folder.join("child")).unwrap();
+    until("the collector's child has ended", || {
+        fs::read_link(format!("/proc/{}/exe", child.trim())).err()
+    });
 
     site.write("lidar.sh", script);
     site.orchestrator.shows("health_unfit", &["near"], 0.0);

@@ -129,3 +129,23 @@ fn a_report_of_format_1_is_read_and_others_are_dropped() {
     );
     assert!(!table.contains("newer") && !table.contains("damaged"), "{table}");
 }
+
+#[test]
+fn heartbeats_keep_the_report_of_a_steady_robot_valid() {
+    let mut fleet = Fleet::with("steady", 1, "health.every = 600");
+    let session = stock::open("client", "connect/endpoints", &fleet.endpoint).unwrap();
+    let report = include_str!("../../formats/health-1.json")
+        .replace(r#""valid_for":2.2"#, r#""valid_for":0,"extension":1000"#);
+    let shows = |fleet: &Fleet, text: &str| {
+        until(text, || {
+            session
+                .put("fleet/steady/health/robot-1/*", &report)
+                .wait()
+                .unwrap();
+            out(&fleet.ctl(&["health", "robot-1"])).find(text)
+        })
+    };
+    shows(&fleet, " 3 MB free");
+    fleet.robots.clear();
+    shows(&fleet, "no report for");
+}
