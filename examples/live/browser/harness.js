@@ -4,6 +4,7 @@ const assert = require("node:assert/strict");
 const { execFileSync, spawn } = require("node:child_process");
 const { once } = require("node:events");
 const fs = require("node:fs");
+const net = require("node:net");
 const os = require("node:os");
 const path = require("node:path");
 const { setTimeout: sleep } = require("node:timers/promises");
@@ -32,20 +33,35 @@ async function until(what, find, patience = PATIENCE) {
 }
 
 // `child.says(pattern)` waits for a match in the standard error.
-function start(name, ...args) {
-  const child = spawn(program(name), args, options);
+function startCommand(name, ...args) {
+  const child = spawn(name, args, options);
   let said = "";
   child.stdout.resume();
   child.stderr.on("data", (text) => { said += text; });
   child.says = (pattern, patience) => until(`${name} says ${pattern}`, () => said.match(pattern) ?? assert.equal(child.exitCode, null, said), patience);
   child.url = async () => (await child.says(/live page: (\S+)\s/))[1];
+  child.scrape = async () => (await fetch((await child.says(/metrics: at (\S+)\s/))[1])).text();
   child.end = async (signal) => (child.kill(signal) ? (await once(child, "exit"))[0] : child.exitCode);
   children.push(child);
   return child;
 }
 
+const start = (name, ...args) => startCommand(program(name), ...args);
 const simulate = (...args) => start("simulate", "--live", "--http", "0", ...args);
 const fleetctl = (...args) => execFileSync(program("fleetctl"), args, options).trim();
+
+// Writes a TOML file. The keys may have dots, and the values must be no tables.
+function writeSettings(name, settings) {
+  fs.writeFileSync(file(name), Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`).join(""));
+}
+
+async function freePorts(length) {
+  const servers = Array.from({ length }, () => net.createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => server.address().port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return ports;
+}
 
 async function open(url, settings = {}) {
   const executablePath = process.env.CHROMIUM ?? execFileSync("which", ["chromium"], options).trim();
@@ -83,4 +99,4 @@ async function finish() {
   assert.deepEqual(pageErrors, []);
 }
 
-module.exports = { file, finish, fleetctl, open, send, simulate, sleep, start, submit, until };
+module.exports = { file, finish, fleetctl, freePorts, open, program, send, simulate, sleep, start, startCommand, submit, until, writeSettings };

@@ -2,6 +2,7 @@
 
 const assert = require("node:assert/strict");
 const fs = require("node:fs");
+const net = require("node:net");
 const { after, before, test } = require("node:test");
 const axe = require("axe-core");
 const { file, finish, open, send, simulate, start, submit, until } = require("./harness");
@@ -16,13 +17,16 @@ task = [{ name = "long", stops = [{ x = 3.5, y = 3.5, service = 9000 }], needs =
 tasks = [{ name = "later", count = 30, needs = ["carry"] }]
 breakdown = [{ robot = "wreck", at = 3.0 }]
 `;
-let simulator, url, page;
+let simulator, url, page, stalled;
 
 before(async () => {
   fs.writeFileSync(file("yard.map"), `type octile\nheight 21\nwidth 41\nmap\n${`${".".repeat(41)}\n`.repeat(21)}`);
   fs.writeFileSync(file("yard.toml"), SCENARIO);
   simulator = simulate("yard.toml", "--speed", "1.5");
   url = await simulator.url();
+  // This request begins first, so that the server's time limit passes during the other tests.
+  stalled = net.connect(new URL(url).port, "127.0.0.1").resume();
+  stalled.write("POST /api/view HTTP/1.1\r\nHost: localhost\r\nContent-Length: 7\r\n\r\n");
   page = await open(url);
   await page.shows("#connection", "Live");
 });
@@ -122,6 +126,8 @@ test("other sites, other host names and bad input are refused", async () => {
   assert.equal(await cancel({ origin: url }), 200);
 });
 
+test("a client that stops in the middle of a request is disconnected", () => until("the server closes the connection", () => stalled.closed));
+
 test("the page says when the server is gone, and reconnects", async () => {
   assert.equal(await simulator.end("SIGINT"), 0);
   await page.shows("#outage", /as it was \d+ s ago/);
@@ -135,4 +141,7 @@ test("resources show who holds them and who waits", async () => {
   await lifts.shows('#resources [data-key="charger-1"]', "Held by");
   await lifts.shows('#resources [data-key="charger-1"]', "Waiting up to");
   await lifts.shows('#resources [data-key="bay"]', "of 2");
+  await lifts.shows("#table", /robot waits for \S+, held by/);
+  await lifts.button("Robots").click();
+  await lifts.shows("#table", "Waits for ");
 });

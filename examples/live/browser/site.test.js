@@ -1,12 +1,11 @@
 // The page of a site: three orchestrators and two robots, with certificates and a map of two levels.
 
 const assert = require("node:assert/strict");
-const { once } = require("node:events");
+const { X509Certificate } = require("node:crypto");
 const fs = require("node:fs");
-const net = require("node:net");
 const path = require("node:path");
 const { after, before, test } = require("node:test");
-const { file, finish, fleetctl, open, send, start, submit, until } = require("./harness");
+const { file, finish, fleetctl, freePorts, open, send, start, submit, until, writeSettings } = require("./harness");
 
 const ORCHESTRATORS = ["orchestrator-1", "orchestrator-2", "orchestrator-3"];
 const ROBOTS = ["robot-1", "robot-2"];
@@ -44,26 +43,20 @@ function issueCertificates() {
   fleetctl("certs", "issue", "observer", "screen");
   fleetctl("certs", "issue", "operator", "former");
   fleetctl("certs", "revoke", "operator", "former");
-  for (const name of [...ORCHESTRATORS, ...ROBOTS]) fs.copyFileSync(file("authority/access.json"), file(`certs/${name}/access.json`));
-}
-
-async function freeEndpoints() {
-  const servers = ORCHESTRATORS.map(() => net.createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const endpoints = servers.map((server) => `tls/127.0.0.1:${server.address().port}`);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return endpoints;
+  for (const name of [...ORCHESTRATORS, ...ROBOTS, "anna"]) fs.copyFileSync(file("authority/access.json"), file(`certs/${name}/access.json`));
 }
 
 before(async () => {
   issueCertificates();
-  const endpoints = await freeEndpoints();
+  const endpoints = (await freePorts(3)).map((port) => `tls/127.0.0.1:${port}`);
   const settings = {
     fleet: "depot", size: 5, orchestrators: ORCHESTRATORS, map: MAP, "link.connect": endpoints,
     "robot.speed": 5, "robot.abilities": ["gpu"], "health.checks.gpu-temperature.file": file("sensor"),
+    "update.keys": [fleetctl("rollout", "key", "signing.key")], "update.source": file("."),
+    "update.version": ["echo", "1.0"], "update.install": ["false"], "update.revert": ["true"],
   };
   fs.writeFileSync(file("sensor"), "50\n");
-  fs.writeFileSync(file("fleet.toml"), Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`).join(""));
+  writeSettings("fleet.toml", settings);
   orchestrators = ORCHESTRATORS.map((name, k) => member("orchestrator", name, "--listen", endpoints[k], "--http", "0"));
   urls = await Promise.all(orchestrators.map((child) => child.url()));
   robots = ROBOTS.map((name) => member("robot", name, "--site", "dock"));
@@ -129,13 +122,52 @@ test("an observer may not cancel", async () => {
   await screen.close();
 });
 
+test("a rollout shows its state, and the robot whose installer has failed", async () => {
+  fs.writeFileSync(file("image"), "2.0");
+  writeSettings("plan.toml", { on_failure: "stop" });
+  fleetctl("rollout", "sign", "image", "--version", "2.0", "--key", "signing.key");
+  fleetctl("--config", "fleet.toml", "--certs", "certs/anna", "rollout", "start", "image.manifest", "--plan", "plan.toml");
+  const screen = await open(`${urls[2]}/#token=${token("screen")}`);
+  await screen.shows("#alerts", "An update has stopped: 2.0");
+  await screen.shows("#rollout", /Stopped, group 1 of 3.*0 of 2 robots/);
+  await screen.click("#rollout .link");
+  await screen.shows("#inspector", /Update: .*Version1.0/);
+  await screen.close();
+});
+
 test("a hot GPU is on the page within 3 s, with what follows from it", async (t) => {
   const screen = await open(`${urls[2]}/#token=${token("screen")}&robot=robot-2`);
   await screen.shows("#inspector", "gpu-temperatureOK");
   fs.writeFileSync(file("sensor"), "97\n");
   await showsWithin3s(t, screen, "#alerts", /Error. Check “gpu-temperature”: robot/);
   await screen.shows("#inspector", "takes no tasks that need gpu");
+  await screen.shows("#cells-panel", /Health: Error.*Cell defaultError \([0-3] of 5 programs OK/);
   await screen.close();
+});
+
+test("the page and the health check use a renewed certificate without a restart", async () => {
+  fleetctl("certs", "renew", "orchestrator", "orchestrator-1", "--days", "20", "--into", "renewed");
+  fs.copyFileSync(file("renewed/node.pem"), file("certs/orchestrator-1/node.pem"));
+  const showsRenewed = async () => {
+    let shown;
+    await api("view", "fleet", null, { checkServerIdentity: (_, { raw }) => { shown = raw; } });
+    return shown.equals(new X509Certificate(read("renewed/node.pem")).raw);
+  };
+  assert.equal(await showsRenewed(), false, "the key is still the old one");
+  fs.copyFileSync(file("renewed/node.key"), file("certs/orchestrator-1/node.key"));
+  assert.equal(await showsRenewed(), true);
+  const bearer = token("screen");
+  await until("the check warns", async () => (await api("view", "fleet", bearer)).text.includes("20 days"));
+});
+
+test("a token that was in use ends when it expires, or when its certificate is revoked", async () => {
+  const [short, revoked] = [token("anna", "--hours", "0.002"), token("screen")];
+  for (const bearer of [short, revoked]) assert.equal((await api("view", "fleet", bearer)).status, 200);
+  fleetctl("certs", "revoke", "observer", "screen");
+  fleetctl("--config", "fleet.toml", "--certs", "certs/anna", "certs", "publish");
+  for (const [bearer, why] of [[revoked, "is revoked"], [short, "token has expired"]]) {
+    await until(why, async () => (await api("view", "fleet", bearer)).text.includes(why));
+  }
 });
 
 test("the leader that serves the page is killed, and the page is live within 3 s", async (t) => {

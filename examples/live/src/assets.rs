@@ -4,9 +4,9 @@ macro_rules! files {
     ($($file:literal),*) => { concat!($(include_str!(concat!("../web/", $file))),*) };
 }
 
-/// Colours, layout and parts of both pages.
+/// The CSS that the live page and the report share.
 pub const SHARED_STYLE: &str = files!("shared/page.css", "shared/parts.css");
-/// Elements, canvases, the floor, bids and themes. It goes before the script of a page.
+/// The JavaScript that the live page and the report share. Each page appends its own script, which calls these functions.
 pub const SHARED_SCRIPT: &str = files!(
     "shared/dom.js",
     "shared/canvas.js",

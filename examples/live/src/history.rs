@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 
 use crate::Names;
 
-/// Auctions that are kept. One takes about 1 KB, however large the fleet is.
+/// The history keeps this many auctions. One takes about 1 KB, however large the fleet is.
 const AUCTIONS: usize = 5_000;
-/// Bids that are kept of an auction, and robots for each reason to decline.
+/// An auction keeps this many bids, and names this many robots for each reason to decline.
 const ROBOTS: usize = 10;
-/// Auctions in the overview, and as many events.
+/// The overview lists this many auctions, and this many events.
 const LATEST: usize = 8;
 
 /// The latest auctions and events. Its memory is bounded.

@@ -3,12 +3,15 @@
 use std::future::ready;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
+use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use axum::{Extension, Router};
 use hyper::server::conn::http1;
+use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -16,10 +19,12 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep, timeout};
 
-/// Open connections at most. Further ones wait.
+/// The largest number of open connections. Further clients wait.
 const CONNECTIONS: usize = 256;
 /// How long a client may take for the handshake, and for the head of a request.
 const PATIENCE: Duration = Duration::from_secs(10);
+/// The server checks each connection at this interval, and closes it if no request has begun since the last check.
+const STALLED: Duration = Duration::from_secs(15);
 /// Time before the next try when the system refuses a connection, for example for lack of file descriptors.
 const RETRY: Duration = Duration::from_millis(100);
 
@@ -108,6 +113,7 @@ impl Server {
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let runtime = tokio::runtime::Builder::new_current_thread()
+            .thread_name("http-worker")
             .enable_all()
             .build()?;
         let listener = runtime.block_on(TcpListener::bind(address))?;
@@ -151,10 +157,14 @@ impl Drop for Server {
 async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static, router: Router) {
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(PATIENCE);
-    // Clients go away at any time, which is no error of the program.
-    let _ = http
-        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router))
-        .await;
+    let (router, is_used) = (TowerToHyperService::new(router), AtomicBool::new(false));
+    let service = service_fn(|request| {
+        is_used.store(true, Ordering::Relaxed);
+        router.call(request)
+    });
+    let mut connection = pin!(http.serve_connection(TokioIo::new(stream), service));
+    // A client that loses its network in the middle of a request would otherwise keep its connection for ever.
+    while timeout(STALLED, &mut connection).await.is_err() && is_used.swap(false, Ordering::Relaxed) {}
 }
 
 fn explain(address: SocketAddr, error: &io::Error) -> String {

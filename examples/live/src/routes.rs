@@ -18,13 +18,13 @@ use tokio::sync::Semaphore;
 use crate::http::ClientCertificate;
 use crate::{Backend, Credentials, Query, User, assets, origin};
 
-/// Bytes of a request at most.
+/// The largest body of a request, in bytes.
 const BODY: usize = 64 << 10;
 /// How long browsers share an answer. So more screens do not mean more work for the node.
 const FRESH: Duration = Duration::from_millis(300);
-/// Answers that are kept for this.
+/// The number of answers in the cache.
 const CACHED: usize = 32;
-/// Views that are made at a time, and as many orders. Further ones wait.
+/// The number of threads for views, and also for orders. Further requests wait.
 const WORKERS: usize = 8;
 const JSON: &str = "application/json";
 
@@ -190,13 +190,13 @@ impl App {
         if let (Query::Fleet, Some(fleet)) = (&query, answer.as_object_mut()) {
             fleet.insert("servers".into(), self.backend.servers().into());
         }
-        let answer = Bytes::from(answer.to_string());
+        let answer = Bytes::from(serde_json::to_vec(&answer).map_err(|error| error.to_string())?);
         self.cache().push_front((query, Instant::now(), answer.clone()));
         Ok(answer)
     }
 }
 
-/// Runs `work` off the server's thread. The work keeps its place in `room` even if the client goes away.
+/// Runs `work` off the server's thread. The work holds a permit of `room` until it ends, even if the client disconnects.
 async fn blocking(
     room: Arc<Semaphore>,
     work: impl FnOnce() -> Result<Bytes, String> + Send + 'static,

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::view::position;
 
-/// Named places that the page knows at most. An operator can still type the names of the others.
+/// The page gets at most this many named places. An operator can still type the names of the others.
 const PLACES: usize = 5_000;
 
 /// What does not change while a program runs.
@@ -74,7 +74,7 @@ impl Site {
         self.places = places.take(PLACES).map(place).collect();
     }
 
-    /// Adds the next level to the right. It begins at x = `from`, and its own coordinates are less by `shift`.
+    /// Adds the next level to the right. It begins at x = `from`, and x minus `shift` is the level's own x.
     pub fn add_level(&mut self, name: &str, from: f64, shift: f64) {
         self.levels
             .push(json!({ "name": name, "from": from, "shift": shift }));

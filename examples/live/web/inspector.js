@@ -1,9 +1,9 @@
-// All about the selected task or robot.
+// The details of the selected task or robot.
 
 let focusBefore = null;
 
 const loadDetail = loader(() => (state.selected ? { [state.selected.kind]: state.selected.name } : undefined), (detail) => {
-  // A long name is shown as its id.
+  // The fleet knows a long name only as a UUID, and the lists use that.
   if (detail) state.selected.name = detail.name;
   state.detail = detail;
   renderInspector();
@@ -47,7 +47,7 @@ function facts(rows) {
 }
 
 function taskDetails(task) {
-  const why = task.failure ?? task.waits;
+  const why = reasonText(task);
   const stop = ({ at, service, done }, i) => [`Stop ${i + 1}`, [placeText(at), service && span(service), done && "done"].filter(Boolean).join(" · ")];
   return [
     chips(phaseText(task), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
@@ -80,6 +80,7 @@ function robotDetails(detail) {
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
       "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.join(", "), Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),
+      Version: detail.software?.version, "Update waits": detail.software?.waits, "Update error": detail.software?.error,
     }),
     block("Schedule", schedulePart(detail.stops)),
     detail.health && block("Health", healthPart(detail.health)),
@@ -87,7 +88,7 @@ function robotDetails(detail) {
 }
 
 function schedulePart(stops) {
-  if (!stops) return note("The robot has not told its schedule.");
+  if (!stops) return note("The robot has not sent its schedule.");
   const line = ({ task, at, arrive, end }, i) => logLine(i, arrive, `${i + 1}. `, taskLink(task), el("small", {}, ` at ${placeText(at)}, until ${clock(end)}`));
   return stops.length ? el("ol", { class: "log" }, stops.map(line)) : note("Nothing is planned.");
 }

@@ -1,11 +1,11 @@
-// The address, the keyboard, and the start of everything.
+// Starts the page, and handles its URL and its keyboard shortcuts.
 
 function render() {
   if (!$("login").hidden) return;
   renderConnection();
   if (!state.fleet || !state.user) return;
   $("fleet").hidden = false;
-  for (const part of [renderHead, renderFigures, renderAlerts, renderResources, renderWitnesses, renderLogs, renderMap, renderTable, renderInspector]) part();
+  for (const part of [renderOverview, renderMap, renderTable, renderInspector]) part();
   if (connection.failures) return;
   loadTasks();
   loadDetail();

@@ -97,7 +97,7 @@ function drawRobots(context) {
   const isCrowded = state.robots.size > 120;
   const radius = Math.min(Math.round((isCrowded || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
   const stamp = stamper(context, radius);
-  const [labels, silent, others, showsNames] = [[], [], [], $("names").checked];
+  const [chosen, labels, silent, others, showsNames] = [[], [], [], [], $("names").checked];
   for (const robot of state.robots.values()) {
     const at = shownPlace(robot, now);
     if (at !== robot.at) changed();
@@ -108,11 +108,22 @@ function drawRobots(context) {
     else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
     const warning = robot.silence === null ? remarks(robot)[0] : activityText(robot);
     const label = (text) => [text, toX(at[0]) + radius + 7, toY(at[1])];
-    if (isChosen || showsNames) labels.push(label(warning ? `${robot.name} · ${warning}` : robot.name));
+    if (isChosen || showsNames) (isChosen ? chosen : labels).push(label(warning ? `${robot.name} · ${warning}` : robot.name));
     else if (warning) (robot.silence === null ? others : silent).push(label(warning));
   }
   // More would hide the map. Zooming in brings them back.
-  drawNames(context, [others.length <= 10 ? others : [], silent.length <= 30 ? silent : [], labels].flat());
+  drawNames(context, readable(context, [chosen, silent.length <= 30 ? silent : [], others.length <= 10 ? others : [], labels].flat(), radius));
+}
+
+// Moves a label to the left of its robot at the edge of the map, and drops a label that would overlap an earlier one.
+function readable(context, labels, radius) {
+  const kept = [];
+  for (const [text, right, y] of labels) {
+    const { width } = context.measureText(text);
+    const x = right + width > mapView.width ? right - width - 2 * (radius + 7) : right;
+    if (kept.every((other) => Math.abs(other.y - y) > 12 || x > other.x + other.width || other.x > x + width)) kept.push({ text, x, y, width });
+  }
+  return kept.map(({ text, x, y }) => [text, x, y]);
 }
 
 function renderMap() {

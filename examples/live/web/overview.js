@@ -1,9 +1,13 @@
-// The head of the page, the figures, the alerts, and the latest auctions and events.
+// The head of the page, the figures, and the panels beside the map.
 
 const LEVELS = {
   ERROR: { text: "Error", colour: "broken", rank: 0 }, STALE: { text: "No data", colour: "cut_off", rank: 1 },
   WARN: { text: "Warning", colour: "high", rank: 2 }, OK: { text: "OK", colour: "work", rank: 3 },
 };
+
+function renderOverview() {
+  for (const part of [renderHead, renderFigures, renderAlerts, renderRollout, renderResources, renderCells, renderWitnesses, renderLogs]) part();
+}
 
 function renderHead() {
   const { strategy, leader, now } = state.fleet;
@@ -33,19 +37,55 @@ function healthAlerts() {
     for (const { name, level, message } of checks) {
       const key = `${kind} ${name} ${level}`;
       const { names = [], total = 0, detail = message } = alerts.get(key) ?? {};
-      alerts.set(key, { level, kind, text: `Check “${name}”`, detail, names: [...names, node].slice(0, 5), total: total + 1 });
+      alerts.set(key, { level, kind, text: name === "report" ? "Health reports have stopped" : `Check “${name}”`, detail, names: [...names, node].slice(0, 5), total: total + 1 });
     }
   }
   return alerts.values();
 }
 
+// Only an operator can end these two states.
+function rolloutAlerts() {
+  const { rollout } = state.fleet;
+  const alert = (text, kind, all) => ({ level: "ERROR", text, kind, names: all.slice(0, 5), total: all.length });
+  return [
+    alert("An update has stopped", "node", rollout?.stage === "stopped" ? [rollout.version] : []),
+    alert("Stuck in an update", "robot", robotsInUpdate("stuck")),
+  ].filter(({ total }) => total > 0);
+}
+
 function renderAlerts() {
-  const alerts = [...state.fleet.alerts, ...healthAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
+  const alerts = [...state.fleet.alerts, ...healthAlerts(), ...rolloutAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
   const item = ({ level, text, kind, names: subjects, total, detail }) => el("li", { swatch: LEVELS[level].colour, "data-key": text },
     el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : null);
   update($("alerts"), alerts.map(item));
   update($("alerts-title"), alerts.length ? plural(alerts.length, "alert") : mark("work", "round", "No alerts"));
   document.title = `${alerts.length ? `(${alerts.length}) ` : ""}${data.fleet}`;
+}
+
+const robotsInUpdate = (step) => (state.fleet.rollout?.robots ?? []).filter(([, other]) => other === step).map(([name]) => name);
+
+function renderRollout() {
+  const { rollout } = state.fleet;
+  $("rollout-panel").hidden = !rollout;
+  if (!rollout) return;
+  const { version, stage, reason, group, groups, updated, total, robots } = rollout;
+  const some = (all) => names(all.slice(0, 5), all.length);
+  const steps = [...new Set(robots.map(([, step]) => step))].sort();
+  update($("rollout"), facts({
+    Version: version, State: `${capital(stage)}, group ${group} of ${groups}`, Reason: reason, Updated: `${updated} of ${plural(total, "robot")}`,
+    ...Object.fromEntries(steps.map((step) => [capital(step), some(robotsInUpdate(step))])),
+  }));
+}
+
+function renderCells() {
+  const { cells = [], level = "OK" } = state.fleet;
+  const row = ({ name, level, ok, total }) => [
+    el("dt", {}, mark(LEVELS[level].colour, "round", `Cell ${name}`)),
+    el("dd", {}, LEVELS[level].text, " ", el("small", {}, `(${ok} of ${plural(total, "program")} OK)`)),
+  ];
+  $("cells-panel").hidden = cells.length === 0;
+  update($("cells-title"), `Health: ${LEVELS[level].text}`);
+  update($("cells"), cells.map(row));
 }
 
 function renderWitnesses() {

@@ -1,4 +1,4 @@
-// What the server has said, what is selected, and how to say both in words.
+// The state of the page: the server's last answers and the selection. Also the functions that format this state.
 
 const data = {}; // the site: it changes only with the server
 const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, selected: null, detail: undefined };
@@ -9,11 +9,26 @@ const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);
 const isSelected = (kind, name) => state.selected?.kind === kind && state.selected.name === name;
 const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
 
+// The resource that each robot waits for. A robot may be in several queues, for example at all chargers.
+function awaitedResources(resources) {
+  const awaited = new Map();
+  for (const resource of resources) {
+    for (const { robot } of resource.waiting) {
+      const kind = awaited.get(robot)?.kind === resource.kind ? resource.kind : "resource";
+      awaited.set(robot, awaited.has(robot) ? { name: `a free ${kind}`, kind, holders: [] } : resource);
+    }
+  }
+  return awaited;
+}
+
 function takeFleet(fleet) {
   const health = new Map(fleet.health?.map((node) => [node.node, node.level]));
+  const updates = new Map(fleet.rollout?.robots);
+  const queues = awaitedResources(fleet.resources ?? []);
   const robot = ([name, at, activity, silence, battery, tasks, drain, halt]) => {
     const symbol = silence === null ? ACTIVITIES[activity] : "cut_off";
-    return [name, { name, at, symbol, silence, battery, tasks, drain, halt, health: health.get(name), glide: glideTo(state.robots.get(name), at) }];
+    const hindrances = { drain, halt, health: health.get(name), update: updates.get(name), waitsFor: queues.get(name) };
+    return [name, { name, at, symbol, silence, battery, tasks, ...hindrances, glide: glideTo(state.robots.get(name), at) }];
   };
   // Silent robots come last, so that no other robot covers them on the map.
   state.robots = new Map(fleet.robots.map(robot).sort(([, a], [, b]) => (a.silence !== null) - (b.silence !== null)));
@@ -35,7 +50,18 @@ const percent = (share) => (share === null ? null : `${Math.round(share * 100)} 
 // What keeps a robot from normal service.
 function remarks(robot) {
   const drain = robot.drain && (robot.tasks ? "Draining" : "Out of service");
-  return [robot.halt !== "free" && capital(robot.halt), drain, robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`].filter(Boolean);
+  return [
+    robot.halt !== "free" && capital(robot.halt), drain, robot.update && `Update: ${robot.update}`,
+    robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`, robot.waitsFor && `Waits for ${robot.waitsFor.name}`,
+  ].filter(Boolean);
+}
+
+// Why a task has failed or waits, or null. The server's reason does not cover the queues of resources.
+function reasonText(task) {
+  const resource = !hasEnded(task) && state.robots.get(task.robot)?.waitsFor;
+  if (!resource) return task.failure ?? task.waits;
+  const holders = resource.holders.map(({ robot }) => robot).join(", ");
+  return `${task.waits ? `${task.waits}; the` : "its"} robot waits for ${resource.name}${holders && `, held by ${holders}`}`;
 }
 
 function roughly(seconds) {

@@ -12,7 +12,7 @@ const COLUMNS = {
     ["Priority", priorityMark],
     ["Due", dueCell],
     ["Robot", ({ robot }) => robot && robotLink(robot)],
-    ["Why", (task) => capital(task.failure ?? task.waits ?? (task.auction ? awardText(task.auction) : "")), true],
+    ["Why", (task) => capital(reasonText(task) ?? (task.auction ? awardText(task.auction) : "")), true],
   ],
   robot: [
     ["Robot", ({ name }) => robotLink(name), true],

@@ -1,5 +1,5 @@
 // Brings a part of the page up to date in place, so that focus, selected text and a click under way survive.
-// A child with `data-key` follows its key. One that also has `data-fixed` is left as the reader has unfolded it.
+// A child with `data-key` is matched by that key. One that also has `data-fixed` is never changed, so its open parts stay open.
 
 function update(parent, ...children) {
   const focused = document.activeElement;

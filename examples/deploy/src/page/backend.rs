@@ -1,4 +1,4 @@
-//! An orchestrator as the server of the page sees it.
+//! The page's [`Backend`] in an orchestrator.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;

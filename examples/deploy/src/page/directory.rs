@@ -69,8 +69,8 @@ impl Directory {
         }
     }
 
-    /// An orchestrator knows its own URL best. Those of third ones count too: after a restart, this one must still
-    /// serve pages that came from an orchestrator which is down.
+    /// Takes the URL of `from`, and any URLs that are still unknown here. After a restart, that is the only way to learn
+    /// the URL of an orchestrator that is down, whose open pages must still be admitted.
     fn learn(&self, from: NodeId, told: &Urls) {
         let urls = &mut self.state().urls;
         for node in &self.others {

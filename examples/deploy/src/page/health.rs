@@ -1,12 +1,13 @@
 //! Health, as the page shows it.
 
-use fleet_core::health::{Level, Status};
+use fleet_core::health::{Level, Status, Summary};
 use serde_json::{Value, json};
 
 use crate::health::{Board, Report};
 
-/// Only the programs and checks that are not well, so that the view of a healthy fleet stays small.
-pub(super) fn problems(board: &Board) -> Value {
+/// Adds the level of the fleet and of each cell to `view`. Programs and checks that are OK are only counted, so that the
+/// view of a healthy fleet stays small.
+pub(super) fn add_to_fleet(board: &Board, view: &mut Value) {
     let program = |name: &str, report: &Report| {
         let checks: Value = report
             .checks
@@ -16,18 +17,23 @@ pub(super) fn problems(board: &Board) -> Value {
             .collect();
         json!({ "node": name, "level": report.level(), "checks": checks })
     };
-    let nodes = board.snapshot().nodes;
-    let unwell = nodes.iter().filter(|(_, report)| report.level() != Level::Ok);
-    unwell.map(|(name, report)| program(name, report)).collect()
+    let board = board.snapshot();
+    let unwell = board
+        .nodes
+        .iter()
+        .filter(|(_, report)| report.level() != Level::Ok);
+    let cell = |(name, cell): (&String, &Summary)| {
+        let total: usize = Level::ALL.into_iter().map(|level| cell.count(level)).sum();
+        json!({ "name": name, "level": cell.level(), "ok": cell.count(Level::Ok), "total": total })
+    };
+    view["health"] = unwell.map(|(name, report)| program(name, report)).collect();
+    view["cells"] = board.cells.iter().map(cell).collect();
+    view["level"] = board.fleet.level().name().into();
 }
 
-/// All checks of one robot, and what follows from them.
+/// All checks of one robot, and the restriction that they cause.
 pub(super) fn of_robot(board: &Board, robot: &Value) -> Option<Value> {
-    let (_, report) = board
-        .snapshot()
-        .nodes
-        .into_iter()
-        .find(|(name, _)| robot["name"] == *name)?;
+    let report = board.report(robot["name"].as_str()?)?;
     let checks: Value = report.checks.iter().map(check).collect();
     Some(json!({ "cell": report.cell, "restriction": report.restriction, "checks": checks }))
 }

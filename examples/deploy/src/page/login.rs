@@ -9,22 +9,43 @@ use fleet_live::{Credentials, User};
 use fleet_zenoh::audit::{Audit, AuditRecord};
 use fleet_zenoh::certs::Role;
 use fleet_zenoh::{Blocklist, Tls};
+use ring::digest::{SHA256, digest};
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
 use rustls::{RootCertStore, ServerConfig};
 
+use super::certificate::Certificate;
 use super::token::{self, read_pem};
 use crate::node;
 
 /// The audit gets the same refusal once in this time, so that a stranger cannot fill it.
 const REPEAT: Duration = Duration::from_secs(60);
 
+/// The server remembers this many verified tokens and certificates.
+const REMEMBERED: usize = 256;
+
+/// The SHA-256 of a token or a certificate.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Fingerprint {
+    Token(Vec<u8>),
+    Certificate(Vec<u8>),
+}
+
+/// What the signatures of a token or a certificate prove.
+#[derive(Clone)]
+struct Proof {
+    common_name: String,
+    /// Seconds since 1970.
+    expires: i64,
+}
+
 pub(super) struct Login {
     tls: Tls,
     revoked: Blocklist,
     verifier: Arc<dyn ClientCertVerifier>,
+    proofs: Mutex<BTreeMap<Fingerprint, Proof>>,
     audit: Audit,
     /// When each refusal was last written. Callers cannot choose these texts, so there are few.
     written: Mutex<BTreeMap<[String; 3], Instant>>,
@@ -40,6 +61,7 @@ impl Login {
             revoked,
             // A browser without a certificate shows a token after the handshake.
             verifier: verifier.allow_unauthenticated().build().map_err(unfit)?,
+            proofs: Mutex::default(),
             audit,
             written: Mutex::default(),
         })
@@ -47,20 +69,27 @@ impl Login {
 
     /// TLS 1.3 with the certificate of the orchestrator.
     pub(super) fn https(&self) -> Result<ServerConfig, String> {
-        ServerConfig::builder_with_provider(default_provider().into())
+        let certificate = Arc::new(Certificate::open(&self.tls).map_err(unfit)?);
+        Ok(ServerConfig::builder_with_provider(default_provider().into())
             .with_protocol_versions(&[&rustls::version::TLS13])
             .map_err(unfit)?
             .with_client_cert_verifier(self.verifier.clone())
-            .with_single_cert(vec![read_pem(&self.tls.certificate)?], read_pem(&self.tls.key)?)
-            .map_err(unfit)
+            .with_cert_resolver(certificate))
     }
 
     pub(super) fn admit(&self, credentials: Credentials<'_>) -> Result<User, String> {
-        let user = match (credentials.token, credentials.certificate) {
-            (Some(token), _) => token::signer(token, node::utc()).and_then(|signer| self.holder(&signer)),
-            (None, Some(certificate)) => self.holder(certificate),
+        let hash = |bytes| digest(&SHA256, bytes).as_ref().to_vec();
+        let proof = match (credentials.token, credentials.certificate) {
+            (Some(token), _) => self.remembered(Fingerprint::Token(hash(token.as_bytes())), || {
+                let (certificate, expires) = token::signer(token, node::utc())?;
+                self.verify(&certificate, expires)
+            }),
+            (None, Some(certificate)) => self.remembered(Fingerprint::Certificate(hash(certificate)), || {
+                self.verify(certificate, i64::MAX)
+            }),
             (None, None) => return Err("this fleet needs a token: make one with fleetctl token".into()),
         };
+        let user = proof.and_then(|proof| self.user(&proof.common_name));
         Ok(user.inspect_err(|why| self.refused("unknown", "page", why))?)
     }
 
@@ -69,11 +98,50 @@ impl Login {
         self.refused(&who, verb, "an observer may give no orders");
     }
 
-    fn holder(&self, certificate: &[u8]) -> Result<User, &'static str> {
-        self.verifier
-            .verify_client_cert(&certificate.into(), &[], UnixTime::now())
-            .map_err(|_| "the certificate has expired, or is not of this fleet")?;
-        let holder = common_name(certificate).and_then(|name| self.tls.access.holder(&name));
+    /// A page sends four requests a second, and checking signatures would be a large part of their cost.
+    fn remembered(
+        &self,
+        key: Fingerprint,
+        verify: impl FnOnce() -> Result<Proof, &'static str>,
+    ) -> Result<Proof, &'static str> {
+        let mut proofs = self.proofs.lock().unwrap_or_else(PoisonError::into_inner);
+        let now = node::utc().as_micros() / 1_000_000;
+        let proof = proofs
+            .remove(&key)
+            .filter(|proof| now < proof.expires)
+            .map_or_else(verify, Ok)?;
+        if proofs.len() >= REMEMBERED {
+            proofs.clear();
+        }
+        proofs.insert(key, proof.clone());
+        Ok(proof)
+    }
+
+    /// The proof ends at `expires`, or with the certificate if that is earlier.
+    fn verify(&self, certificate: &[u8], expires: i64) -> Result<Proof, &'static str> {
+        let read = || {
+            self.verifier
+                .verify_client_cert(&certificate.into(), &[], UnixTime::now())
+                .ok()?;
+            let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+            let common_name = parsed
+                .subject()
+                .iter_common_name()
+                .next()?
+                .as_str()
+                .ok()?
+                .to_owned();
+            Some(Proof {
+                common_name,
+                expires: expires.min(parsed.validity().not_after.timestamp()),
+            })
+        };
+        read().ok_or("the certificate has expired, or is not of this fleet")
+    }
+
+    /// Runs for each request, so that a revocation takes effect at once.
+    fn user(&self, common_name: &str) -> Result<User, &'static str> {
+        let holder = self.tls.access.holder(common_name);
         let holder = holder.filter(|holder| !self.revoked.blocks(holder.id()));
         let holder =
             holder.ok_or("the certificate is revoked, or newer than this orchestrator's access.json")?;
@@ -105,12 +173,6 @@ pub(super) fn names_host(tls: &Tls, url: &str) -> bool {
         rustls::client::verify_server_name(&(&certificate).try_into().ok()?, &host).ok()
     };
     verify().is_some()
-}
-
-fn common_name(certificate: &[u8]) -> Option<String> {
-    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
-    let name = parsed.subject().iter_common_name().next()?;
-    name.as_str().ok().map(String::from)
 }
 
 fn unfit(error: impl std::fmt::Display) -> String {

@@ -11,6 +11,7 @@
 //! | `schedule/<robot>/*` | the schedule of a robot |
 
 mod backend;
+mod certificate;
 mod directory;
 mod health;
 mod login;
@@ -51,7 +52,7 @@ pub struct PageArgs {
     pub http_url: Option<String>,
 }
 
-/// An orchestrator's part in the page. It ends when this is dropped.
+/// Serves the page and answers the other orchestrators, until it is dropped.
 pub(crate) struct Page {
     server: Option<(Server, Arc<Directory>, Responder)>,
     _views: Responder,
@@ -95,7 +96,7 @@ impl Page {
         })
     }
 
-    /// Does what is due. Never blocks.
+    /// Keeps the URLs of the other orchestrators up to date. Never blocks.
     pub(crate) fn keep(&self) {
         if let Some((_, directory, _)) = &self.server {
             directory.refresh();

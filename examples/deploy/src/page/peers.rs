@@ -15,13 +15,13 @@ use zenoh::{Session, Wait};
 
 /// How long another program may take. After that the page does without its answer.
 const PATIENCE: Duration = Duration::from_millis(500);
-/// Queries that wait for an answer. Further ones get none.
+/// At most this many queries wait for an answer. Further queries are dropped.
 const WAITING: usize = 32;
 
 /// Answers queries until it is dropped.
 pub(super) type Responder = Queryable<()>;
 
-/// The way to the other programs.
+/// Sends queries to the other programs, and answers theirs.
 #[derive(Clone)]
 pub(crate) struct Peers {
     pub(super) session: Session,

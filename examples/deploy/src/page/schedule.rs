@@ -1,4 +1,4 @@
-//! A robot tells its schedule, which heartbeats do not have, while somebody has selected the robot.
+//! The schedule of a robot. Heartbeats do not carry it, so the orchestrator asks the robot that a user has selected.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::peers::{Peers, Responder};
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(1);
 
-/// The robot's end.
+/// Runs on a robot, and answers queries for its schedule.
 pub(crate) struct ScheduleServer {
     _responder: Responder,
 }

@@ -40,10 +40,10 @@ pub(crate) fn issue(tls: &Tls, valid: Duration) -> Result<(String, UtcTime), Str
     ))
 }
 
-/// Returns the certificate whose key has signed `token`. The caller must check that certificate.
-pub(super) fn signer(token: &str, now: UtcTime) -> Result<Vec<u8>, &'static str> {
+/// Returns the certificate whose key has signed `token`, and the token's expiry. The caller must check that certificate.
+pub(super) fn signer(token: &str, now: UtcTime) -> Result<(Vec<u8>, i64), &'static str> {
     match verify(token) {
-        Some((certificate, expires)) if now.as_micros() / 1_000_000 < expires => Ok(certificate),
+        Some((certificate, expires)) if now.as_micros() / 1_000_000 < expires => Ok((certificate, expires)),
         Some(_) => Err("the token has expired: make a new one"),
         None => Err("the token is damaged: copy all of it"),
     }

@@ -27,12 +27,16 @@ impl SharedHistory {
         self.lock().note(node::utc(), event);
     }
 
+    fn view(&self, turn: &Turn<'_>, query: &Query) -> Value {
+        View::new(turn.node, turn.now, node::utc(), &self.lock(), &SiteNames).answer(query)
+    }
+
     fn lock(&self) -> MutexGuard<'_, History> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// All that views are made from.
+/// The sources of the views.
 #[derive(Clone)]
 pub(crate) struct Views {
     pub(crate) id: NodeId,
@@ -55,15 +59,21 @@ impl Views {
 
     /// The leader's view, or this orchestrator's if the leader has none.
     pub(super) fn best(&self, query: &Query) -> Result<Value, String> {
-        let (leader, heard) = self.ask(|turn| {
+        let (history, asked, id) = (self.history.clone(), query.clone(), self.id);
+        // A leader makes its view in the same call, as each call wakes the node's thread.
+        let (leader, heard, own) = self.ask(move |turn| {
             let mut heard = turn.node.config().witnesses.clone();
             heard.retain(|node| turn.node.silent_witnesses().all(|silent| silent != *node));
-            (turn.node.leader(), heard)
+            let leader = turn.node.leader();
+            let own = leader
+                .is_none_or(|leader| leader == id)
+                .then(|| history.view(turn, &asked));
+            (leader, heard, own)
         })?;
-        let of_leader = leader
-            .filter(|leader| *leader != self.id)
-            .and_then(|leader| self.of(leader, query));
-        let mut view = of_leader.map_or_else(|| self.own(query), Ok)?;
+        let best = own
+            .map(|view| self.with_health(query, view))
+            .or_else(|| self.of(leader?, query));
+        let mut view = best.map_or_else(|| self.own(query), Ok)?;
         match query {
             Query::Task(_) if view["auction"].is_null() && view["robot"].is_string() => {
                 // An earlier leader may have held the auction.
@@ -92,12 +102,15 @@ impl Views {
 
     fn own(&self, query: &Query) -> Result<Value, String> {
         let (history, asked) = (self.history.clone(), query.clone());
-        let mut view = self.ask(move |turn| {
-            View::new(turn.node, turn.now, node::utc(), &history.lock(), &SiteNames).answer(&asked)
-        })?;
+        let view = self.ask(move |turn| history.view(turn, &asked))?;
+        Ok(self.with_health(query, view))
+    }
+
+    /// Adds the health reports and the quality of links, which the node does not know.
+    fn with_health(&self, query: &Query, mut view: Value) -> Value {
         match query {
             Query::Fleet => {
-                view["health"] = health::problems(&self.board);
+                health::add_to_fleet(&self.board, &mut view);
                 self.add_links(view["witnesses"].as_array_mut().into_iter().flatten());
             }
             Query::Robot(_) if view.is_object() => {
@@ -106,7 +119,7 @@ impl Views {
             }
             _ => {}
         }
-        Ok(view)
+        view
     }
 
     fn add_links<'a>(&self, nodes: impl IntoIterator<Item = &'a mut Value>) {

@@ -25,7 +25,7 @@ pub(crate) use robot::RobotSpans;
 use crate::settings::Settings;
 use crate::{Wrong, names};
 
-/// Spans that wait for the collector at most. Further spans are dropped.
+/// At most this many spans wait for the collector. Further spans are dropped.
 const QUEUE: usize = 16_384;
 /// How long a program that stops tries to send its last spans.
 const LAST: Duration = Duration::from_secs(3);

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::View;
 
-/// Robots or tasks that an alert names. It counts all of them.
+/// An alert names this many robots or tasks, and counts the others.
 const NAMED: usize = 5;
 
 impl View<'_> {

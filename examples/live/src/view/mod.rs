@@ -3,6 +3,7 @@
 mod alerts;
 pub(crate) mod resources;
 mod robots;
+mod rollout;
 mod tasks;
 
 use std::collections::BTreeMap;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::{History, Names, Query};
 
-/// A look at a witness. An answer takes one pass over the tasks and robots, and changes nothing.
+/// Answers the page's queries from one witness. An answer takes one pass over the tasks and robots, and changes nothing.
 pub struct View<'a> {
     node: &'a Node,
     now: Time,
@@ -64,6 +65,7 @@ impl<'a> View<'a> {
         fleet["resources"] =
             resources::resources_json(self.node, self.now, |node| self.names.robot(node.robot()));
         fleet["alerts"] = self.alerts(&active);
+        fleet["rollout"] = self.rollout().into();
         fleet["robots"] = self.robots(&active);
         fleet["next_stops"] = self.next_stops(active);
         fleet["auctions"] = self.history.latest_auctions(self.names);

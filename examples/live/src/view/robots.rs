@@ -1,4 +1,4 @@
-//! The robots.
+//! The rows of all robots, and the details of one.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ impl View<'_> {
         self.node.members().map(row).collect()
     }
 
-    /// What the row of a robot leaves out.
+    /// The details of a selected robot, in addition to its row.
     pub(super) fn robot(&self, name: &str) -> Option<Value> {
         let id = self.names.robot_id(name)?;
         let member = self.member(id)?;
@@ -46,7 +46,7 @@ impl View<'_> {
             "name": self.names.robot(id), "at": position(robot.pose().place), "speed": robot.speed(),
             "abilities": abilities.map(|ability| ability.as_str()).collect::<Value>(),
             "tasks": owned.map(|record| self.names.task(record.task.id())).collect::<Value>(),
-            "silence": self.silence(member),
+            "silence": self.silence(member), "software": self.software(id),
         }))
     }
 

@@ -1,4 +1,4 @@
-//! The tasks.
+//! The tasks on the map and in the list, and the details of one.
 
 use std::cmp::Reverse;
 
@@ -13,7 +13,7 @@ use crate::history::Auction;
 
 /// Tasks in one page of the list.
 const PAGE: usize = 25;
-/// Tasks on the map at most. The page counts the others.
+/// The map draws at most this many tasks. The page counts the others.
 const DRAWN: usize = 1_000;
 
 impl View<'_> {
@@ -69,13 +69,17 @@ impl View<'_> {
             Phase::Failed(why) => Some(why),
             _ => None,
         };
-        json!({
+        let mut row = json!({
             "name": self.names.task(task.id()), "phase": state.phase.name(), "priority": task.priority(),
             "paused": record.order.paused, "robot": state.robot.map(|robot| self.names.robot(robot)),
             "submitted": record.submitted.as_secs_f64(), "due": task.due().map(UtcTime::as_secs_f64),
             "waits": waits.map(|why| self.describe(&why)), "failure": failure,
-            "auction": self.auction(record).map(|auction| auction.brief(self.names)),
-        })
+        });
+        row["auction"] = self
+            .auction(record)
+            .map(|auction| auction.brief(self.names))
+            .into();
+        row
     }
 
     pub(super) fn task(&self, name: &str) -> Option<Value> {

@@ -1,4 +1,4 @@
-// Elements, numbers in words, and when to paint.
+// Creates elements, formats numbers, and schedules painting.
 
 const root = document.documentElement;
 root.dataset.script = "1";
