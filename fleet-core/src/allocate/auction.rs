@@ -104,10 +104,6 @@ impl Auction {
         }
     }
 
-    pub(super) const fn rule(&self) -> Rule {
-        self.rule
-    }
-
     /// Adds a lot and returns its number. Numbers of awarded and withdrawn lots are used again.
     pub fn open(&mut self, urgency: Urgency) -> usize {
         let head = Head {
@@ -200,6 +196,11 @@ impl Auction {
         reason = "bids come between two awards: this is no iterator"
     )]
     pub fn next(&mut self) -> Option<Award> {
+        self.next_with_place().map(|(_, award)| award)
+    }
+
+    /// Returns the next award, and the place that its lot had among the [open lots](Self::open_lots).
+    pub(super) fn next_with_place(&mut self) -> Option<(usize, Award)> {
         let mut first: Option<(usize, u32, &Head)> = None;
         for (place, lot) in self.open.iter().copied().enumerate() {
             let head = &self.heads[lot as usize];
@@ -217,12 +218,15 @@ impl Auction {
         self.set_stale(robot);
         self.retire(lot);
         let second = second.and_then(|(second, _)| Cost::new(second.0));
-        Some(Award {
-            lot,
-            robot: robot as usize,
-            cost: Cost::new(cost.0)?,
-            second,
-        })
+        Some((
+            place,
+            Award {
+                lot,
+                robot: robot as usize,
+                cost: Cost::new(cost.0)?,
+                second,
+            },
+        ))
     }
 
     #[inline(always)]

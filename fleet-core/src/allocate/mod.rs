@@ -10,6 +10,7 @@ mod improve;
 mod problem;
 mod replan;
 mod request;
+mod sale;
 pub mod search;
 mod sequential;
 mod ways;

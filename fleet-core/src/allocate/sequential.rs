@@ -3,10 +3,11 @@ use alloc::vec::Vec;
 
 use super::auction::{Auction, Rule};
 use super::problem::{Plan, Problem, Unserved};
-use super::ways::{self, Bid, Change, cheapest};
+use super::sale::{Bidders, Effects, Lot, sell};
+use super::ways::{Bid, ByWays, Routes, cheapest};
 use crate::bid::Decline;
 use crate::objective::Cost;
-use crate::schedule::{Errand, Gap, Job, Schedule};
+use crate::schedule::{Errand, Job, Schedule};
 use crate::travel::Travel;
 
 /// Plans by a sequential single-item auction (Lagoudakis et al. 2005, "Auction-based multi-robot routing").
@@ -79,94 +80,76 @@ fn auction_off<T: Travel + ?Sized>(
     rule: Rule,
     travel: &mut T,
 ) -> Vec<usize> {
-    let mut auction = Auction::new(rule);
-    for task in tier {
-        auction.open(problem.standings()[*task].urgency);
+    let mut routes = Routes::new(problem, jobs, schedules, travel);
+    if let Some(mut bidders) = ByWays::new(tier, rule, &mut routes) {
+        return sell(rule, tier.to_vec(), &mut bidders);
     }
-    if let Some(lots) = ways::lots(tier, jobs, problem, schedules) {
-        ways::auction_off(lots, &mut auction, jobs, problem, schedules, travel);
-    } else {
-        let errand = |task: &usize| {
-            jobs[*task]
-                .as_ref()
-                .and_then(|job| Errand::of(job, problem.objective()))
-        };
-        let mut sale = Sale {
-            jobs,
-            problem,
-            tier,
-            errands: tier.iter().map(errand).collect(),
-            asked: vec![Vec::new(); schedules.len()],
-            gaps: schedules
-                .iter()
-                .map(|schedule| schedule.gaps().collect())
-                .collect(),
-        };
-        for (robot, schedule) in schedules.iter().enumerate() {
-            sale.bid(robot, schedule, None, &mut auction, travel);
-        }
-        while let Some(award) = auction.next() {
-            let schedule = &mut schedules[award.robot];
-            let mut change = None;
-            if let Some(job) = &jobs[tier[award.lot]]
-                && let Ok(insertion) = schedule.best_insertion(job, travel)
-            {
-                let gaps = &mut sale.gaps[award.robot];
-                change = Change::make(award.robot, schedule, job, &insertion, gaps);
-            }
-            sale.bid(award.robot, schedule, change.as_ref(), &mut auction, travel);
-        }
-    }
-    auction.open_lots().map(|lot| tier[lot]).collect()
+    let errand = |task: &usize| Errand::of(jobs[*task].as_ref()?, problem.objective());
+    let (errands, asked) = (
+        tier.iter().map(errand).collect(),
+        vec![Vec::new(); routes.schedules.len()],
+    );
+    sell(
+        rule,
+        tier.to_vec(),
+        &mut BySchedules {
+            routes,
+            errands,
+            asked,
+        },
+    )
 }
 
-/// An auction where not only ways count for all robots and lots.
-struct Sale<'a> {
-    jobs: &'a [Option<Job>],
-    problem: &'a Problem,
-    tier: &'a [usize],
+/// The bidders where not only ways count for all robots and lots.
+struct BySchedules<'a, T: ?Sized> {
+    routes: Routes<'a, T>,
     errands: Vec<Option<Errand>>,
     /// What each robot asked last for each lot where only ways counted.
     asked: Vec<Vec<Bid>>,
-    /// Those of each robot.
-    gaps: Vec<Vec<Gap>>,
 }
 
-impl Sale<'_> {
-    /// `robot` bids for all that is still open: for the first time, or after a change.
-    fn bid<T: Travel + ?Sized>(
-        &mut self,
-        robot: usize,
-        schedule: &Schedule,
-        change: Option<&Change>,
-        auction: &mut Auction,
-        travel: &mut T,
-    ) {
-        let (asked, gaps) = (&mut self.asked[robot], &self.gaps[robot]);
-        for lot in auction.open_lots().collect::<Vec<_>>() {
-            let task = self.tier[lot];
-            if self.problem.unable(robot, task).is_some() {
-                continue;
-            }
-            let errand = self.errands[lot].as_ref();
+impl<T: Travel + ?Sized> Bidders for BySchedules<'_, T> {
+    fn bid(&mut self, new: &[Lot], auction: &mut Auction) {
+        (0..self.asked.len()).for_each(|robot| self.bid_again(robot, new, auction));
+    }
+
+    fn bid_again(&mut self, robot: usize, open: &[Lot], auction: &mut Auction) {
+        let Routes {
+            problem,
+            jobs,
+            schedules,
+            gaps,
+            change,
+            travel,
+        } = &mut self.routes;
+        let (schedule, gaps, asked) = (&schedules[robot], &gaps[robot], &mut self.asked[robot]);
+        for &Lot { number, task } in open
+            .iter()
+            .filter(|lot| problem.unable(robot, lot.task).is_none())
+        {
+            let errand = self.errands[number].as_ref();
             let Some(errand) = errand.filter(|errand| schedule.takes_by_ways(errand)) else {
-                let job = self.jobs[task].as_ref();
-                let insertion = job.and_then(|job| schedule.best_insertion(job, travel).ok());
+                let insertion = jobs[task]
+                    .as_ref()
+                    .and_then(|job| schedule.best_insertion(job, *travel).ok());
                 let cost = insertion.and_then(|insertion| Cost::new(insertion.terms.total()));
-                auction.bid(lot, robot, cost);
+                auction.bid(number, robot, cost);
                 continue;
             };
-            asked.resize(self.tier.len(), Bid::NONE);
-            let before = asked[lot];
-            asked[lot] = match change {
-                Some(change) => change.rebid(before, gaps, errand, travel),
-                None => cheapest(robot as u32, gaps, errand, f64::INFINITY, travel),
+            asked.resize(self.errands.len(), Bid::NONE);
+            let before = asked[number];
+            asked[number] = match change {
+                Some(change) => change.rebid(before, gaps, errand, *travel),
+                None => cheapest(robot as u32, gaps, errand, f64::INFINITY, *travel),
             };
-            if asked[lot].cost != before.cost {
-                auction.bid(lot, robot, Cost::new(asked[lot].cost));
+            if asked[number].cost != before.cost {
+                auction.bid(number, robot, Cost::new(asked[number].cost));
             }
         }
-        auction.renewed(robot);
+    }
+
+    fn take(&mut self, robot: usize, lot: Lot) -> Effects {
+        self.routes.take(robot, lot.task)
     }
 }
 

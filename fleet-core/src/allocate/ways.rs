@@ -10,6 +10,7 @@ use ordered_float::OrderedFloat;
 
 use super::auction::{Auction, Offer, Rule};
 use super::problem::Problem;
+use super::sale::{Bidders, Effects, Lot};
 use crate::schedule::{Errand, Gap, Insertion, Job, Schedule};
 use crate::travel::Travel;
 
@@ -144,7 +145,7 @@ impl Change {
 }
 
 /// A lot and its lowest bids.
-pub(super) struct Lot {
+struct Lowest {
     task: usize,
     for_all: bool,
     /// Whether `second` is a bid, not only a bound.
@@ -157,18 +158,18 @@ pub(super) struct Lot {
 }
 
 /// The tasks of `tier` as lots, if only ways count for all of them in all schedules.
-pub(super) fn lots(
+fn lots(
     tier: &[usize],
     jobs: &[Option<Job>],
     problem: &Problem,
     schedules: &[Schedule],
-) -> Option<Vec<Lot>> {
+) -> Option<Vec<Lowest>> {
     let lot = |&task: &usize| {
         let errand = match &jobs[task] {
             Some(job) => Some(Errand::of(job, problem.objective())?),
             None => None,
         };
-        Some(Lot {
+        Some(Lowest {
             task,
             for_all: problem.tasks()[task].needs().is_empty(),
             known: true,
@@ -177,54 +178,98 @@ pub(super) fn lots(
             errand,
         })
     };
-    let lots: Vec<Lot> = tier.iter().map(lot).collect::<Option<_>>()?;
+    let lots: Vec<Lowest> = tier.iter().map(lot).collect::<Option<_>>()?;
     // They are equally urgent: what goes for one goes for all.
     let one = lots.iter().find_map(|lot| lot.errand);
     one.is_none_or(|errand| schedules.iter().all(|schedule| schedule.takes_by_ways(&errand)))
         .then_some(lots)
 }
 
-/// Awards all that somebody bids for. The lots are numbered as in `auction`, which does not know of any bid yet.
-pub(super) fn auction_off<T: Travel + ?Sized>(
-    mut lots: Vec<Lot>,
-    auction: &mut Auction,
-    jobs: &[Option<Job>],
-    problem: &Problem,
-    schedules: &mut [Schedule],
-    travel: &mut T,
-) {
-    let mut bidders = Bidders {
-        problem,
-        gaps: schedules
+/// The schedules of a problem during an auction.
+pub(super) struct Routes<'a, T: ?Sized> {
+    pub(super) problem: &'a Problem,
+    pub(super) jobs: &'a [Option<Job>],
+    pub(super) schedules: &'a mut [Schedule],
+    /// The gaps of each schedule.
+    pub(super) gaps: Vec<Vec<Gap>>,
+    /// What the last award did to the gaps of its winner.
+    pub(super) change: Option<Change>,
+    pub(super) travel: &'a mut T,
+}
+
+impl<'a, T: Travel + ?Sized> Routes<'a, T> {
+    pub(super) fn new(
+        problem: &'a Problem,
+        jobs: &'a [Option<Job>],
+        schedules: &'a mut [Schedule],
+        travel: &'a mut T,
+    ) -> Self {
+        let gaps = schedules
             .iter()
             .map(|schedule| schedule.gaps().collect())
-            .collect(),
-        seconds: auction.rule() == Rule::Regret,
-    };
-    for (number, lot) in lots.iter_mut().enumerate() {
-        bidders.find_best(lot, f64::NEG_INFINITY, travel);
-        lot.tell(number, auction);
-    }
-    let mut open = Vec::new();
-    while let Some(award) = auction.next() {
-        let (schedule, gaps) = (&mut schedules[award.robot], &mut bidders.gaps[award.robot]);
-        if let Some(job) = &jobs[lots[award.lot].task]
-            && let Ok(insertion) = schedule.best_insertion(job, travel)
-            && let Some(change) = Change::make(award.robot, schedule, job, &insertion, gaps)
-        {
-            open.clear();
-            open.extend(auction.open_lots());
-            for &number in &open {
-                if bidders.follow(&mut lots[number], &change, travel) {
-                    lots[number].tell(number, auction);
-                }
-            }
+            .collect();
+        Routes {
+            problem,
+            jobs,
+            schedules,
+            gaps,
+            change: None,
+            travel,
         }
-        auction.renewed(award.robot);
+    }
+
+    pub(super) fn take(&mut self, robot: usize, task: usize) -> Effects {
+        let schedule = &mut self.schedules[robot];
+        self.change = self.jobs[task].as_ref().and_then(|job| {
+            let insertion = schedule.best_insertion(job, self.travel).ok()?;
+            Change::make(robot, schedule, job, &insertion, &mut self.gaps[robot])
+        });
+        Effects::default()
     }
 }
 
-impl Lot {
+/// The bidders where only ways count.
+pub(super) struct ByWays<'r, 'a, T: ?Sized> {
+    routes: &'r mut Routes<'a, T>,
+    lowest: Vec<Lowest>,
+    rule: Rule,
+}
+
+impl<'r, 'a, T: ?Sized> ByWays<'r, 'a, T> {
+    /// `None` if more than ways count for a task of `tier`.
+    pub(super) fn new(tier: &[usize], rule: Rule, routes: &'r mut Routes<'a, T>) -> Option<Self> {
+        let lowest = lots(tier, routes.jobs, routes.problem, routes.schedules)?;
+        Some(ByWays { routes, lowest, rule })
+    }
+}
+
+impl<T: Travel + ?Sized> Bidders for ByWays<'_, '_, T> {
+    fn bid(&mut self, new: &[Lot], auction: &mut Auction) {
+        let prices = Prices::new(self.routes.problem, &self.routes.gaps, self.rule);
+        for &Lot { number, .. } in new {
+            prices.find_best(&mut self.lowest[number], f64::NEG_INFINITY, self.routes.travel);
+            self.lowest[number].tell(number, auction);
+        }
+    }
+
+    fn bid_again(&mut self, _: usize, open: &[Lot], auction: &mut Auction) {
+        let Some(change) = self.routes.change.take() else {
+            return;
+        };
+        let prices = Prices::new(self.routes.problem, &self.routes.gaps, self.rule);
+        for &Lot { number, .. } in open {
+            if prices.follow(&mut self.lowest[number], &change, self.routes.travel) {
+                self.lowest[number].tell(number, auction);
+            }
+        }
+    }
+
+    fn take(&mut self, robot: usize, lot: Lot) -> Effects {
+        self.routes.take(robot, lot.task)
+    }
+}
+
+impl Lowest {
     fn tell(&self, number: usize, auction: &mut Auction) {
         let second = Some(self.second).filter(|_| self.known);
         auction.lead(number, self.best.offer(), second.and_then(Bid::offer));
@@ -241,21 +286,29 @@ impl Lot {
     }
 }
 
-struct Bidders<'a> {
+struct Prices<'a> {
     problem: &'a Problem,
     /// Those of each robot.
-    gaps: Vec<Vec<Gap>>,
+    gaps: &'a [Vec<Gap>],
     /// Whether second bids count.
     seconds: bool,
 }
 
-impl Bidders<'_> {
-    fn is_able(&self, robot: usize, lot: &Lot) -> bool {
+impl<'a> Prices<'a> {
+    fn new(problem: &'a Problem, gaps: &'a [Vec<Gap>], rule: Rule) -> Self {
+        Prices {
+            problem,
+            gaps,
+            seconds: rule == Rule::Regret,
+        }
+    }
+
+    fn is_able(&self, robot: usize, lot: &Lowest) -> bool {
         lot.for_all || self.problem.unable(robot, lot.task).is_none()
     }
 
     /// Asks all for their bids until one is as low as `floor`, below which there is none.
-    fn find_best<T: Travel + ?Sized>(&self, lot: &mut Lot, floor: f64, travel: &mut T) {
+    fn find_best<T: Travel + ?Sized>(&self, lot: &mut Lowest, floor: f64, travel: &mut T) {
         (lot.best, lot.second, lot.known) = (Bid::NONE, Bid::NONE, true);
         let Some(errand) = lot.errand else { return };
         for (robot, gaps) in self.gaps.iter().enumerate() {
@@ -271,7 +324,7 @@ impl Bidders<'_> {
     }
 
     /// Asks all but the best bidder until one bids as low as the bound.
-    fn find_second<T: Travel + ?Sized>(&self, lot: &mut Lot, travel: &mut T) {
+    fn find_second<T: Travel + ?Sized>(&self, lot: &mut Lowest, travel: &mut T) {
         let floor = core::mem::replace(&mut lot.second, Bid::NONE).cost;
         lot.known = true;
         let Some(errand) = lot.errand else { return };
@@ -288,7 +341,7 @@ impl Bidders<'_> {
 
     /// Finds the lowest bids after a change; whether they may be others.
     #[inline]
-    fn follow<T: Travel + ?Sized>(&self, lot: &mut Lot, change: &Change, travel: &mut T) -> bool {
+    fn follow<T: Travel + ?Sized>(&self, lot: &mut Lowest, change: &Change, travel: &mut T) -> bool {
         let (robot, filled) = (change.robot, change.filled);
         let Some(errand) = lot.errand.as_ref() else {
             return false;
@@ -320,7 +373,7 @@ impl Bidders<'_> {
 
     /// The best bidder asks more than it did.
     #[inline(never)]
-    fn replace_best<T: Travel + ?Sized>(&self, lot: &mut Lot, travel: &mut T) {
+    fn replace_best<T: Travel + ?Sized>(&self, lot: &mut Lowest, travel: &mut T) {
         let Some(errand) = &lot.errand else { return };
         let robot = lot.best.robot;
         let gaps = &self.gaps[robot as usize];

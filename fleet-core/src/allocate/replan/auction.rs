@@ -1,6 +1,5 @@
 //! The sequential auction that gives the waiting tasks of a plan to robots.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -8,7 +7,9 @@ use ordered_float::OrderedFloat;
 
 use super::{Replanner, Seat, unable};
 use crate::allocate::auction::{Auction, Rule};
+use crate::allocate::sale::{Bidders, Effects, Lot, sell};
 use crate::objective::Cost;
+use crate::standing::Urgency;
 use crate::travel::{Travel, way};
 
 /// An auction with more pairs of a robot and a task than this begins with a round among near robots.
@@ -51,64 +52,86 @@ impl Replanner {
 
     /// A sequential auction of the tasks `keys`, each among so many `bidders`.
     fn auction_among<T: Travel + ?Sized>(&mut self, bidders: usize, keys: &[u32], travel: &mut T) {
-        let mut auction = Auction::new(Rule::LowestBid);
-        let mut lots: BTreeMap<usize, u32> = BTreeMap::new();
-        let mut invited: Vec<Vec<(usize, u32)>> = alloc::vec![Vec::new(); self.seats.len()];
-        for key in keys {
-            let lot = auction.open(self.tasks[key].job.urgency());
-            lots.insert(lot, *key);
-            for robot in self.nearest(*key, bidders, travel) {
-                invited[robot].push((lot, *key));
-            }
+        let invited = alloc::vec![Vec::new(); self.seats.len()];
+        let tasks = keys.iter().map(|key| *key as usize).collect();
+        sell(
+            Rule::LowestBid,
+            tasks,
+            &mut Seats {
+                plan: self,
+                bidders,
+                invited,
+                for_sale: Vec::new(),
+                travel,
+            },
+        );
+    }
+}
+
+struct Seats<'a, T: ?Sized> {
+    plan: &'a mut Replanner,
+    /// How many robots bid for a new lot.
+    bidders: usize,
+    /// The lots that each robot bids for.
+    invited: Vec<Vec<Lot>>,
+    /// The task of each open lot, by the number of the lot.
+    for_sale: Vec<Option<usize>>,
+    travel: &'a mut T,
+}
+
+impl<T: Travel + ?Sized> Seats<'_, T> {
+    fn price(&mut self, robot: usize, lot: Lot) -> Option<Cost> {
+        let (seat, known) = (&self.plan.seats[robot], &self.plan.tasks[&(lot.task as u32)]);
+        if seat.schedule.not_begun() >= seat.room || unable(seat, known).is_some() {
+            return None;
         }
-        for (robot, own) in invited.iter().enumerate() {
-            self.bid(robot, &mut auction, own, travel);
-        }
-        while let Some(award) = auction.next() {
-            let Some(key) = lots.remove(&award.lot) else { break };
-            let (seat, known) = (&mut self.seats[award.robot], &self.tasks[&key]);
-            let mut displaced = Vec::new();
-            if let Ok(quote) = seat.schedule.quote(&known.job, travel) {
-                displaced.clone_from(&quote.displaced);
-                seat.schedule.accept(&known.job, quote);
-                seat.changed = true;
-                self.waiting.remove(&key);
-            }
-            self.waiting.extend(&displaced);
-            invited[award.robot].retain(|(lot, key)| lots.get(lot) == Some(key));
-            self.bid(award.robot, &mut auction, &invited[award.robot], travel);
-            for key in displaced {
-                let lot = auction.open(self.tasks[&key].job.urgency());
-                lots.insert(lot, key);
-                for (robot, own) in invited.iter_mut().enumerate() {
-                    own.push((lot, key));
-                    self.bid(robot, &mut auction, &[(lot, key)], travel);
-                }
+        Cost::new(seat.schedule.quote(&known.job, self.travel).ok()?.terms.total())
+    }
+}
+
+impl<T: Travel + ?Sized> Bidders for Seats<'_, T> {
+    fn urgency(&self, task: usize) -> Urgency {
+        self.plan.tasks[&(task as u32)].job.urgency()
+    }
+
+    fn bid(&mut self, new: &[Lot], auction: &mut Auction) {
+        // Later lots are displaced tasks, for which the near robots are too busy.
+        let bidders = core::mem::replace(&mut self.bidders, usize::MAX);
+        for lot in new {
+            self.for_sale
+                .resize(self.for_sale.len().max(lot.number + 1), None);
+            self.for_sale[lot.number] = Some(lot.task);
+            for robot in self.plan.nearest(lot.task as u32, bidders, self.travel) {
+                self.invited[robot].push(*lot);
+                auction.bid(lot.number, robot, self.price(robot, *lot));
             }
         }
     }
 
-    fn bid<T: Travel + ?Sized>(
-        &self,
-        robot: usize,
-        auction: &mut Auction,
-        lots: &[(usize, u32)],
-        travel: &mut T,
-    ) {
-        let seat = &self.seats[robot];
-        let has_room = seat.schedule.not_begun() < seat.room;
-        for (lot, key) in lots {
-            let known = &self.tasks[key];
-            let quote = match unable(seat, known) {
-                None if has_room => seat.schedule.quote(&known.job, travel).ok(),
-                _ => None,
-            };
-            auction.bid(
-                *lot,
-                robot,
-                quote.and_then(|quote| Cost::new(quote.terms.total())),
-            );
+    fn bid_again(&mut self, robot: usize, _: &[Lot], auction: &mut Auction) {
+        self.invited[robot].retain(|lot| self.for_sale[lot.number] == Some(lot.task));
+        for k in 0..self.invited[robot].len() {
+            let lot = self.invited[robot][k];
+            auction.bid(lot.number, robot, self.price(robot, lot));
         }
-        auction.renewed(robot);
+    }
+
+    fn take(&mut self, robot: usize, lot: Lot) -> Effects {
+        self.for_sale[lot.number] = None;
+        let (seat, job) = (
+            &mut self.plan.seats[robot],
+            &self.plan.tasks[&(lot.task as u32)].job,
+        );
+        let mut effects = Effects::default();
+        if let Ok(quote) = seat.schedule.quote(job, self.travel) {
+            self.plan.waiting.remove(&job.key());
+            self.plan.waiting.extend(&quote.displaced);
+            effects
+                .tasks
+                .extend(quote.displaced.iter().map(|key| *key as usize));
+            seat.schedule.accept(job, quote);
+            seat.changed = true;
+        }
+        effects
     }
 }

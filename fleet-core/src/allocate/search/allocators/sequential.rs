@@ -4,11 +4,11 @@ use alloc::vec::Vec;
 
 use super::work::Work;
 use super::{Allocator, Budget};
+use crate::allocate::sale::{Bidders, Effects, Lot, sell};
 use crate::allocate::search::{Model, Solution};
 use crate::allocate::{Auction, Rule};
 use crate::invalid::Invalid;
 use crate::objective::Cost;
-use crate::standing::Urgency;
 
 /// An allocator that runs a sequential single-item auction: it awards one task after the other, each to its lowest
 /// bidder. The [rule](Rule) says which task is next. By default it is the task with the lowest bid. After each award
@@ -34,80 +34,73 @@ impl Allocator for SequentialAuction {
         plan: Option<&Solution>,
         budget: &mut dyn Budget,
     ) -> Result<Solution, Invalid> {
-        let mut work = Work::new(model, plan)?;
-        let mut rounds = 0;
-        while sell(self.rule, &mut work, budget, &mut rounds) && work.put_teams() {}
-        Ok(work.finish())
-    }
-}
-
-/// Auctions off what can be. `false` when the budget is spent.
-fn sell(rule: Rule, work: &mut Work<'_>, budget: &mut dyn Budget, rounds: &mut u64) -> bool {
-    let mut sale = Sale {
-        auction: Auction::new(rule),
-        lot: alloc::vec![usize::MAX; work.model.tasks()],
-        task: Vec::new(),
-    };
-    sale.offer_all(work);
-    while budget.spent(*rounds) < 1.0 {
-        *rounds += 1;
-        let Some(award) = sale.auction.next() else {
-            return true;
+        let mut robots = Robots {
+            work: Work::new(model, plan)?,
+            for_sale: Vec::new(),
+            budget,
+            rounds: 0,
+            is_spent: false,
         };
-        let task = sale.task[award.lot];
-        sale.lot[task as usize] = usize::MAX;
-        let mut touched = alloc::vec![award.robot as u32];
-        if let Some(gap) = work.offer(award.robot, task) {
-            touched = work.put(award.robot, task, gap);
-        }
-        for robot in touched {
-            sale.bid(work, robot as usize);
-        }
-        if !work.model.links.behind(task).is_empty() {
-            sale.offer_all(work);
+        loop {
+            robots.for_sale = alloc::vec![false; model.tasks()];
+            sell(self.rule, robots.new_tasks(), &mut robots);
+            if robots.is_spent || !robots.work.put_teams() {
+                return Ok(robots.work.finish());
+            }
         }
     }
-    false
 }
 
-struct Sale {
-    auction: Auction,
-    /// The lot of each task that is for sale.
-    lot: Vec<usize>,
-    /// The task of each lot.
-    task: Vec<u32>,
+struct Robots<'a, 'b> {
+    work: Work<'a>,
+    /// Whether each task has an open lot.
+    for_sale: Vec<bool>,
+    budget: &'b mut dyn Budget,
+    rounds: u64,
+    is_spent: bool,
 }
 
-impl Sale {
-    /// Opens lots for all that can be given and is not for sale yet, and lets all bid for them.
-    fn offer_all(&mut self, work: &Work<'_>) {
-        let new: Vec<u32> = work
-            .open()
-            .into_iter()
-            .filter(|task| self.lot[*task as usize] == usize::MAX)
-            .collect();
-        for task in &new {
-            let lot = self.auction.open(Urgency::LEAST);
-            self.lot[*task as usize] = lot;
-            self.task.resize(self.task.len().max(lot + 1), *task);
-            self.task[lot] = *task;
-        }
-        for robot in 0..work.model.robots() {
-            self.bid_for(work, robot, &new);
+impl Robots<'_, '_> {
+    /// Returns the tasks that can be awarded and were not for sale until now.
+    fn new_tasks(&mut self) -> Vec<usize> {
+        let open = self.work.open().into_iter().map(|task| task as usize);
+        open.filter(|task| !core::mem::replace(&mut self.for_sale[*task], true))
+            .collect()
+    }
+}
+
+impl Bidders for Robots<'_, '_> {
+    fn goes_on(&mut self) -> bool {
+        self.is_spent = self.budget.spent(self.rounds) >= 1.0;
+        self.rounds += 1;
+        !self.is_spent
+    }
+
+    fn bid(&mut self, new: &[Lot], auction: &mut Auction) {
+        (0..self.work.model.robots()).for_each(|robot| self.bid_again(robot, new, auction));
+    }
+
+    fn bid_again(&mut self, robot: usize, open: &[Lot], auction: &mut Auction) {
+        for lot in open {
+            let gap = self.work.offer(robot, lot.task as u32);
+            auction.bid(lot.number, robot, gap.and_then(|gap| Cost::new(gap.price)));
         }
     }
 
-    /// A robot bids for all again.
-    fn bid(&mut self, work: &Work<'_>, robot: usize) {
-        let open: Vec<u32> = self.auction.open_lots().map(|lot| self.task[lot]).collect();
-        self.bid_for(work, robot, &open);
-        self.auction.renewed(robot);
-    }
-
-    fn bid_for(&mut self, work: &Work<'_>, robot: usize, tasks: &[u32]) {
-        for task in tasks {
-            let cost = work.offer(robot, *task).and_then(|gap| Cost::new(gap.price));
-            self.auction.bid(self.lot[*task as usize], robot, cost);
+    fn take(&mut self, robot: usize, lot: Lot) -> Effects {
+        let (task, mut effects) = (lot.task as u32, Effects::default());
+        self.for_sale[lot.task] = false;
+        if let Some(gap) = self.work.offer(robot, task) {
+            effects.robots.extend(
+                self.work
+                    .put(robot, task, gap)
+                    .into_iter()
+                    .map(|robot| robot as usize),
+            );
         }
+        if !self.work.model.links.behind(task).is_empty() {
+            effects.tasks = self.new_tasks();
+        }
+        effects
     }
 }
