@@ -102,6 +102,8 @@ pub struct Witness {
     pub(super) counts_on_robots: bool,
     /// Whether it has forgotten that some task has ended.
     pub(super) has_forgotten: bool,
+    /// Whether the witness began without entries, and has not ticked since.
+    is_journal_empty: bool,
     pub(super) pending: BTreeMap<TaskId, PendingQuorum>,
     pub(super) rulings: BTreeMap<TaskId, Ruling>,
     /// Decisions of others that are answered when a lease has run out.
@@ -144,6 +146,7 @@ impl Witness {
             recovery: None,
             counts_on_robots: false,
             has_forgotten: false,
+            is_journal_empty: false,
             pending: BTreeMap::new(),
             rulings: BTreeMap::new(),
             owed: BTreeMap::new(),
@@ -159,7 +162,8 @@ impl Witness {
         };
         let mut entries = entries.into_iter().peekable();
         let had_memory = boot > 1 || witness.rules.is_new(me);
-        witness.recovery = (had_memory && entries.peek().is_none()).then(Recovery::default);
+        witness.is_journal_empty = entries.peek().is_none();
+        witness.recovery = (had_memory && witness.is_journal_empty).then(Recovery::default);
         entries.for_each(|entry| witness.replay(entry));
         witness
     }
@@ -631,6 +635,13 @@ impl Witness {
     /// Does what is due at `now`. A late call does no harm, and an early one does nothing.
     pub fn tick(&mut self, now: Time) {
         self.begin(now);
+        // After a restart, an empty journal counts as lost. The witness would then need all others to go on.
+        if core::mem::take(&mut self.is_journal_empty)
+            && self.recovery.is_none()
+            && !self.peers.ids().is_empty()
+        {
+            self.store(Entry::Regained);
+        }
         let due: Vec<TaskId> = self
             .pending
             .iter()
