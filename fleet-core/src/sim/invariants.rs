@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::happening::{Doing, Happening, Observer};
 use super::mishap::{Trouble, Wish};
 use super::storm::Storm;
+use super::traffic::Traffic;
 use super::world::Sim;
 use crate::ability;
 use crate::ability::{Abilities, Ability};
@@ -63,11 +64,7 @@ pub struct Invariants {
     calm: Time,
     /// How long an idle robot and a task that it could do may both wait once all is calm.
     idle: Duration,
-    frames: u64,
-    /// How often tasks were for sale again: opened again as far as any node saw it, or taken by nobody.
-    again: u64,
-    /// Frames that may be sent in one second, and for one auction of one task.
-    bounds: (f64, f64),
+    traffic: Traffic,
     config: Config,
     next_look: Time,
     /// What a robot has just set out for, for the first time.
@@ -183,14 +180,6 @@ impl Invariants {
             idle_since: Some(Time::ZERO),
             drained: false,
         };
-        let (fleet, witnesses) = (robots.len() as f64, config.witnesses.len() as f64);
-        let pace = 1.0 / config.retry.as_secs_f64() + 1.0;
-        // Where robots choose for themselves: each node hears the signs of all others, and may ask and be answered; and
-        // passes on each change of each bundle.
-        let nodes = match config.strategy {
-            Strategy::Centralized => 0.0,
-            _ => fleet + witnesses,
-        };
         Invariants {
             robots: robots
                 .iter()
@@ -199,16 +188,7 @@ impl Invariants {
             tasks: BTreeMap::new(),
             calm,
             idle: longest_wait(config),
-            frames: 0,
-            again: 0,
-            // Each robot asks each witness at its faster pace, introduces itself, and is answered; each witness tells
-            // each other one of itself, and is answered.
-            bounds: (
-                fleet * witnesses * 3.0 * pace
-                    + witnesses * witnesses * 4.0 * pace
-                    + nodes * nodes * 4.0 * pace,
-                fleet * 40.0 * witnesses + 60.0 * witnesses * witnesses + nodes * nodes * 4.0,
-            ),
+            traffic: Traffic::new(config, robots.len()),
             config: config.clone(),
             next_look: calm,
             set_out: None,
@@ -245,10 +225,8 @@ impl Invariants {
     /// straight: the check of L1 assumes that. S1, S2 and S4 are checked also without this call.
     pub fn look(&mut self, sim: &Sim) {
         let now = sim.now();
-        let auctions = self.tasks.len() as f64 + self.again as f64;
-        let bound = self.bounds.0 * (now.as_secs_f64() + 1.0) + self.bounds.1 * auctions;
-        if self.frames as f64 > bound {
-            self.fail(now, "L7", format!("{} frames, bound {bound}", self.frames));
+        if let Err(what) = self.traffic.check(now, self.tasks.len()) {
+            self.fail(now, "L7", what);
         }
         let before = if self.moment.0 == now { self.moment.1 } else { 0 };
         self.moment = (now, before + 1);
@@ -566,10 +544,8 @@ impl Invariants {
             Event::Task {
                 task, epoch, phase, ..
             } => {
-                self.again += u64::from(*phase == Phase::Open);
                 self.progressed(now, (node, number), *task, *epoch, phase);
             }
-            Event::Unsold { .. } => self.again += 1,
             Event::Start {
                 task,
                 epoch,
@@ -629,6 +605,7 @@ impl Observer for Invariants {
 
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         let number = std::mem::take(&mut self.process);
+        self.traffic.observe(happening);
         match happening {
             Happening::Submitted(task) => {
                 let known = Known {
@@ -647,7 +624,6 @@ impl Observer for Invariants {
                 self.tasks.insert(task.id(), known);
             }
             Happening::Rejected { task, .. } => drop(self.tasks.remove(task)),
-            Happening::Sent { .. } => self.frames += 1,
             Happening::Event { node, event } => self.event(now, (*node, number), event),
             Happening::Body { robot, doing, .. } => self.body(
                 now,

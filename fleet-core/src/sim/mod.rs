@@ -28,6 +28,7 @@ pub mod settings;
 mod setup;
 mod slot;
 mod storm;
+mod traffic;
 pub mod trial;
 pub mod updates;
 mod urgency;
