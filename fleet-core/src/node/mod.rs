@@ -390,9 +390,11 @@ impl Node {
     /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it in the
     /// settings for lost.
     pub fn leads(&self, now: Time) -> bool {
-        self.coordinator
-            .as_ref()
-            .is_some_and(|coordinator| coordinator.leads(now))
+        self.takes_part()
+            && self
+                .coordinator
+                .as_ref()
+                .is_some_and(|coordinator| coordinator.leads(now))
     }
 
     /// Returns everything that this witness knows of a task. `None` if it does not know the task, or has kept only
@@ -507,6 +509,8 @@ impl Node {
             None => &self.config.scheme,
         };
         let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
+        // A robot that is still joining sends no heartbeats, so the silence of the witnesses means nothing.
+        let expects_answers = self.takes_part() || self.coordinator.is_some();
         let changed = self.extensions.settings.config(&self.config);
         let mut cx = Context {
             now,
@@ -536,7 +540,9 @@ impl Node {
             }
             parts.choose(&mut cx);
             parts.tell_regime(&mut cx);
-            parts.look_at_witnesses(&mut cx);
+            if expects_answers {
+                parts.look_at_witnesses(&mut cx);
+            }
             parts.step_extensions(is_admitted, &mut cx);
             if cx.out.has_no_own() {
                 return result;

@@ -66,6 +66,8 @@ fn a_copied_robot_is_kept_out_and_says_so() {
     let log = fleet.folder.join("copy.jsonl");
     let log_path = log.display().to_string();
     let more = ["--id", "robot-1", "--at", "20,0", "--log", &log_path];
+    // With a battery, the program calls its node also while that is kept out.
+    let text = text + "robot.battery = { capacity = 1e6 }\n";
     let (_copy, heard) = start("robot", &fleet.folder, "copy", &text, &more);
     says(
         &heard,
@@ -84,6 +86,7 @@ fn a_copied_robot_is_kept_out_and_says_so() {
             .any(|line| line.what == "start" && line.robot.ends_with('1')),
         "it did nothing"
     );
+    assert!(!said(&heard).contains("no majority"), "{}", said(&heard));
 }
 
 #[test]
