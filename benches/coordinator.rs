@@ -1,15 +1,17 @@
 //! How long one call keeps the coordinator of a working fleet busy, while new tasks arrive.
 //!
 //! The fleet is simulated. Each robot has ten tasks from the start. Then one more task arrives in each half second. The
-//! longest call of the coordinator in that half second counts as its decision.
+//! longest call of the coordinator in that half second counts as its decision. The last two columns are for the
+//! calls that send an award, which with `plan-based` include the plan.
 
 use std::time::{Duration, Instant};
 
 use fleet_benches::{place, robot, task};
+use fleet_core::message::KINDS;
 use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::{Arrivals, Happening, Observer, Setup, Sim};
 use fleet_core::travel::Euclidean;
-use fleet_core::{Config, NodeId, Scheduling, Strategy, Time};
+use fleet_core::{Config, NodeId, Scheduling, Strategy, Time, wire};
 use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 
@@ -23,10 +25,18 @@ const ARRIVALS: u32 = 100;
 struct Stopwatch {
     entered: Option<Instant>,
     longest: Duration,
+    last: Duration,
+    awards: Vec<f64>,
 }
 
 impl Observer for Stopwatch {
-    fn observe(&mut self, _: Time, _: &Happening<'_>) {}
+    fn observe(&mut self, _: Time, happening: &Happening<'_>) {
+        if let Happening::Sent { frame, .. } = happening
+            && wire::kind(frame).is_some_and(|kind| KINDS[kind] == "award")
+        {
+            self.awards.push(self.last.as_secs_f64() * 1e3);
+        }
+    }
 
     fn enter(&mut self, node: NodeId) {
         self.entered = (node == COORDINATOR).then(Instant::now);
@@ -34,7 +44,8 @@ impl Observer for Stopwatch {
 
     fn leave(&mut self, _: NodeId) {
         if let Some(entered) = self.entered.take() {
-            self.longest = self.longest.max(entered.elapsed());
+            self.last = entered.elapsed();
+            self.longest = self.longest.max(self.last);
         }
     }
 }
@@ -50,10 +61,20 @@ fn fleet(config: Config, size: u32) -> Sim {
 }
 
 /// Runs the fleet until `end`, and returns the longest call of the coordinator in milliseconds.
-fn longest_call(sim: &mut Sim, end: Duration) -> f64 {
-    let mut stopwatch = Stopwatch::default();
-    sim.run(Time::ZERO + end, &mut stopwatch);
-    stopwatch.longest.as_secs_f64() * 1e3
+fn longest_call(sim: &mut Sim, end: Duration, stopwatch: &mut Stopwatch) -> f64 {
+    sim.run(Time::ZERO + end, stopwatch);
+    std::mem::take(&mut stopwatch.longest).as_secs_f64() * 1e3
+}
+
+/// The median and the 99th percentile, as two columns.
+fn columns(mut calls: Vec<f64>) -> String {
+    calls.sort_by(f64::total_cmp);
+    let at = |percent: usize| calls.get((calls.len() * percent / 100).checked_sub(1)?);
+    [50, 99]
+        .into_iter()
+        .filter_map(at)
+        .map(|call| format!("{call:>10.3}"))
+        .collect()
 }
 
 /// Zones of 4 by 4 metres, anywhere on the floor.
@@ -74,7 +95,7 @@ fn zones(count: u32) -> Vec<Resource> {
 fn main() {
     let is_test = std::env::args().any(|argument| argument == "--test");
     let sizes: &[u32] = if is_test { &[5] } else { &[50, 200, 500] };
-    println!("milliseconds    robots  first plan    median      99 %");
+    println!("milliseconds    robots  first plan    median      99 %     award      99 %");
     for (name, strategy, scheduling, resources) in [
         (
             "auction-based",
@@ -99,13 +120,16 @@ fn main() {
                 ..Config::new(COORDINATOR)
             };
             let mut sim = fleet(config, *size);
-            let first = longest_call(&mut sim, START);
-            let mut calls: Vec<f64> = (1..=ARRIVALS)
-                .map(|k| longest_call(&mut sim, START + APART * k))
+            let first = longest_call(&mut sim, START, &mut Stopwatch::default());
+            let mut stopwatch = Stopwatch::default();
+            let calls = (1..=ARRIVALS)
+                .map(|k| longest_call(&mut sim, START + APART * k, &mut stopwatch))
                 .collect();
-            calls.sort_by(f64::total_cmp);
-            let [median, most] = [50, 99].map(|percent| calls[calls.len() * percent / 100 - 1]);
-            println!("{name:<15} {size:>6} {first:>11.1} {median:>9.2} {most:>9.2}");
+            println!(
+                "{name:<15} {size:>6} {first:>11.1}{}{}",
+                columns(calls),
+                columns(stopwatch.awards)
+            );
         }
     }
 }

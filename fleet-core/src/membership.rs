@@ -31,6 +31,38 @@ pub struct Member {
     free: (Place, Time),
     /// The tasks that it owns.
     pub(crate) holds: BTreeSet<TaskId>,
+    pub(crate) delay: Delay,
+}
+
+/// How long a robot is expected to wait for resources.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Delay {
+    turn: Time,
+    /// A robot that waits repeats its request. So the forecast lapses soon after the last one.
+    lapses: Time,
+    /// The turn for which the coordinator last planned.
+    planned: Time,
+}
+
+impl Delay {
+    /// A turn that is so much later than planned is worth a new plan.
+    const NOTABLE: Duration = Duration::from_secs(15);
+
+    /// Takes a new forecast, and returns whether that is worth a new plan.
+    pub(crate) fn expect(&mut self, turn: Time, now: Time, config: &Config) -> bool {
+        (self.turn, self.lapses) = (turn, now + config.heartbeat * 3);
+        let is_notable = turn >= self.planned.max(now) + Self::NOTABLE;
+        self.planned = if is_notable { turn } else { self.planned.min(turn) };
+        is_notable
+    }
+
+    pub(crate) fn left(self, now: Time) -> Duration {
+        if now < self.lapses {
+            self.turn.since(now)
+        } else {
+            Duration::ZERO
+        }
+    }
 }
 
 impl Member {
@@ -206,6 +238,7 @@ impl Members {
             activity: Activity::Idle,
             free: (place, now),
             holds: BTreeSet::new(),
+            delay: Delay::default(),
         };
         self.members.insert(id, member);
         Some(Arrival::Same)

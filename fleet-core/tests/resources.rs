@@ -10,8 +10,8 @@ use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 use fleet_core::transport::Destination;
 use fleet_core::{
-    Ability, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report, ReportError, Robot,
-    RobotSpec, Stop, Task, TaskId, TaskSpec, Time, Turn,
+    Ability, BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report,
+    ReportError, Robot, RobotSpec, Scheduling, Stop, Task, TaskId, TaskSpec, Time, Turn,
 };
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
@@ -33,6 +33,10 @@ struct Site {
 
 impl Site {
     fn new() -> Self {
+        Self::with(|_| ())
+    }
+
+    fn with(change: impl FnOnce(&mut Config)) -> Self {
         let mut config = Config::new(id(101));
         config.witnesses = WITNESSES.map(id).into();
         for (name, kind, capacity, x) in [("door", Kind::Door, 1, 1.0), ("bay", Kind::Bay, 2, 2.5)] {
@@ -41,7 +45,21 @@ impl Site {
             resource.regions = vec![Region::between(Point::new(x, -1.0), Point::new(x + 1.0, 1.0))];
             config.resources.push(resource);
         }
-        let body = |k| Robot::new(RobotSpec::new(id(k).robot(), Place::at(0.0, 0.0))).unwrap();
+        change(&mut config);
+        let battery = Some(BatterySpec {
+            capacity: 1e6,
+            level: 1.0,
+            reserve: 0.0,
+            per_metre: 0.0,
+            per_second: 0.0,
+        });
+        let body = |k| {
+            Robot::new(RobotSpec {
+                battery,
+                ..RobotSpec::new(id(k).robot(), Place::at(0.0, 0.0))
+            })
+            .unwrap()
+        };
         let robots = (1..=3).map(|k| (id(k), Node::robot(config.clone(), body(k), 1).unwrap()));
         let mut site = Site {
             nodes: robots.collect(),
@@ -183,6 +201,88 @@ fn a_robot_that_drives_in_without_a_lease_has_no_permit() {
 }
 
 #[test]
+fn a_robot_takes_the_charger_with_the_least_wait_plus_drive() {
+    // The near charger saves a drive of 90 s. Robot 1 charges there at this rate, and stalls at this level.
+    for (rate, most, charger, waits) in [
+        (0.001, 1.0, "far", 0..2),
+        (0.01, 1.0, "near", 55..65),
+        (0.01, 0.89, "far", 88..93),
+    ] {
+        let mut site = Site::with(|config| {
+            for (name, y) in [("near", 10.0), ("far", 100.0)] {
+                let mut charger = Resource::new(name, Kind::Charger);
+                charger.stops.push(Place::at(0.0, y));
+                config.resources.push(charger);
+            }
+        });
+        let granted = (0..200).find_map(|second| {
+            site.at(1)
+                .charged(f64::min(0.2 + rate * f64::from(second), most))
+                .unwrap();
+            site.at(2).charged(if second < 10 { 1.0 } else { 0.2 }).unwrap();
+            site.run(1);
+            let grant = site.nodes[&id(2)].resource_permit(&Purpose::Charging, site.now)?;
+            Some((grant.slots[0].resource.clone(), second - 10))
+        });
+        assert!(
+            granted
+                .as_ref()
+                .is_some_and(|(name, wait)| name == charger && waits.contains(wait)),
+            "{rate}, {most}: {granted:?}"
+        );
+    }
+}
+
+#[test]
+fn turns_are_forecast_from_the_queue_and_earlier_holds() {
+    let mut site = Site::new();
+    site.hold("forklift", "door", 40);
+    site.run(45);
+    site.hold("forklift", "door", 100);
+    site.ask(1);
+    site.ask(2);
+    let door = site.nodes[&id(102)].resource_usage(site.now).next().unwrap();
+    let turns: Vec<_> = door
+        .waiting
+        .iter()
+        .map(|user| user.turn.unwrap().as_secs_f64().round())
+        .collect();
+    assert_eq!(turns, [37.0, 77.0]);
+}
+
+#[test]
+fn a_robot_that_waits_with_a_begun_task_loses_its_next_task_to_a_free_robot() {
+    for (scheduling, is_blocked) in [Scheduling::AuctionBased, Scheduling::PlanBased]
+        .into_iter()
+        .flat_map(|it| [(it, false), (it, true)])
+    {
+        let mut site =
+            Site::with(|config| (config.scheduling, config.objective.flowtime) = (scheduling, 1.0));
+        site.nodes.remove(&id(3));
+        site.at(2).moved(Place::at(0.0, 30.0).into()).unwrap();
+        site.hold("forklift", "door", 200);
+        site.run(205);
+        site.hold("forklift", "door", if is_blocked { 200 } else { 0 });
+        let [begun, next] = [1, 2].map(TaskId::from_u128);
+        let task = |id, places: &[Place]| {
+            Task::new(TaskSpec::new(id, places.iter().copied().map(Stop::at).collect())).unwrap()
+        };
+        site.at(101)
+            .submit(task(begun, &[Place::at(0.0, 0.0), IN_BAY]))
+            .unwrap();
+        site.run(2);
+        site.at(1).report(begun, Report::Begun).unwrap();
+        site.at(1).report(begun, Report::StopDone).unwrap();
+        site.at(101).submit(task(next, &[Place::at(3.0, 3.0)])).unwrap();
+        site.run(2);
+        assert!(site.at(1).permit(next).is_some());
+        site.ask(1);
+        site.run(5);
+        assert_eq!(site.at(2).permit(next).is_some(), is_blocked, "{scheduling:?}");
+    }
+}
+
+#[test]
 fn epochs_rise_although_the_witnesses_lose_their_journals_in_turn() {
     let mut site = Site::new();
     site.ask(1);
@@ -253,8 +353,10 @@ fn storms_keep_the_promises() {
         tasks: 10,
         ..Scale::SMALL
     };
+    // In 494, a robot keeps winning back a task that the plan takes from it.
+    // In 2261, a witness restarts before it has stored a task, and another one fails for good.
     // In the last two, the plan wants to move a task to a robot that may not use a resource on the way.
-    for seed in (0..10).chain([395, 1035]) {
+    for seed in (0..10).chain([494, 2261, 395, 1035]) {
         assert_eq!(
             run_storm(&Storm::draw(seed, scale).with_resources()).violation,
             None,

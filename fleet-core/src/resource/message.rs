@@ -84,6 +84,8 @@ pub(crate) enum Answer {
     /// The epoch is too low. This is the highest that the witness knows.
     Stale(u64),
     Released,
+    /// The leader expects the request to wait for so much longer. This comes beside `Heard`.
+    Forecast(Duration),
 }
 
 /// What a witness stores about resources, in [`Entry::Resource`](crate::ledger::Entry::Resource).

@@ -20,8 +20,13 @@
 //!   other way round.
 //! - **R4**, bounded waiting. The queue is in the order of asking, with a [`HEAD_START`] for each class of priority.
 //!   A request that cannot be served yet keeps later requests from the slots that it needs.
+//!
+//! # Plans
+//! Witnesses forecast each turn from the queue and from measured holds. A robot gets the charger with the least wait
+//! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
 
 mod floor;
+mod forecast;
 mod guide;
 mod message;
 mod queue;
@@ -163,4 +168,7 @@ pub struct User {
     pub time: Duration,
     /// The number of the slot and the epoch, for a holder.
     pub slot: Option<(u32, u64)>,
+    /// For a robot that waits: the forecast time until its turn. `None` if it is planned for another charger, or cannot
+    /// hear the witnesses.
+    pub turn: Option<Duration>,
 }

@@ -3,7 +3,9 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::time::Duration;
 
+use super::forecast::{Charge, Forecast, Holds};
 use super::message::Key;
 use super::{Grant, HEAD_START, Need, Request, Resource, Slot, Stage, Table, Usage, User};
 use crate::planted::{self, Bug};
@@ -11,22 +13,40 @@ use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Queue {
-    entries: BTreeMap<Key, Entry>,
+    entries: BTreeMap<Key, Queued>,
     /// Released requests, and until when late copies of them are ignored.
     released: BTreeMap<Key, Time>,
     /// The epoch of the last offer.
     epoch: u64,
     /// Whether [`serve`](Self::serve) has something new to look at.
     changed: bool,
+    holds: Holds,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Entry {
+struct Queued {
     request: Request,
     /// When the node began to wait, less its head start, in microseconds of this witness's clock.
     rank: i128,
     until: Time,
     offer: Option<Grant>,
+    /// When the node sent `request`, by this witness's clock.
+    heard: Time,
+    /// The forecast of the turn.
+    turn: Option<Time>,
+    charging: Charging,
+}
+
+/// The plan for a robot that needs a charger.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct Charging {
+    /// How long the robot drives to each charger of its request.
+    drives: Vec<Duration>,
+    /// The index of the charger that the robot is planned for.
+    planned: usize,
+    /// Since when the robot has left a free charger to others, to wait for a nearer one.
+    passes_since: Option<Time>,
+    charge: Option<Charge>,
 }
 
 /// The free slots of each resource, one bit for each.
@@ -44,17 +64,21 @@ impl Queue {
         let rank = i128::from(now.as_micros()) - request.age.saturating_add(head_start).as_micros() as i128;
         let entry = self.entries.entry(key).or_insert_with(|| {
             self.changed = true;
-            Entry {
+            Queued {
                 request: request.clone(),
                 rank,
                 until,
                 offer: None,
+                heard: now,
+                turn: None,
+                charging: Charging::default(),
             }
         });
         // The copy with the shortest delay tells best when the wait began.
         (entry.rank, entry.until) = (entry.rank.min(rank), until);
         if request.sent >= entry.request.sent {
             entry.request.clone_from(request);
+            entry.heard = now;
         }
         if entry.need().is_none() {
             entry.offer = None;
@@ -62,8 +86,43 @@ impl Queue {
         true
     }
 
-    pub(crate) fn release(&mut self, key: Key, until: Time, limit: usize) {
-        self.changed |= self.entries.remove(&key).is_some();
+    /// Notes how long the robot of a request drives to each charger, unless that is known.
+    pub(crate) fn note_drives(&mut self, key: Key, drive: impl FnMut(&String) -> Duration) {
+        if let Some(Queued {
+            request, charging, ..
+        }) = self.entries.get_mut(&key)
+            && let Stage::Waiting(Need::Any(chargers)) = &request.stage
+            && charging.drives.len() != chargers.len()
+        {
+            charging.drives = chargers.iter().map(drive).collect();
+        }
+    }
+
+    /// Notes the battery `level` of a robot that holds a charger until the level is `full`.
+    pub(crate) fn note_level(&mut self, key: Key, level: f64, full: f64, now: Time) {
+        if let Some(Queued { charging, .. }) = self.entries.get_mut(&key) {
+            charging.charge = Some(Charge::after(charging.charge, level, full, now));
+        }
+    }
+
+    /// The forecast of the turn of a waiting request.
+    pub(crate) fn turn(&self, key: Key) -> Option<Time> {
+        self.entries
+            .get(&key)
+            .filter(|entry| entry.grant().is_none())?
+            .turn
+    }
+
+    pub(crate) fn release(&mut self, key: Key, now: Time, until: Time, limit: usize) {
+        if let Some(entry) = self.entries.remove(&key) {
+            self.changed = true;
+            if let Stage::Holding(grant) = &entry.request.stage {
+                grant
+                    .slots
+                    .iter()
+                    .for_each(|slot| self.holds.measure(&slot.resource, entry.held(now)));
+            }
+        }
         if self.released.len() < limit {
             self.released.insert(key, until);
         }
@@ -86,6 +145,29 @@ impl Queue {
         self.released.retain(|_, until| *until > now);
     }
 
+    /// Forecasts the turn of each waiting request, and plans its charger. O(slots + q log q) for q needs in the queue.
+    pub(crate) fn plan(&mut self, resources: &[Resource], now: Time) {
+        if self.entries.values().all(|entry| entry.grant().is_some()) {
+            return;
+        }
+        let mut forecast = Forecast::new(resources, &self.holds, now);
+        for entry in self.entries.values() {
+            for slot in entry.grant().iter().flat_map(|grant| &grant.slots) {
+                forecast.occupy(
+                    slot,
+                    entry.held(now),
+                    entry.charging.charge.and_then(|charge| charge.ends),
+                );
+            }
+        }
+        for (_, entry) in waiting(&mut self.entries) {
+            if let Some(Need::Any(chargers)) = entry.need() {
+                entry.charging.planned = forecast.cheapest(chargers, &entry.charging.drives).unwrap_or(0);
+            }
+            entry.turn = entry.planned().map(|names| forecast.book(names));
+        }
+    }
+
     /// Offers free slots under epochs above `highest`, and returns the new offers.
     ///
     /// Costs O((r + q) log (r + q)) for r resources and q needs in the queue.
@@ -100,22 +182,16 @@ impl Queue {
         let promised = self
             .entries
             .values()
-            .filter_map(Entry::grant)
+            .filter_map(Queued::grant)
             .flat_map(|grant| &grant.slots);
         promised
             .chain(table.taken(now))
             .for_each(|slot| free.remove(slot));
-        let mut waiting: Vec<_> = self
-            .entries
-            .iter_mut()
-            .filter(|(_, entry)| entry.grant().is_none())
-            .collect();
-        if !planted::is(Bug::UnfairQueue) {
-            waiting.sort_by_key(|(_, entry)| entry.rank);
-        }
         let mut offers = Vec::new();
-        for (key, entry) in waiting {
-            if let Some(slots) = entry.need().and_then(|need| free.take(need)) {
+        for (key, entry) in waiting(&mut self.entries) {
+            if !entry.passes(&free, now)
+                && let Some(slots) = entry.need().and_then(|need| free.take(need))
+            {
                 self.epoch = self.epoch.max(highest).max(entry.request.floor).saturating_add(1);
                 let grant = entry.offer.insert(Grant {
                     slots,
@@ -128,7 +204,7 @@ impl Queue {
     }
 
     pub(crate) fn usage<'a>(&self, resource: &'a Resource, table: &Table, now: Time) -> Usage<'a> {
-        let names = |entry: &Entry| match &entry.request.stage {
+        let names = |entry: &Queued| match &entry.request.stage {
             Stage::Waiting(need) => need.names().contains(&resource.name),
             Stage::Claiming(grant) | Stage::Holding(grant) => grant.slot(&resource.name).is_some(),
         };
@@ -138,18 +214,28 @@ impl Queue {
             .filter(|(_, entry)| entry.until > now && names(entry))
             .collect();
         entries.sort_by_key(|(_, entry)| entry.rank);
-        let users = entries.into_iter().map(|(key, Entry { request, .. })| User {
-            node: key.0,
-            watched: request.watched.clone(),
-            time: request.age,
-            slot: match &request.stage {
-                Stage::Holding(grant) => grant
-                    .slot(&resource.name)
-                    .filter(|slot| table.has_granted(*key, slot, now))
-                    .map(|slot| (slot.number, grant.epoch)),
-                _ => None,
-            },
-        });
+        let users = entries
+            .into_iter()
+            .map(|(key, entry @ Queued { request, .. })| User {
+                turn: self
+                    .turn(*key)
+                    .filter(|_| {
+                        entry
+                            .planned()
+                            .is_some_and(|names| names.contains(&resource.name))
+                    })
+                    .map(|turn| turn.since(now)),
+                node: key.0,
+                watched: request.watched.clone(),
+                time: request.age,
+                slot: match &request.stage {
+                    Stage::Holding(grant) => grant
+                        .slot(&resource.name)
+                        .filter(|slot| table.has_granted(*key, slot, now))
+                        .map(|slot| (slot.number, grant.epoch)),
+                    _ => None,
+                },
+            });
         let (holders, waiting) = users.partition(|user| user.slot.is_some());
         Usage {
             resource,
@@ -159,7 +245,50 @@ impl Queue {
     }
 }
 
-impl Entry {
+/// The requests without slots, from the head of the queue.
+fn waiting(entries: &mut BTreeMap<Key, Queued>) -> Vec<(&Key, &mut Queued)> {
+    let mut waiting: Vec<_> = entries
+        .iter_mut()
+        .filter(|(_, entry)| entry.grant().is_none())
+        .collect();
+    if !planted::is(Bug::UnfairQueue) {
+        waiting.sort_by_key(|(_, entry)| entry.rank);
+    }
+    waiting
+}
+
+impl Queued {
+    /// For how long the node has held its slots.
+    fn held(&self, now: Time) -> Duration {
+        match self.request.stage {
+            Stage::Holding(_) => self.request.age.saturating_add(now.since(self.heard)),
+            _ => Duration::ZERO,
+        }
+    }
+
+    /// The resources that the plan gives to this waiting request.
+    fn planned(&self) -> Option<&[String]> {
+        match self.need()? {
+            Need::All(names) => Some(names),
+            Need::Any(chargers) => chargers.get(self.charging.planned).map(core::slice::from_ref),
+        }
+    }
+
+    /// Whether the robot leaves a free charger to others, and waits for its planned one.
+    ///
+    /// The forecast may be wrong, so the robot waits no longer than the drive that it hopes to save.
+    fn passes(&mut self, free: &Free<'_>, now: Time) -> bool {
+        let Some(Need::Any(chargers)) = self.need() else {
+            return false;
+        };
+        let drive = |k: usize| self.charging.drives.get(k).copied().unwrap_or_default();
+        let Some(nearest_free) = chargers.iter().position(|name| free.has(name)) else {
+            return false;
+        };
+        let saved = drive(nearest_free).saturating_sub(drive(self.charging.planned));
+        now.since(*self.charging.passes_since.get_or_insert(now)) < saved
+    }
+
     /// What the node waits for, if it could take an offer.
     fn need(&self) -> Option<&Need> {
         match &self.request.stage {
@@ -182,6 +311,10 @@ impl<'a> Free<'a> {
             )
         };
         Free(resources.iter().map(slots).collect())
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.0.get(name).is_some_and(|bits| *bits != 0)
     }
 
     fn remove(&mut self, slot: &Slot) {

@@ -2,9 +2,9 @@
 
 use fleet_core::message::Message;
 use fleet_core::output::Reopened;
-use fleet_core::{Config, Event, Report, RobotSpec, Scheduling, Strategy};
+use fleet_core::{Config, Event, Objective, Priority, Report, RobotSpec, Scheduling, Strategy, TaskSpec};
 
-use crate::fleet::{CHIEF, Fleet, robot, task};
+use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 fn planned(robots: impl IntoIterator<Item = RobotSpec>) -> Fleet {
     let config = Config {
@@ -91,4 +91,94 @@ fn where_robots_choose_for_themselves_nobody_asks_for_tasks_back() {
     fleet.join(robot(2, 200.0), 1);
     fleet.run(10.0);
     assert_eq!(fleet.count("return"), 0);
+}
+
+#[test]
+fn a_lost_request_to_give_back_is_repeated() {
+    for scheduling in [Scheduling::AuctionBased, Scheduling::PlanBased] {
+        let mut fleet = Fleet::with(
+            Config {
+                scheduling,
+                ..Config::new(CHIEF)
+            },
+            [robot(1, 0.0)],
+        );
+        fleet.submit(task(1, 200.0));
+        fleet.run(5.0);
+        fleet.lose = Box::new(|_, _, message| matches!(message, Message::Return { .. }));
+        fleet.join(robot(2, 200.0), 1);
+        fleet.run(5.0);
+        fleet.heal();
+        fleet.wait(3.0, |fleet| fleet.owner(1) == Some(2));
+    }
+}
+
+#[test]
+fn an_auction_waits_once_more_for_the_robot_of_the_plan() {
+    for (late, first) in [(1.5, 1), (2.5, 2)] {
+        let mut fleet = Fleet::of([robot(1, 0.0), robot(2, 100.0)]);
+        fleet.lose =
+            Box::new(|from, _, message| from == robot_id(1).node() && matches!(message, Message::Bids(_)));
+        fleet.run(3.0);
+        fleet.submit(task(1, 1.0));
+        fleet.run(late);
+        fleet.heal();
+        fleet.run(1.0);
+        assert_eq!(fleet.sayers("accept")[0], first);
+    }
+}
+
+#[test]
+fn a_long_trip_is_put_off_only_while_tasks_keep_coming_and_time_has_no_price() {
+    let cases = [
+        (Objective::minisum(), Priority::Normal, 60, 15..17),
+        (Objective::minisum(), Priority::Normal, 4, 4..7),
+        (Objective::minisum(), Priority::High, 60, 0..1),
+        (Objective::balanced(), Priority::Normal, 60, 0..1),
+    ];
+    for scheduling in [Scheduling::AuctionBased, Scheduling::PlanBased] {
+        for (objective, priority, stream, waits) in cases.clone() {
+            let mut fleet = Fleet::with(
+                Config {
+                    scheduling,
+                    objective,
+                    ..Config::new(CHIEF)
+                },
+                [robot(1, 0.0), robot(2, 1_000.0)],
+            );
+            let waited = (-3..30).find(|second| {
+                if *second < stream {
+                    fleet.submit(task((second + 10) as u128, 0.0));
+                }
+                if *second == 0 {
+                    fleet.submit(TaskSpec {
+                        priority,
+                        ..task(1, 1_100.0)
+                    });
+                }
+                fleet.run(1.0);
+                *second >= 0 && fleet.is_owned(1)
+            });
+            assert!(
+                waited.is_some_and(|waited| waits.contains(&waited)),
+                "{scheduling:?}: {waited:?}, not {waits:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_backlog_is_offered_along_the_routes_of_the_robots() {
+    let mut fleet = Fleet::of([robot(1, 0.0), robot(2, 1_200.0)]);
+    (1..=1_200).for_each(|k| fleet.submit(task(k, (k * 7 % 1_200) as f64)));
+    fleet.run(0.2);
+    let lots = fleet.said.iter().flat_map(|(_, message)| match message {
+        Message::Announce(lots) => &lots[..],
+        _ => &[],
+    });
+    let places: Vec<f64> = lots
+        .map(|lot| lot.task.stops()[0].place.point().unwrap().x())
+        .collect();
+    assert!(places.contains(&63.0) && places.contains(&1_136.0), "{places:?}");
+    assert!(places.iter().all(|x| !(64.0..1_136.0).contains(x)), "{places:?}");
 }

@@ -3,8 +3,9 @@
 //! A seed is the same storm only as long as storms are drawn alike. Those of the first block were found with an earlier
 //! way of drawing: they tell what to think of, and are other storms by now.
 
-use fleet_core::Strategy;
-use fleet_core::sim::Scale;
+use fleet_core::sim::trial::run_storm;
+use fleet_core::sim::{Scale, Storm};
+use fleet_core::{Scheduling, Strategy};
 
 use crate::{run, run_astray};
 
@@ -144,4 +145,15 @@ seeds! {
 seeds! {
     Scale { strategy: Strategy::Hybrid, teams: 8, ..Scale::SMALL };
     advised_robots_fill_one_team_after_the_other: 65;
+}
+
+fn run_by_plan(scale: Scale, seed: u64) {
+    let mut storm = Storm::draw(seed, scale);
+    storm.config.scheduling = Scheduling::PlanBased;
+    assert_eq!(run_storm(&storm).violation, None, "{seed}");
+}
+
+seeds_of! {
+    run_by_plan, Scale::SMALL;
+    a_claim_that_was_dropped_does_not_keep_its_task_from_being_awarded: 2, 7, 16, 17, 27;
 }

@@ -76,7 +76,17 @@ fn list(resources: &Value) {
         outln!("no resources: name them under [[resources]] in the settings of the orchestrators");
         return;
     }
-    let user = |user: &Value| format!("{} ({} s)", plain(&user["robot"]), user["seconds"]);
+    let user = |user: &Value| {
+        let turn = user["turn_in"]
+            .as_u64()
+            .map(|seconds| format!(", about {seconds} s more"));
+        format!(
+            "{} ({} s{})",
+            plain(&user["robot"]),
+            user["seconds"],
+            turn.unwrap_or_default()
+        )
+    };
     let row = |resource: &Value| {
         let facts = ["name", "kind", "capacity"].map(|key| plain(&resource[key]));
         let users = ["holders", "waiting"].map(|key| {

@@ -18,6 +18,7 @@ pub fn resources_json(node: &Node, now: Time, name: impl Fn(NodeId) -> String) -
         json!({
             "robot": user.watched.clone().unwrap_or_else(|| name(user.node)), "watched": user.watched.is_some(),
             "seconds": user.time.as_secs(), "slot": slot, "epoch": epoch,
+            "turn_in": user.turn.map(|turn| turn.as_secs()),
         })
     };
     let one = |usage: Usage<'_>| {

@@ -24,7 +24,8 @@ function drawResources(context, resources) {
 function resourceItem(resource) {
   const { name, kind, capacity, holders, waiting } = resource;
   const who = ({ robot, watched }) => (watched ? `${robot} (watched)` : robotLink(robot));
-  const line = (label, users, rest) => (users.length ? el("div", {}, el("small", {}, label), users.flatMap((user, i) => [i ? ", " : " ", who(user)]), rest) : null);
+  const turn = (user) => (user.turn_in ? ` (in about ${user.turn_in} s)` : "");
+  const line = (label, users, rest) => (users.length ? el("div", {}, el("small", {}, label), users.flatMap((user, i) => [i ? ", " : " ", who(user), turn(user)]), rest) : null);
   const more = waiting.length > QUEUE_SHOWN ? ` and ${waiting.length - QUEUE_SHOWN} more` : null;
   const longest = Math.max(...waiting.map(({ seconds }) => seconds));
   return el("li", { "data-key": name },

@@ -54,11 +54,17 @@ pub(crate) struct TaskInPlan {
     pub(crate) barred: BTreeSet<RobotId>,
 }
 
+/// What a task must save to change robots: about a metre and a second. That second delays a few other tasks too.
+fn cost_of_move(objective: &Objective) -> f64 {
+    (objective.travel + 3.0 * objective.flowtime + objective.makespan + objective.tardiness).max(1.0)
+}
+
 impl Snapshot {
     /// Builds the plan: each task is on its former route if it fits there, or else with its holder, or waits.
     pub(crate) fn into_plan<T: Travel + ?Sized>(self, travel: &mut T) -> Replanner {
         let mut plan = Replanner::new(Replanning {
             group: self.group,
+            stay: cost_of_move(&self.objective),
             ..Replanning::new(self.objective)
         });
         for one in self.robots {

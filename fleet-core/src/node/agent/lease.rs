@@ -24,7 +24,7 @@ impl Agent {
     pub(super) fn beat(&mut self, cx: &mut Context<'_>) {
         let now = cx.now.time;
         self.introduce(cx);
-        self.claim_now = false;
+        (self.claim_now, self.is_stranger) = (false, false);
         let ask = self.claimant.ask(now);
         self.forget_fences(now, cx.config);
         let claim = |(task, held): (&TaskId, &super::Held)| Claim {
@@ -129,6 +129,7 @@ impl Agent {
         } else {
             // Its words of introduction were lost, or overtaken by its first heartbeat.
             self.known.remove(&from);
+            self.is_stranger = true;
             self.next_heartbeat = self.next_heartbeat.min(cx.now.time + cx.config.retry);
         }
         let lost = self
@@ -145,7 +146,7 @@ impl Agent {
         if let Some(asked) = self
             .claimant
             .asked_at(heard.ask)
-            .filter(|_| self.claimant.is_answered(heard.ask) && !self.waits_for_team())
+            .filter(|_| self.claimant.is_answered(heard.ask) && !self.waits_for_team() && !self.is_stranger)
         {
             self.next_heartbeat = self.next_heartbeat.max(asked + cx.config.heartbeat);
         }

@@ -68,6 +68,8 @@ pub(crate) struct Agent {
     next_heartbeat: Time,
     /// Witnesses that know this robot.
     known: BTreeSet<NodeId>,
+    /// Whether a witness has said since the last heartbeat that it does not know this robot.
+    is_stranger: bool,
     taking: bool,
     restriction: Restriction,
     /// When all witnesses are told of the restriction again. Never, if the robot has always been healthy.
@@ -82,6 +84,8 @@ pub(crate) struct Agent {
     charging: bool,
     /// Whether its charger is a resource, which it must hold first.
     shares_charger: bool,
+    /// When the robot expects to get the resources that it waits for with a begun task.
+    turn: Option<Time>,
     /// Where it waits, or goes to wait, since it lost a task because it was alone.
     refuge: Option<Place>,
     /// Why tasks that it chose itself were refused to it.
@@ -158,6 +162,7 @@ impl Agent {
             fence: BTreeMap::new(),
             next_heartbeat: Time::ZERO,
             known: BTreeSet::new(),
+            is_stranger: false,
             taking: true,
             restriction: Restriction::default(),
             next_hello: Time::NEVER,
@@ -167,6 +172,7 @@ impl Agent {
             is_installing: false,
             charging: false,
             shares_charger: false,
+            turn: None,
             refuge: None,
             refusals: BTreeMap::new(),
             failed: Vec::new(),

@@ -12,6 +12,7 @@ use crate::ids::TaskId;
 use crate::place::Place;
 use crate::resource::{Kind, Resource, Ways};
 use crate::task::{Priority, Task};
+use crate::time::Time;
 
 impl Agent {
     pub(crate) fn task_in_hand(&self) -> Option<&Task> {
@@ -28,6 +29,17 @@ impl Agent {
                 .get(held.stops_done.unwrap_or(0) as usize)?
                 .place,
         )
+    }
+
+    /// The robot waits for resources until about `turn`, or does not wait.
+    ///
+    /// Only with a begun task does that delay the whole schedule. Otherwise the robot could do another task first.
+    pub(crate) fn expect_turn(&mut self, turn: Option<Time>, cx: &mut Context<'_>) {
+        let held = || self.held.get(&self.current.as_ref()?.task);
+        let turn = turn.filter(|_| held().is_some_and(|held| held.stops_done.is_some()));
+        if core::mem::replace(&mut self.turn, turn) != turn {
+            self.replan(cx);
+        }
     }
 
     /// The body has stopped and forgotten its goal, because a lease on a resource is ending.

@@ -17,7 +17,7 @@ use crate::output::{Event, StopReason};
 use crate::place::Place;
 use crate::schedule::{Job, Start};
 use crate::task::Alone;
-use crate::time::UtcTime;
+use crate::time::{Time, UtcTime};
 
 /// The task that the body is at.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -236,7 +236,12 @@ impl Agent {
             }
             None => Start {
                 place: self.robot.pose().place,
-                at: cx.now.utc,
+                at: cx.now.utc
+                    + self
+                        .turn
+                        .filter(|_| self.current.is_some())
+                        .unwrap_or(Time::ZERO)
+                        .since(cx.now.time),
                 load,
             },
         };

@@ -25,6 +25,8 @@ pub(super) struct Claim {
     /// When the request was last sent. `None` if it has changed since.
     sent: Option<Time>,
     floor: u64,
+    /// When the leader expects the wait to end.
+    turn: Time,
     /// When each witness last answered.
     heard: BTreeMap<NodeId, Time>,
     /// The latest request that each witness has granted: its edition, and when it was sent.
@@ -51,6 +53,7 @@ impl Claim {
             until: Time::NEVER,
             sent: None,
             floor: 0,
+            turn: now,
             heard: BTreeMap::new(),
             granted: BTreeMap::new(),
         }
@@ -70,6 +73,11 @@ impl Claim {
             Stage::Holding(grant) => Some(grant),
             _ => None,
         }
+    }
+
+    /// When the leader expects the wait to end, if the node waits.
+    pub(super) fn turn(&self) -> Option<Time> {
+        matches!(self.stage, Stage::Waiting(_)).then_some(self.turn)
     }
 
     pub(super) fn permit(&self, now: Time) -> Option<&Grant> {
@@ -97,6 +105,7 @@ impl Claim {
                 (self.stage, self.sent) = (Stage::Claiming(grant), None);
                 self.until = now + config.lease.length();
             }
+            (Answer::Forecast(wait), _) => self.turn = now + wait.min(crate::limits::SERVICE),
             (Answer::Stale(highest), Stage::Claiming(_)) => {
                 self.floor = self.floor.max(highest);
                 // The other witnesses may still make a majority.

@@ -204,7 +204,7 @@ impl Parts<'_> {
         let Resources {
             requests, witness, ..
         } = &mut self.extensions.resources;
-        match (message, &*self.coordinator) {
+        match (message, &mut *self.coordinator) {
             (Message::Answer(ticket, answer), _) if cx.config.is_witness(from) => {
                 requests.hear(from, ticket, answer, cx)
             }

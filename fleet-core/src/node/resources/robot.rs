@@ -28,6 +28,7 @@ impl Parts<'_> {
         if let Some(agent) = self.agent.as_mut() {
             resources.follow_battery(agent, cx);
             resources.follow_halt(agent, cx);
+            agent.expect_turn(resources.requests.get(&Purpose::Way).and_then(Claim::turn), cx);
         }
         resources.requests.step(self.boot, is_admitted, cx);
     }

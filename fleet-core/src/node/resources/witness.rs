@@ -1,15 +1,19 @@
 //! A witness answers requests for resources, and serves the queue while it leads.
 
+use core::time::Duration;
+
 use super::send;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::resource::{
-    Answer, Floor, Message, Queue, Record, Request, Resource, Stage, Stored, Table, Usage,
+    self, Answer, Floor, Kind, Message, Need, Queue, Record, Request, Resource, Stage, Stored, Table, Usage,
 };
+use crate::robot::Robot;
 use crate::strategy::Coordinator;
 use crate::time::Time;
+use crate::travel::way;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Witness {
@@ -50,7 +54,7 @@ impl Witness {
         &mut self,
         from: NodeId,
         message: Message,
-        coordinator: &Coordinator,
+        coordinator: &mut Coordinator,
         cx: &mut Context<'_>,
     ) {
         self.follow(coordinator, cx);
@@ -69,10 +73,16 @@ impl Witness {
                     false => self.answer(from, &request, until, cx),
                 };
                 send(from, &Message::Answer(request.ticket, answer), cx);
+                if request.watched.is_none() {
+                    self.tell_forecast(from, &request, coordinator, cx);
+                    if let Some(member) = coordinator.member(from.robot()) {
+                        self.note_charging(member.robot(), &request, cx);
+                    }
+                }
             }
             Message::Release(ticket) => {
                 self.table.release((from, ticket));
-                self.queue.release((from, ticket), until, limit);
+                self.queue.release((from, ticket), cx.now.time, until, limit);
                 send(from, &Message::Answer(ticket, Answer::Released), cx);
             }
             Message::AskFloor { boot, remembers } if from_witness => {
@@ -98,6 +108,48 @@ impl Witness {
                 self.floor.hear(from, remembers, highest);
             }
             _ => {}
+        }
+    }
+
+    /// Tells a robot that waits for its way, and the coordinator, when the robot will have its turn.
+    fn tell_forecast(
+        &self,
+        from: NodeId,
+        request: &Request,
+        coordinator: &mut Coordinator,
+        cx: &mut Context<'_>,
+    ) {
+        let now = cx.now.time;
+        if matches!(request.stage, Stage::Waiting(Need::All(_)))
+            && coordinator.leads(now)
+            && let Some(turn) = self.queue.turn((from, request.ticket))
+        {
+            coordinator.expect_delay(from.robot(), turn, cx);
+            send(
+                from,
+                &Message::Answer(request.ticket, Answer::Forecast(turn.since(now))),
+                cx,
+            );
+        }
+    }
+
+    /// Notes what the robot's heartbeats say about its way to the chargers, and about its battery at one.
+    fn note_charging(&mut self, robot: &Robot, request: &Request, cx: &mut Context<'_>) {
+        let key = (robot.id().node(), request.ticket);
+        let charger =
+            |name: &str| resource::find(&cx.config.resources, name).filter(|it| it.kind == Kind::Charger);
+        self.queue.note_drives(key, |name| {
+            let metres =
+                charger(name).and_then(|charger| way(cx.travel, robot.pose().place, charger.stops[0]));
+            metres
+                .and_then(|metres| Duration::try_from_secs_f64(metres / robot.speed()).ok())
+                .unwrap_or_default()
+        });
+        if let (Stage::Holding(grant), Some(battery)) = (&request.stage, robot.battery())
+            && grant.slots.iter().any(|slot| charger(&slot.resource).is_some())
+        {
+            self.queue
+                .note_level(key, battery.level(), cx.config.charge_to.0, cx.now.time);
         }
     }
 
@@ -155,7 +207,11 @@ impl Witness {
                 self.ask_floor(coordinator, cx);
             }
         }
-        if (self.queue.take_changed() || is_due) && coordinator.leads(now) {
+        if !self.queue.take_changed() && !is_due {
+            return;
+        }
+        self.queue.plan(&cx.config.resources, now);
+        if coordinator.leads(now) {
             for ((node, ticket), grant) in
                 self.queue
                     .serve(&cx.config.resources, &self.table, self.highest(), now)

@@ -18,7 +18,6 @@ use super::plan::{GROUP, Holder, Move, Planner, STEP, Work};
 use super::scheduler::robots_of;
 use super::tasks::Row;
 use super::timers::Timer;
-use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
@@ -29,14 +28,13 @@ use crate::regime::Strategy;
 use crate::time::Time;
 use crate::transport::Class;
 
-/// So often bids give a task to another robot than the plan, and the plan asks for the task back; then that robot keeps it.
-const OUTBID: u32 = 2;
-
-/// A new part with so many tasks for sale is sent twice. If it is lost, the robot has bid before the next heartbeat.
-const WORTH_A_COPY: usize = 4;
+/// A new part with so many tasks for sale is sent several times. A robot that misses its part bids too low for the
+/// tasks of all others, before the next heartbeat can mend that.
+const WORTH_COPIES: usize = 4;
+const COPIES: usize = 4;
 
 /// With more robots and tasks than this a plan would keep the coordinator too long from what is urgent: bids have to do alone.
-const MOST: usize = 2_500;
+const MOST: usize = 6_000;
 /// Beyond one [`GROUP`], bidders get a plan only with so many tasks for each robot. With fewer, routes are too short to
 /// repay the search. With more, the search takes too long.
 const TASKS_PER_ROBOT: RangeInclusive<usize> = 4..=12;
@@ -61,6 +59,15 @@ impl Advisor {
     /// Whether a mostly new plan is being searched, and robots do not know their parts yet.
     pub(super) fn is_drafting(&self) -> bool {
         self.planner.is_draft()
+    }
+
+    /// The routes of the plan. None if the robots are told no plan.
+    pub(super) fn routes(&self) -> &[(RobotId, Vec<TaskId>)] {
+        if self.told.is_empty() {
+            &[]
+        } else {
+            self.planner.parts()
+        }
     }
 
     /// Plans anew, and tells each robot what it should do next.
@@ -92,9 +99,9 @@ impl Advisor {
         if waits {
             return;
         }
-        let mut work = fleet.to_be_advised(to_all, cx);
+        let work = fleet.to_be_advised(to_all, cx);
         if bidders {
-            self.leave_to_bids(&mut work, fleet);
+            self.count_outbid(&work, fleet);
             let size = (work.len() + work.robots.len()) as f64 / FEW as f64;
             fleet.plans_from = now
                 + cx.config
@@ -131,10 +138,11 @@ impl Advisor {
                 .count();
             let is_news = told.get(robot) != Some(tasks);
             sells |= unsold > 0;
-            if due && (again || unsold > 0) || is_news {
-                tell(*robot, tasks.clone(), idle, cx);
-            }
-            if is_news && unsold >= WORTH_A_COPY {
+            let copies = match is_news && unsold >= WORTH_COPIES {
+                true => COPIES,
+                false => usize::from(is_news || due && (again || unsold > 0)),
+            };
+            for _ in 0..copies {
                 tell(*robot, tasks.clone(), idle, cx);
             }
         }
@@ -143,7 +151,7 @@ impl Advisor {
         let is_left_out = |(robot, _): &(RobotId, _)| bidders && !planned.contains_key(robot);
         take_back(told.into_iter().filter(is_left_out), cx);
         self.told = planned;
-        if due && !lasts && sells {
+        if due && !lasts && (sells || self.planner.awaits_return(&self.held)) {
             self.repeat_later(fleet, cx);
         }
     }
@@ -154,24 +162,25 @@ impl Advisor {
         fleet.timers.set(self.next, Timer::Advise);
     }
 
-    /// Whether this robot had the task already when the plan was made.
-    fn had(&self, task: TaskId, robot: RobotId) -> bool {
-        self.held.get(&task).is_some_and(|had| had.robot == robot)
+    /// Whether this robot had the task already when the plan was made, and has not won it back since.
+    fn had(&self, task: TaskId, holder: Holder) -> bool {
+        self.held.get(&task).is_some_and(|had| {
+            had.robot == holder.robot && (had.owned.is_none() || had.owned == holder.owned)
+        })
     }
 
-    /// Where bids give a task again to another robot than the plan, that robot keeps the task: robots know their costs
-    /// better than the coordinator does.
-    fn leave_to_bids(&mut self, work: &mut Work, fleet: &mut Fleet) {
+    /// Counts for each task how often bids have given it to another robot than the plan.
+    fn count_outbid(&self, work: &Work, fleet: &mut Fleet) {
         let planned = robots_of(self.planner.parts());
-        work.held.retain(|task, holder| {
-            let (Some(row), Some(planned)) = (fleet.tasks.get_mut(*task), planned.get(task)) else {
-                return true;
-            };
-            if !self.had(*task, holder.robot) && *planned != holder.robot && row.planned == Some(*planned) {
+        for (task, holder) in &work.held {
+            if let (Some(row), Some(planned)) = (fleet.tasks.get_mut(*task), planned.get(task))
+                && !self.had(*task, *holder)
+                && *planned != holder.robot
+                && row.planned == Some(*planned)
+            {
                 row.outbid += 1;
             }
-            row.outbid < OUTBID
-        });
+        }
     }
 
     /// Whether it is still being heard who is there: a plan for the few that are heard first would be a poor one for all.
@@ -191,7 +200,7 @@ impl Advisor {
         }
         let mut outdated = self.planner.is_outdated(work);
         for (task, holder) in &work.held {
-            if !self.had(*task, holder.robot) && self.planner.took(*task, holder.robot) {
+            if !self.had(*task, *holder) && self.planner.took(*task, holder.robot) {
                 self.planner.stir([holder.robot]);
             }
         }
@@ -257,15 +266,10 @@ impl Fleet {
             robots,
             open: open.into_iter().map(|(_, _, _, task)| task).collect(),
             held: match all {
-                true => self.held(&claimed, |task| !self.is_left_to_bids(task, cx.config)),
+                true => self.held(&claimed, |_| true),
                 false => BTreeMap::new(),
             },
         }
-    }
-
-    /// Whether it is the bids alone that decide who has a task.
-    fn is_left_to_bids(&self, task: TaskId, config: &Config) -> bool {
-        self.advises_bidders(config) && self.tasks.get(task).is_some_and(|row| row.outbid >= OUTBID)
     }
 
     /// Whether robots that began together are still joining. Then there is a plan when they are there.

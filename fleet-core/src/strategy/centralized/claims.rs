@@ -37,7 +37,14 @@ impl Coordinator {
         let fleet = &mut self.fleet;
         cx.out.event(Event::RobotJoined(robot));
         if fleet.members.is_alone(robot) {
-            fleet.complete_from = cx.now.time + cx.config.heartbeat * ROLL_CALL;
+            // Waiting for all robots saves metres and costs time. A plan is revised when more robots join.
+            let is_hasty = fleet.gives_by_plan(cx.config) && cx.config.objective.travel == 0.0;
+            fleet.complete_from = cx.now.time
+                + if is_hasty {
+                    cx.config.retry
+                } else {
+                    cx.config.heartbeat
+                } * ROLL_CALL;
         }
         fleet
             .timers
@@ -178,16 +185,18 @@ impl Coordinator {
             return;
         };
         let named: BTreeSet<TaskId> = beat.claims.iter().map(|claim| claim.task).collect();
-        let due = |task: &TaskId| {
-            let row = fleet.tasks.get(*task);
-            row.is_some_and(|row| row.is_due((from, beat.boot), beat.ask))
-        };
-        let holds = member.holds.iter().copied();
-        let lost: Vec<TaskId> = holds.filter(|task| !named.contains(task) && due(task)).collect();
-        for task in lost {
-            fleet.witness.abandon(from.node(), task);
-            let why = Reopened::Forfeited(Forfeit::Forgotten);
-            self.awards.lose(task, from, why, fleet, cx);
+        let unnamed: Vec<TaskId> = member.holds.difference(&named).copied().collect();
+        for task in unnamed {
+            match fleet.tasks.get(task) {
+                Some(row) if row.is_due((from, beat.boot), beat.ask) => {
+                    fleet.witness.abandon(from.node(), task);
+                    let why = Reopened::Forfeited(Forfeit::Forgotten);
+                    self.awards.lose(task, from, why, fleet, cx);
+                }
+                Some(row) if row.robot() == Some(from) => {}
+                // The task has ended, or its row counts the heartbeats of another robot. No plan may wait for this claim.
+                _ => fleet.members.lost(from, task),
+            }
         }
     }
 

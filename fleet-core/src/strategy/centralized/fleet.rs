@@ -59,6 +59,8 @@ pub(super) struct Fleet {
     pub(super) plans_from: Time,
     /// Whether a shortlist may lack a task, or a robot its shortlist.
     pub(super) relists: bool,
+    /// Whether tasks were last offered out of a [backlog](super::backlog).
+    pub(super) has_backlog: bool,
 }
 
 impl Fleet {
@@ -81,6 +83,7 @@ impl Fleet {
             stirred: BTreeSet::new(),
             plans_from: Time::ZERO,
             relists: false,
+            has_backlog: false,
         }
     }
 

@@ -38,6 +38,8 @@ pub(super) struct Sale {
     /// Its place in the auction, once the waiting is over and until it is awarded.
     slot: Option<usize>,
     closed: bool,
+    /// Whether the wait for answers was extended.
+    extended: bool,
 }
 
 impl Sale {
@@ -122,6 +124,7 @@ impl Lots {
             answers: BTreeMap::new(),
             slot: None,
             closed: false,
+            extended: false,
         };
         self.lots.insert(lot, sale);
         lot
@@ -170,6 +173,12 @@ impl Lots {
             sale.closed = true;
             self.bound.insert(lot);
         }
+    }
+
+    /// Notes that the wait for answers is extended. `false` if it is over, or was extended before.
+    pub(super) fn note_extension(&mut self, lot: u32) -> bool {
+        let sale = self.lots.get_mut(&lot).filter(|sale| !sale.closed);
+        sale.is_some_and(|sale| !core::mem::replace(&mut sale.extended, true))
     }
 
     /// Those that were put aside.

@@ -1,6 +1,6 @@
 //! Asking robots what tasks would cost them: announcing, waiting for answers, closing.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -38,19 +38,19 @@ fn announce_to(lots: BTreeMap<RobotId, Vec<Lot>>, cx: &mut Context<'_>) {
 }
 
 impl Lots {
-    /// Announces what is queued, as far as robots keep it in mind; the rest soon.
-    pub(super) fn announce(&mut self, fleet: &mut Fleet, cx: &mut Context<'_>) {
+    /// Announces what is queued and not `postponed`, as far as robots keep it in mind; the rest soon.
+    pub(super) fn announce(&mut self, postponed: &BTreeSet<TaskId>, fleet: &mut Fleet, cx: &mut Context<'_>) {
         let responsive = fleet.members.responsive(cx.now.time, cx.config);
         let (mut to_all, mut to_some) = (Vec::new(), BTreeMap::<RobotId, Vec<Lot>>::new());
         let from = self.next();
-        let chosen = fleet.choose_lots(self.len(), cx);
+        let chosen = fleet.choose_lots(self.len(), postponed, cx);
         if fleet
             .tasks
             .queue()
             .keys()
             .any(|task| !fleet.is_planned(*task, cx.config))
         {
-            fleet.timers.set(cx.now.time + cx.config.retry, Timer::Gather);
+            fleet.timers.repeat(cx.now.time + cx.config.retry, Timer::Gather);
         }
         for task in chosen {
             let Some((lot, invited)) = self.open_for(task, fleet, cx) else {
@@ -136,6 +136,26 @@ impl Lots {
                 .set(cx.now.time + cx.config.retry, Timer::Repeat { from, until });
         }
         announce_to(again, cx);
+    }
+
+    /// Waits once more for answers to a lot, if the robot that it is planned for has not answered. That robot is likely
+    /// to be the cheapest. Returns whether the lot stays open.
+    pub(super) fn extend(&mut self, lot: u32, fleet: &mut Fleet, cx: &Context<'_>) -> bool {
+        let is_awaited = self.get(lot).is_some_and(|sale| {
+            let planned = fleet.tasks.get(sale.task).and_then(|row| row.planned);
+            let planned = planned
+                .filter(|robot| sale.waiting.contains(robot))
+                .and_then(|robot| fleet.members.get(robot));
+            // A robot that has been silent all along may be gone.
+            planned.is_some_and(|member| cx.now.time.since(member.heard()) < cx.config.auction)
+        });
+        let extends = is_awaited && self.note_extension(lot);
+        if extends {
+            fleet
+                .timers
+                .set(cx.now.time + cx.config.auction, Timer::Close(lot));
+        }
+        extends
     }
 
     /// Stops waiting for answers to a lot.

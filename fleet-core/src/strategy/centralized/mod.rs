@@ -9,9 +9,9 @@
 //! | stage | file | what it does |
 //! |---|---|---|
 //! | knowledge | `fleet`, `team`, `services`, `post`, `waiting` | what is known of tasks, robots and orders |
-//! | task table | `tasks`, `queue`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
+//! | task table | `tasks`, `queue`, `backlog`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
 //! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
-//! | planner | `scheduler`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | planner | `scheduler`, `patience`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
@@ -24,6 +24,7 @@
 mod advise;
 mod audience;
 mod awards;
+mod backlog;
 mod choice;
 mod claims;
 mod fleet;
@@ -33,6 +34,7 @@ mod losses;
 mod lots;
 mod market;
 mod orders;
+mod patience;
 mod plan;
 mod post;
 mod queue;
@@ -180,6 +182,20 @@ impl Coordinator {
         self.fleet.members.iter().map(|(_, member)| member)
     }
 
+    pub(crate) fn member(&self, robot: RobotId) -> Option<&Member> {
+        self.fleet.members.get(robot)
+    }
+
+    /// A robot waits for resources until about `turn`. Other robots may be better for its further tasks.
+    pub(crate) fn expect_delay(&mut self, robot: RobotId, turn: Time, cx: &Context<'_>) {
+        if let Some(member) = self.fleet.members.get_mut(robot)
+            && member.delay.expect(turn, cx.now.time, cx.config)
+            && member.holds.len() > 1
+        {
+            self.fleet.plan_soon(robot, cx);
+        }
+    }
+
     pub(crate) fn drain_of(&self, robot: RobotId) -> Option<Drain> {
         self.fleet.services.drain_of(robot).wish
     }
@@ -271,11 +287,14 @@ impl Coordinator {
                 // Bids fit the plan only if robots know their parts first.
                 match self.advisor.is_drafting() {
                     true => fleet.timers.set(cx.now.time + STEP, Timer::Gather),
-                    false => awards.lots.announce(fleet, cx),
+                    false => awards
+                        .lots
+                        .announce(&fleet.postponed(self.advisor.routes(), cx), fleet, cx),
                 }
                 fleet.look_at_queue_again(cx);
             }
             Timer::Repeat { from, until } => awards.lots.repeat((from, until), fleet, cx),
+            Timer::Close(lot) if awards.lots.extend(lot, fleet, cx) => {}
             Timer::Close(lot) => {
                 awards.lots.close(lot, fleet, cx);
                 awards.award(fleet, cx);

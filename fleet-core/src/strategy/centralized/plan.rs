@@ -55,7 +55,7 @@ pub(super) enum Move {
 pub(super) struct Holder {
     pub(super) robot: RobotId,
     /// Under which epoch that robot owns it, if that is known.
-    owned: Option<Epoch>,
+    pub(super) owned: Option<Epoch>,
 }
 
 /// What there is to plan.
@@ -79,8 +79,9 @@ impl Work {
     }
 
     /// How many tasks a robot may have: more than the average, by the fleet's settings.
-    fn room(&self, config: &Config) -> usize {
-        let average = self.len() as f64 / self.robots.len().max(1) as f64;
+    fn room(&self, fleet: &Fleet, cx: &Context<'_>) -> usize {
+        let (config, robots) = (cx.config, self.robots.len());
+        let average = (self.len() as f64 / robots.max(1) as f64).max(fleet.expected_tasks(robots, cx));
         let room = libm::ceil(average * config.room.0) as usize;
         room.max(LEAST_ROOM).min(config.limits.plan)
     }
@@ -163,7 +164,7 @@ impl Planner {
     /// Returns the open tasks that the next plan has room and time for, and how many of them are new.
     fn admit(&self, work: &Work, fleet: &Fleet, cx: &Context<'_>) -> (Vec<TaskId>, usize) {
         let is_for_later = |task: &TaskId| fleet.is_for_later(*task, cx.now.utc);
-        let most = work.robots.len() * work.room(cx.config);
+        let most = work.robots.len() * work.room(fleet, cx);
         // What robots have for later takes no room from what can begin now.
         let for_now = work.held.keys().filter(|task| !is_for_later(task)).count();
         let (mut room_now, mut room_later) =
@@ -240,14 +241,14 @@ impl Planner {
             fleet.timers.set(self.rests_until, Timer::Gather);
             return Vec::new();
         }
-        if work.len() > GROUP {
-            self.rests_until = now + cx.config.retry;
-        }
-        if self.is_unfinished() {
-            fleet.timers.set(now + cx.config.retry, Timer::Gather);
+        self.rests_until = now + if work.len() > GROUP { cx.config.retry } else { STEP };
+        if self.is_unfinished() || self.awaits_return(&work.held) {
+            fleet.timers.repeat(now + cx.config.retry, Timer::Gather);
         }
         fleet.put_off(&plan, &work.held, cx);
-        self.moves(&work.held)
+        let (mut moves, postponed) = (self.moves(&work.held), fleet.postponed(&self.parts, cx));
+        moves.retain(|step| !matches!(step, Move::Give(task, _) if postponed.contains(task)));
+        moves
     }
 
     /// Gives new tasks to robots. If it `searches`, it then takes one step of search where something has changed.
@@ -333,11 +334,15 @@ impl Planner {
             if !cx.config.resources.is_empty() && work.held.contains_key(task) {
                 barred.extend(fleet.tasks.get(*task).into_iter().flat_map(|row| &row.no_way));
             }
+            let holder = work.held.get(task).map(|holder| holder.robot);
+            if holder.is_some() && fleet.tasks.get(*task).is_some_and(Row::stays) {
+                barred.extend(work.robots.iter().filter(|robot| Some(**robot) != holder));
+            }
             Some(TaskInPlan {
                 task: record.task.clone(),
                 standing: cx.scheme.standing(&record.task, record.submitted, cx.now.utc),
                 bound: fleet.is_bound(*task),
-                holder: work.held.get(task).map(|holder| holder.robot),
+                holder,
                 barred,
             })
         });
@@ -354,7 +359,7 @@ impl Planner {
 
     /// Returns how many tasks each robot of `work` may get.
     fn rooms(&self, work: &Work, open: &[TaskId], fleet: &Fleet, cx: &Context<'_>) -> Vec<usize> {
-        let room = work.room(cx.config);
+        let room = work.room(fleet, cx);
         let mut has = BTreeMap::<RobotId, (usize, bool)>::new();
         for (task, holder) in &work.held {
             let later = fleet.is_for_later(*task, cx.now.utc);
@@ -401,6 +406,17 @@ impl Planner {
         changed
     }
 
+    /// Whether a robot still has a task that is planned for another one. The request to give it back may be lost, and
+    /// cannot be made before the robot owns the task.
+    pub(super) fn awaits_return(&self, held: &BTreeMap<TaskId, Holder>) -> bool {
+        self.parts.iter().any(|(robot, tasks)| {
+            tasks
+                .iter()
+                .filter_map(|task| held.get(task))
+                .any(|holder| holder.robot != *robot)
+        })
+    }
+
     pub(super) fn moves(&self, held: &BTreeMap<TaskId, Holder>) -> Vec<Move> {
         let mut moves = Vec::new();
         for (robot, tasks) in &self.parts {
@@ -423,7 +439,7 @@ impl Planner {
 
 impl Fleet {
     /// Whether tasks are given by plan. Where robots choose for themselves, they are not given at all.
-    fn gives_by_plan(&self, config: &Config) -> bool {
+    pub(super) fn gives_by_plan(&self, config: &Config) -> bool {
         config.scheduling == Scheduling::PlanBased && !self.strategy.robots_choose()
     }
 
@@ -448,7 +464,7 @@ impl Fleet {
     pub(super) fn look_at_queue_again(&mut self, cx: &Context<'_>) {
         if self.gives_by_plan(cx.config) && !self.tasks.queue().is_empty() {
             let soon = self.complete_from.max(cx.now.time + cx.config.retry);
-            self.timers.set(soon, Timer::Gather);
+            self.timers.repeat(soon, Timer::Gather);
         }
     }
 
@@ -533,6 +549,12 @@ impl Fleet {
             }
         }
         let busy = Duration::try_from_secs_f64(busy).unwrap_or(Duration::MAX); // a robot may say that it hardly moves
-        (place, cx.now.utc + busy)
+        // Without a task that it must finish first, the robot can leave the queue.
+        let delay = if busy.is_zero() {
+            Duration::ZERO
+        } else {
+            member.delay.left(cx.now.time)
+        };
+        (place, cx.now.utc + busy + delay)
     }
 }

@@ -11,6 +11,9 @@ use crate::output::Reopened;
 use crate::time::Time;
 use crate::waiting::Obstacle;
 
+/// If bids give a task to another robot than the plan so often, that robot keeps the task.
+const OUTBID: u32 = 2;
+
 /// The way of a task from its submission to the robot that owns it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) enum Stage {
@@ -215,6 +218,11 @@ impl Row {
 
     pub(super) const fn is_owned(&self) -> bool {
         matches!(self.stage, Stage::Owned(..))
+    }
+
+    /// Whether the plan must leave the task with its robot. Robots that outbid the plan know their costs better.
+    pub(super) const fn stays(&self) -> bool {
+        self.outbid >= OUTBID
     }
 
     pub(super) const fn is_lapsed(&self) -> bool {

@@ -49,6 +49,14 @@ impl Timers {
         self.0.insert((at, timer));
     }
 
+    /// Sets a timer that sets itself again for as long as it is needed, unless it rings by `at` already. Otherwise each
+    /// further cause would start one more chain of such timers.
+    pub(super) fn repeat(&mut self, at: Time, timer: Timer) {
+        if !self.0.range(..=(at, timer)).any(|(_, set)| *set == timer) {
+            self.set(at, timer);
+        }
+    }
+
     /// Forgets all but those that `keep` names.
     pub(super) fn retain(&mut self, keep: impl Fn(&Timer) -> bool) {
         self.0.retain(|(_, timer)| keep(timer));

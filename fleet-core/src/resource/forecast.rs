@@ -1,0 +1,130 @@
+//! When each waiting request will have its turn, and at which charger.
+//!
+//! This is list scheduling: in the order of the queue, each request books the slots that are free first. A forecast
+//! promises nothing. If it is wrong, robots lose time and the leases still hold.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::{Kind, Resource, Slot};
+use crate::time::Time;
+
+/// The assumed length of a hold, until one was measured.
+const FIRST_HOLD: Duration = Duration::from_secs(10);
+const FIRST_CHARGE: Duration = Duration::from_secs(1_200);
+/// A new measurement is this part of the mean.
+const SMOOTHING: u32 = 4;
+
+/// How long each resource is usually held.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Holds(BTreeMap<String, Duration>);
+
+impl Holds {
+    pub(super) fn measure(&mut self, resource: &str, held: Duration) {
+        let mean = self.0.entry(resource.into()).or_insert(held);
+        *mean = (*mean - *mean / SMOOTHING).saturating_add(held / SMOOTHING);
+    }
+
+    fn usual(&self, resource: &Resource) -> Duration {
+        self.0
+            .get(&resource.name)
+            .copied()
+            .unwrap_or(match resource.kind {
+                Kind::Charger => FIRST_CHARGE,
+                _ => FIRST_HOLD,
+            })
+    }
+}
+
+/// The battery of a robot that holds a charger. Levels are in millionths.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Charge {
+    /// The level falls on the way to the charger, so charging began at the lowest one.
+    lowest: (Time, u32),
+    /// When the battery will be charged. `None` until it has risen.
+    pub(super) ends: Option<Time>,
+}
+
+impl Charge {
+    /// Follows a new `level` of the battery, on its way to `full`.
+    pub(super) fn after(before: Option<Charge>, level: f64, full: f64, now: Time) -> Self {
+        let [level, full] = [level, full].map(|share| (share * 1e6) as u32);
+        let lowest = before
+            .map(|charge| charge.lowest)
+            .filter(|(_, lowest)| *lowest < level);
+        let ends = lowest.and_then(|(since, lowest)| {
+            let rest = now.since(since).checked_mul(full.saturating_sub(level))? / (level - lowest);
+            Some(now + rest)
+        });
+        Charge {
+            lowest: lowest.unwrap_or((now, level)),
+            ends,
+        }
+    }
+}
+
+/// When the slots of all resources will be free.
+pub(super) struct Forecast<'a> {
+    rows: BTreeMap<&'a str, Row>,
+    now: Time,
+}
+
+struct Row {
+    hold: Duration,
+    free: Vec<Time>,
+}
+
+impl<'a> Forecast<'a> {
+    pub(super) fn new(resources: &'a [Resource], holds: &Holds, now: Time) -> Self {
+        let row = |resource: &'a Resource| {
+            let (hold, free) = (
+                holds.usual(resource),
+                alloc::vec![now; resource.capacity as usize],
+            );
+            (resource.name.as_str(), Row { hold, free })
+        };
+        Forecast {
+            rows: resources.iter().map(row).collect(),
+            now,
+        }
+    }
+
+    /// Notes that `slot` has been `held` for so long, and when that `ends`, if this is known.
+    pub(super) fn occupy(&mut self, slot: &Slot, held: Duration, ends: Option<Time>) {
+        if let Some(row) = self.rows.get_mut(slot.resource.as_str())
+            && let Some(free) = row.free.get_mut(slot.number as usize)
+        {
+            // The longer a holder has overstayed, the longer it is likely to stay.
+            *free = ends.unwrap_or(self.now + row.hold.abs_diff(held)).max(self.now);
+        }
+    }
+
+    fn first_free(&self, name: &str) -> Time {
+        let free = self.rows.get(name).and_then(|row| row.free.iter().min());
+        free.copied().unwrap_or(Time::NEVER)
+    }
+
+    /// Books one slot of each resource, and returns when all are free.
+    pub(super) fn book(&mut self, names: &[String]) -> Time {
+        let turn = names
+            .iter()
+            .map(|name| self.first_free(name))
+            .fold(self.now, Time::max);
+        for name in names {
+            if let Some(row) = self.rows.get_mut(name.as_str())
+                && let Some(free) = row.free.iter_mut().min()
+            {
+                *free = turn + row.hold;
+            }
+        }
+        turn
+    }
+
+    /// Returns the index of the charger with the lowest cost: the wait for it, plus the drive there.
+    pub(super) fn cheapest(&self, chargers: &[String], drives: &[Duration]) -> Option<usize> {
+        (0..chargers.len())
+            .min_by_key(|k| self.first_free(&chargers[*k]) + drives.get(*k).copied().unwrap_or_default())
+    }
+}
