@@ -2,6 +2,8 @@
 
 #[path = "simulate/events.rs"]
 mod events;
+#[path = "simulate/operations.rs"]
+mod operations;
 #[path = "simulate/options.rs"]
 mod options;
 #[path = "simulate/patterns.rs"]

@@ -1,8 +1,10 @@
 //! Files as people and their programs save them. The same content gives the same result however it was saved, or an
 //! error that names the cause.
 
-#[cfg(feature = "tables")]
+#[cfg(feature = "calendar")]
 pub mod moment;
+#[cfg(feature = "calendar")]
+pub mod recurrence;
 #[cfg(feature = "tables")]
 pub mod table;
 pub mod text;

@@ -12,6 +12,7 @@ mod error;
 mod lorr;
 pub(crate) mod movingai;
 mod routes;
+pub mod settings;
 mod source;
 
 use std::path::Path;
@@ -23,7 +24,7 @@ pub use error::{Origin, ReadError};
 pub(crate) use source::{Source, position, stem};
 
 use crate::instances::Format;
-use crate::scenario::{Scenario, Site, TaskKind, read_toml};
+use crate::scenario::{Operations, Scenario, Site, TaskKind, read_toml};
 
 /// For what has no places.
 const TABLE: &str = "is a table of costs: `solve` reads it";
@@ -142,17 +143,17 @@ fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Op
     read_toml(&source.name, &source.text, options.seed, &fetch)
 }
 
-/// The rollout of the file at `path`, from which `scenario` was read.
-pub(crate) fn open_rollout(
-    path: &Path,
-    scenario: &Scenario,
-) -> Result<Option<fleet_core::sim::updates::UpdateSetup>, ReadError> {
+/// What an operator does by the file at `path`, from which `scenario` was read.
+pub(crate) fn open_operations(path: Option<&Path>, scenario: &Scenario) -> Result<Operations, ReadError> {
     // A pipe cannot be read twice.
-    let source = path.is_file().then(|| Source::open(path)).transpose()?;
-    let source = source.filter(|source| matches!(kind(path, &source.text), Some(Kind::Toml)));
-    source.map_or(Ok(None), |source| {
-        crate::scenario::read_rollout(&source.name, &source.text, scenario)
-    })
+    let Some(path) = path.filter(|path| path.is_file()) else {
+        return Ok(Operations::default());
+    };
+    let source = Source::open(path)?;
+    match kind(path, &source.text) {
+        Some(Kind::Toml) => Operations::read(&source.name, &source.text, scenario),
+        _ => Ok(Operations::default()),
+    }
 }
 
 /// The path of a file that the one at `path` names.

@@ -1,5 +1,4 @@
-use fleet_core::ability::missing;
-use fleet_core::{Abilities, Load, Task};
+use fleet_core::{Abilities, Ability, Load, Task};
 
 use super::{NamedRobot, Regions, Wrong};
 
@@ -35,9 +34,21 @@ pub(crate) fn check_tasks<'t>(
     robots: &[NamedRobot],
     tasks: impl Iterator<Item = &'t Task>,
 ) -> Result<(), (usize, Wrong)> {
-    let classes = classes(regions, robots);
+    let all = classes(regions, robots);
     for (k, task) in tasks.enumerate() {
-        check_task(regions, &classes, task).map_err(|wrong| (k, wrong))?;
+        let pin = task.needs().iter().find_map(Ability::robot);
+        let checked = match pin.and_then(|id| robots.iter().find(|named| named.robot.id() == id)) {
+            Some(named) => {
+                check_task(regions, &classes(regions, std::slice::from_ref(named)), task).map_err(|wrong| {
+                    Wrong::new(
+                        "robot",
+                        format_args!("{} cannot do this task: see its `{}`", named.name, wrong.key),
+                    )
+                })
+            }
+            None => check_task(regions, &all, task),
+        };
+        checked.map_err(|wrong| (k, wrong))?;
     }
     Ok(())
 }
@@ -52,7 +63,7 @@ fn check_task(regions: &Regions<'_>, classes: &[Class<'_>], task: &Task) -> Resu
         ));
     }
     check_needs(classes, task)?;
-    let mut able = near().filter(|class| missing(task.needs(), class.abilities).is_none());
+    let mut able = near().filter(|class| abilities(task).all(|need| class.abilities.contains(need)));
     let load = heaviest(task);
     match able.clone().next() {
         None => Err(Wrong::new(
@@ -85,9 +96,14 @@ fn common_region(regions: &Regions<'_>, task: &Task) -> Result<usize, Wrong> {
     common.ok_or_else(|| Wrong::new("stops", "must not be empty"))
 }
 
+/// What a task needs, without the robot that it is pinned to.
+fn abilities(task: &Task) -> impl Iterator<Item = &Ability> {
+    task.needs().iter().filter(|need| need.robot().is_none())
+}
+
 fn check_needs(classes: &[Class<'_>], task: &Task) -> Result<(), Wrong> {
     let had = |need| classes.iter().any(|class| class.abilities.contains(need));
-    match task.needs().iter().find(|need| !had(need)) {
+    match abilities(task).find(|need| !had(need)) {
         Some(need) => Err(Wrong::new(
             "needs",
             format_args!("no robot has the ability {need:?}", need = need.as_str()),

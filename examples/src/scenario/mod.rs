@@ -33,8 +33,8 @@ pub use site::Site;
 pub(crate) use check::check_tasks;
 pub(crate) use draw::{Area, generator};
 pub(crate) use regions::Regions;
+pub(crate) use toml::operations::Operations;
 pub(crate) use toml::read as read_toml;
-pub(crate) use toml::rollout::read as read_rollout;
 pub(crate) use wrong::Wrong;
 
 /// All that a run needs to know. The same scenario and seed give the same run.

@@ -8,9 +8,11 @@ mod group;
 mod keys;
 mod links;
 mod names;
+pub(super) mod operations;
 mod resources;
 mod robots;
-pub(super) mod rollout;
+mod rollout;
+mod rounds;
 mod task;
 mod tasks;
 mod values;
@@ -61,7 +63,7 @@ fn build(
     let names = Names::of(&robots);
     let network = faults::network(file.network.as_ref(), file.pattern)?;
     let mut deployment = deployment::read(file, &robots, &network)?;
-    deployment.config.resources = resources::read(&file.resources, &regions, &robots)?;
+    deployment.config.resources = resources::read(&file.resources, &regions, &names)?;
     Ok(Scenario {
         name: file.name.clone().unwrap_or_else(|| document.stem().to_owned()),
         chargers: floor::chargers(&regions, &file.chargers)?,

@@ -125,10 +125,6 @@ impl Run {
         let pool =
             matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
         let until = args.duration.or(scenario.duration).or(pool);
-        let rollout = args
-            .file
-            .as_ref()
-            .map_or(Ok(None), |file| readers::open_rollout(file, scenario))?;
         let show = !args.quiet && !args.json && std::io::stderr().is_terminal();
         let recorder = Recorder::new(scenario, !args.no_report);
         let mut setup = choices.setup(scenario);
@@ -136,6 +132,7 @@ impl Run {
             setup.travel = site.travel(choices.cache_bytes);
         }
         let mut sim = Sim::new(setup)?;
+        let updates = readers::open_operations(args.file.as_deref(), scenario)?.start(&mut sim)?;
         let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
         if let Some(folder) = &args.events {
             watcher.log_events(folder, scenario, site, &mut sim)?;
@@ -146,7 +143,7 @@ impl Run {
             until,
             last_planned: last_planned(scenario),
             progress: Progress::new(show, scenario, until),
-            updates: rollout.map(Updates::new),
+            updates,
             wall: Duration::ZERO,
             interrupted: false,
         })

@@ -20,6 +20,7 @@ mod happening;
 mod invariants;
 mod mishap;
 mod network;
+mod operator;
 mod parts;
 mod recording;
 mod resources;

@@ -12,6 +12,7 @@ use super::clock::Clock;
 use super::happening::{Doing, Happening, Observer};
 use super::mishap::{Command, Mishap, Trouble, Wish};
 use super::network::{Faults, Network, Topology};
+use super::operator::Operator;
 use super::setup::{Arrivals, Breakdown, Setup, SetupError};
 use super::slot::Slot;
 use crate::config::Config;
@@ -49,6 +50,8 @@ pub(super) enum SimEvent {
     Command(Wish),
     /// People look whether what they ordered holds.
     LookAgain(Wish),
+    /// People change the settings, or look whether their change has taken effect.
+    Settings,
     /// Something happens to a node.
     Trouble { slot: usize, what: Trouble },
     /// A node is up again.
@@ -114,6 +117,7 @@ pub struct Sim {
     /// Tasks that are still to be submitted, with their times.
     pub(super) coming: VecDeque<(Time, Task)>,
     pub(super) client: Client,
+    pub(super) operator: Operator,
     pool: bool,
     /// Tasks submitted and not ended.
     pub(super) live: BTreeSet<TaskId>,
@@ -163,6 +167,7 @@ impl Sim {
             config,
             coming: VecDeque::new(),
             client: Client::default(),
+            operator: Operator::default(),
             pool: false,
             live: BTreeSet::new(),
             plight: Plight::default(),
@@ -352,6 +357,7 @@ impl Sim {
             SimEvent::SubmitAgain(task) => self.submit_again(task, observer),
             SimEvent::Command(what) => self.command(what, observer),
             SimEvent::LookAgain(what) => self.look_again(what, observer),
+            SimEvent::Settings => self.operate(observer),
             SimEvent::Trouble { slot, what } => self.trouble(slot, what, observer),
             SimEvent::Restart { slot, memory } => self.restart(slot, memory, observer),
             SimEvent::Resume { slot, what } => self.resume(slot, what, observer),

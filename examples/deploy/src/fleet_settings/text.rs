@@ -1,14 +1,13 @@
 //! The settings as people write them: TOML files, and `KEY=VALUE` on the command line.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use fleet_core::RobotId;
-use fleet_core::settings::{Item, Key, Layer, Parameter, Value, Values};
-use serde::Deserialize;
-use toml::{Table, Value as Toml};
+use fleet_core::settings::{Item, Key, Layer, Value, Values};
+use fleet_examples::readers::settings::{Tables, item};
+use toml::Value as Toml;
 
 use crate::{Wrong, names};
 
@@ -20,30 +19,6 @@ const FILE: u64 = 1 << 20;
 pub(crate) struct Source {
     pub(crate) values: Values,
     pub(crate) stage: Option<String>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-struct File {
-    stage: Option<String>,
-    parameter: Table,
-    members: Table,
-    fleet: Table,
-    group: BTreeMap<String, Table>,
-    robot: BTreeMap<String, Table>,
-}
-
-#[derive(Deserialize)]
-#[serde(
-    deny_unknown_fields,
-    expecting = "a table such as { default = 1.5, min = 0, max = 2 }"
-)]
-struct Declaration {
-    default: Toml,
-    min: Option<f64>,
-    max: Option<f64>,
-    #[serde(default)]
-    choices: Vec<String>,
 }
 
 impl Source {
@@ -63,31 +38,16 @@ impl Source {
         Ok(source)
     }
 
-    fn add(&mut self, file: File) -> Result<(), String> {
+    fn add(&mut self, mut file: Tables) -> Result<(), String> {
         if file
             .stage
+            .take()
             .is_some_and(|stage| self.stage.replace(stage).is_some())
         {
             return Err("stage: another file sets it too".into());
         }
-        self.add_table(file.parameter, Key::Parameter)?;
-        self.add_table(file.members, Key::Members)?;
-        self.add_table(file.fleet, |name| Key::Value(Layer::Fleet, name))?;
-        for (group, table) in file.group {
-            self.add_table(table, |name| Key::Value(Layer::Group(group.clone()), name))?;
-        }
-        for (name, table) in file.robot {
-            let robot = robot(&name)?;
-            self.add_table(table, |name| Key::Value(Layer::Robot(robot), name))?;
-        }
-        Ok(())
-    }
-
-    fn add_table(&mut self, table: Table, key: impl Fn(String) -> Key) -> Result<(), String> {
-        for (name, toml) in table {
-            let key = key(name);
+        for (key, item) in file.values(&robot)? {
             let shown = show_key(&key);
-            let item = item(&key, toml).map_err(|problem| format!("{shown}: {problem}"))?;
             if self.values.insert(key, item).is_some() {
                 return Err(format!("{shown}: another file sets it too"));
             }
@@ -113,7 +73,7 @@ fn files(path: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-fn read_file(path: &Path) -> Result<File, String> {
+fn read_file(path: &Path) -> Result<Tables, String> {
     let mut bytes = Vec::new();
     let read = fs::File::open(path).and_then(|file| file.take(FILE + 1).read_to_end(&mut bytes));
     if read.map_err(|error| error.to_string())? as u64 > FILE {
@@ -159,46 +119,7 @@ pub(crate) fn assignment(text: &str) -> Result<(Key, Item), String> {
             .into(),
         _ => right.parse().unwrap_or_else(|_| right.into()),
     };
-    item(&key, toml).map(|item| (key, item))
-}
-
-fn item(key: &Key, toml: Toml) -> Result<Item, String> {
-    let message = |error: toml::de::Error| error.message().to_owned();
-    match key {
-        Key::Parameter(_) => {
-            let Declaration {
-                default,
-                min,
-                max,
-                choices,
-            } = toml.try_into().map_err(message)?;
-            Ok(Item::Parameter(
-                Parameter::new(value(default)?)
-                    .with_range(min, max)
-                    .with_choices(choices),
-            ))
-        }
-        Key::Members(_) => {
-            let names: Vec<String> = toml.try_into().map_err(message)?;
-            names
-                .iter()
-                .map(|name| robot(name))
-                .collect::<Result<_, _>>()
-                .map(Item::Members)
-        }
-        _ => value(toml).map(Item::Value),
-    }
-}
-
-fn value(toml: Toml) -> Result<Value, String> {
-    match toml {
-        Toml::Boolean(flag) => Ok(Value::Bool(flag)),
-        Toml::Integer(number) => Ok(Value::Integer(number)),
-        Toml::Float(number) => Ok(number.into()),
-        Toml::String(text) => Ok(Value::Text(text)),
-        Toml::Datetime(moment) => Ok(Value::Text(moment.to_string())),
-        other => Err(format!("must be a number, a text, true or false, but is {other}")),
-    }
+    item(&key, toml, &robot).map(|item| (key, item))
 }
 
 pub(crate) fn from_value(value: &Value) -> Toml {

@@ -1,6 +1,5 @@
 //! Recurring work of a site: the orchestrator that leads submits the rounds of its settings.
 
-mod calendar;
 mod round;
 
 use std::sync::{Arc, Mutex, PoisonError};

@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use fleet_core::recurring::{Missed, Timetable};
 use fleet_core::{Task, TaskId, TaskSpec, UtcTime};
+use fleet_examples::readers::settings::date_text;
 use fleet_files::moment;
+use fleet_files::recurrence::{Recurrence, Timestamp};
 use fleet_maps::SiteMap;
-use jiff::Timestamp;
 use serde::Deserialize;
 
-use super::calendar::Calendar;
 use crate::ask::TASKS;
 use crate::settings::{Settings, span};
 use crate::tasks::{self, NewIds, places};
@@ -45,7 +45,7 @@ pub(crate) struct Round {
     pub(crate) name: String,
     pub(super) catch_up: Duration,
     pub(super) missed: Missed,
-    calendar: Calendar,
+    calendar: Recurrence,
     tasks: Vec<Task>,
     /// What each task is called in the ids of its copies.
     labels: BTreeMap<TaskId, String>,
@@ -80,13 +80,7 @@ impl Round {
             let message = format!("must be from {least:?} to {most:?}, which is half of timing.remember");
             return Err(Wrong::new("catch_up", message));
         }
-        // TOML has dates without quotes too.
-        let day = |value: &toml::Value| match value {
-            toml::Value::String(text) => text.clone(),
-            toml::Value::Datetime(date) => date.to_string(),
-            other => other.to_string(),
-        };
-        let except: Vec<String> = table.except.iter().map(day).collect();
+        let except: Vec<String> = table.except.iter().map(date_text).collect();
         let within = |key, seconds: Option<f64>| seconds.map(|seconds| span(key, seconds)).transpose();
         let lines = read_tasks(table, settings, map)
             .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
@@ -94,7 +88,8 @@ impl Round {
             name: table.name.clone(),
             catch_up,
             missed: table.missed,
-            calendar: Calendar::new(&table.when, &except, settings.zone.clone())?,
+            calendar: Recurrence::new(&table.when, &except, settings.zone.clone())
+                .map_err(|error| Wrong::new(error.key, error.message))?,
             labels: lines
                 .iter()
                 .map(|(_, task)| (task.id(), label(task.id())))

@@ -53,6 +53,12 @@ pub(super) struct File {
     #[serde(default)]
     pub(super) resources: Vec<super::resources::ResourceKeys>,
     pub(super) rollout: Option<super::rollout::RolloutKeys>,
+    #[serde(default)]
+    pub(super) settings: Vec<toml::Table>,
+    pub(super) start: Option<toml::Value>,
+    pub(super) zone: Option<String>,
+    #[serde(default)]
+    pub(super) round: Vec<super::rounds::RoundKeys>,
 }
 
 #[derive(Deserialize)]
@@ -96,9 +102,10 @@ fn one() -> Span {
     Span(1.0, 1.0)
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TaskKeys {
+    pub(super) robot: Option<String>,
     pub(super) name: Option<String>,
     pub(super) stops: Vec<StopKeys>,
     pub(super) at: Option<f64>,

@@ -6,8 +6,9 @@ use fleet_core::{Ability, Point};
 use serde::Deserialize;
 
 use super::floor;
+use super::names::Names;
 use super::values::{self, Spot};
-use crate::scenario::{NamedRobot, Regions, Wrong};
+use crate::scenario::{Regions, Wrong};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -29,7 +30,7 @@ pub(super) struct ResourceKeys {
 pub(super) fn read(
     all: &[ResourceKeys],
     floor: &Regions<'_>,
-    robots: &[NamedRobot],
+    robots: &Names<'_>,
 ) -> Result<Vec<Resource>, Wrong> {
     let one = |(k, keys): (usize, &ResourceKeys)| keys.read(&format!("resources[{k}]"), floor, robots);
     let resources = all.iter().enumerate().map(one).collect::<Result<Vec<_>, _>>()?;
@@ -38,7 +39,7 @@ pub(super) fn read(
 }
 
 impl ResourceKeys {
-    fn read(&self, key: &str, floor: &Regions<'_>, robots: &[NamedRobot]) -> Result<Resource, Wrong> {
+    fn read(&self, key: &str, floor: &Regions<'_>, robots: &Names<'_>) -> Result<Resource, Wrong> {
         if self.level.is_some() && floor.site.is_none() {
             return Err(Wrong::new(
                 format!("{key}.level"),
@@ -49,17 +50,8 @@ impl ResourceKeys {
         resource.capacity = self.capacity.unwrap_or(1);
         resource.users = values::abilities(&format!("{key}.abilities"), &self.abilities)?;
         for (k, name) in self.robots.iter().enumerate() {
-            let unknown = || {
-                Wrong::new(
-                    format!("{key}.robots[{k}]"),
-                    format_args!("there is no robot {name:?}"),
-                )
-            };
-            let named = robots
-                .iter()
-                .find(|named| named.name == *name)
-                .ok_or_else(unknown)?;
-            resource.users.insert(Ability::of_robot(named.robot.id()));
+            let robot = robots.robot(&format!("{key}.robots[{k}]"), name)?;
+            resource.users.insert(Ability::of_robot(robot));
         }
         for (k, corners) in self.regions.iter().enumerate() {
             resource

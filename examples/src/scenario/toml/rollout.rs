@@ -7,12 +7,9 @@ use fleet_core::sim::updates::{Defect, UpdateSetup};
 use fleet_core::{RobotId, Time};
 use serde::Deserialize;
 
-use super::document::Document;
-use super::keys::File;
 use super::names::Names;
 use super::values::{name, seconds};
-use crate::readers::ReadError;
-use crate::scenario::{Scenario, Wrong};
+use crate::scenario::Wrong;
 
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -24,17 +21,7 @@ pub(super) struct RolloutKeys {
     defects: BTreeMap<String, Defect>,
 }
 
-/// The rollout in the `text` from which `scenario` was read.
-pub(crate) fn read(name: &str, text: &str, scenario: &Scenario) -> Result<Option<UpdateSetup>, ReadError> {
-    let document = Document::parse(name, text)?;
-    let keys = document.deserialize::<File>()?.rollout;
-    let setup = keys
-        .map(|keys| setup(keys, &Names::of(&scenario.robots)))
-        .transpose();
-    setup.map_err(|wrong| document.wrong(wrong.within("rollout")))
-}
-
-fn setup(keys: RolloutKeys, names: &Names<'_>) -> Result<UpdateSetup, Wrong> {
+pub(super) fn read(keys: RolloutKeys, names: &Names<'_>) -> Result<UpdateSetup, Wrong> {
     keys.plan.check().map_err(|invalid| invalid.within("plan"))?;
     keys.cells
         .values()

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use fleet_core::{Invalid, Place, Stop, Task, TaskId, TaskSpec, UtcTime};
+use fleet_core::{Ability, Invalid, Place, Stop, Task, TaskId, TaskSpec, UtcTime};
 
 use super::floor::{Zones, place};
 use super::keys::TaskKeys;
+use super::names::Names;
 use super::values::{self, StopKeys};
 use crate::scenario::generate::carry;
 use crate::scenario::{TimedTask, Wrong};
@@ -14,6 +15,7 @@ use crate::scenario::{TimedTask, Wrong};
 pub(super) fn read(
     keys: &TaskKeys,
     zones: &Zones<'_>,
+    robots: &Names<'_>,
     id: TaskId,
     number: usize,
 ) -> Result<TimedTask, Wrong> {
@@ -35,6 +37,9 @@ pub(super) fn read(
         .transpose()?;
     spec.priority = keys.priority;
     spec.needs = values::abilities("needs", &keys.needs)?;
+    if let Some(name) = &keys.robot {
+        spec.needs.insert(Ability::of_robot(robots.robot("robot", name)?));
+    }
     spec.assurance = keys.assurance;
     check_submission(&spec, at)?;
     let task = Task::new(spec)?;

@@ -3,8 +3,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use fleet_core::{PrecedenceError, Task, TaskId, precedence};
 
 use super::floor::Zones;
-use super::keys::{File, GroupKeys};
-use super::{group, task, values};
+use super::keys::{File, GroupKeys, TaskKeys};
+use super::names::Names;
+use super::{group, rounds, task, values};
 use crate::scenario::{NamedRobot, TimedTask, Wrong, check_tasks, generator};
 
 /// Tasks of a scenario file.
@@ -15,6 +16,7 @@ const TASKS: usize = 200_000;
 enum From {
     One(usize),
     Group(usize),
+    Round { round: usize, task: usize },
 }
 
 impl From {
@@ -22,6 +24,7 @@ impl From {
         match self {
             From::One(k) => format!("task[{k}]"),
             From::Group(k) => format!("tasks[{k}]"),
+            From::Round { round, task } => format!("round[{round}].task[{task}]"),
         }
     }
 }
@@ -35,12 +38,25 @@ pub(super) fn read(
 ) -> Result<Vec<TimedTask>, Wrong> {
     check_times(file)?;
     let mut tasks = Tasks::default();
-    for (k, keys) in file.task.iter().enumerate() {
+    let (names, recurring) = (
+        Names::of(robots),
+        rounds::expand(file, TASKS.saturating_sub(file.task.len()))?,
+    );
+    let recurring = recurring.iter().map(|one| {
+        (
+            From::Round {
+                round: one.round,
+                task: one.task,
+            },
+            &one.keys,
+        )
+    });
+    let written: Vec<(From, &TaskKeys)> = (0..).map(From::One).zip(&file.task).chain(recurring).collect();
+    for &(from, keys) in &written {
         let (id, number) = (tasks.next_id(), tasks.timed.len() + 1);
-        let from = From::One(k);
         tasks.add(
             from,
-            task::read(keys, zones, id, number).map_err(|wrong| wrong.within(from.key()))?,
+            task::read(keys, zones, &names, id, number).map_err(|wrong| wrong.within(from.key()))?,
         )?;
     }
     for (k, keys) in file.tasks.iter().enumerate() {
@@ -48,8 +64,8 @@ pub(super) fn read(
             .draw(k, keys, zones, robots, seed)
             .map_err(|wrong| wrong.within(From::Group(k).key()))?;
     }
-    tasks.link(file)?;
-    tasks.unite(file, robots.len())?;
+    tasks.link(&written)?;
+    tasks.unite(&written, robots.len())?;
     let all = tasks.timed.iter().map(|timed| &timed.task);
     check_tasks(zones.regions, robots, all).map_err(|(k, wrong)| wrong.within(tasks.from[k].key()))?;
     tasks.in_order(file.pool.is_some())
@@ -121,14 +137,13 @@ impl Tasks {
     }
 
     /// Puts the predecessors in, by their names.
-    fn link(&mut self, file: &File) -> Result<(), Wrong> {
-        for (k, keys) in file
-            .task
+    fn link(&mut self, written: &[(From, &TaskKeys)]) -> Result<(), Wrong> {
+        for (k, (from, keys)) in written
             .iter()
             .enumerate()
-            .filter(|(_, keys)| !keys.after.is_empty())
+            .filter(|(_, (_, keys))| !keys.after.is_empty())
         {
-            let key = From::One(k).key();
+            let key = from.key();
             let after = self.named(&format!("{key}.after"), &keys.after)?;
             let linked = task::coming_after(self.timed[k].task.clone(), after);
             self.timed[k].task = linked.map_err(|invalid| Wrong::from(invalid).within(&key))?;
@@ -136,47 +151,41 @@ impl Tasks {
         self.check_cycles()
     }
 
-    /// Puts the teams in: whoever names another is of one team with it, and with all that this one names.
-    fn unite(&mut self, file: &File, robots: usize) -> Result<(), Wrong> {
-        let mut teams: Vec<(usize, BTreeSet<TaskId>)> = Vec::new();
-        for (k, keys) in file
-            .task
+    /// Puts the teams in. Two tasks are of one team if a chain of names connects them.
+    fn unite(&mut self, written: &[(From, &TaskKeys)], robots: usize) -> Result<(), Wrong> {
+        let mut linked = BTreeMap::<TaskId, Vec<TaskId>>::new();
+        for ((from, keys), timed) in written.iter().zip(&self.timed) {
+            let (key, own) = (format!("{}.team", from.key()), timed.task.id());
+            for other in self.named(&key, &keys.team)? {
+                if other == own {
+                    return Err(Wrong::new(key, "names the task itself"));
+                }
+                linked.entry(own).or_default().push(other);
+                linked.entry(other).or_default().push(own);
+            }
+        }
+        for (k, (from, _)) in written
             .iter()
             .enumerate()
-            .filter(|(_, keys)| !keys.team.is_empty())
+            .filter(|(_, (_, keys))| !keys.team.is_empty())
         {
-            let named = self.named(&format!("{}.team", From::One(k).key()), &keys.team)?;
-            let mut team: BTreeSet<TaskId> = named.into_iter().collect();
-            if !team.insert(self.timed[k].task.id()) {
-                return Err(Wrong::new(
-                    format!("{}.team", From::One(k).key()),
-                    "names the task itself",
-                ));
-            }
-            let mut first = k;
-            teams.retain(|(other, members)| {
-                let apart = members.is_disjoint(&team);
-                if !apart {
-                    first = first.min(*other);
-                    team.extend(members);
+            let (mut team, mut next) = (BTreeSet::new(), vec![self.timed[k].task.id()]);
+            while let Some(task) = next.pop() {
+                if let Some(others) = linked.remove(&task) {
+                    team.insert(task);
+                    next.extend(others);
                 }
-                apart
-            });
-            teams.push((first, team));
-        }
-        for (first, team) in teams {
-            let key = From::One(first).key();
+            }
             if team.len() > robots {
                 let message = format!("is of {} tasks, and there are {robots} robots", team.len());
-                return Err(Wrong::new(format!("{key}.team"), message));
+                return Err(Wrong::new(format!("{}.team", from.key()), message));
             }
-            for (timed, from) in self.timed.iter_mut().zip(&self.from) {
-                if !team.contains(&timed.task.id()) {
-                    continue;
-                }
-                let others = team.iter().copied().filter(|id| *id != timed.task.id());
-                let united = task::of_team(timed.task.clone(), others.collect());
-                timed.task = united.map_err(|invalid| Wrong::from(invalid).within(from.key()))?;
+            for member in &team {
+                let k = self.timed.partition_point(|timed| timed.task.id() < *member);
+                let others = team.iter().copied().filter(|id| id != member);
+                let united = task::of_team(self.timed[k].task.clone(), others.collect());
+                self.timed[k].task =
+                    united.map_err(|invalid| Wrong::from(invalid).within(self.from[k].key()))?;
             }
         }
         Ok(())

@@ -89,6 +89,7 @@ impl<'de> Visitor<'de> for SpotVisitor {
 }
 
 /// A stop: a place, or a table of a place and what is done there.
+#[derive(Clone)]
 pub(super) struct StopKeys {
     pub(super) spot: Spot,
     pub(super) service: Option<f64>,

@@ -16,6 +16,7 @@ use serde_json::Value;
 
 use super::Failure;
 use super::args::Args;
+use crate::readers::open_operations;
 use crate::run::Choices;
 use crate::scenario::{Scenario, Site};
 use world::World;
@@ -65,7 +66,12 @@ pub(super) fn run(
     choices: &Choices,
     stop: &AtomicBool,
 ) -> Result<(), Failure> {
-    let mut world = World::new(scenario, site, choices)?;
+    let mut world = World::new(
+        scenario,
+        site,
+        choices,
+        open_operations(args.file.as_deref(), scenario)?,
+    )?;
     let config = choices.setup(scenario).config;
     let mut site = fleet_live::Site::new(&scenario.name, "simulator", &config, orders::VERBS);
     site.set_speed(args.page.speed);

@@ -3,19 +3,22 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use fleet_core::sim::{Happening, Observer, SetupError, Sim, Wish};
+use fleet_core::sim::updates::Updates;
+use fleet_core::sim::{Happening, Observer, Sim, Wish};
 use fleet_core::{Event, NodeId, RobotId, Task, TaskId, TaskSpec, Time, Travel, UtcTime};
 use fleet_live::{History, Names, Query, View};
 use serde_json::Value;
 
 use crate::run::Choices;
-use crate::scenario::{Scenario, Site};
+use crate::scenario::{Operations, Scenario, Site};
+use crate::simulate::Failure;
 
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;
 
 pub(super) struct World {
     sim: Sim,
+    updates: Option<Updates>,
     routes: Box<dyn Travel>,
     listener: Listener,
     tasks: BTreeMap<TaskId, String>,
@@ -36,7 +39,8 @@ impl World {
         scenario: &Scenario,
         site: Option<&Site>,
         choices: &Choices,
-    ) -> Result<Self, SetupError> {
+        operations: Operations,
+    ) -> Result<Self, Failure> {
         let setup = |cache_bytes| {
             let mut setup = Choices {
                 cache_bytes,
@@ -53,8 +57,10 @@ impl World {
             .iter()
             .map(|named| (named.robot.id().node(), named.name.clone()));
         let servers = scenario.deployment.servers.iter().zip(1..);
+        let mut sim = Sim::new(setup(choices.cache_bytes))?;
         Ok(World {
-            sim: Sim::new(setup(choices.cache_bytes))?,
+            updates: operations.start(&mut sim)?,
+            sim,
             routes: setup(Some(ROUTE_CACHE)).travel,
             listener: Listener {
                 shown: scenario.deployment.config.witnesses.first().copied(),
@@ -77,7 +83,11 @@ impl World {
 
     /// Simulates up to `until`, but stops at the `deadline` of the real clock.
     pub(super) fn advance(&mut self, until: Time, deadline: Instant) {
-        while self.sim.step(until, &mut self.listener) && Instant::now() < deadline {}
+        let mut step = || match &mut self.updates {
+            Some(updates) => updates.step(&mut self.sim, until, &mut self.listener),
+            None => self.sim.step(until, &mut self.listener),
+        };
+        while step() && Instant::now() < deadline {}
     }
 
     /// Answers with what the leader knows, as a site does. So a robot that is cut off stays where it was last heard.

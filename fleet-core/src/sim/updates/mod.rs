@@ -48,7 +48,7 @@ pub enum Defect {
 pub struct UpdateSetup {
     /// When the operator starts it. The operator approves each group at once.
     pub at: Time,
-    /// The rules.
+    /// The groups, limits and thresholds of the rollout.
     pub plan: Plan,
     /// How long a robot is off while it installs.
     pub install: Duration,

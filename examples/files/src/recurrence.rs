@@ -4,48 +4,71 @@ use std::ops::RangeInclusive;
 
 use croner::Cron;
 use croner::parser::{CronParser, FixedTimeRule};
+pub use jiff::Timestamp;
+use jiff::ToSpan;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan};
 
-use crate::Wrong;
+/// Why a recurrence is not valid.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Error {
+    /// The wrong argument: `when` or `except`.
+    pub key: &'static str,
+    /// What is wrong, and what to write.
+    pub message: String,
+}
 
+impl Error {
+    fn new(key: &'static str, message: impl ToString) -> Self {
+        Error {
+            key,
+            message: message.to_string(),
+        }
+    }
+}
+
+/// The moments at which a round is due.
 #[derive(Clone, Debug)]
-pub(super) struct Calendar {
+pub struct Recurrence {
     cron: Cron,
     zone: TimeZone,
     except: Vec<RangeInclusive<Date>>,
 }
 
-impl Calendar {
-    pub(super) fn new(when: &str, except: &[String], zone: TimeZone) -> Result<Self, Wrong> {
+impl Recurrence {
+    /// Reads the cron pattern `when`, and the days or ranges of days that are excepted.
+    ///
+    /// # Errors
+    /// If one of them is not valid, or no round is ever due.
+    pub fn new(when: &str, except: &[String], zone: TimeZone) -> Result<Self, Error> {
         // So "30 2,14 * * *" runs once at night, also when clocks skip or repeat that hour.
         let parser = CronParser::builder()
             .fixed_time_rule(FixedTimeRule::NoWildcard)
             .build();
         let cron = parser.parse(when).map_err(|error| {
-            Wrong::new(
+            Error::new(
                 "when",
                 format_args!("is no cron pattern such as \"0 6 * * MON-FRI\": {error}"),
             )
         })?;
         let except = except.iter().map(|text| {
             let message = format!("has '{text}': write 2026-12-24, or 2026-12-24..2027-01-01");
-            days(text).ok_or_else(|| Wrong::new("except", message))
+            days(text).ok_or_else(|| Error::new("except", message))
         });
-        let calendar = Calendar {
+        let recurrence = Recurrence {
             cron,
             zone,
             except: except.collect::<Result<_, _>>()?,
         };
-        match calendar.next(Timestamp::UNIX_EPOCH) {
-            Some(_) => Ok(calendar),
-            None => Err(Wrong::new("when", "names a day that never comes")),
+        match recurrence.next(Timestamp::UNIX_EPOCH) {
+            Some(_) => Ok(recurrence),
+            None => Err(Error::new("when", "names a day that never comes")),
         }
     }
 
     /// Returns the last round at or before `at`.
-    pub(super) fn latest(&self, at: Timestamp) -> Option<Timestamp> {
+    pub fn latest(&self, at: Timestamp) -> Option<Timestamp> {
         let mut at = Timestamp::from_second(at.as_second())
             .ok()?
             .to_zoned_datetime(self.zone.clone());
@@ -63,7 +86,7 @@ impl Calendar {
     }
 
     /// Returns the first round after `at`.
-    pub(super) fn next(&self, at: Timestamp) -> Option<Timestamp> {
+    pub fn next(&self, at: Timestamp) -> Option<Timestamp> {
         let mut at = Timestamp::from_second(at.as_second())
             .ok()?
             .to_zoned_datetime(self.zone.clone());
@@ -100,15 +123,15 @@ mod tests {
 
     /// The next three rounds in Berlin, in UTC. An orchestrator, which looks back, must find the same ones.
     fn rounds(when: &str, except: &[String], from: &str) -> Vec<String> {
-        let calendar = Calendar::new(when, except, TimeZone::get("Europe/Berlin").unwrap()).unwrap();
-        let next = |at: &Timestamp| calendar.next(*at);
+        let recurrence = Recurrence::new(when, except, TimeZone::get("Europe/Berlin").unwrap()).unwrap();
+        let next = |at: &Timestamp| recurrence.next(*at);
         let rounds: Vec<_> = std::iter::successors(next(&from.parse().unwrap()), next)
             .take(3)
             .collect();
         for pair in rounds.windows(2) {
             for second in (pair[0].as_second()..pair[1].as_second()).step_by(599) {
                 let at = Timestamp::from_second(second).unwrap();
-                assert_eq!(calendar.latest(at), Some(pair[0]), "at {at}");
+                assert_eq!(recurrence.latest(at), Some(pair[0]), "at {at}");
             }
         }
         rounds.iter().map(|at| at.to_string()[5..16].to_owned()).collect()

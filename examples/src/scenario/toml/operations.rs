@@ -1,0 +1,72 @@
+//! What an operator does during a run: `[[settings]]` and `[rollout]`.
+
+use fleet_core::Time;
+use fleet_core::settings::Values;
+use fleet_core::sim::Sim;
+use fleet_core::sim::updates::{UpdateSetup, Updates};
+
+use super::document::Document;
+use super::keys::File;
+use super::names::Names;
+use super::{rollout, values};
+use crate::readers::settings::Tables;
+use crate::readers::{Origin, ReadError};
+use crate::scenario::{Scenario, Wrong};
+
+#[derive(Default)]
+pub(crate) struct Operations {
+    changes: Vec<(Origin, Change)>,
+    rollout: Option<UpdateSetup>,
+}
+
+struct Change {
+    at: Time,
+    values: Values,
+    stage: Option<String>,
+}
+
+impl Operations {
+    /// Reads them from the `text` from which `scenario` was read.
+    pub(crate) fn read(name: &str, text: &str, scenario: &Scenario) -> Result<Self, ReadError> {
+        let (document, names) = (Document::parse(name, text)?, Names::of(&scenario.robots));
+        let file: File = document.deserialize()?;
+        let mut changes = Vec::new();
+        for (k, table) in file.settings.into_iter().enumerate() {
+            let key = format!("settings[{k}]");
+            let change = change(&key, table, &names).map_err(|wrong| document.wrong(wrong))?;
+            changes.push((document.origin(&key), change));
+        }
+        changes.sort_by_key(|(_, change)| change.at);
+        let rollout = file.rollout.map(|keys| rollout::read(keys, &names)).transpose();
+        let rollout = rollout.map_err(|wrong| document.wrong(wrong.within("rollout")))?;
+        Ok(Operations { changes, rollout })
+    }
+
+    /// Plans the changes of the settings in `sim`, and returns the rollout, which must then drive `sim`.
+    pub(crate) fn start(self, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
+        for (origin, Change { at, values, stage }) in self.changes {
+            sim.change_settings(at, values, stage)
+                .map_err(|error| origin.wrong(error))?;
+        }
+        Ok(self.rollout.map(Updates::new))
+    }
+}
+
+fn change(key: &str, mut table: toml::Table, names: &Names<'_>) -> Result<Change, Wrong> {
+    let at_key = format!("{key}.at");
+    let at = table.remove("at").map_or(Ok(0.0), toml::Value::try_into);
+    let at = values::seconds(
+        &at_key,
+        at.map_err(|_| Wrong::new(&at_key, "must be a number of seconds"))?,
+    )?;
+    let mut tables: Tables = table
+        .try_into()
+        .map_err(|error| Wrong::new(key, error.message()))?;
+    let stage = tables.stage.take();
+    let values = tables.values(&|name| names.robot("", name).map_err(|wrong| wrong.message));
+    Ok(Change {
+        at: Time::ZERO + at,
+        values: values.map_err(|error| Wrong::new(key, error))?,
+        stage,
+    })
+}
