@@ -80,6 +80,9 @@ pub enum Scheme {
     ///
     /// Nothing starves: only tasks submitted before [`outranked_until`](Scheme::outranked_until) can ever go before a
     /// given one.
+    ///
+    /// The programs and the simulator call this scheme `urgency-based`.
+    #[doc(alias = "urgency-based")]
     Ageing {
         /// Waiting time that counts as one class of priority. Below 4 microseconds it counts as 4.
         patience: Duration,

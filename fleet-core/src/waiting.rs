@@ -82,7 +82,7 @@ pub enum Waiting {
 /// One reason why robots do not take a task, and the robots that it holds for.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Obstacle {
-    /// The reason.
+    /// Why the robot cannot do the task.
     pub why: Unfit,
     /// One of the robots.
     pub robot: RobotId,

@@ -8,7 +8,7 @@ use fleet_core::{Abilities, Phase};
 use fleet_encryption::Keys;
 
 use super::read::{ReadError, read, unreadable};
-use super::{Entry, Header, Line, Progress, TaskDetails};
+use super::{Header, Line, LogEvent, Progress, TaskDetails};
 
 /// Seconds by which orchestrators may disagree on when one task was submitted.
 const SAME_TASK: f64 = 600.0;
@@ -69,17 +69,20 @@ impl History {
     fn add(&mut self, Line { at, entry }: Line, period: &Range<f64>, covered: &[Range<f64>]) {
         match entry {
             _ if at >= period.end => {}
-            Entry::Log(header) => self.header = Some(*header),
-            Entry::Task(details) => self.describe(*details),
-            Entry::Robot { robot, abilities } => self.robots.entry(robot).or_default().extend(abilities),
-            Entry::Unknown => {}
+            LogEvent::Log(header) => self.header = Some(*header),
+            LogEvent::Task(details) => self.describe(*details),
+            LogEvent::Robot { robot, abilities } => self.robots.entry(robot).or_default().extend(abilities),
+            LogEvent::Unknown => {}
             _ if at < period.start => {}
             // Every orchestrator sees the robots. The first log that covers a moment counts.
-            Entry::State(_) | Entry::Gone { .. } | Entry::Joined { .. } | Entry::Messages { .. }
+            LogEvent::State(_)
+            | LogEvent::Gone { .. }
+            | LogEvent::Joined { .. }
+            | LogEvent::Messages { .. }
                 if covered.iter().any(|span| span.contains(&at)) => {}
-            Entry::Note { text, fault } => {
+            LogEvent::Note { text, fault } => {
                 let node = self.header.as_ref().map_or("?", |header| &header.node);
-                let entry = Entry::Note {
+                let entry = LogEvent::Note {
                     text: format!("{node}: {text}"),
                     fault,
                 };
@@ -117,8 +120,8 @@ impl History {
         let mut reached = BTreeMap::new();
         self.lines.retain(|line| {
             let (task, epoch, phase) = match &line.entry {
-                Entry::Accepted { task } => (task, 0, Phase::Submitted),
-                Entry::Phase(progress) => (&progress.task, progress.epoch, progress.to_phase()),
+                LogEvent::Accepted { task } => (task, 0, Phase::Submitted),
+                LogEvent::Phase(progress) => (&progress.task, progress.epoch, progress.to_phase()),
                 _ => return true,
             };
             let (step, last) = (

@@ -20,7 +20,7 @@ pub struct Line {
     pub at: f64,
     /// What happened.
     #[serde(flatten)]
-    pub entry: Entry,
+    pub entry: LogEvent,
 }
 
 /// What a line says. The field `what` names the variant.
@@ -28,7 +28,7 @@ pub struct Line {
 #[serde(tag = "what", rename_all = "snake_case")]
 #[non_exhaustive]
 #[allow(missing_docs)] // of fields: each variant explains its own
-pub enum Entry {
+pub enum LogEvent {
     /// The first line of each file.
     Log(Box<Header>),
     /// Describes a task, before the first line about it in each file.
@@ -149,22 +149,22 @@ pub struct RobotState {
     pub battery: Option<f64>,
 }
 
-impl Entry {
+impl LogEvent {
     /// Returns the task that an event is about.
     pub fn task(&self) -> Option<&String> {
         match self {
-            Entry::Accepted { task } | Entry::Unsold { task, .. } => Some(task),
-            Entry::Awarded(award) => Some(&award.task),
-            Entry::Phase(progress) => Some(&progress.task),
+            LogEvent::Accepted { task } | LogEvent::Unsold { task, .. } => Some(task),
+            LogEvent::Awarded(award) => Some(&award.task),
+            LogEvent::Phase(progress) => Some(&progress.task),
             _ => None,
         }
     }
 
     pub(super) fn task_mut(&mut self) -> Option<&mut String> {
         match self {
-            Entry::Accepted { task } | Entry::Unsold { task, .. } => Some(task),
-            Entry::Awarded(award) => Some(&mut award.task),
-            Entry::Phase(progress) => Some(&mut progress.task),
+            LogEvent::Accepted { task } | LogEvent::Unsold { task, .. } => Some(task),
+            LogEvent::Awarded(award) => Some(&mut award.task),
+            LogEvent::Phase(progress) => Some(&mut progress.task),
             _ => None,
         }
     }

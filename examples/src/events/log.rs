@@ -11,7 +11,7 @@ use fleet_core::{Abilities, Decline, Event, RobotId, Task, TaskId, Time, UtcTime
 
 use super::files::{EVENTS, Series};
 use super::track::{Sample, Track};
-use super::{Entry, Header, Line, Map, Names, Options, translate};
+use super::{Header, Line, LogEvent, Map, Names, Options, translate};
 
 /// A burst of events is written when this many bytes wait, and not only at the next tick.
 const BUFFER: usize = 32 << 10;
@@ -117,7 +117,7 @@ impl Log {
         }
         self.push_traffic();
         let text = "stopped".to_owned();
-        self.push(self.last_tick, Entry::Note { text, fault: false });
+        self.push(self.last_tick, LogEvent::Note { text, fault: false });
         self.flush(self.last_tick)?;
         self.files.close()
     }
@@ -131,7 +131,7 @@ impl Log {
         if self.file.robots.get(&id) != Some(abilities) {
             self.file.robots.insert(id, abilities.clone());
             let (robot, abilities) = (self.names.robot(id), abilities.clone());
-            self.push(at, Entry::Robot { robot, abilities });
+            self.push(at, LogEvent::Robot { robot, abilities });
         }
         let (heard, track) = self.tracks.entry(id).or_default();
         if heard.replace(member.heard()) != Some(member.heard()) {
@@ -143,18 +143,18 @@ impl Log {
     fn push_states(&mut self, samples: impl IntoIterator<Item = Sample>) {
         samples
             .into_iter()
-            .for_each(|(at, state)| self.push(at, Entry::State(state)));
+            .for_each(|(at, state)| self.push(at, LogEvent::State(state)));
     }
 
     fn push_traffic(&mut self) {
         let kinds = mem::take(&mut self.traffic);
-        self.push(self.last_tick, Entry::Messages { kinds });
+        self.push(self.last_tick, LogEvent::Messages { kinds });
     }
 
-    fn push(&mut self, at: f64, entry: Entry) {
+    fn push(&mut self, at: f64, entry: LogEvent) {
         let file = &mut self.file;
         if file.unwritten.is_empty() && self.files.is_between_files() {
-            let entry = Entry::Log(Box::new(self.header.clone()));
+            let entry = LogEvent::Log(Box::new(self.header.clone()));
             Line { at, entry }.write(&mut file.chain, &mut file.unwritten);
         }
         Line { at, entry }.write(&mut file.chain, &mut file.unwritten);
@@ -168,7 +168,7 @@ impl Log {
                 "the log lacks {} lines: the disk failed or was too slow",
                 self.lost
             );
-            self.push(at, Entry::Note { text, fault: true });
+            self.push(at, LogEvent::Note { text, fault: true });
         }
         if mem::take(&mut self.file.unwritten_lines) == 0 {
             return Ok(());

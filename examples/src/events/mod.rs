@@ -26,7 +26,7 @@ use fleet_core::{Event, Node, NodeId, RobotId, Task, TaskId, Time, UtcTime};
 use fleet_encryption::Keys;
 
 pub use history::History;
-pub use line::{Award, Entry, Header, Line, Progress, RobotState, TaskDetails};
+pub use line::{Award, Header, Line, LogEvent, Progress, RobotState, TaskDetails};
 use log::Log;
 pub use map::{Map, Picture};
 pub use read::{ReadError, read};

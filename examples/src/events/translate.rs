@@ -6,7 +6,7 @@ use fleet_core::membership::Member;
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, Phase, RobotId, Task, TaskId, UtcTime};
 
-use super::{Award, Entry, Map, Names, Progress, RobotState, TaskDetails};
+use super::{Award, LogEvent, Map, Names, Progress, RobotState, TaskDetails};
 
 /// Bids that the log keeps of each auction.
 const BIDS: usize = 5;
@@ -19,13 +19,13 @@ pub(super) fn task_of(event: &Event) -> Option<TaskId> {
     }
 }
 
-pub(super) fn entry(event: &Event, names: &dyn Names) -> Option<Entry> {
+pub(super) fn entry(event: &Event, names: &dyn Names) -> Option<LogEvent> {
     Some(match event {
-        Event::Accepted(task) => Entry::Accepted {
+        Event::Accepted(task) => LogEvent::Accepted {
             task: names.task(*task),
         },
-        Event::Awarded(awarded) => Entry::Awarded(Box::new(Award::of(awarded, names))),
-        Event::Unsold { task, declined } => Entry::Unsold {
+        Event::Awarded(awarded) => LogEvent::Awarded(Box::new(Award::of(awarded, names))),
+        Event::Unsold { task, declined } => LogEvent::Unsold {
             task: names.task(*task),
             declined: by_reason(declined, names),
         },
@@ -41,7 +41,7 @@ pub(super) fn entry(event: &Event, names: &dyn Names) -> Option<Entry> {
                 Phase::Failed(reason) => (None, Some(reason.clone())),
                 _ => (None, None),
             };
-            Entry::Phase(Box::new(Progress {
+            LogEvent::Phase(Box::new(Progress {
                 task: names.task(*task),
                 phase: phase.name().to_owned(),
                 epoch: epoch.count,
@@ -51,17 +51,17 @@ pub(super) fn entry(event: &Event, names: &dyn Names) -> Option<Entry> {
                 reopened: reopened.clone(),
             }))
         }
-        Event::RobotJoined(robot) => Entry::Joined {
+        Event::RobotJoined(robot) => LogEvent::Joined {
             robot: names.robot(*robot),
         },
-        Event::RobotLost(robot) => Entry::Gone {
+        Event::RobotLost(robot) => LogEvent::Gone {
             robot: names.robot(*robot),
         },
         _ => return note(event, names),
     })
 }
 
-fn note(event: &Event, names: &dyn Names) -> Option<Entry> {
+fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
     let (fault, text) = match event {
         Event::Joined { boot, .. } => (false, format!("joined the fleet, start {boot}")),
         Event::KeptOut(why) => (true, format!("kept out of the fleet: {why}")),
@@ -93,7 +93,7 @@ fn note(event: &Event, names: &dyn Names) -> Option<Entry> {
         Event::Drained(robot) => (false, format!("{} is drained", names.robot(*robot))),
         _ => return None,
     };
-    Some(Entry::Note { text, fault })
+    Some(LogEvent::Note { text, fault })
 }
 
 impl Award {
@@ -128,8 +128,8 @@ fn by_reason(declined: &[(RobotId, Decline)], names: &dyn Names) -> Vec<(Decline
     groups.into_iter().collect()
 }
 
-pub(super) fn details(task: &Task, submitted: UtcTime, map: &Map, names: &dyn Names) -> Entry {
-    Entry::Task(Box::new(TaskDetails {
+pub(super) fn details(task: &Task, submitted: UtcTime, map: &Map, names: &dyn Names) -> LogEvent {
+    LogEvent::Task(Box::new(TaskDetails {
         task: names.task(task.id()),
         submitted: submitted.as_secs_f64(),
         priority: task.priority(),

@@ -7,7 +7,7 @@ use fleet_core::node::{Replay, ReplayError};
 use fleet_core::sim::{Happening, Observer, Scale, Sim, Storm};
 use fleet_core::{Euclidean, Event, Node, Scheduling, Strategy, Time};
 use fleet_encryption::Keys;
-use fleet_examples::events::{self, Ending, Entry, History, Options, ReadError, Replayed, SimulatedLog};
+use fleet_examples::events::{self, Ending, History, LogEvent, Options, ReadError, Replayed, SimulatedLog};
 use fleet_examples::report::{Report, RobotState, RobotTrack};
 use fleet_examples::run::{self, Choices, Recorder, Summary};
 use fleet_examples::scenario::{Bundled, Scenario};
@@ -283,7 +283,8 @@ fn the_log_continues_after_a_disk_failure_and_says_what_it_lacks() {
         }
     });
     assert!(!errors.is_empty());
-    let is_gap = |entry: &Entry| matches!(entry, Entry::Note { text, .. } if text.contains("the log lacks"));
+    let is_gap =
+        |entry: &LogEvent| matches!(entry, LogEvent::Note { text, .. } if text.contains("the log lacks"));
     assert_eq!(
         history(folder)
             .lines

@@ -57,7 +57,7 @@ impl Node {
 }
 
 impl Turn<'_> {
-    /// See [`Node::write_document`].
+    /// Writes a new version of a document, as [`Node::write_document`] does.
     ///
     /// # Errors
     /// If this node cannot write now, or a limit of the store is exceeded.

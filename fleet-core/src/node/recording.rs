@@ -70,7 +70,7 @@ pub struct FrameCounts {
     pub sent: u32,
     /// Frames to the node.
     pub received: u32,
-    /// Bytes of both.
+    /// The bytes of all these frames.
     pub bytes: u64,
 }
 

@@ -88,7 +88,7 @@ impl Node {
 }
 
 impl Turn<'_> {
-    /// See [`Node::change_settings`].
+    /// Changes the settings of the fleet, as [`Node::change_settings`] does.
     ///
     /// # Errors
     /// If the change is not valid, is for another version, or this node cannot write now.

@@ -150,7 +150,7 @@ impl fmt::Display for Loss {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Fallback {
-    /// The fault.
+    /// The fault for which this fallback is prepared.
     pub loss: Loss,
     /// The new assignment of each instance that changes.
     pub moves: Vec<Assignment>,

@@ -14,7 +14,7 @@ use super::model::{Model, micros};
 #[derive(Clone)]
 pub(super) struct Route {
     pub links: Vec<usize>,
-    /// Microseconds.
+    /// The round trip over the whole route, in microseconds.
     pub round_trip: u64,
     pub availability: f64,
 }

@@ -330,7 +330,7 @@ pub struct Flow {
     pub from: String,
     /// The name of the receiver.
     pub to: String,
-    /// Mbit/s.
+    /// The bandwidth that the flow needs, in Mbit/s.
     pub bandwidth: f64,
 }
 

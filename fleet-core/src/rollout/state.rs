@@ -21,7 +21,7 @@ const REVERTS: u8 = 3;
 pub struct Rollout {
     /// What is installed.
     pub artefact: Artefact,
-    /// The rules.
+    /// The groups, limits and thresholds of the rollout.
     pub plan: Plan,
     /// How far the rollout is.
     pub stage: Stage,

@@ -10,7 +10,7 @@ use fleet_core::{Bid, Cost, Decline, Epoch, Event, NodeId, Phase, RobotId};
 
 use super::roster::Roster;
 use super::timeline::Timeline;
-use crate::events::{Award, Entry, Line, Progress, RobotState};
+use crate::events::{Award, Line, LogEvent, Progress, RobotState};
 use crate::report::FleetEventKind;
 use crate::run::recorder::{INTERVAL, Note, Recorder};
 use crate::scenario::{Partition, Scenario};
@@ -39,21 +39,21 @@ impl<'a> Feed<'a> {
     pub(super) fn line(&mut self, line: &Line) -> Option<()> {
         let now = line.at - self.roster.start;
         match &line.entry {
-            Entry::Awarded(award) => self.award(now, award)?,
-            Entry::Phase(progress) => self.phase(now, progress)?,
-            Entry::State(state) => self.state(now, state)?,
-            Entry::Unsold { task, declined } => {
+            LogEvent::Awarded(award) => self.award(now, award)?,
+            LogEvent::Phase(progress) => self.phase(now, progress)?,
+            LogEvent::State(state) => self.state(now, state)?,
+            LogEvent::Unsold { task, declined } => {
                 let (task, declined) = (self.roster.task(task)?, self.declined(declined));
                 self.recorder
                     .event(now, NodeId::default(), &Event::Unsold { task, declined });
             }
-            Entry::Gone { robot } => {
+            LogEvent::Gone { robot } => {
                 let robot = *self.roster.robots.get(robot.as_str())?;
                 self.timelines[robot].lose(now);
                 self.recorder.notes.push((now, Note::Lost(robot)));
             }
-            Entry::Messages { kinds } => self.messages(now, kinds),
-            Entry::Note { text, fault } => {
+            LogEvent::Messages { kinds } => self.messages(now, kinds),
+            LogEvent::Note { text, fault } => {
                 let kind = if *fault {
                     FleetEventKind::Fault
                 } else {

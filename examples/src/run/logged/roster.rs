@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fleet_core::{Invalid, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
 
-use crate::events::{Entry, History, Picture, TaskDetails};
+use crate::events::{History, LogEvent, Picture, TaskDetails};
 use crate::scenario::{Floor, NamedRobot, Scenario, TimedTask};
 
 pub(super) struct Roster<'a> {
@@ -89,8 +89,8 @@ impl<'a> Roster<'a> {
 /// The robots of the period, with `robot-2` before `robot-10`.
 fn robots(history: &History) -> Vec<&str> {
     let names = history.lines.iter().filter_map(|line| match &line.entry {
-        Entry::State(state) => Some(state.robot.as_str()),
-        Entry::Phase(progress) => progress.robot.as_deref(),
+        LogEvent::State(state) => Some(state.robot.as_str()),
+        LogEvent::Phase(progress) => progress.robot.as_deref(),
         _ => None,
     });
     let mut names = Vec::from_iter(names.collect::<BTreeSet<_>>());

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-use fleet_examples::events::{Entry, History, Line};
+use fleet_examples::events::{History, Line, LogEvent};
 use mcap::records::MessageHeader;
 use mcap::{McapResult, Writer};
 use serde_json::{Value, json};
@@ -72,8 +72,8 @@ fn event(line: &Line, history: &History) -> Option<Message> {
             .collect()
     };
     match &line.entry {
-        Entry::State(state) => topic = format!("/robots/{}/state", state.robot),
-        Entry::Accepted { task } => {
+        LogEvent::State(state) => topic = format!("/robots/{}/state", state.robot),
+        LogEvent::Accepted { task } => {
             if let Some(details) = history.tasks.get(task) {
                 body["details"] = json!(details);
                 body["details"]["stops"] = details
@@ -83,7 +83,7 @@ fn event(line: &Line, history: &History) -> Option<Message> {
                     .collect();
             }
         }
-        Entry::Awarded(award) => {
+        LogEvent::Awarded(award) => {
             body["bids"] = award
                 .bids
                 .iter()
@@ -91,8 +91,8 @@ fn event(line: &Line, history: &History) -> Option<Message> {
                 .collect();
             body["declined"] = reasons(&award.declined);
         }
-        Entry::Unsold { declined, .. } => body["declined"] = reasons(declined),
-        Entry::Phase(progress) => body["reopened"] = progress.reopened.as_ref().map(reopening).into(),
+        LogEvent::Unsold { declined, .. } => body["declined"] = reasons(declined),
+        LogEvent::Phase(progress) => body["reopened"] = progress.reopened.as_ref().map(reopening).into(),
         _ => {}
     }
     drop_nulls(&mut body);
@@ -103,10 +103,10 @@ fn event(line: &Line, history: &History) -> Option<Message> {
     })
 }
 
-fn for_panel(entry: &Entry, time: u64) -> Option<Message> {
+fn for_panel(entry: &LogEvent, time: u64) -> Option<Message> {
     let timestamp = json!({ "sec": time / NANOS, "nsec": time % NANOS });
     let (topic, schema, body) = match entry {
-        Entry::State(state) => {
+        LogEvent::State(state) => {
             let ([x, y], (z, w)) = (state.position?, (state.heading / 2.0).sin_cos());
             let pose = json!({
                 "position": { "x": x, "y": y, "z": 0.0 },
@@ -119,7 +119,7 @@ fn for_panel(entry: &Entry, time: u64) -> Option<Message> {
                 body,
             )
         }
-        Entry::Note { text, fault } => {
+        LogEvent::Note { text, fault } => {
             let level = if *fault { WARNING } else { INFO };
             let body = json!({
                 "timestamp": timestamp, "level": level, "message": text, "name": "fleet", "file": "", "line": 0,
