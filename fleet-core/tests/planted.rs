@@ -37,7 +37,7 @@ fn a_task_that_is_forgotten_too_early_comes_back() {
 
 #[test]
 fn one_grant_of_three_is_no_lease() {
-    assert_eq!(broken(Bug::GrantWithoutMajority, 25..30), Some("S2"));
+    assert_eq!(broken(Bug::GrantWithoutMajority, 1..6), Some("S2"));
 }
 
 #[test]
@@ -48,7 +48,7 @@ fn a_robot_that_does_not_look_at_its_lease_acts_too_late() {
 /// One storm in a hundred or so shows it.
 #[test]
 fn a_lease_that_is_counted_from_its_receipt_lasts_too_long() {
-    assert_eq!(broken(Bug::LeaseFromReceipt, 240..250), Some("S1"));
+    assert_eq!(broken(Bug::LeaseFromReceipt, 88..98), Some("S1"));
 }
 
 /// One storm in a hundred or so shows it.

@@ -368,12 +368,12 @@ fn storms_keep_the_promises() {
 #[test]
 fn storms_find_the_planted_bugs() {
     let found = [
-        (29, "R1"),
+        (40, "R1"),
         (15, "R2"),
-        (4, "R1"),
+        (1, "R1"),
         (10, "R2"),
         (1, "R3"),
-        (5, "R4"),
+        (17, "R4"),
     ];
     for (bug, (seed, promise)) in Bug::OF_RESOURCES.into_iter().zip(found) {
         plant(Some(bug));

@@ -5,8 +5,8 @@ use serde_json::Value;
 use crate::program::{folder, run};
 
 const FLEET: &str = "open_floor = { width = 100, height = 10 }\nchargers = [{ x = 0, y = 5 }]
-[[robots]]\nname = 'near'\nat = { x = 10, y = 5 }\nabilities = ['lift']\nbattery = { capacity = 1e6, level = 0.5 }
-[[robots]]\nname = 'far'\nat = { x = 90, y = 5 }\nbattery = { capacity = 1e6, level = 0.5 }\n";
+[[robots]]\nname = 'near'\nat = [{ x = 10, y = 5 }]\nabilities = ['lift']\nbattery = { capacity = 1e6, level = 0.5 }
+[[robots]]\nname = 'far'\nat = [{ x = 90, y = 5 }]\nbattery = { capacity = 1e6, level = 0.5 }\n";
 const TASK: &str = "stops = [{ x = 20, y = 5 }]";
 
 /// Returns the tasks done and the metres driven, or the error.

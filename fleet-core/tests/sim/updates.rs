@@ -7,7 +7,7 @@ use fleet_core::sim::updates::{COVERED, storm};
 fn rollouts_keep_their_promises() {
     let mut all = Coverage::default();
     // In 1734, all robots choose for themselves from the start.
-    for seed in (0..200).chain([1734]) {
+    for seed in (0..220).chain([1734]) {
         let (violation, coverage) = storm(seed);
         assert!(violation.is_none(), "seed {seed}: {violation:?}");
         all.add(&coverage);
