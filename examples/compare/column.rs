@@ -1,5 +1,7 @@
 //! What is told of each row.
 
+use fleet_core::Objective;
+
 use crate::plan::Planned;
 use crate::run::Outcome;
 
@@ -10,6 +12,7 @@ pub(crate) struct Judged<'a> {
     /// The lossless run of a coordinator.
     pub(crate) lossless: &'a Outcome,
     pub(crate) plan: &'a Planned,
+    pub(crate) objective: &'a Objective,
 }
 
 impl Judged<'_> {
@@ -17,6 +20,13 @@ impl Judged<'_> {
     fn ratio(self, own: f64, other: f64) -> Option<f64> {
         let whole = self.run.done == self.run.tasks && self.lossless.done == self.lossless.tasks;
         (whole && other > 0.0).then(|| own / other)
+    }
+
+    /// The objective's value for so many metres, and this mean flowtime and makespan in seconds. The other terms are zero,
+    /// because no task is due and no robot has a battery.
+    fn cost(self, metres: f64, flowtime: f64, makespan: f64) -> f64 {
+        let weights = self.objective;
+        weights.travel * metres + weights.flowtime * flowtime * self.run.tasks + weights.makespan * makespan
     }
 
     /// An amount for each task that was done.
@@ -109,6 +119,18 @@ pub(crate) const RESULTS: &[Column] = &[
         says: "when the last task was done",
         digits: 1,
         of: |judged| (judged.run.done > 0.0).then_some(judged.run.makespan),
+    },
+    Column {
+        key: "cost_to_plan",
+        head: "cost / plan",
+        says: "metres, flowtime and makespan, weighted as --objective does, over the same of the plan",
+        digits: 3,
+        of: |judged @ Judged { run, plan, .. }| {
+            judged.ratio(
+                judged.cost(run.metres, run.flowtime, run.makespan),
+                judged.cost(plan.metres, plan.flowtime, plan.makespan),
+            )
+        },
     },
 ];
 

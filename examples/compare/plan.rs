@@ -14,6 +14,7 @@ use crate::fleet::Fleet;
 pub(crate) struct Planned {
     pub(crate) metres: f64,
     pub(crate) flowtime: f64,
+    pub(crate) makespan: f64,
 }
 
 /// Two plans of one problem.
@@ -28,10 +29,12 @@ pub(crate) struct Plans {
 impl Planned {
     fn of(plan: &Plan, tasks: usize) -> Self {
         let schedules = || plan.schedules.iter();
-        let ends = schedules().flat_map(Schedule::visits);
+        let visits = || schedules().flat_map(Schedule::visits);
+        let ends = || visits().map(|visit| visit.end.as_secs_f64());
         Planned {
             metres: schedules().map(Schedule::metres).sum(),
-            flowtime: ends.map(|visit| visit.end.as_secs_f64()).sum::<f64>() / tasks as f64,
+            flowtime: ends().sum::<f64>() / tasks as f64,
+            makespan: ends().fold(0.0, f64::max),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fleet_core::Objective;
 use fleet_examples::run::first_name;
 use serde::Serialize;
 
@@ -82,6 +83,7 @@ struct Run {
 impl Results {
     pub(crate) fn new(fleet: &Fleet, axes: &Axes, seeds: &[u64], found: &Found, interrupted: bool) -> Self {
         let tables = axes.tables().into_iter();
+        let objective = fleet.objective.weights();
         Results {
             settings: Settings {
                 tasks_per_robot: fleet.tasks_per_robot,
@@ -95,7 +97,9 @@ impl Results {
                 seeds: seeds.to_vec(),
             },
             plans: plans(axes, seeds, found),
-            tables: tables.map(|axis| table(axis, axes, seeds, found)).collect(),
+            tables: tables
+                .map(|axis| table(axis, axes, seeds, found, objective))
+                .collect(),
             interrupted,
         }
     }
@@ -120,7 +124,7 @@ fn plans(axes: &Axes, seeds: &[u64], found: &Found) -> Vec<PlanRow> {
 }
 
 /// Without rows whose runs have not all ended.
-fn table(axis: Axis, axes: &Axes, seeds: &[u64], found: &Found) -> Table {
+fn table(axis: Axis, axes: &Axes, seeds: &[u64], found: &Found, objective: &Objective) -> Table {
     let cases = axes.cases(axis);
     Table {
         axis: axis.to_string(),
@@ -128,17 +132,18 @@ fn table(axis: Axis, axes: &Axes, seeds: &[u64], found: &Found) -> Table {
         common: cases.first().map_or(String::new(), |case| case.common(axis)),
         rows: cases
             .into_iter()
-            .filter_map(|case| row(case, seeds, found))
+            .filter_map(|case| row(case, seeds, found, objective))
             .collect(),
     }
 }
 
-fn row(case: Case, seeds: &[u64], found: &Found) -> Option<Row> {
+fn row(case: Case, seeds: &[u64], found: &Found, objective: &Objective) -> Option<Row> {
     let runs = seeds.iter().map(|seed| {
         let judged = Judged {
             run: found.run(&case, *seed)?,
             lossless: found.run(&Case::lossless(case.robots), *seed)?,
             plan: &found.plans(case.robots, *seed)?.best,
+            objective,
         };
         let numbers = |columns: &[&[Column]]| {
             let all = columns.iter().copied().flatten();

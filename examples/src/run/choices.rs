@@ -95,6 +95,13 @@ pub struct ObjectiveChoice {
     text: String,
 }
 
+impl ObjectiveChoice {
+    /// Returns the weights of the chosen objective.
+    pub const fn weights(&self) -> &Objective {
+        &self.objective
+    }
+}
+
 impl Default for ObjectiveChoice {
     fn default() -> Self {
         ObjectiveChoice {
