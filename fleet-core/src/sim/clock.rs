@@ -18,7 +18,7 @@ impl Clock {
     /// Returns what the clock shows at the simulated time `real`.
     pub fn show(&self, real: Time) -> Time {
         let micros = i128::from(real.as_micros());
-        let shown = micros + micros * i128::from(self.ppm) / 1_000_000;
+        let shown = micros + divide(micros * i128::from(self.ppm), 1_000_000);
         Time::from_micros(u64::try_from(shown.max(0)).unwrap_or(u64::MAX)) + self.offset
     }
 
@@ -28,13 +28,21 @@ impl Clock {
             return shown;
         }
         let since = i128::from(shown.since(Time::ZERO + self.offset).as_micros() as u64);
-        let real = since * 1_000_000 / (1_000_000 + i128::from(self.ppm));
+        let real = divide(since * 1_000_000, 1_000_000 + i64::from(self.ppm));
         let about = u64::try_from(real).unwrap_or(u64::MAX);
         let near = (about.saturating_sub(3)..=about.saturating_add(3)).map(Time::from_micros);
         let last = Time::from_micros(about) + Duration::from_micros(4);
         near.into_iter()
             .find(|at| self.show(*at) >= shown)
             .unwrap_or(last)
+    }
+}
+
+/// Divides with 64 bits where they suffice: a division with 128 bits takes many times as long, and each event needs several.
+fn divide(dividend: i128, divisor: i64) -> i128 {
+    match i64::try_from(dividend) {
+        Ok(small) => (small / divisor).into(),
+        Err(_) => dividend / i128::from(divisor),
     }
 }
 

@@ -53,9 +53,8 @@ impl Sim {
             Destination::Near => self.network.neighbours(sender),
         };
         // Nobody hears what is sent under its own name.
-        let mut namesakes = self.namesakes(sender);
-        let own: Vec<usize> = namesakes.by_ref().chain([sender]).collect();
-        receivers.retain(|receiver| !own.contains(receiver));
+        let namesakes: Vec<usize> = self.namesakes(sender).collect();
+        receivers.retain(|receiver| *receiver != sender && !namesakes.contains(receiver));
         receivers
     }
 

@@ -165,6 +165,8 @@ fn run(
         resources: super::resources::Checks::new(storm),
         invariants,
         coverage: Coverage::default(),
+        frames_sent: 0,
+        frames_lost: 0,
         storm,
         observer,
     };
@@ -202,6 +204,9 @@ struct Watch<'a> {
     resources: Option<super::resources::Checks>,
     invariants: Invariants,
     coverage: Coverage,
+    /// Frames are too many to look their names up in the coverage each time.
+    frames_sent: u64,
+    frames_lost: u64,
     storm: &'a Storm,
     observer: &'a mut dyn Observer,
 }
@@ -217,7 +222,9 @@ impl Watch<'_> {
         self.invariants.violation().or(of_resources).cloned()
     }
 
-    fn verdict(self, violation: Option<Violation>, over: Time) -> Verdict {
+    fn verdict(mut self, violation: Option<Violation>, over: Time) -> Verdict {
+        self.coverage.count("frame: sent", self.frames_sent);
+        self.coverage.count("frame: lost", self.frames_lost);
         Verdict {
             violation,
             coverage: self.coverage,
@@ -335,8 +342,8 @@ impl Observer for Watch<'_> {
                 frame,
                 ..
             } => {
-                self.coverage.count("frame: sent", (*recipients).into());
-                self.coverage.count("frame: lost", (*lost).into());
+                self.frames_sent += u64::from(*recipients);
+                self.frames_lost += u64::from(*lost);
                 if crate::wire::kind(frame) == Some(11) {
                     self.coverage.count("task: not granted", 1);
                 }
