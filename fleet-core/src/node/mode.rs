@@ -1,5 +1,6 @@
 //! What a robot can still go by: a coordinator, advice, other robots, or nobody.
 
+use super::agent::Leader;
 use super::recording::Input;
 use super::{Node, Parts};
 use crate::config::Config;
@@ -27,6 +28,8 @@ struct Contact {
     is_there: bool,
     /// None before this node's first moment, at which all are thought to be there.
     heard: Option<Heard>,
+    /// Whether it was really heard, and is not only thought to be there.
+    has_spoken: bool,
 }
 
 impl Contact {
@@ -34,6 +37,7 @@ impl Contact {
         Contact {
             is_there: true,
             heard: None,
+            has_spoken: false,
         }
     }
 
@@ -46,6 +50,7 @@ impl Contact {
     fn hear(&mut self, now: Time, config: &Config) {
         let since = self.heard_since(now, config).unwrap_or(now);
         self.heard = Some(Heard { since, last: now });
+        self.has_spoken = true;
     }
 
     fn look(&mut self, now: Time, config: &Config) {
@@ -89,6 +94,15 @@ impl Ladder {
     /// Whether a witness that leads is heard just now.
     pub(super) fn hears_leader(&self, now: Time, config: &Config) -> bool {
         self.leader.heard_since(now, config).is_some()
+    }
+
+    fn leader(&self, strategy: Strategy, now: Time, config: &Config) -> Leader {
+        match self.leader.is_there {
+            _ if strategy == Strategy::Distributed => Leader::Heard,
+            true if self.leader.has_spoken && self.hears_leader(now, config) => Leader::Heard,
+            true => Leader::Missed,
+            false => Leader::Lost,
+        }
     }
 
     /// The best mode that `strategy` and those who are there allow.
@@ -167,7 +181,7 @@ impl Parts<'_> {
         if before != now {
             cx.out.event(Event::Mode { before, now });
         }
-        agent.set_adrift(strategy != Strategy::Distributed && !self.ladder.leader.is_there);
+        agent.set_leader(self.ladder.leader(strategy, cx.now.time, cx.config));
     }
 }
 

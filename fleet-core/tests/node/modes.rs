@@ -237,3 +237,38 @@ fn as_long_as_all_hear_who_leads_robots_say_nothing_to_each_other() {
     work(&mut fleet, 13);
     assert_eq!(chatter(&fleet), 0);
 }
+
+#[test]
+fn a_robot_that_misses_the_leader_asks_more_often_and_does_not_fall_back() {
+    let mut fleet = fleet(Strategy::Centralized, 2);
+    // At one heartbeat a second, the silence would be longer than the robot's patience.
+    let mut answers = 0;
+    fleet.lose = Box::new(move |from, to, message| {
+        let is_answer = from == CHIEF && to == robot_id(1).node() && matches!(message, Message::Heard(_));
+        answers += u32::from(is_answer);
+        is_answer && answers % 8 != 0
+    });
+    fleet.run(60.0);
+    assert_eq!(modes(&fleet, 1), []);
+}
+
+#[test]
+fn a_robot_that_has_lost_the_leader_sends_heartbeats_at_the_usual_pace() {
+    let mut fleet = fleet(Strategy::Centralized, 1);
+    cut_off_from_the_leader(&mut fleet, &[1]);
+    let notice = notice(&fleet);
+    fleet.run(notice);
+    fleet.said.clear();
+    fleet.run(10.0);
+    assert_eq!(fleet.count("heartbeat"), 10 * 3);
+}
+
+#[test]
+fn a_robot_whose_first_frames_are_lost_joins_before_its_next_usual_heartbeat() {
+    let mut fleet = Fleet::of([]);
+    fleet.cut_off(1);
+    fleet.join(robot(1, 0.0), 1);
+    fleet.run(0.1);
+    fleet.heal();
+    fleet.wait(0.5, |fleet| fleet.nodes[0].members().count() == 1);
+}

@@ -19,6 +19,18 @@ use crate::task::Assurance;
 use crate::time::Time;
 use crate::transport::Class;
 
+/// Whether a robot hears a witness that leads.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Leader {
+    /// The robot hears the leader, or needs none.
+    Heard,
+    /// The leader is silent, or has not answered yet, and the robot has not fallen back. The robot sends heartbeats more
+    /// often, so that a few lost frames neither delay its joining nor make it fall back.
+    Missed,
+    /// The robot has fallen back.
+    Lost,
+}
+
 impl Agent {
     /// Tells all witnesses that it is there and what it claims.
     pub(super) fn beat(&mut self, cx: &mut Context<'_>) {
@@ -57,7 +69,7 @@ impl Agent {
                 .collect(),
             orders: self.held.iter().filter_map(order).collect(),
             drain: self.drain.into(),
-            adrift: self.adrift,
+            adrift: self.leader == Leader::Lost,
         });
         cx.out
             .send_each(self.claimant.quorum().all(), Class::State, heartbeat);
@@ -86,7 +98,7 @@ impl Agent {
 
     /// Time to the next heartbeat if this one is not answered: little if something hangs on the answer.
     fn pace(&self, config: &Config) -> Duration {
-        let urgent = !self.held.is_empty() || !self.news.is_empty();
+        let urgent = !self.held.is_empty() || !self.news.is_empty() || self.leader == Leader::Missed;
         if urgent {
             config.retry.min(config.heartbeat)
         } else {
@@ -143,10 +155,12 @@ impl Agent {
             .iter()
             .filter(|(.., refusal)| *refusal == Refusal::Unknown);
         unknown.for_each(|(task, ..)| self.unknown(from, *task));
+        let awaits_leader = self.leader == Leader::Missed && !heard.leads;
+        let awaits_more = awaits_leader || self.waits_for_team() || self.is_stranger;
         if let Some(asked) = self
             .claimant
             .asked_at(heard.ask)
-            .filter(|_| self.claimant.is_answered(heard.ask) && !self.waits_for_team() && !self.is_stranger)
+            .filter(|_| self.claimant.is_answered(heard.ask) && !awaits_more)
         {
             self.next_heartbeat = self.next_heartbeat.max(asked + cx.config.heartbeat);
         }

@@ -17,6 +17,7 @@ use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+pub(super) use lease::Leader;
 pub use work::{Report, ReportError};
 
 use crate::bid::Decline;
@@ -98,8 +99,7 @@ pub(crate) struct Agent {
     unordered: bool,
     /// Whether a task has left the plan. Another one that was on the way to that task may now make more urgent ones wait.
     thinned: bool,
-    /// No coordinator that leads is heard.
-    adrift: bool,
+    leader: Leader,
     /// Tasks that this robot finished, the latest last.
     done: VecDeque<(TaskId, Epoch)>,
 }
@@ -179,7 +179,7 @@ impl Agent {
             hungry: false,
             unordered: false,
             thinned: false,
-            adrift: false,
+            leader: Leader::Missed,
             done: VecDeque::new(),
         }
     }
@@ -195,8 +195,8 @@ impl Agent {
         self.boot
     }
 
-    pub(crate) const fn set_adrift(&mut self, adrift: bool) {
-        self.adrift = adrift;
+    pub(crate) const fn set_leader(&mut self, leader: Leader) {
+        self.leader = leader;
     }
 
     pub(crate) fn robot(&self) -> &Robot {
