@@ -182,3 +182,24 @@ fn a_backlog_is_offered_along_the_routes_of_the_robots() {
     assert!(places.contains(&63.0) && places.contains(&1_136.0), "{places:?}");
     assert!(places.iter().all(|x| !(64.0..1_136.0).contains(x)), "{places:?}");
 }
+
+#[test]
+fn the_plan_knows_how_much_of_the_work_in_hand_is_done() {
+    let config = Config {
+        scheduling: Scheduling::PlanBased,
+        objective: Objective::miniave(),
+        ..Config::new(CHIEF)
+    };
+    let mut fleet = Fleet::with(config, [robot(1, 0.0)]);
+    let mut long = task(1, 0.0);
+    long.stops[0].service = core::time::Duration::from_secs(100);
+    fleet.submit(long);
+    fleet.wait(1.0, |fleet| fleet.is_owned(1));
+    fleet.report(1, 1, Report::Begun);
+    fleet.submit(task(2, 1.0));
+    fleet.run(95.0);
+    // The first robot is at the second task in 6 s, and this one would need 49 s.
+    fleet.join(robot(2, 50.0), 1);
+    fleet.run(2.0);
+    assert_eq!(fleet.owner(2), Some(1));
+}

@@ -132,7 +132,10 @@ impl Coordinator {
             fleet.members.lost(former, task);
         }
         fleet.members.has(robot, task);
-        if let (Phase::Running(_), Some(row)) = (&state.phase, fleet.tasks.get_mut(task)) {
+        if let (Phase::Running(stops), Some(row)) = (&state.phase, fleet.tasks.get_mut(task)) {
+            if former != Some(owner) || row.progress.is_none_or(|(known, _)| known != *stops) {
+                row.progress = Some((*stops, cx.now.time));
+            }
             row.parted = 0;
             fleet.rally(task, cx);
         }

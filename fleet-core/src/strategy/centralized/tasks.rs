@@ -72,6 +72,8 @@ pub(super) struct Row {
     pub(super) waiting_for: usize,
     /// Its robot is at its first stop, and waits for others of its team; under which epoch.
     pub(super) there: Option<(RobotId, Epoch)>,
+    /// How many stops its robot has finished, and since when this node knows that. None until the task has begun.
+    pub(super) progress: Option<(u32, Time)>,
     /// How often in a row its team did not come together.
     pub(super) parted: u32,
     /// The highest epoch that this coordinator offered it under, or was told of.
@@ -125,6 +127,7 @@ impl Row {
             lapsed: None,
             waiting_for: 0,
             there: None,
+            progress: None,
             parted: 0,
             floor: Epoch::ZERO,
             reach: 0,
