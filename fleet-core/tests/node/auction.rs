@@ -168,3 +168,22 @@ fn equal_prices_are_not_refused_in_turn() {
     fleet.wait(3.0, |fleet| fleet.is_owned(1));
     assert_eq!(fleet.count("refuse"), 0);
 }
+
+#[test]
+fn an_award_is_explained_by_the_bids_that_decided_it() {
+    let mut fleet = Fleet::of([robot(1, 0.0), robot(2, 30.0)]);
+    // Both win at once, and the first to accept bids again for the task of the other.
+    fleet.submit(task(1, 12.0));
+    fleet.submit(task(2, 16.0));
+    fleet.submit(task(3, -40.0));
+    fleet.submit(task(4, 70.0));
+    fleet.wait(2.0, |fleet| (1..=4).all(|k| fleet.is_owned(k)));
+    let awards = awards(&fleet);
+    assert!(awards.len() >= 4);
+    for award in awards {
+        let mut prices: Vec<f64> = award.bids.iter().map(|(_, bid)| bid.cost()).collect();
+        prices.sort_by(f64::total_cmp);
+        let named = [Some(award.cost), award.second].map(|cost| cost.unwrap().value());
+        assert_eq!(prices, named, "{award:?}");
+    }
+}

@@ -5,7 +5,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::fleet::Fleet;
-use super::lots::Lots;
+use super::lots::{Lots, Sale};
 use super::market::declined;
 use super::plan::Move;
 use super::tasks::{Offer, Row, Since, Sold, Stage, Taker};
@@ -20,7 +20,7 @@ use crate::message::{Answer, Award, Lot, Message};
 use crate::objective::Cost;
 use crate::output::{Awarded, Event};
 use crate::planted::{self, Bug};
-use crate::time::{Time, UtcTime};
+use crate::time::Time;
 use crate::transport::Class;
 
 /// What is for sale, and who was offered it.
@@ -75,14 +75,19 @@ impl Awards {
         };
         let above = known.promise.epoch.max(known.record.state.epoch).max(row.floor);
         row.floor = above.next(self.boot, fleet.witness.id());
-        row.set_stage(Stage::Awarded(Offer {
+        let offer = Offer {
             robot,
             lot,
             cost: winner.cost,
             second: winner.second,
             first: cx.now.time,
             sent: cx.now.time,
-        }));
+        };
+        row.set_stage(Stage::Awarded(offer));
+        let epoch = row.floor;
+        if let Some(sale) = self.lots.get_mut(lot) {
+            sale.explanation = Some(Box::new(explain(sale, epoch, offer, fleet, cx.now.time)));
+        }
         self.lots.offered(robot);
         self.send_award(task, fleet, cx);
     }
@@ -165,14 +170,16 @@ impl Awards {
         cx: &mut Context<'_>,
     ) {
         if let Some(offer) = self.take_offer(from, task, epoch, fleet) {
-            let awarded = self.explain(task, epoch, offer, fleet, cx.now.time);
-            self.lots.withdraw(offer.lot, fleet);
-            if !cx.config.resources.is_empty()
-                && let Some(row) = fleet.tasks.get_mut(task)
-            {
-                row.note_no_way(&awarded);
+            let sale = self.lots.get_mut(offer.lot);
+            if let Some(awarded) = sale.and_then(|sale| sale.explanation.take()) {
+                if !cx.config.resources.is_empty()
+                    && let Some(row) = fleet.tasks.get_mut(task)
+                {
+                    row.note_no_way(&awarded);
+                }
+                cx.out.event(Event::Awarded(awarded));
             }
-            cx.out.event(Event::Awarded(Box::new(awarded)));
+            self.lots.withdraw(offer.lot, fleet);
             let at = cx.now.time;
             let start = (from, fleet.boot_of(from));
             if let Some(row) = fleet.tasks.get_mut(task) {
@@ -310,39 +317,26 @@ impl Awards {
             self.award(fleet, cx);
         }
     }
+}
 
-    fn explain(&self, task: TaskId, epoch: Epoch, offer: Offer, fleet: &Fleet, now: Time) -> Awarded {
-        let Offer {
-            robot,
-            cost,
-            second,
-            lot,
-            ..
-        } = offer;
-        let mut awarded = Awarded {
-            task,
-            epoch,
-            robot,
-            cost,
-            second,
-            opened: UtcTime::default(),
-            bids: Vec::new(),
-            declined: Vec::new(),
-            silent: Vec::new(),
-        };
-        if let Some(sale) = self.lots.get(lot) {
-            awarded.opened = sale.opened;
-            awarded.declined = declined(sale, fleet, now);
-            awarded.silent = sale.waiting.iter().copied().collect();
-            awarded.bids.extend(
-                sale.answers
-                    .iter()
-                    .filter_map(|(robot, (_, answer))| match answer {
-                        Answer::Bid(bid) => Some((*robot, *bid)),
-                        Answer::Decline(_) => None,
-                    }),
-            );
-        }
-        awarded
+/// Returns what `offer` was decided by: the answers to its `sale` at this moment.
+fn explain(sale: &Sale, epoch: Epoch, offer: Offer, fleet: &Fleet, now: Time) -> Awarded {
+    let bids = sale
+        .answers
+        .iter()
+        .filter_map(|(robot, (_, answer))| match answer {
+            Answer::Bid(bid) => Some((*robot, *bid)),
+            Answer::Decline(_) => None,
+        });
+    Awarded {
+        task: sale.task,
+        epoch,
+        robot: offer.robot,
+        cost: offer.cost,
+        second: offer.second,
+        opened: sale.opened,
+        bids: bids.collect(),
+        declined: declined(sale, fleet, now),
+        silent: sale.waiting.iter().copied().collect(),
     }
 }

@@ -1,5 +1,6 @@
 //! Many auctions at once: which lots there are, who bids for them, and who wins.
 
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
@@ -7,6 +8,7 @@ use crate::allocate::{Auction, Award, Rule};
 use crate::ids::{RobotId, TaskId};
 use crate::message::Answer;
 use crate::objective::Cost;
+use crate::output::Awarded;
 use crate::standing::{Standing, Urgency};
 use crate::time::UtcTime;
 
@@ -35,6 +37,8 @@ pub(super) struct Sale {
     invited: Vec<RobotId>,
     pub(super) waiting: BTreeSet<RobotId>,
     pub(super) answers: BTreeMap<RobotId, (usize, Answer)>,
+    /// Why the robot that is offered the lot won it. Other robots go on bidding until that robot has accepted.
+    pub(super) explanation: Option<Box<Awarded>>,
     /// Its place in the auction, once the waiting is over and until it is awarded.
     slot: Option<usize>,
     closed: bool,
@@ -96,6 +100,10 @@ impl Lots {
         self.lots.get(&lot)
     }
 
+    pub(super) fn get_mut(&mut self, lot: u32) -> Option<&mut Sale> {
+        self.lots.get_mut(&lot)
+    }
+
     /// Those from one number to another that wait for answers.
     pub(super) fn waiting(&self, from: u32, until: u32) -> impl Iterator<Item = (u32, &Sale)> {
         let lots = self.lots.range(from..until).map(|(lot, sale)| (*lot, sale));
@@ -122,6 +130,7 @@ impl Lots {
             waiting: invited.iter().copied().collect(),
             invited,
             answers: BTreeMap::new(),
+            explanation: None,
             slot: None,
             closed: false,
             extended: false,

@@ -66,7 +66,7 @@ use crate::allocate::PlanReply;
 use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::ledger::{self as books, Said, TaskRecord, Witness};
+use crate::ledger::{self, Said, TaskRecord, Witness};
 use crate::membership::{HaltState, Member};
 use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
@@ -108,7 +108,7 @@ impl Coordinator {
     }
 
     /// Takes over what was written down before the restart.
-    pub(crate) fn recover(&mut self, entries: Vec<books::Entry>, config: &Config) {
+    pub(crate) fn recover(&mut self, entries: Vec<ledger::Entry>, config: &Config) {
         let fleet = &mut self.fleet;
         fleet.services = Services::replay(&entries);
         fleet.timers.set(Time::ZERO, Timer::Services);
@@ -118,7 +118,7 @@ impl Coordinator {
         tasks.into_iter().for_each(|task| fleet.know(task));
     }
 
-    pub(crate) fn memory(&self) -> impl Iterator<Item = books::Entry> + '_ {
+    pub(crate) fn memory(&self) -> impl Iterator<Item = ledger::Entry> + '_ {
         self.fleet.witness.memory().chain(self.fleet.services.memory())
     }
 
