@@ -35,9 +35,9 @@ pub struct Layout {
     pub columns: u32,
     /// Racks one behind the other, from north to south.
     pub rows: u32,
-    /// Of a rack, from west to east.
+    /// The length of a rack from west to east, in cells.
     pub rack_length: u32,
-    /// Of a rack, from north to south: two are back to back.
+    /// The depth of a rack from north to south, in cells. Two racks stand back to back.
     pub rack_depth: u32,
     /// Width of the aisles between one row of racks and the next.
     pub aisle: u32,
@@ -74,12 +74,12 @@ pub struct Warehouse {
     pub map: GridMap,
     /// `aisles` in front of racks, `packing`, and `charging`, the corridor before the bays.
     pub zones: BTreeMap<&'static str, Zone>,
-    /// The bays.
+    /// The cells of the charging bays.
     pub chargers: Vec<Cell>,
 }
 
 impl Layout {
-    /// The warehouse of these measures; always the same.
+    /// Returns the warehouse with these measures. The same measures give the same warehouse.
     ///
     /// # Errors
     /// Names the first measure that is zero, or if the map would be too large.

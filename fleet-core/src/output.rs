@@ -102,9 +102,9 @@ pub enum Event {
     /// The robot now gets its tasks in another way. It hears other nodes than before, or the strategy of the fleet has
     /// changed. The application need not do anything.
     Mode {
-        /// The former way.
+        /// How the robot got its new tasks before.
         before: Mode,
-        /// The present way.
+        /// How the robot gets its new tasks from now on.
         now: Mode,
     },
     /// This node takes part in the fleet from now on, or again. Only nodes that [ask](crate::Node::joining) the others
@@ -207,7 +207,7 @@ pub enum Event {
     Task {
         /// The task that has changed.
         task: TaskId,
-        /// The epoch of its latest ownership.
+        /// The epoch of the task's latest ownership.
         epoch: Epoch,
         /// How far the task has come.
         phase: Phase,

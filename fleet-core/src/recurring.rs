@@ -37,10 +37,10 @@ pub trait Timetable {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Missed {
-    /// Only the latest one.
+    /// Only the latest missed round is submitted.
     #[default]
     Latest,
-    /// All of them, up to [`MOST_MISSED`].
+    /// All missed rounds are submitted, up to [`MOST_MISSED`].
     All,
 }
 

@@ -29,7 +29,7 @@ pub enum Waiting {
     Paused,
     /// The task comes after another task, which is not done yet.
     After {
-        /// The other task.
+        /// The task that must be done first.
         task: TaskId,
         /// How far the other task has come. `None` if this witness does not know it.
         phase: Option<Phase>,

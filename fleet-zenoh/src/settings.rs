@@ -114,7 +114,7 @@ pub enum SettingsError {
         protocol: &'static str,
         /// The address that was given.
         is: String,
-        /// How to correct it; may be empty.
+        /// How to correct the address; may be empty.
         hint: &'static str,
     },
     /// Zenoh refuses a setting.

@@ -34,25 +34,25 @@ pub(crate) const HOLD: &str = "hold";
 /// The kind of a question to the orchestrators.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Verb {
-    /// Take these tasks; answered when a majority of the orchestrators has them.
+    /// Submits tasks. The answer comes when a majority of the orchestrators has them.
     Submit,
-    /// Call tasks off; answered when each has ended.
+    /// Cancels tasks. The answer comes when each has ended.
     Cancel,
-    /// Take robots out of service, or back into it.
+    /// Takes robots out of service, or back into it.
     Drain,
-    /// What tasks are there?
+    /// Lists the tasks.
     List,
-    /// How is the fleet?
+    /// Asks for the state of the orchestrators, the robots and the tasks.
     Status,
-    /// Why has a robot this task?
+    /// Asks why a task went to its robot, or why it waits.
     Explain,
-    /// Let others have tasks that wait for their lost robot.
+    /// Lets other robots have the tasks that wait for their lost robot.
     Reopen,
-    /// Let tasks rest, and robots stand still.
+    /// Pauses tasks, and halts robots.
     Pause,
-    /// Let them go on.
+    /// Resumes paused tasks and halted robots.
     Resume,
-    /// Let robots stand still.
+    /// Makes robots stand still.
     Halt,
 }
 
@@ -149,13 +149,13 @@ impl From<Wrong> for Refusal {
 /// Why a question has no good answer.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum AskError {
-    /// Nobody answered.
+    /// No orchestrator answered.
     #[error("no orchestrator answered within {} s: is it running, does --connect name it?", .0.as_secs_f64())]
     Silence(Duration),
-    /// Those who answered could not do it yet.
+    /// The orchestrators that answered could not carry out the request yet.
     #[error("{0} (asked again for {wait} s)", wait = .1.as_secs_f64())]
     NotYet(Wrong, Duration),
-    /// It was refused.
+    /// An orchestrator refused the request.
     #[error("{0}")]
     Refused(Wrong),
     /// The session is closed.

@@ -63,7 +63,7 @@ impl Neighbours {
         Ok(neighbours)
     }
 
-    /// These too, however long they are silent.
+    /// Measures the links to `nodes` too, however long these nodes are silent.
     pub fn name(&self, nodes: &[NodeId]) {
         for node in nodes {
             if self.named().insert(*node) {

@@ -88,7 +88,7 @@ pub struct Line {
     pub robot: String,
     /// The kind of event, such as `start` or `end`.
     pub what: String,
-    /// The task, if it is about one.
+    /// The task that the line is about, if any.
     #[serde(default)]
     pub task: Option<String>,
 }

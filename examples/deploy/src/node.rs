@@ -109,11 +109,11 @@ pub fn utc() -> UtcTime {
     SystemTime::now().into()
 }
 
-/// A node that goes on where its journal ends, with the system's calendar at `now`. It takes part when the others have let it
-/// in.
+/// Restores `node` from the `entries` of its journal, and gives it the system's calendar at `now`. The node
+/// takes part when the others have let it in.
 ///
 /// # Errors
-/// If it cannot be, or what it remembers is not its own.
+/// If `node` is an error, or the entries are not those of this node.
 pub fn restored(node: Result<Node, Invalid>, entries: Vec<Vec<u8>>, now: Time) -> Result<Node, String> {
     let node = node.map_err(|invalid| invalid.to_string())?;
     let mut node = node

@@ -15,18 +15,18 @@ pub use sheet::is_one as is_spreadsheet;
 /// A row and its cells, without the spaces around them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Row {
-    /// Where it begins, from 1.
+    /// The number of the line in which the row begins, from 1.
     pub line: usize,
-    /// Its cells, as many as there are columns.
+    /// The cells of the row, one for each column.
     pub cells: Vec<String>,
 }
 
 /// What is wrong with a table, and where.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BadRow {
-    /// Which line, from 1.
+    /// The number of the bad line, from 1.
     pub line: usize,
-    /// The column, if it is one's.
+    /// The name of the column, if the error is in one.
     pub column: String,
     /// What is wrong, and what to do.
     pub message: String,
@@ -58,9 +58,9 @@ pub struct Table {
 /// The columns that a table can have.
 #[derive(Clone, Copy, Debug)]
 pub struct Columns<'a> {
-    /// All of them, in lower case, with `_` for spaces.
+    /// The names of all known columns, in lower case, with `_` for spaces.
     pub known: &'a [&'static str],
-    /// Whether one of them has numbers.
+    /// Returns whether the column with this name has numbers.
     pub is_number: fn(&str) -> bool,
 }
 

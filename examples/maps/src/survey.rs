@@ -26,9 +26,9 @@ pub struct Survey {
 #[derive(Clone, Copy, Default, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Part {
-    /// The area of its free cells, in square metres.
+    /// The area of the part's free cells, in square metres.
     pub area: f64,
-    /// The number of its vertices.
+    /// The number of vertices in the part.
     pub vertices: usize,
 }
 
@@ -36,19 +36,19 @@ pub struct Part {
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct LevelFacts {
-    /// Its name; empty if the file gives none.
+    /// The name of the level; empty if the file gives none.
     pub name: String,
-    /// Its lower left and upper right corner, in metres.
+    /// The lower left and upper right corner of the level, in metres.
     pub bounds: [Point; 2],
-    /// Its columns and rows, if it consists of cells.
+    /// The columns and rows of the level, if it consists of cells.
     pub cells: Option<[i32; 2]>,
     /// The side of a cell, in metres.
     pub cell_size: Option<f64>,
     /// The metres that robots keep from walls.
     pub radius: Option<f64>,
-    /// The number of its vertices.
+    /// The number of vertices on the level.
     pub vertices: usize,
-    /// The number of its lanes. Each direction counts.
+    /// The number of lanes on the level. Each direction counts.
     pub lanes: usize,
     /// The number of rides in lifts that begin here.
     pub rides: usize,

@@ -16,9 +16,10 @@ const SUFFIX: usize = 19;
 /// One line of the log.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Line {
-    /// When it happened. Lines of robots' states can be written a little later than lines with a later time.
+    /// When the event happened, in seconds since 1970. The state of a robot can be written a little after
+    /// lines with a later time.
     pub at: f64,
-    /// What happened.
+    /// The event that the line reports.
     #[serde(flatten)]
     pub entry: LogEvent,
 }
@@ -77,7 +78,7 @@ pub struct Header {
     pub map: Option<Picture>,
 }
 
-/// What was ordered.
+/// The description of a task, as it was submitted.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 #[allow(missing_docs)] // as in `TaskSpec`
@@ -114,15 +115,15 @@ pub struct Award {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Progress {
-    /// The task.
+    /// The name of the task.
     pub task: String,
     /// `open`, `held`, `running`, `done`, `failed` or `cancelled`.
     pub phase: String,
     /// Counts the owners of the task.
     pub epoch: u32,
-    /// The owner.
+    /// The name of the robot that owns the task.
     pub robot: Option<String>,
-    /// How far a running task is.
+    /// The number of stops that are done, if the task is running.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stops_done: Option<u32>,
     /// Why the task has failed.
@@ -137,15 +138,15 @@ pub struct Progress {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RobotState {
-    /// The robot.
+    /// The name of the robot.
     pub robot: String,
     /// `idle`, `travelling`, `working` or `charging`.
     pub activity: String,
-    /// x and y, if known.
+    /// The robot's x and y in metres, if they are known.
     pub position: Option<[f64; 2]>,
-    /// In radians.
+    /// The robot's heading, in radians.
     pub heading: f64,
-    /// From 0 to 1.
+    /// The robot's battery level, from 0 to 1.
     pub battery: Option<f64>,
 }
 

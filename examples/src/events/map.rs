@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::Site;
 
-/// What a coordinator plans by.
+/// The map that a coordinator plans with.
 #[derive(Clone)]
 #[non_exhaustive]
 pub enum Map {
-    /// Straight lines.
+    /// There is no map: the coordinator plans in straight lines.
     None,
     /// The grid of a scenario.
     Grid(GridMap),

@@ -40,11 +40,11 @@ pub use simulated::SimulatedLog;
 pub struct Options {
     /// The folder of one coordinator. It is created if it is missing.
     pub folder: PathBuf,
-    /// Bytes of the event log.
+    /// The most bytes that the event log may have.
     pub keep: u64,
-    /// Bytes of all recordings; one run may use half. `None` records nothing.
+    /// The most bytes that all recordings may have; one run may use half. `None` records nothing.
     pub keep_recordings: Option<u64>,
-    /// With a current key, all files are encrypted.
+    /// The keys for the files. If there is a current key, all files are encrypted.
     pub keys: Keys,
 }
 

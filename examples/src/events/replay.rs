@@ -37,13 +37,13 @@ pub struct Replayed {
     pub run: u32,
     /// The release that recorded it.
     pub release: String,
-    /// The time that the recording covers.
+    /// The seconds that the recording covers.
     pub seconds: f64,
-    /// Frames, timeouts and commands.
+    /// The number of frames, timeouts and commands that the node got.
     pub inputs: u64,
-    /// Frames sent and entries stored.
+    /// The number of frames that the node sent and entries that it stored.
     pub decisions: u64,
-    /// Tasks given to robots.
+    /// The number of tasks that the node gave to robots.
     pub awards: u64,
     /// How the recording ends.
     pub ending: Ending,

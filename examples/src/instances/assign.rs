@@ -20,7 +20,7 @@ pub struct Table {
 }
 
 impl Table {
-    /// Reads a file.
+    /// Reads a table of costs from the file at `path`.
     ///
     /// # Errors
     /// What is wrong in which line.
@@ -31,7 +31,7 @@ impl Table {
         Ok(table)
     }
 
-    /// Reads a text; what comes of it has no name.
+    /// Reads a table of costs from `text`. The table has no name.
     ///
     /// # Errors
     /// What is wrong in which line.

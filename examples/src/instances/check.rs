@@ -7,26 +7,26 @@ use super::Instance;
 /// Sums are rounded.
 const TOLERANCE: f64 = 1e-6;
 
-/// What was found.
+/// The measures of a solution, and what is wrong with it.
 #[derive(Clone, PartialEq, Debug, serde::Serialize)]
 pub struct Checked {
     /// Length of all routes.
     pub distance: f64,
-    /// When the last robot is ready, in seconds; of those that are used.
+    /// When the last robot that is used is ready, in seconds.
     pub makespan: f64,
     /// Seconds that tasks are late, each times the weight of its task.
     pub tardiness: f64,
-    /// Robots that are used.
+    /// The number of robots that are used.
     pub robots: usize,
-    /// Tasks that are done.
+    /// The number of tasks that are done.
     pub served: usize,
-    /// Whether nothing is wrong.
+    /// Whether the solution keeps all rules of the problem.
     pub feasible: bool,
-    /// What is wrong.
+    /// The rules that the solution breaks, in words.
     pub wrong: Vec<String>,
 }
 
-/// Walks along all routes.
+/// Follows all routes of `solution`, measures them and checks them against `instance`.
 pub fn check(instance: &Instance, solution: &Solution) -> Checked {
     let mut wrong = Vec::new();
     let mut times = vec![0; instance.tasks.len()];

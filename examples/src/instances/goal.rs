@@ -24,7 +24,7 @@ pub enum Goal {
 }
 
 impl Goal {
-    /// What is to be as little as possible, where as many tasks are done by as many robots.
+    /// Returns the measure that this goal minimises among solutions with equally many tasks and robots.
     pub fn value(self, checked: &Checked) -> f64 {
         match self {
             Goal::Distance | Goal::Robots | Goal::Served => checked.distance,
@@ -33,7 +33,8 @@ impl Goal {
         }
     }
 
-    /// What one solution is better than another by: it leaves out fewer tasks, or else is better by the goal.
+    /// Returns a key by which better solutions sort first: those that leave out fewer tasks, then by this
+    /// goal.
     pub fn rank(self, solution: &Solution) -> (usize, usize, f64) {
         let used = solution.routes.iter().filter(|route| !route.is_empty());
         let robots = if self == Goal::Robots { used.count() } else { 0 };

@@ -52,7 +52,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// What the content of a file says that it is.
+    /// Returns the format of the file at `path`, by its content.
     ///
     /// # Errors
     /// If it cannot be read, or is none of these.
@@ -88,27 +88,27 @@ impl Format {
     }
 }
 
-/// A problem as it was read.
+/// A routing problem, as it was read from a file.
 #[derive(Clone, Debug)]
 pub struct Instance {
-    /// Its name.
+    /// The name of the problem.
     pub name: String,
-    /// Its format.
+    /// The format of the problem's file.
     pub format: Format,
-    /// Where the places are.
+    /// The x and y of each place.
     pub points: Vec<(f64, f64)>,
-    /// The robots.
+    /// The robots of the problem.
     pub robots: Vec<Robot>,
-    /// The tasks.
+    /// The tasks of the problem.
     pub tasks: Vec<Task>,
     /// The number of each task in the file.
     pub ids: Vec<u32>,
-    /// What it is judged by, if nothing else is said.
+    /// What a solution minimises, unless the user chooses another goal.
     pub goal: Goal,
 }
 
 impl Instance {
-    /// Reads a file.
+    /// Reads a problem from the file at `path`.
     ///
     /// # Errors
     /// What is wrong in which line.
@@ -128,7 +128,8 @@ impl Instance {
         Ok(instance)
     }
 
-    /// Reads a text; what comes of it has no name. Tasks with deadlines need their robots, which have a text of their own.
+    /// Reads a problem from `text`. The problem has no name. [`Format::Taptc`] needs `team`, as its robots
+    /// are in a file of their own.
     ///
     /// # Errors
     /// What is wrong in which line.
@@ -144,8 +145,8 @@ impl Instance {
         }
     }
 
-    /// Whether it is large enough for so many threads to [work on its parts](Self::solve_in_parts), instead of each on a
-    /// solution of its own.
+    /// Returns whether the problem is large enough for `threads` threads to [work on its
+    /// parts](Self::solve_in_parts). Otherwise each thread should search for a solution of its own.
     pub fn has_parts(&self, goal: Goal, threads: usize) -> bool {
         // What a part does not know of the others is when the last robot is ready, and how many are used.
         matches!(goal, Goal::Distance | Goal::Tardiness) && self.tasks.len() * threads > WHOLE
@@ -200,7 +201,7 @@ impl Instance {
         Ok((search.best(), before + search.rounds()))
     }
 
-    /// For each task that a solution leaves out why each robot does not do it.
+    /// Returns, for each task that `solution` leaves out, why each robot does not do it.
     ///
     /// # Errors
     /// If the solution breaks a rule.

@@ -14,7 +14,7 @@ use super::{Format, Goal, Instance};
 /// The most work rates that are read: each task has a service time for each of them.
 const MOST_RATES: usize = 256;
 
-/// The robots.
+/// The robots of a problem with deadlines, which are in a file of their own.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Team {
     points: Vec<(f64, f64)>,
@@ -33,7 +33,7 @@ impl Team {
         Team::parse(&read(&path)?).map_err(|error| error.of(&path))
     }
 
-    /// Reads a text.
+    /// Reads the robots from the text of their file.
     ///
     /// # Errors
     /// What is wrong in which line.

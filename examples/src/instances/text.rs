@@ -14,22 +14,22 @@ const LONGEST: u64 = 64 << 20;
 /// Why a file was not read.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// It cannot be opened, or is too long.
+    /// The file cannot be opened, or is too long.
     #[error("{path}: {error}")]
     Io {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// Why the file was not read.
         error: io::Error,
     },
-    /// A line is not what belongs there.
+    /// A line of the file does not fit the format.
     #[error("{path}:{line}: {what}")]
     Line {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Which line, from 1.
+        /// The number of the wrong line, from 1.
         line: usize,
-        /// What belongs there.
+        /// What the format expects in that line.
         what: String,
     },
     /// It is in none of the formats.
@@ -50,9 +50,9 @@ impl ReadError {
 #[derive(Clone, PartialEq, Debug, thiserror::Error)]
 #[error("line {line}: {what}")]
 pub struct Wrong {
-    /// Which line, from 1.
+    /// The number of the wrong line, from 1.
     pub line: usize,
-    /// What belongs there.
+    /// What the format expects in that line.
     pub what: String,
 }
 

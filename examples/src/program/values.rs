@@ -4,7 +4,7 @@ use fleet_core::sim::{Fading, Faults, Topology};
 
 use crate::scenario::TOPOLOGIES;
 
-/// Seconds, as `0.25`.
+/// Reads a time in seconds from the command line, such as `0.25`.
 ///
 /// # Errors
 /// What is wrong with `text`.
@@ -15,7 +15,7 @@ pub fn seconds(text: &str) -> Result<Duration, String> {
     Duration::try_from_secs_f64(seconds).map_err(|_| format!("'{text}' is no time: give seconds, 0 or more"))
 }
 
-/// Who hears whom: a name, or the range of radios in metres.
+/// Reads a topology from the command line: a name, or the range of radios in metres.
 ///
 /// # Errors
 /// What is wrong with `text`.
@@ -31,7 +31,7 @@ pub fn topology(text: &str) -> Result<Topology, String> {
     Ok(radio)
 }
 
-/// How losses hang together, as `burst=1.5`.
+/// Reads a kind of fading from the command line, such as `burst=1.5`.
 ///
 /// # Errors
 /// What is wrong with `text`.

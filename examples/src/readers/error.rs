@@ -3,18 +3,18 @@ use std::fmt;
 /// Where in a file something is written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Origin {
-    /// The file, as it was named by whoever asked for it.
+    /// The file, as the user names it.
     pub file: String,
-    /// From 1.
+    /// The number of the line, from 1.
     pub line: Option<usize>,
-    /// From 1, in characters.
+    /// The column in the line, in characters from 1.
     pub column: Option<usize>,
     /// The key, as a path: `tasks[3].due`.
     pub key: Option<String>,
 }
 
 impl Origin {
-    /// The file as a whole.
+    /// Returns an origin that names `file` as a whole.
     pub fn file(file: impl fmt::Display) -> Self {
         Origin {
             file: file.to_string(),
@@ -22,21 +22,21 @@ impl Origin {
         }
     }
 
-    /// A line of it, from 1.
+    /// Returns this origin with the number of a line, from 1.
     #[must_use]
     pub fn line(mut self, line: usize) -> Self {
         self.line = Some(line);
         self
     }
 
-    /// A key of it.
+    /// Returns this origin with a key of the file.
     #[must_use]
     pub fn key(mut self, key: impl Into<String>) -> Self {
         self.key = Some(key.into());
         self
     }
 
-    /// What is written here is wrong, because of `message`.
+    /// Returns an error that names this place in the file, with `message` as the reason.
     pub fn wrong(self, message: impl fmt::Display) -> ReadError {
         ReadError {
             file: self.file,
@@ -54,11 +54,11 @@ impl Origin {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ReadError {
-    /// The file, as it was named by whoever asked for it, or as another file names it.
+    /// The file, as the user or another file names it.
     pub file: String,
-    /// From 1.
+    /// The number of the line with the error, from 1.
     pub line: Option<usize>,
-    /// From 1, in characters.
+    /// The column of the error, in characters from 1.
     pub column: Option<usize>,
     /// The key, as a path: `tasks[3].due`.
     pub key: Option<String>,

@@ -35,7 +35,7 @@ const NO_ROBOTS: &str = "the fleet is empty: ask for at least one robot";
 /// What the command line says about the scenario. The default leaves everything to the file.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// For all draws; without it, the file's, or 0.
+    /// The seed for all random values. Without it, the seed of the file counts, or else 0.
     pub seed: Option<u64>,
     /// Robots to draw on a `.map` (20 without it), or the most that are taken from a problem.
     pub robots: Option<usize>,

@@ -9,17 +9,17 @@ use std::fmt::Display;
 use fleet_core::Priority;
 use serde::{Deserialize, Serialize};
 
-/// Everything that one page shows.
+/// Everything that the HTML report of one run shows. Times are seconds since the run began.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Report {
     /// The heading of the page.
     pub title: String,
-    /// One line below it; may be empty.
+    /// One line below the heading; may be empty.
     pub subtitle: String,
     /// How the run was made: seed, strategy, objective, command line.
     pub facts: Vec<Fact>,
-    /// What came of it, in groups; the first rows of the first group are read first.
+    /// The results of the run, in groups. Put the most important ones first.
     pub summary: Vec<SummaryGroup>,
     /// The obstacles, if there are any.
     pub map: Option<MapPicture>,
@@ -27,13 +27,13 @@ pub struct Report {
     pub bounds: Bounds,
     /// Where robots charge.
     pub chargers: Vec<[f64; 2]>,
-    /// When the run ended.
+    /// The length of the run, in seconds.
     pub duration: f64,
     /// The names of the terms of a bid, in the order of [`BidStory::terms`].
     pub terms: Vec<String>,
-    /// The robots.
+    /// What each robot did. Other parts of the report name a robot by its index here.
     pub robots: Vec<RobotTrack>,
-    /// The tasks.
+    /// What became of each task. Other parts of the report name a task by its index here.
     pub tasks: Vec<TaskStory>,
     /// How many tasks were in which state, over time.
     pub task_series: TaskSeries,
@@ -46,7 +46,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// A report without content.
+    /// Creates a report without content.
     pub fn new(title: impl Into<String>) -> Self {
         Report {
             title: title.into(),
@@ -58,14 +58,14 @@ impl Report {
 /// A label and its value, as a person reads them.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Fact {
-    /// What it is.
+    /// The name of the fact, such as `seed`.
     pub label: String,
-    /// Its value, with its unit.
+    /// The value of the fact as text, with its unit.
     pub value: String,
 }
 
 impl Fact {
-    /// A fact of anything that can be printed.
+    /// Creates a fact from any value that can be printed.
     pub fn new(label: impl Into<String>, value: impl Display) -> Self {
         Fact {
             label: label.into(),
@@ -77,9 +77,9 @@ impl Fact {
 /// Results that belong together.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SummaryGroup {
-    /// What they have in common.
+    /// The heading of the group.
     pub title: String,
-    /// The results.
+    /// The results in the group, one for each row.
     pub rows: Vec<Fact>,
 }
 
@@ -98,13 +98,13 @@ pub struct MapPicture {
 /// A rectangle of the plane.
 #[derive(Clone, Copy, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Bounds {
-    /// Its left edge.
+    /// The x of the left edge, in metres.
     pub min_x: f64,
-    /// Its lower edge.
+    /// The y of the lower edge, in metres.
     pub min_y: f64,
-    /// Its right edge.
+    /// The x of the right edge, in metres.
     pub max_x: f64,
-    /// Its upper edge.
+    /// The y of the upper edge, in metres.
     pub max_y: f64,
 }
 
@@ -112,23 +112,23 @@ pub struct Bounds {
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RobotTrack {
-    /// Its id.
+    /// The id of the robot.
     pub id: String,
-    /// What people call it.
+    /// The name that people use for the robot.
     pub name: String,
-    /// What it can do.
+    /// The abilities of the robot.
     pub abilities: Vec<String>,
-    /// Where it was: `[t, x, y]` in order of time, with straight motion in between.
+    /// The robot's positions as `[t, x, y]`, in order of time. It moves in a straight line between two.
     pub keyframes: Vec<[f64; 3]>,
-    /// What state it was in, in order of time, without overlaps. Where there is a gap it was idle.
+    /// The robot's states, in order of time and without overlaps. In a gap the robot was idle.
     pub states: Vec<StateSpan>,
-    /// What it worked on, in order of time.
+    /// The robot's work on tasks, in order of time.
     pub bars: Vec<Bar>,
-    /// How full its battery was: `[t, level]`, the level from 0 to 1. Empty if that was not modelled.
+    /// The robot's battery as `[t, level]`, with the level from 0 to 1. Empty if it has no battery.
     pub battery: Vec<[f64; 2]>,
-    /// How far it went.
+    /// The metres that the robot drove.
     pub distance: f64,
-    /// How many tasks it finished.
+    /// The number of tasks that the robot finished.
     pub done: usize,
 }
 
@@ -136,11 +136,11 @@ pub struct RobotTrack {
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(from = "(f64, f64, RobotState)", into = "(f64, f64, RobotState)")]
 pub struct StateSpan {
-    /// When it began.
+    /// When the robot entered the state, in seconds since the run began.
     pub from: f64,
-    /// When it ended.
+    /// When the robot left the state, in seconds since the run began.
     pub to: f64,
-    /// The state.
+    /// The state that the robot was in.
     pub kind: RobotState,
 }
 
@@ -156,24 +156,24 @@ impl From<StateSpan> for (f64, f64, RobotState) {
     }
 }
 
-/// What a robot is about.
+/// What a robot is doing.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RobotState {
-    /// Without work.
+    /// The robot has no work.
     #[default]
     Idle,
-    /// On its way to a stop of a task.
+    /// The robot drives to a stop of a task.
     Travel,
-    /// Working at a stop.
+    /// The robot works at a stop.
     Work,
-    /// On its way to a charger.
+    /// The robot drives to a charger.
     ToCharger,
-    /// At a charger.
+    /// The robot is at a charger.
     Charging,
-    /// Out of order.
+    /// The robot has broken down.
     Broken,
-    /// In order, but out of reach of the rest of the fleet.
+    /// The robot is intact, but cannot reach the rest of the fleet.
     CutOff,
 }
 
@@ -181,15 +181,15 @@ pub enum RobotState {
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(from = "BarTuple", into = "BarTuple")]
 pub struct Bar {
-    /// The index of the task.
+    /// The index of the task in [`Report::tasks`].
     pub task: usize,
-    /// When it began.
+    /// The start of the bar, in seconds since the run began.
     pub from: f64,
-    /// When it ended.
+    /// The end of the bar, in seconds since the run began.
     pub to: f64,
     /// What the robot did.
     pub kind: BarKind,
-    /// How it ended.
+    /// How the robot's time on the task ended.
     pub outcome: BarOutcome,
 }
 
@@ -217,10 +217,10 @@ impl From<Bar> for BarTuple {
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BarKind {
-    /// It went to a stop.
+    /// The robot drove to a stop.
     #[default]
     Travel,
-    /// It worked at a stop.
+    /// The robot worked at a stop.
     Work,
 }
 
@@ -228,7 +228,7 @@ pub enum BarKind {
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BarOutcome {
-    /// As planned.
+    /// The robot's time on the task ended as planned.
     #[default]
     Done,
     /// The robot let go of the task, or the run ended.
@@ -241,39 +241,39 @@ pub enum BarOutcome {
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TaskStory {
-    /// Its id; the page's address takes it, as in `#task=12`, and else the index.
+    /// The id of the task. A link can name it, as in `#task=12`; otherwise the number counts as an index.
     pub id: String,
-    /// What people call it.
+    /// The name that people use for the task.
     pub name: String,
-    /// How much it matters.
+    /// The priority of the task.
     pub priority: Priority,
-    /// What it asks of a robot.
+    /// The abilities that the task needs.
     pub needs: Vec<String>,
-    /// Where its stops are, in order.
+    /// The positions of the task's stops as `[x, y]`, in order.
     pub stops: Vec<[f64; 2]>,
-    /// When it was submitted.
+    /// When the task was submitted, in seconds since the run began.
     pub submitted: Option<f64>,
-    /// When work on it may begin.
+    /// When work on the task may begin, in seconds since the run began.
     pub release: Option<f64>,
-    /// When it should be finished.
+    /// When the task should be finished, in seconds since the run began.
     pub due: Option<f64>,
-    /// When it must be finished.
+    /// When the task must be finished, in seconds since the run began.
     pub deadline: Option<f64>,
-    /// When the robot that finished it, or last tried, set out.
+    /// When the last robot that had the task set out for it, in seconds since the run began.
     pub started: Option<f64>,
-    /// When it ended, however it did.
+    /// When the task ended in any way, in seconds since the run began.
     pub finished: Option<f64>,
-    /// How it ended.
+    /// How the task ended.
     pub outcome: TaskOutcome,
-    /// Why, if it did not end well.
+    /// Why the task was not done, if it was not.
     pub reason: Option<String>,
-    /// The index of the robot that had it last.
+    /// The index of the last robot that had the task.
     pub robot: Option<usize>,
-    /// By how many seconds it missed its due time; 0 if it did not.
+    /// The seconds by which the task missed its due time; 0 if it did not.
     pub lateness: f64,
-    /// What happened to it, in order of time.
+    /// What happened to the task, in order of time.
     pub log: Vec<LogLine>,
-    /// How it was awarded, each time that it was, in order of time.
+    /// Each award of the task, in order of time.
     pub auctions: Vec<AuctionStory>,
 }
 
@@ -281,13 +281,13 @@ pub struct TaskStory {
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TaskOutcome {
-    /// Finished.
+    /// A robot finished the task.
     Done,
-    /// Given up, with a reason.
+    /// The fleet gave the task up, with a reason.
     Failed,
-    /// Called off.
+    /// The task was cancelled.
     Cancelled,
-    /// Not ended when the run did.
+    /// The task had not ended when the run did.
     #[default]
     Unserved,
 }
@@ -296,9 +296,9 @@ pub enum TaskOutcome {
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(from = "(f64, String)", into = "(f64, String)")]
 pub struct LogLine {
-    /// When.
+    /// When the event happened, in seconds since the run began.
     pub t: f64,
-    /// What.
+    /// What happened to the task, in words.
     pub text: String,
 }
 
@@ -318,9 +318,9 @@ impl From<LogLine> for (f64, String) {
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AuctionStory {
-    /// When the question was asked.
+    /// When the auction opened, in seconds since the run began.
     pub opened: f64,
-    /// When it was decided.
+    /// When the auction was decided, in seconds since the run began.
     pub closed: f64,
     /// The epoch that the winner was to own the task under, as it is written for people.
     pub epoch: String,
@@ -330,9 +330,9 @@ pub struct AuctionStory {
     pub note: Option<String>,
     /// What the robots bid, in any order.
     pub bids: Vec<BidStory>,
-    /// How many bids were left out, all of them dearer than those that are here, but for the winner.
+    /// The number of bids that are not listed. They are all higher than the listed ones, except the winner's.
     pub left_out: usize,
-    /// Who could not do it, and why.
+    /// The robots that could not do the task, grouped by reason.
     pub declined: Vec<Declined>,
     /// The indices of the robots that were asked and did not answer.
     pub silent: Vec<usize>,
@@ -368,9 +368,9 @@ impl AuctionStory {
 pub struct BidStory {
     /// The index of the robot.
     pub robot: usize,
-    /// What the task would add to the cost of its schedule.
+    /// What the task would add to the cost of the robot's schedule.
     pub cost: f64,
-    /// What that is made of, in the order of [`Report::terms`].
+    /// The parts of the cost, in the order of [`Report::terms`].
     pub terms: Vec<f64>,
 }
 
@@ -389,9 +389,9 @@ impl From<BidStory> for (usize, f64, Vec<f64>) {
 /// The robots that declined for one reason.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Declined {
-    /// Why.
+    /// Why the robots declined the task, in words.
     pub reason: String,
-    /// Their indices.
+    /// The indices of the robots in [`Report::robots`].
     pub robots: Vec<usize>,
 }
 
@@ -399,15 +399,15 @@ pub struct Declined {
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TaskSeries {
-    /// When they were counted, in order.
+    /// The times at which the tasks were counted, in seconds and in order.
     pub t: Vec<f64>,
-    /// Submitted, and nobody works on them.
+    /// At each time, the number of submitted tasks that no robot works on.
     pub open: Vec<f64>,
-    /// A robot is on its way or works.
+    /// At each time, the number of tasks that a robot drives to or works on.
     pub running: Vec<f64>,
-    /// Finished until then.
+    /// At each time, the number of tasks finished so far.
     pub done: Vec<f64>,
-    /// Failed or cancelled until then.
+    /// At each time, the number of tasks failed or cancelled so far.
     pub failed: Vec<f64>,
 }
 
@@ -419,29 +419,29 @@ pub struct MessageSeries {
     pub t: Vec<f64>,
     /// The messages sent, by kind or class; at most eight are told apart by colour.
     pub kinds: Vec<MessageCount>,
-    /// Those of them that were lost.
+    /// The number of messages that were lost in each interval.
     pub lost: Vec<f64>,
 }
 
 /// The messages of one kind or class over time.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MessageCount {
-    /// Its name.
+    /// The name of the kind or class of messages.
     pub name: String,
-    /// How many were sent in each interval.
+    /// The number of these messages that were sent in each interval.
     pub count: Vec<f64>,
 }
 
 /// The messages of one kind over the whole run.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct MessageRow {
-    /// Its name.
+    /// The name of the kind of messages.
     pub kind: String,
-    /// How many were sent.
+    /// The number of messages that were sent.
     pub sent: u64,
-    /// How many arrived; more than were sent, if the network repeats them or they went to many.
+    /// The number of copies that arrived. Duplicates and broadcasts can make it higher than `sent`.
     pub delivered: u64,
-    /// How many were lost.
+    /// The number of messages that were lost.
     pub lost: u64,
     /// The bytes sent.
     pub bytes: u64,
@@ -450,11 +450,11 @@ pub struct MessageRow {
 /// Something that happened to the fleet.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FleetEvent {
-    /// When.
+    /// When the event happened, in seconds since the run began.
     pub t: f64,
-    /// What it means.
+    /// Whether the event is a fault, a recovery or a note.
     pub kind: FleetEventKind,
-    /// What.
+    /// What happened to the fleet, in words.
     pub text: String,
 }
 
@@ -462,7 +462,7 @@ pub struct FleetEvent {
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FleetEventKind {
-    /// Worth knowing.
+    /// The event is neither a fault nor a recovery.
     #[default]
     Note,
     /// Something failed.

@@ -34,7 +34,7 @@ struct Content<'a> {
     resources: Option<serde_json::Value>,
 }
 
-/// The whole page.
+/// Returns `report` as one HTML page.
 pub fn render(report: &Report) -> String {
     let mut page = Vec::new();
     emit(
@@ -48,7 +48,8 @@ pub fn render(report: &Report) -> String {
     String::from_utf8(page).expect("the page is made of strings")
 }
 
-/// Writes the page to `path`, all of it or nothing: a reader sees the file of before or the new one.
+/// Writes `report` as an HTML page to `path`. A reader sees the earlier file or the whole new one, never a
+/// part.
 ///
 /// # Errors
 /// When the directory does not exist, cannot be written to or is full. A file that was at `path` is then still there.
@@ -144,7 +145,7 @@ fn message(out: &mut impl Write, row: &MessageRow) -> io::Result<()> {
     out.write_all(b"</tr>")
 }
 
-/// Digits in groups of three, with a narrow space that does not break.
+/// Formats `number` with its digits in groups of three, separated by a narrow no-break space.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

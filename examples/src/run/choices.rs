@@ -182,7 +182,7 @@ fn set_weight(objective: &mut Objective, name: &str, weight: f64) -> Result<(), 
 /// All choices of a run. What is `None` is as the scenario says or, if it says nothing, the default.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Choices {
-    /// Who decides.
+    /// The strategy: who decides which robot does a task.
     pub strategy: Option<Strategy>,
     /// How awards are chosen.
     pub allocator: Option<Allocator>,
@@ -190,9 +190,9 @@ pub struct Choices {
     pub urgency: Option<UrgencyChoice>,
     /// What a good plan is.
     pub objective: Option<ObjectiveChoice>,
-    /// Who hears whom without the help of others.
+    /// Which nodes are neighbours.
     pub topology: Option<Topology>,
-    /// Which frames are lost, of all.
+    /// How the losses on a link follow each other.
     pub fading: Option<Fading>,
     /// Share of frames lost.
     pub loss: Option<f64>,
@@ -207,7 +207,7 @@ pub struct Choices {
 }
 
 impl Choices {
-    /// The same, with what the scenario chooses where nothing is chosen yet.
+    /// Returns these choices, with those of `scenario` where none is made yet.
     ///
     /// # Errors
     /// If the scenario chooses something that there is not, and nothing else was chosen; says where.
@@ -242,7 +242,7 @@ impl Choices {
         Ok(self)
     }
 
-    /// The simulation of `scenario` under these choices.
+    /// Returns the simulation of `scenario` under these choices.
     pub fn setup(&self, scenario: &Scenario) -> Setup {
         let robots = scenario.robots.iter().map(|named| named.robot.clone()).collect();
         let tasks = scenario.tasks.iter().map(|timed| (timed.at, timed.task.clone()));
@@ -321,7 +321,7 @@ impl Choices {
         chosen.clone()
     }
 
-    /// The network of the run.
+    /// Returns the faults of the network, for `scenario` under these choices.
     pub fn faults(&self, scenario: &Scenario) -> Faults {
         let network = &scenario.network;
         let (delay_min, delay_max) = self.delay.unwrap_or((network.min_delay, network.max_delay));
@@ -341,19 +341,19 @@ impl Choices {
 pub struct Settings {
     /// The deployment pattern, or `none`.
     pub pattern: String,
-    /// Who decided.
+    /// The name of the strategy.
     pub strategy: String,
-    /// How tasks were given to robots.
+    /// The name of the algorithm that gave tasks to robots.
     pub algorithm: String,
-    /// The same, by its [first name](first_name).
+    /// The algorithm, by its [first name](first_name).
     pub allocator: String,
-    /// Which task went first.
+    /// The name of the priority scheme.
     pub priority: String,
-    /// The same, by its [first name](first_name).
+    /// The priority scheme, by its [first name](first_name).
     pub urgency: String,
-    /// What a good plan was.
+    /// The objective: the name of a preset, or weights.
     pub objective: String,
-    /// Who heard whom without the help of others, as the command line has it.
+    /// Which nodes were neighbours, as written on the command line.
     pub topology: String,
     /// Which messages were lost, as the command line has it.
     pub fading: String,
@@ -370,7 +370,7 @@ pub struct Settings {
 }
 
 impl Choices {
-    /// What a run of `scenario` under these choices is made with.
+    /// Returns the settings of a run of `scenario` under these choices, for its results.
     pub fn settings(&self, scenario: &Scenario) -> Settings {
         let faults = self.faults(scenario);
         let pattern = scenario.deployment.pattern;

@@ -109,7 +109,8 @@ pub(super) struct Traffic {
 }
 
 impl Recorder {
-    /// For a run of `scenario`; without `stories` it keeps no bids and no ways, only what the summary needs.
+    /// Creates a recorder for a run of `scenario`. Without `stories` it keeps only what the summary needs: no
+    /// bids and no routes.
     pub fn new(scenario: &Scenario, stories: bool) -> Self {
         let robots = scenario.robots.iter().enumerate();
         let tasks = scenario.tasks.iter().enumerate();
@@ -140,8 +141,8 @@ impl Recorder {
             .count()
     }
 
-    /// The first promise about single tasks that was broken: that one robot at a time acts on it, under epochs that rise,
-    /// and that it ends once.
+    /// Returns the first violation of these promises: one robot at a time acts on a task, its epochs rise,
+    /// and it ends once.
     pub fn broken(&self) -> Option<&Violation> {
         self.promises.violation()
     }
@@ -319,7 +320,7 @@ impl Recorder {
         body.route = route.to_vec();
     }
 
-    /// The run has ended at `now`: ways that are being driven are written down as far as they came.
+    /// Ends the recording at `now`. Drives that are under way are recorded as far as the robots came.
     pub fn finish(&mut self, now: Time) {
         self.bodies
             .iter_mut()

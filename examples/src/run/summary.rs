@@ -1,4 +1,4 @@
-//! What a run comes to, in numbers.
+//! The summary of a run: its results as numbers.
 
 use fleet_core::Priority;
 use fleet_core::ledger::Phase;
@@ -14,7 +14,7 @@ use crate::scenario::Scenario;
 pub struct Summary {
     /// Name of the scenario.
     pub scenario: String,
-    /// Its seed.
+    /// The seed of the run.
     pub seed: u64,
     /// How the run was made.
     pub settings: Settings,
@@ -24,19 +24,19 @@ pub struct Summary {
     pub complete: bool,
     /// The first promise of S1, S2 and S4 that was broken, and how; none, unless there is a mistake in the library.
     pub broken: Option<String>,
-    /// Simulated time.
+    /// The simulated seconds that the run lasted.
     pub duration: f64,
-    /// Real time that the simulation took.
+    /// The real seconds that the simulation took.
     pub wall: f64,
-    /// What became of the tasks.
+    /// The numbers of tasks, by how they ended.
     pub tasks: Tasks,
-    /// End of the last task done.
+    /// When the last task was done, in seconds since the run began.
     pub makespan: f64,
     /// Time from submission (or release, if later) to the end, of tasks done.
     pub flowtime: Spread,
     /// Time from submission to the first award.
     pub time_to_award: Spread,
-    /// Lateness by class.
+    /// Lateness and waiting times, for each priority.
     pub classes: Vec<Class>,
     /// Metres driven by all robots.
     pub travel: f64,
@@ -44,7 +44,7 @@ pub struct Summary {
     pub utilization: Spread,
     /// Tasks done by each robot.
     pub tasks_per_robot: Spread,
-    /// What was said.
+    /// The numbers and bytes of the messages that nodes sent.
     pub messages: Messages,
     /// Real time that nodes computed.
     pub compute: Compute,
@@ -53,88 +53,88 @@ pub struct Summary {
 /// What became of the tasks of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Tasks {
-    /// In the scenario.
+    /// The number of tasks in the scenario.
     pub total: usize,
-    /// Submitted during the run.
+    /// The number of tasks that were submitted during the run.
     pub submitted: usize,
-    /// Finished.
+    /// The number of tasks that robots finished.
     pub done: usize,
-    /// Given up.
+    /// The number of tasks that the fleet gave up or did not accept.
     pub failed: usize,
-    /// Called off.
+    /// The number of tasks that were cancelled.
     pub cancelled: usize,
-    /// Submitted, and neither of these by the end.
+    /// The number of submitted tasks that were not done, failed or cancelled by the end.
     pub unserved: usize,
-    /// Open again after a robot had them.
+    /// The number of tasks that were open again after a robot had them.
     pub reopened: usize,
 }
 
-/// Of several values: the mean, the middle, the highest of the lower 95 and 99 per cent, least and greatest.
+/// The mean, the percentiles and the range of several values.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize)]
 pub struct Spread {
-    /// Mean.
+    /// The mean of the values.
     pub mean: f64,
-    /// Median.
+    /// The median of the values.
     pub p50: f64,
-    /// 95th percentile.
+    /// The 95th percentile of the values.
     pub p95: f64,
-    /// 99th percentile.
+    /// The 99th percentile of the values.
     pub p99: f64,
-    /// Least.
+    /// The least value.
     pub min: f64,
-    /// Greatest.
+    /// The greatest value.
     pub max: f64,
 }
 
 /// The tasks of one priority.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize)]
 pub struct Class {
-    /// Which.
+    /// The priority of the tasks.
     pub priority: Priority,
-    /// How many were done.
+    /// The number of tasks that were done.
     pub done: usize,
-    /// How many of these have a due time.
+    /// The number of tasks done that have a due time.
     pub with_due: usize,
-    /// How many of these were late.
+    /// The number of tasks that were done after their due time.
     pub late: usize,
-    /// Mean lateness of those done that have a due time; in time counts as zero.
+    /// The mean lateness of the tasks done that have a due time, in seconds. A task in time counts as zero.
     pub mean_lateness: f64,
-    /// Greatest lateness.
+    /// The greatest lateness of a task, in seconds.
     pub max_lateness: f64,
-    /// Mean time from submission to the beginning of work.
+    /// The mean time from the submission of a task to the start of work, in seconds.
     pub mean_wait: f64,
 }
 
 /// The messages of a run.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize)]
 pub struct Messages {
-    /// Sent; a broadcast counts once.
+    /// The number of messages that were sent. A broadcast counts once.
     pub sent: u64,
-    /// Arrived, doubles included.
+    /// The number of copies that arrived, duplicates included.
     pub delivered: u64,
-    /// Lost.
+    /// The number of copies that were lost. Each receiver of a broadcast counts.
     pub lost: u64,
     /// Bytes on all links.
     pub bytes: u64,
-    /// Sent for each task that was done.
+    /// The messages that were sent for each task done.
     pub per_task: f64,
     /// Bytes for each task that was done.
     pub bytes_per_task: f64,
 }
 
-/// The computing of a run.
+/// The real time that the nodes of a run computed.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize)]
 pub struct Compute {
     /// Awards that were accepted.
     pub decisions: u64,
-    /// Microseconds that all nodes together computed, for each of them.
+    /// The microseconds that all nodes together computed for each accepted award.
     pub micros_per_decision: f64,
     /// Seconds that all nodes together computed.
     pub total: f64,
 }
 
 impl Spread {
-    /// Of these values; all zero if there are none.
+    /// Returns the spread of `values`. All fields are zero if there are none.
     pub fn of(values: impl IntoIterator<Item = f64>) -> Self {
         let mut values: Vec<f64> = values.into_iter().collect();
         values.sort_by(f64::total_cmp);
@@ -174,7 +174,8 @@ impl Totals {
 }
 
 impl Summary {
-    /// Of what `recorder` saw of the run of `scenario` under `choices` that `sim` made, in `wall` seconds.
+    /// Sums up what `recorder` saw while `sim` ran `scenario` under `choices`. `wall` is the real time of the
+    /// run, in seconds.
     pub fn new(scenario: &Scenario, choices: &Choices, recorder: &Recorder, sim: &Sim, wall: f64) -> Self {
         Summary::of(scenario, choices, recorder, &Totals::of(sim), wall)
     }

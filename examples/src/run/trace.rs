@@ -12,12 +12,12 @@ pub struct Trace<W: Write> {
 }
 
 impl<W: Write> Trace<W> {
-    /// To a file, or whatever else takes bytes.
+    /// Creates a trace that writes its lines to `to`, for example a file.
     pub fn new(to: W) -> Self {
         Trace { to, failed: None }
     }
 
-    /// The trace is complete.
+    /// Ends the trace, and flushes its writer.
     ///
     /// # Errors
     /// If any of it could not be written.

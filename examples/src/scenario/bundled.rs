@@ -24,7 +24,7 @@ pub enum Bundled {
 const WAREHOUSE_MAP: &str = include_str!("../../scenarios/warehouse.map");
 
 impl Bundled {
-    /// All of them.
+    /// All values of this enum.
     pub const ALL: [Bundled; 6] = [
         Bundled::Warehouse,
         Bundled::SingleRobot,
@@ -52,7 +52,7 @@ impl Bundled {
         }
     }
 
-    /// The scenario; `seed` goes before its own.
+    /// Returns the scenario. `seed` overrides the scenario's own seed.
     pub fn read(self, seed: Option<u64>) -> Scenario {
         let map = |name: &str| match name {
             "warehouse.map" => Ok((name.to_owned(), WAREHOUSE_MAP.as_bytes().to_vec())),

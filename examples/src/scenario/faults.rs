@@ -3,16 +3,16 @@ use std::time::Duration;
 use fleet_core::RobotId;
 use fleet_core::sim::{Fading, Faults, Topology};
 
-/// What every message suffers. The default is a perfect network.
+/// The delays and faults of a simulated network. The default is a perfect network.
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Network {
-    /// Who hears whom without the help of others.
+    /// Which nodes are neighbours.
     pub topology: Topology,
-    /// Which messages are lost, of all.
+    /// How the losses on a link follow each other.
     pub fading: Fading,
-    /// Least time on the way.
+    /// The shortest delay of a message.
     pub min_delay: Duration,
-    /// Most time on the way.
+    /// The longest delay of a message that is not held back.
     pub max_delay: Duration,
     /// Share of messages that never arrive, from 0 to 1.
     pub loss: f64,
@@ -20,7 +20,7 @@ pub struct Network {
     pub duplicate: f64,
     /// Share of messages that may be overtaken, from 0 to 1.
     pub reorder: f64,
-    /// What messages between robots and servers suffer instead, if these are elsewhere.
+    /// The faults of messages between robots and servers, if the servers are at another site.
     pub uplink: Option<Faults>,
 }
 
@@ -29,19 +29,19 @@ pub struct Network {
 pub struct Partition {
     /// When the network splits, from the start of the run.
     pub from: Duration,
-    /// When it heals; after `from`.
+    /// When the network heals, from the start of the run; after `from`.
     pub until: Duration,
-    /// Who is cut off; never empty.
+    /// The robots that are cut off; never empty.
     pub robots: Vec<RobotId>,
 }
 
 /// A robot that stops working.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Breakdown {
-    /// Which one.
+    /// The robot that breaks down.
     pub robot: RobotId,
-    /// When, from the start of the run.
+    /// When the robot breaks down, from the start of the run.
     pub at: Duration,
-    /// How long until it works again; never without.
+    /// The time until the robot works again. With `None` it never does.
     pub repair_after: Option<Duration>,
 }

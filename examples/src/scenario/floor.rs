@@ -4,13 +4,13 @@ use fleet_core::{Place, Point};
 /// Where robots move.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Floor {
-    /// Cells, some of them obstacles.
+    /// A grid of cells, some of which are obstacles.
     Map(GridMap),
     /// No obstacles: from the origin to `width` along x and `height` along y, in metres.
     Open {
-        /// Along x, in metres.
+        /// The size of the floor along x, in metres.
         width: f64,
-        /// Along y, in metres.
+        /// The size of the floor along y, in metres.
         height: f64,
     },
 }

@@ -10,21 +10,21 @@ use serde::Deserialize;
 use super::Area;
 use super::draw::{between, exponential, weighted};
 
-/// What a drawn task is.
+/// The kind of a random task.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum TaskKind {
-    /// One stop.
+    /// The task has one stop.
     #[default]
     Visit,
-    /// A stop that loads and one that unloads.
+    /// The task has a stop that loads and one that unloads.
     Delivery,
-    /// Several stops.
+    /// The task has several stops.
     Errands,
 }
 
 impl TaskKind {
-    /// Its name in files.
+    /// Returns the name of this kind in scenario files.
     pub const fn name(self) -> &'static str {
         match self {
             TaskKind::Visit => "visit",

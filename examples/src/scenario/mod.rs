@@ -40,7 +40,7 @@ pub(crate) use wrong::Wrong;
 /// All that a run needs to know. The same scenario and seed give the same run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scenario {
-    /// For headings.
+    /// The name of the scenario, for headings.
     pub name: String,
     /// Where robots move.
     pub floor: Floor,
@@ -57,13 +57,13 @@ pub struct Scenario {
     pub duration: Option<Duration>,
     /// Where the witnesses are.
     pub deployment: Deployment,
-    /// What messages suffer.
+    /// The delays and faults of the network.
     pub network: Network,
     /// When robots are cut off.
     pub partitions: Vec<Partition>,
     /// When robots fail.
     pub breakdowns: Vec<Breakdown>,
-    /// From which the robots' places and the tasks were drawn, and the run is to be.
+    /// The seed of the robots' places, of the random tasks, and of the run.
     pub seed: u64,
     /// What the file asks of the library; the command line may say otherwise.
     pub settings: Settings,
@@ -74,7 +74,7 @@ pub struct Scenario {
 /// A robot and its name in files and reports.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NamedRobot {
-    /// Unique in the scenario.
+    /// The name of the robot, unique in the scenario.
     pub name: String,
     /// The robot at the start of the run.
     pub robot: Robot,
@@ -83,22 +83,22 @@ pub struct NamedRobot {
 /// A task and when it becomes known.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimedTask {
-    /// When it is submitted, from the start of the run. Zero in a pool.
+    /// When the task is submitted, from the start of the run. Zero in a pool.
     pub at: Duration,
-    /// The task.
+    /// The task to submit.
     pub task: Task,
-    /// Unique in the scenario.
+    /// The name of the task, unique in the scenario.
     pub name: String,
 }
 
 /// When tasks become known.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reveal {
-    /// Each at its time.
+    /// Each task becomes known at its own time.
     Timed,
-    /// In order, so that `size` tasks are known and unfinished as long as there are that many.
+    /// Tasks become known in order, so that `size` of them are known and unfinished while enough are left.
     Pool {
-        /// At least 1.
+        /// The number of known, unfinished tasks; at least 1.
         size: usize,
     },
 }
@@ -106,11 +106,11 @@ pub enum Reveal {
 /// What a scenario file asks of the library.
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Settings {
-    /// Who decides: a name that the simulator knows.
+    /// The name of the strategy.
     pub strategy: Option<Setting>,
-    /// Which solver allocates.
+    /// The name of the algorithm that gives tasks to robots.
     pub allocator: Option<Setting>,
-    /// How urgency grows.
+    /// The name of the priority scheme.
     pub urgency: Option<Setting>,
     /// Names of the terms of the objective, and their weights (zero or more).
     pub objective: Vec<(Setting, f64)>,
@@ -119,9 +119,9 @@ pub struct Settings {
 /// A word of a scenario file that only the simulator can judge.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Setting {
-    /// The word.
+    /// The word, as the file has it.
     pub value: String,
-    /// Where it is written.
+    /// Where in the file the word is written.
     pub origin: Origin,
 }
 

@@ -52,7 +52,7 @@ pub struct Encryptor {
 }
 
 impl Encryptor {
-    /// Starts a file.
+    /// Starts to encrypt a file of this `kind`, with the current key of `keys`.
     ///
     /// # Errors
     /// If the system has no random numbers.
@@ -99,7 +99,7 @@ pub struct Decrypted {
     pub content: Vec<u8>,
     /// The offset in the file at which the good records end.
     pub offset: usize,
-    /// What follows there.
+    /// What follows the last good record.
     pub end: End,
 }
 
@@ -107,7 +107,7 @@ pub struct Decrypted {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum End {
-    /// Nothing.
+    /// Nothing follows the last good record.
     Whole,
     /// A record that the file ends in.
     Cut,

@@ -118,7 +118,7 @@ pub enum Obstacle {
     /// A link has no room for a flow.
     #[error("not enough bandwidth")]
     Bandwidth,
-    /// Another replica runs there.
+    /// Another replica of the component runs on that machine.
     #[error("has another replica")]
     Replica,
 }

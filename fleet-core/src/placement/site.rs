@@ -90,7 +90,7 @@ pub enum Tier {
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Resources {
-    /// Processor cores.
+    /// The number of processor cores.
     pub cpu: f64,
     /// Memory in GB.
     pub memory: f64,
@@ -197,13 +197,13 @@ impl Link {
 pub enum Layer {
     /// Sensors and actuators, at the rate of the hardware.
     PerceptionActuation,
-    /// 100 to 1,000 Hz.
+    /// Control of motion, at 100 to 1,000 Hz.
     Control,
-    /// 10 to 50 Hz.
+    /// Planning, at 10 to 50 Hz.
     Planning,
-    /// 1 to 10 Hz.
+    /// Cognition, at 1 to 10 Hz.
     Cognition,
-    /// 0.1 to 10 Hz.
+    /// Interaction with people, at 0.1 to 10 Hz.
     HumanInterface,
     /// Monitoring, analysis and storage, at any rate.
     Data,

@@ -62,7 +62,7 @@ pub const HEAD_START: Duration = Duration::from_secs(20);
 pub struct Slot {
     /// The name of the resource.
     pub resource: String,
-    /// From 0 to one less than the capacity.
+    /// The number of the slot, from 0 to one less than the capacity of the resource.
     pub number: u32,
 }
 
@@ -104,9 +104,9 @@ impl Fence {
 pub enum Purpose {
     /// The next part of its robot's way.
     Way,
-    /// Its robot must charge.
+    /// The node's robot must charge.
     Charging,
-    /// It [holds a resource for](crate::Node::hold_for) a robot of another fleet.
+    /// The node [holds a resource for](crate::Node::hold_for) a robot of another fleet.
     Watched {
         /// The name of that robot.
         robot: String,
@@ -130,7 +130,7 @@ pub enum Change {
     Lost,
 }
 
-/// The answer of [`Node::next_move`](crate::Node::next_move).
+/// What a robot must do next on its way to a goal: the answer of [`Node::next_move`](crate::Node::next_move).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Move {

@@ -41,9 +41,9 @@ pub enum Command {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Resume {
-    /// They try again.
+    /// The robots that had a fault try the update again.
     Retry,
-    /// They keep the previous version, and count towards no threshold.
+    /// The robots that had a fault keep the previous version, and count towards no threshold.
     Skip,
 }
 

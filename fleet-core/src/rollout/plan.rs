@@ -120,7 +120,7 @@ pub struct Plan {
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Group {
-    /// So many robots.
+    /// The number of robots in the group.
     pub robots: Option<u32>,
     /// This share of the robots that need the update, rounded up. It includes the earlier groups.
     pub percent: Option<u32>,
@@ -138,7 +138,7 @@ pub struct Group {
 pub struct Threshold {
     /// The least number of robots.
     pub robots: u32,
-    /// The share that is still tolerated.
+    /// The share of robots with the fault that is still tolerated, in per cent.
     pub percent: u32,
 }
 

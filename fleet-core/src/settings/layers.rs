@@ -20,11 +20,11 @@ pub type Values = BTreeMap<Key, Item>;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Layer {
-    /// All robots.
+    /// The layer for all robots.
     Fleet,
     /// The members of this group.
     Group(String),
-    /// One robot.
+    /// The layer for one robot.
     Robot(RobotId),
 }
 
@@ -44,11 +44,11 @@ pub enum Key {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Item {
-    /// A declaration.
+    /// The declaration of a parameter.
     Parameter(Parameter),
     /// The members of a group.
     Members(BTreeSet<RobotId>),
-    /// A value.
+    /// A value for a parameter.
     Value(Value),
 }
 

@@ -22,7 +22,7 @@ pub enum Drive {
     Idle,
     /// The robot is on its way, or is being asked to go, or to stop.
     Busy,
-    /// The robot is there.
+    /// The robot has arrived at its goal.
     Arrived,
     /// The robot has given up, for this reason.
     Failed(String),

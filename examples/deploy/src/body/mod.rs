@@ -18,32 +18,32 @@ pub use simulated::Simulated;
 
 /// A robot's body. It does one thing at a time, and no call may take long.
 pub trait Body: Send {
-    /// Go to this place.
+    /// Starts to drive to the place `to`.
     fn drive(&mut self, to: Place, now: Instant);
     /// The next `drive` leads through these resources. Pass slot and epoch on to their doors and lifts.
     fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
-    /// Do the work at this stop of `task`; the body is there.
+    /// Starts the work at this `stop` of `task`. The body is already there.
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant);
-    /// Charge up to this level, from 0 to 1; the body is at the charger.
+    /// Starts to charge up to the level `to`, from 0 to 1. The body is already at the charger.
     fn charge(&mut self, to: f64, now: Instant);
-    /// Leave what it is at, safely, and stand still.
+    /// Stops driving, working or charging in a safe way, and stands still.
     fn halt(&mut self, now: Instant);
-    /// How it gets on with what it was last told. Called often.
+    /// Returns the body's progress with its latest command. The robot's program calls this often.
     fn look(&mut self, now: Instant) -> Doing;
     /// Use these values from the settings of the fleet from now on. By default the body ignores them.
     fn configure(&mut self, _parameters: &Parameters) {}
-    /// Where it is.
+    /// Returns the position and heading of the body.
     fn pose(&self) -> Pose;
-    /// The charge of its battery, from 0 to 1, if it has one.
+    /// Returns the battery level, from 0 to 1, or `None` if the body has no battery.
     fn battery(&self) -> Option<f64>;
-    /// Whether it gets from one level of a map to another. By default it does not: it then gets only tasks on its own level,
-    /// and `drive` and `pose` have the coordinates of that level. Otherwise they have those of the
-    /// [fleet's plane](fleet_maps#levels), as the stops of tasks always do.
+    /// Returns whether the body can get from one level of a map to another. By default it cannot: it then
+    /// gets only tasks on its own level, and `drive` and `pose` have the coordinates of that level. Otherwise
+    /// they have those of the [fleet's plane](fleet_maps#levels), as the stops of tasks always do.
     fn rides_lifts(&self) -> bool {
         false
     }
-    /// New readings of its components, such as `safety`. Called often. Set `health.checks.NAME.body = true` for each,
-    /// and repeat each at least once a second.
+    /// Returns new readings of the body's components, such as `safety`. The robot's program calls this often.
+    /// Set `health.checks.NAME.body = true` for each, and repeat each at least once a second.
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }
@@ -52,10 +52,10 @@ pub trait Body: Send {
 /// The progress of a body with its current command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Doing {
-    /// It is at it.
+    /// The body is still carrying out the command.
     Busy,
-    /// It has finished, and stands still.
+    /// The body has finished the command, and stands still.
     Finished,
-    /// It cannot do it, for this reason, and stands still.
+    /// The body cannot carry out the command, for this reason, and stands still.
     Failed(String),
 }

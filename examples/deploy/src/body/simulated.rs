@@ -6,8 +6,8 @@ use super::way::Way;
 use super::{Body, Doing};
 use crate::map::RobotMap;
 
-/// A body that exists only here: it drives at the robot's speed, works for as long as the task says, and
-/// uses and takes up charge.
+/// A simulated body. It drives at the robot's speed, works for the service time of each stop, and drains and
+/// charges its battery.
 #[derive(Clone, Debug)]
 pub struct Simulated {
     place: Place,
@@ -46,7 +46,7 @@ impl Simulated {
         }
     }
 
-    /// Lets it drive around the walls of this map, and ride its lifts.
+    /// Makes the body drive around the walls of this map, and ride its lifts.
     #[must_use]
     pub fn with_map(mut self, map: RobotMap) -> Self {
         self.map = Some((map, 0));

@@ -25,7 +25,7 @@ pub struct Args {
     /// Seconds that the command may take in all; by default 5 for each answer, and no end for what waits for robots
     #[arg(long, global = true, value_parser = seconds, value_name = "SECONDS")]
     pub timeout: Option<Duration>,
-    /// Who asks; by default whom the certificate names, or fleetctl
+    /// Your name in the audit; by default the name in the certificate, or fleetctl
     #[arg(long = "as", global = true, env = "FLEET_CALLER", value_name = "NAME")]
     pub caller: Option<String>,
     /// The command to run.
@@ -40,7 +40,7 @@ pub enum Verb {
     Submit(Submit),
     /// List tasks
     List {
-        /// Only those in these phases: submitted, open, held, running, done, failed, cancelled
+        /// List only tasks in these phases: submitted, open, held, running, done, failed, cancelled
         #[arg(long = "phase", value_delimiter = ',', value_name = "PHASES")]
         phases: Vec<String>,
     },
@@ -50,7 +50,7 @@ pub enum Verb {
         #[arg(long)]
         until_done: bool,
     },
-    /// Check a map; asks nobody
+    /// Check a map, without a running fleet
     #[command(subcommand)]
     Map(super::map::Map),
     /// Reads event logs.
@@ -66,9 +66,9 @@ pub enum Verb {
     /// Show and change the settings of the working fleet
     #[command(subcommand)]
     Settings(super::settings::Command),
-    /// Call tasks off
+    /// Cancel tasks
     Cancel {
-        /// The tasks
+        /// The tasks to cancel
         #[arg(required = true, value_name = "TASK")]
         tasks: Vec<String>,
     },
@@ -79,7 +79,7 @@ pub enum Verb {
     Rollout(super::rollout::Rollout),
     /// Let other robots have tasks that wait for their lost robot
     Reopen {
-        /// The tasks
+        /// The tasks to reopen
         #[arg(required = true, value_name = "TASK")]
         tasks: Vec<String>,
     },
@@ -98,7 +98,7 @@ pub enum Verb {
     Resources(super::resources::Resources),
     /// Say why a robot has a task, or why it waits
     Explain {
-        /// The task
+        /// The task to explain
         #[arg(value_name = "TASK")]
         task: String,
     },
@@ -129,7 +129,7 @@ pub struct Submit {
     /// The file, or - for the standard input
     #[arg(value_name = "FILE", default_value = "-")]
     pub file: PathBuf,
-    /// How it is written; by default its content tells
+    /// The format of the file; by default its content tells
     #[arg(long, value_enum)]
     pub format: Option<Format>,
     /// Show what was read, and submit nothing. With --json it is printed as `submit` takes it
@@ -138,19 +138,19 @@ pub struct Submit {
     /// Submit the good lines even if there are bad ones; those are printed, and do not change the exit code
     #[arg(long)]
     pub keep_going: bool,
-    /// Submit the same tasks as an earlier run: tasks without an id get those that it made, of which this was the first
+    /// Repeat an earlier run, which printed this id: tasks without an id get the same ids as then
     #[arg(long, value_name = "ID")]
     pub retry: Option<TaskId>,
 }
 
-/// Which tasks and robots.
+/// The arguments of `fleetctl pause` and `resume`.
 #[derive(clap::Args)]
 #[group(id = "whom", required = true, multiple = true)]
 pub struct Pause {
-    /// Tasks
+    /// The tasks to pause or resume
     #[arg(value_name = "TASK", group = "whom")]
     pub tasks: Vec<String>,
-    /// Robots
+    /// The robots to halt or resume
     #[arg(long = "robot", value_name = "ROBOTS", value_delimiter = ',', group = "whom")]
     pub robots: Vec<String>,
     /// Several robots at once.
@@ -158,11 +158,11 @@ pub struct Pause {
     pub group: Group,
 }
 
-/// Which robots.
+/// The arguments of `fleetctl halt`.
 #[derive(clap::Args)]
 #[group(id = "whom", required = true, multiple = true)]
 pub struct Halt {
-    /// The robots
+    /// The robots to halt
     #[arg(value_name = "ROBOT", group = "whom")]
     pub robots: Vec<String>,
     /// Several robots at once.
@@ -215,19 +215,19 @@ impl FromStr for Region {
 /// The arguments of `fleetctl drain`.
 #[derive(clap::Args)]
 pub struct Drain {
-    /// The robots
+    /// The robots to take out of service
     #[arg(value_name = "ROBOT", required_unless_present = "all", conflicts_with = "all")]
     pub robots: Vec<String>,
     /// All robots
     #[arg(long)]
     pub all: bool,
-    /// What becomes of what they have
+    /// What happens to the tasks of the robots
     #[arg(long, value_enum, default_value_t = How::Reassign)]
     pub how: How,
-    /// Back into service
+    /// Bring the robots back into service
     #[arg(long)]
     pub undo: bool,
-    /// Wait until they have nothing left
+    /// Wait until the robots have no tasks left
     #[arg(long)]
     pub wait: bool,
 }
@@ -235,11 +235,11 @@ pub struct Drain {
 /// What becomes of the tasks of a robot that leaves service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub enum How {
-    /// It finishes all that it has
+    /// The robot finishes all its tasks
     Finish,
-    /// It finishes what it has begun, and gives back the rest
+    /// The robot finishes what it has begun, and gives back the rest
     Reassign,
-    /// What it has is called off
+    /// The robot's tasks are cancelled
     Cancel,
 }
 

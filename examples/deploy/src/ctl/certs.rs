@@ -46,10 +46,10 @@ pub enum Verb {
         /// A name or an address under which others connect to it
         #[arg(long = "host", value_name = "HOSTS", value_delimiter = ',')]
         hosts: Vec<String>,
-        /// The folder for its four files; by default certs/NAME
+        /// The folder for the holder's four files; by default certs/NAME
         #[arg(long, value_name = "FOLDER")]
         into: Option<PathBuf>,
-        /// Days for which it is valid; by default a year for machines, 90 days for people
+        /// Days for which the certificate is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },
@@ -60,7 +60,7 @@ pub enum Verb {
         /// A new folder for its four files
         #[arg(long, value_name = "FOLDER")]
         into: PathBuf,
-        /// Days for which it is valid; by default a year for machines, 90 days for people
+        /// Days for which the certificate is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },
@@ -81,7 +81,7 @@ pub enum Verb {
         /// A new folder for its four files
         #[arg(long, value_name = "FOLDER")]
         into: PathBuf,
-        /// Days for which it is valid; by default a year for machines, 90 days for people
+        /// Days for which the certificate is valid; by default a year for machines, 90 days for people
         #[arg(long)]
         days: Option<u64>,
     },

@@ -9,7 +9,7 @@ use crate::ask::Verb;
 use crate::names;
 use crate::out::outln;
 
-/// Whose health.
+/// The arguments of `fleetctl health`.
 #[derive(clap::Args)]
 pub struct Health {
     /// Show all checks of this robot or other program

@@ -38,10 +38,10 @@ pub enum Failure {
     /// What was given makes no sense; nothing was asked.
     #[error("{0}")]
     Input(String),
-    /// Nobody answered.
+    /// No orchestrator answered.
     #[error("{0}")]
     Silence(String),
-    /// It is not known whether it will be done.
+    /// The command was not done in time, and may still take effect.
     #[error("{0}")]
     NotYet(String),
 }

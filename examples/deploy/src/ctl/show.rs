@@ -1,4 +1,4 @@
-//! What people see.
+//! The tables and lines in which `fleetctl` shows answers to people.
 
 use comfy_table::{Table, TableStyle};
 use serde_json::Value;

@@ -58,7 +58,7 @@ pub struct Args {
     /// Meanwhile roll out a bad version, then a good one, and kill the leader during each; 20 robots by default
     #[arg(long)]
     pub update: bool,
-    /// Seconds after which it is given up
+    /// Seconds after which the demo gives up
     #[arg(long, default_value_t = 300, value_name = "SECONDS")]
     pub limit: u64,
     /// Keep the folder with settings, journals and logs here

@@ -1,4 +1,4 @@
-//! What the demo came to.
+//! The result of the demo: its times, and what the execution logs show.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

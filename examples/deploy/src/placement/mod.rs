@@ -20,7 +20,7 @@ use crate::Wrong;
 pub struct PlacedSite {
     /// The input of the solver. Services are components too.
     pub site: Site,
-    /// The result.
+    /// Where each component of the site runs.
     pub placement: Placement,
     pub(crate) file: SiteFile,
     /// The site as one file, without includes.

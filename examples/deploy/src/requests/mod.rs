@@ -61,7 +61,7 @@ enum Item {
     Event(Box<Event>, f64, Option<String>),
 }
 
-/// The way to the request server.
+/// The handle through which other threads reach the request server.
 #[derive(Clone)]
 pub struct Inbox {
     to: SyncSender<Item>,
@@ -142,7 +142,7 @@ pub struct Identity {
     pub zone: TimeZone,
 }
 
-/// The request server at work.
+/// A running request server, which answers the questions of clients.
 pub struct RequestServer {
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,

@@ -1,4 +1,4 @@
-//! What people want to know.
+//! The answers to `list`, `status` and `explain`.
 
 use std::collections::BTreeMap;
 

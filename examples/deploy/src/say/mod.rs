@@ -37,7 +37,7 @@ pub struct Options {
     pub format: Option<Format>,
 }
 
-/// The form of what is said.
+/// The format of the program's log lines.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum)]
 pub enum Format {
     /// Time, level, and a sentence.
@@ -47,7 +47,7 @@ pub enum Format {
     Json,
 }
 
-/// A level, and others for modules.
+/// A log level for the program, and other levels for single modules.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Levels(String, Targets);
 

@@ -45,7 +45,7 @@ struct Tasks {
     cancelled: AtomicU64,
 }
 
-/// Hears the node, on its thread, and never makes it wait.
+/// Takes the events of a node on the node's thread, for the log. It never makes the node wait.
 pub struct Teller {
     to: SyncSender<Line>,
     tasks: Arc<Tasks>,
@@ -54,7 +54,7 @@ pub struct Teller {
     impossible: BTreeSet<TaskId>,
 }
 
-/// Says what the node told.
+/// Logs the events that a [`Teller`] has taken from the node.
 pub struct Reader {
     from: Receiver<Line>,
     tasks: Arc<Tasks>,
@@ -63,7 +63,7 @@ pub struct Reader {
     counted: Instant,
 }
 
-/// Both ends of the way from a node to the standard error.
+/// Returns the two ends of the channel that carries a node's events to the standard error.
 pub fn channel() -> (Teller, Reader) {
     let (to, from) = sync_channel(ROOM);
     let tasks = Arc::<Tasks>::default();
@@ -84,7 +84,7 @@ pub fn channel() -> (Teller, Reader) {
 }
 
 impl Teller {
-    /// Something happened at the node.
+    /// Passes an `event` of the node on to the log.
     pub fn tell(&mut self, event: &Event, turn: &Turn<'_>) {
         let me = names::node(turn.node.id());
         let line = match event {

@@ -56,13 +56,13 @@ pub struct File {
     pub tls: Option<TlsTable>,
     /// The bytes that a robot may send each second.
     pub bandwidth: fleet_core::bandwidth::Bandwidth,
-    /// Recurring work.
+    /// The rounds: tasks that are submitted by a calendar.
     pub round: Vec<super::RoundTable>,
     /// Timings other than the defaults.
     pub timing: Timing,
     /// The robot that this program runs.
     pub robot: RobotTable,
-    /// Health checks.
+    /// The table `health`: the checks of this program.
     pub health: HealthTable,
     /// Where metrics and probes are served, as `ADDRESS:PORT`.
     pub metrics: Option<String>,
@@ -80,8 +80,8 @@ pub struct File {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct LinkTable {
-    /// Its part in Zenoh's network; by default a peer, but a router for an orchestrator whose robots choose for
-    /// themselves.
+    /// The program's part in Zenoh's network. By default it is a peer, but an orchestrator is a router if its
+    /// robots choose for themselves.
     pub mode: Option<Mode>,
     /// Where others can connect.
     pub listen: Vec<String>,

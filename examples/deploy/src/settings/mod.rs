@@ -43,7 +43,7 @@ pub struct Settings {
     pub config: Config,
     /// Whether the orchestrators are named. A robot that does not know them asks who they are.
     pub names_orchestrators: bool,
-    /// Recurring work.
+    /// The rounds: tasks that are submitted by a calendar.
     pub rounds: Vec<RoundTable>,
     /// How this program connects to the others.
     pub link: LinkTable,
@@ -67,7 +67,7 @@ pub struct Settings {
     pub page: crate::page::PageArgs,
     /// The robot, if this is one.
     pub robot: RobotTable,
-    /// Health checks.
+    /// The table `health`: the checks of this program.
     pub health: HealthTable,
     /// Where metrics and probes are served, if at all.
     pub metrics: Option<SocketAddr>,

@@ -9,17 +9,17 @@ pub struct NewIds {
 }
 
 impl NewIds {
-    /// Ids that nobody else has.
+    /// Creates a random series of ids that no other run has.
     pub fn random() -> Self {
         NewIds::from(TaskId::from_u128(random()))
     }
 
-    /// How many were made.
+    /// Returns how many ids were made.
     pub fn made(&self) -> u32 {
         self.made
     }
 
-    /// The one of the first row.
+    /// Returns the id for the first row.
     pub fn first(&self) -> TaskId {
         TaskId::from_u128(self.first)
     }

@@ -56,7 +56,7 @@ pub enum Format {
     Csv,
 }
 
-/// What a file says.
+/// The tasks and the bad lines of a task file.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Found {
     /// The tasks, each with its line, in an order in which predecessors come first.

@@ -36,7 +36,7 @@ pub fn task(value: &Value) -> Result<Task, Wrong> {
     task_in(value, &Calendar::today(TimeZone::system()))
 }
 
-/// The same, where moments without a zone or a day are those of `calendar`.
+/// Reads a task from JSON. Moments without a zone or a day take them from `calendar`.
 ///
 /// # Errors
 /// Names the first field that is unknown, missing or wrong.

@@ -3,9 +3,9 @@
 /// How the numbers of a table are written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Decimal {
-    /// `12.5`.
+    /// Numbers have a decimal point, as in `12.5`.
     Point,
-    /// `12,5`, as spreadsheets write it in many countries.
+    /// Numbers have a decimal comma, as in `12,5`. Spreadsheets write it in many countries.
     Comma,
 }
 

@@ -53,7 +53,7 @@ pub enum Format {
     NavGraph,
     /// Cells, as in the MovingAI benchmarks.
     MovingAi,
-    /// A [`RoadMapSpec`](fleet_core::travel::RoadMapSpec).
+    /// A road map, written as a [`RoadMapSpec`](fleet_core::travel::RoadMapSpec).
     Roads,
     /// A file that names maps, and adds options, places and lifts to them.
     Site,

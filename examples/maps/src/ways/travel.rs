@@ -41,11 +41,11 @@ struct End {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Leg {
-    /// Where it ends, in the fleet's plane.
+    /// Where the leg ends, in the fleet's plane.
     pub to: Point,
-    /// Its length. For a ride, the length that takes as long to drive.
+    /// The length of the leg. For a ride in a lift, the length that takes as long to drive.
     pub metres: f64,
-    /// Whether it ends on another level.
+    /// Whether the leg ends on another level.
     pub by_lift: bool,
 }
 

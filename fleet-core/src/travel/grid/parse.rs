@@ -78,7 +78,7 @@ pub enum MapError {
         line: usize,
         /// Place of the character in the line, starting at 1.
         column: usize,
-        /// The character.
+        /// The character that the map must not have.
         found: char,
     },
 }

@@ -24,7 +24,7 @@ use crate::settings::{Common, Settings};
 pub enum Command {
     /// Check event logs and print them as JSON lines, or write them as MCAP
     Events {
-        /// Which events.
+        /// The logs and the period to export.
         #[command(flatten)]
         selection: Selection,
         /// Write this MCAP file, for Foxglove
@@ -33,10 +33,10 @@ pub enum Command {
     },
     /// Make the simulator's HTML report from event logs
     Report {
-        /// Which events.
+        /// The logs and the period of the report.
         #[command(flatten)]
         selection: Selection,
-        /// The report
+        /// The HTML file to write
         #[arg(long, value_name = "FILE", default_value = "fleet-report.html")]
         out: PathBuf,
     },

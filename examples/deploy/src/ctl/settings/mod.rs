@@ -61,7 +61,7 @@ pub enum Command {
     Promote(How),
     /// Give all robots the values of an earlier version, as a new version
     Rollback {
-        /// By default the last earlier version that all robots had
+        /// The version to restore; by default the last earlier one that all robots had
         #[arg(value_name = "VERSION")]
         to: Option<u64>,
         #[command(flatten)]
@@ -69,9 +69,9 @@ pub enum Command {
     },
     /// Show the difference between two versions
     Diff {
-        /// By default the last earlier version that all robots had
+        /// The version to compare from; by default the last earlier one that all robots had
         from: Option<u64>,
-        /// By default the latest version
+        /// The version to compare to; by default the latest
         to: Option<u64>,
     },
     /// List the versions, with who made each and why

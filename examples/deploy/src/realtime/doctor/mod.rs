@@ -50,7 +50,7 @@ pub struct Finding {
     pub status: Status,
     /// What the machine has.
     pub found: String,
-    /// Why that matters.
+    /// Why the check matters for a robot.
     pub why: &'static str,
     /// Lines for a shell that mend the machine.
     pub fix: Vec<String>,
