@@ -27,7 +27,8 @@ use crate::urgency::Scheme;
 /// [`restore`](Self::restore), [`bandwidth`](Self::bandwidth) and [`limits`](Self::limits) may differ from
 /// node to node.
 ///
-/// A settings file needs only `witnesses` and the fields that differ from the defaults, here as JSON:
+/// A settings file needs only `witnesses` and the fields that differ from the defaults. A time has the
+/// fields `secs` and `nanos`. Here is such a file, as JSON:
 ///
 /// ```
 /// use fleet_core::{Config, NodeId};

@@ -7,6 +7,14 @@
 //!
 //! Probes are sent like control frames, so that their round trips are those of control frames. Over TCP, frames are
 //! lost only where a link breaks or is full. So there a bad link shows in round trips and outages.
+//!
+//! By default a node probes each watched node once a second, and a report covers the last 64 probes.
+//!
+//! | to | call |
+//! |---|---|
+//! | choose the timings of the next start; leave some room | [`LinkReport::budget`], [`worst`] |
+//! | adapt `degrade` and `restore` of a running robot | [`Node::follow_link`](fleet_core::Node::follow_link) |
+//! | warn of a link that is worse than assumed | [`LinkReport::shortfall`], `ros2::link_status` |
 
 mod drive;
 mod meter;

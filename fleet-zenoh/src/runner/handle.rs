@@ -51,7 +51,7 @@ impl Handle {
     /// ```
     ///
     /// # Errors
-    /// If too many commands wait, or the node has stopped.
+    /// If 1,024 commands already wait, or the node has stopped.
     pub fn post(&self, command: impl FnOnce(&mut Turn<'_>) + Send + 'static) -> Result<(), PostError> {
         self.mailbox.put(Box::new(command))?;
         self.owner.unpark();

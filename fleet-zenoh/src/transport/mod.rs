@@ -87,6 +87,17 @@ impl Seat {
 ///
 /// Dropping the transport ends its subscriptions, and closes the session if nothing else uses it. That takes two
 /// seconds at most, and must not happen within a Tokio runtime of one thread.
+///
+/// # Limits
+/// `send` waits for 0.1 ms at most. [`counts`](Self::counts) has the numbers of dropped and refused frames.
+///
+/// | what | limit | beyond it |
+/// |---|---|---|
+/// | frame | 64 KiB ([`Seat::frame`]) | `send` refuses it; a received one is dropped and counted |
+/// | unread frames of each class | 16,384 and 8 MiB ([`Seat::room`]) | the oldest are dropped and counted |
+/// | long frames that wait to be sent | 64 for each of the two threads | `send` returns `Full` |
+/// | frames that wait on a link, for each priority | 16 batches: about 1 MB by default | Zenoh drops frames |
+/// | keys that are declared to Zenoh in advance | 4,096 | frames with other keys take some 10 µs longer |
 #[derive(Debug)]
 pub struct ZenohTransport {
     seat: Seat,
