@@ -39,7 +39,7 @@ struct Content {
 pub struct Location<'a> {
     /// The name of the level, if the map has several.
     pub level: Option<&'a str>,
-    /// The position in the coordinates of that level.
+    /// The position, in the coordinates of its own level.
     pub point: Point,
     /// The name of the place, if the map has one exactly there.
     pub name: Option<&'a str>,

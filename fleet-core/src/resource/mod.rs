@@ -71,7 +71,8 @@ pub struct Slot {
 pub struct Grant {
     /// One slot of each resource.
     pub slots: Vec<Slot>,
-    /// Higher than the epoch of every earlier holder of these slots, whatever its task.
+    /// The epoch of the grant. It is higher than that of every earlier holder of these slots, whatever its
+    /// task.
     pub epoch: u64,
 }
 

@@ -99,7 +99,7 @@ pub struct Plan {
     pub charge: u32,
     /// How long a robot must be healthy on the new version.
     pub healthy_for: u32,
-    /// The limit for preparing, and again for installing and becoming healthy.
+    /// The longest time that a robot may take to prepare, and again to install and become healthy.
     pub timeout: u32,
     /// How long a robot may be silent before it counts as switched off.
     pub silence: u32,

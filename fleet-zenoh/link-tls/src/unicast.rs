@@ -41,7 +41,7 @@ pub struct LinkManagerUnicastTls {
 }
 
 impl LinkManagerUnicastTls {
-    /// Sends the links that it accepts to that channel.
+    /// Creates the manager of TLS links. It sends each link that it accepts to the given channel.
     pub fn new(accepted: NewLinkChannelSender) -> Self {
         LinkManagerUnicastTls {
             accepted,

@@ -46,7 +46,7 @@ pub enum Command {
     },
     /// Replace all settings by those in TOML files; shows the difference and asks first
     Apply {
-        /// A file, or a folder of them
+        /// A TOML file with settings, or a folder of such files
         path: PathBuf,
         /// Give the new version only to this group
         #[arg(long, value_name = "GROUP")]
