@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds the manual to the programs: runs its commands as written, and looks for flags that no program has.
+"""Holds the manual to the project: runs its commands as written, and looks for flags and files that do not exist.
 
 Run this after `cargo build --release --examples` and `cargo test --workspace --no-run`, as .ci/run does. It also lists, as
 warnings, long sentences, long pages, and flags that the manual does not mention.
@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -41,19 +42,20 @@ ELSEWHERE = {
     r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run",
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
-    r"--config (orchestrator|robot)|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
-    r"10\.0\.0\.|/var/fleet|certs/\*/|site\.toml|depot\.yaml": "needs a site",
+    r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
+    r"/10\.0\.0\.|/var/fleet|--config |depot\.yaml": "needs a site",
     r"^ros2|--ros2|--body ros2": "needs ROS 2",
     r"\.txt|FOLDER|^pip ": "needs published problems, or packages",
     r"--kill-leader": "takes minutes; examples/deploy/tests does it with fewer kills",
 }
 
-# Flags of cargo, ROS 2, the client in Python, and the comparison with other solvers.
+# Flags of cargo, ROS 2, systemctl, fleet-etcd, the client in Python, and the comparison with other solvers.
 FOREIGN = {
     "--all-targets",
     "--allocators",
     "--bench",
     "--bin",
+    "--endpoints",
     "--example",
     "--examples",
     "--families",
@@ -65,6 +67,7 @@ FOREIGN = {
     "--name",
     "--no-default-features",
     "--nocapture",
+    "--now",
     "--once",
     "--open",
     "--path",
@@ -76,10 +79,13 @@ FOREIGN = {
     "--workspace",
 }
 
+# What looks like a file of this repository, but is made by a run or is a label of Kubernetes.
+NO_FILES = ("fuzz/artifacts", "fuzz/corpus", "fleet-core/machine")
+
 
 def pages() -> list[Path]:
     """All pages that users read."""
-    own = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "fuzz/README.md"]
+    own = [ROOT / name for name in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "fuzz/README.md"]]
     return [*own, *sorted(ROOT.glob("fleet-*/README.md")), *sorted(ROOT.glob("docs/src/*.md"))]
 
 
@@ -124,12 +130,54 @@ def flags(text: str) -> set[str]:
     return set(re.findall(r"(?<![\w-])--[a-z][a-z-]+", text))
 
 
+@cache
+def help_of(*command: str) -> str:
+    """The help of a program, or of one of its commands."""
+    return subprocess.run([*command, "--help"], capture_output=True, text=True, check=True).stdout
+
+
+def verbs_of(*command: str) -> set[str]:
+    """The commands of a program, or those below one of its commands."""
+    listed = help_of(*command).partition("Commands:")[2].partition("Options:")[0]
+    return set(re.findall(r"^  ([a-z]+)(?:  |$)", listed, re.MULTILINE)) - {"help"}
+
+
 def flags_of(*command: str) -> set[str]:
     """The long flags of a program, and of all its commands."""
-    said = subprocess.run([*command, "--help"], capture_output=True, text=True, check=True).stdout
-    listed = said.partition("Commands:")[2].partition("Options:")[0]
-    verbs = set(re.findall(r"^  ([a-z]+)  ", listed, re.MULTILINE)) - {"help"}
-    return flags(said).union(*(flags_of(*command, verb) for verb in verbs))
+    return flags(help_of(*command)).union(*(flags_of(*command, verb) for verb in verbs_of(*command)))
+
+
+def code(text: str) -> list[str]:
+    """The commands in all blocks of a page, also in those that are not run, and the code within its sentences."""
+    listed = re.findall(r"^```(?:sh|console|text)\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
+    prose = re.sub(r"^```.*?^```", "", text, flags=re.MULTILINE | re.DOTALL)
+    spans = [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", prose)]
+    lines = [line for block in listed for command in commands(block) for line in command.splitlines()]
+    return [line.removeprefix("$ ") for line in [*lines, *spans] if line.strip()]
+
+
+def misuse(line: str, programs: dict[str, str]) -> Iterator[str]:
+    """If a line calls one of the programs, names the commands and flags in it that this program does not have."""
+    called = re.sub(r"^cargo run .*--example (\w+).* -- ", r"\1 ", line).removeprefix("target/debug/")
+    name, *arguments = called.partition(" |")[0].split()
+    if name not in programs:
+        return
+    command = [programs[name]]
+    known = flags(help_of(*command))
+    for before, word in zip([name, *arguments], arguments, strict=False):
+        if word in verbs_of(*command):
+            command.append(word)
+            known |= flags(help_of(*command))
+        elif verbs_of(*command) and re.fullmatch(r"[a-z]+", word) and not before.startswith("-"):
+            yield f"`{line}`: {name} has no command {word}"
+    for flag in sorted(flags(" ".join(arguments)) - known):
+        yield f"`{line}`: {name} has no flag {flag} there"
+
+
+def missing_files(line: str) -> list[str]:
+    """The files and folders of this repository that a line names, and that do not exist."""
+    named = re.findall(r"(?<![\w/.-])(?:\.ci|benches|docs|examples|fleet-core|fleet-zenoh|fuzz)/[\w./-]*", line)
+    return [path for path in named if not (ROOT / path).exists() and not path.startswith(NO_FILES)]
 
 
 def sentences(text: str) -> Iterator[str]:
@@ -157,12 +205,15 @@ def over_budget(texts: dict[Path, str]) -> Iterator[str]:
 def main() -> int:
     """Prints what is wrong, and what reads badly. The exit code is 1 if anything is wrong."""
     texts = {page.relative_to(ROOT): page.read_text(encoding="utf-8") for page in pages()}
-    programs = [TARGET / "release/examples" / name for name in EXAMPLES] + [TARGET / "debug" / name for name in PROGRAMS]
-    known = set().union(*(flags_of(str(program)) for program in programs))
+    programs = {name: str(TARGET / "release/examples" / name) for name in EXAMPLES}
+    programs |= {name: str(TARGET / "debug" / name) for name in PROGRAMS}
+    known = set().union(*map(flags_of, programs.values()))
     wrong = []
     for page, text in texts.items():
-        code = " ".join(re.findall(r"`[^`\n]+`", text)) + " ".join(blocks(text))
-        wrong += [f"{page}: no program has the flag {flag}" for flag in sorted(flags(code) - known - FOREIGN)]
+        for line in code(text):
+            wrong += [f"{page}: no program has the flag {flag}" for flag in sorted(flags(line) - known - FOREIGN)]
+            wrong += [f"{page}: {problem}" for problem in misuse(line, programs)]
+            wrong += [f"{page}: {path} does not exist" for path in missing_files(line)]
         for sentence in sentences(text):
             if len(sentence.split()) > LONG_SENTENCE:
                 print(f"warning: {page}: a sentence of {len(sentence.split())} words: {sentence[:80]}...")
