@@ -60,7 +60,7 @@ pub(crate) struct Args {
     ///
     /// balanced: travel, some haste, and lateness as the worst; minisum: least travel; minimax: earliest end of
     /// the last task; miniave: least mean time from release to end; punctual: least lateness; or weights of
-    /// travel, flowtime, makespan, tardiness, energy and unserved, as in travel=1,tardiness=2.
+    /// travel, flowtime, makespan, tardiness, energy, unserved and interruption, as in travel=1,tardiness=2.
     #[arg(long, value_name = "NAME|WEIGHTS")]
     objective: Option<ObjectiveChoice>,
 
