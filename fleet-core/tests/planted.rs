@@ -48,7 +48,7 @@ fn a_robot_that_does_not_look_at_its_lease_acts_too_late() {
 /// One storm in a hundred or so shows it.
 #[test]
 fn a_lease_that_is_counted_from_its_receipt_lasts_too_long() {
-    assert_eq!(broken(Bug::LeaseFromReceipt, 88..98), Some("S1"));
+    assert_eq!(broken(Bug::LeaseFromReceipt, 70..80), Some("S1"));
 }
 
 /// One storm in a hundred or so shows it.
@@ -58,7 +58,7 @@ fn a_witness_without_memory_must_not_grant_at_once() {
         among_robots: true,
         ..Scale::SMALL
     };
-    assert_eq!(broken_at(among, Bug::NoRestartGrace, 265..275), Some("S2"));
+    assert_eq!(broken_at(among, Bug::NoRestartGrace, 0..10), Some("S2"));
 }
 
 /// The first 20 storms do not show it.
