@@ -219,7 +219,7 @@ fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
     show::answer(&value, json, |_| {
         outln!(
             "{} is in {}, and is valid for {}",
-            issued.identity,
+            described(&issued.identity),
             into.display(),
             left(issued, now)
         );
@@ -230,12 +230,12 @@ fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
 fn revoked(revoked: &[Identity], folder: &Path, json: bool) {
     let names: Vec<String> = revoked.iter().map(Identity::to_string).collect();
     show::answer(&json!({ "revoked": names }), json, |_| {
-        for name in &names {
-            outln!("{name} is revoked");
+        for identity in revoked {
+            outln!("{} is revoked", described(identity));
         }
         outln!("fleetctl certs publish makes the working fleet ignore the holder at once");
         outln!(
-            "give {} to all nodes, and start them again: orchestrators and routers first",
+            "to stop the holder from listening too, give {} to all programs and restart them, orchestrators and routers first",
             folder.join("access.json").display()
         );
     });
@@ -265,17 +265,27 @@ fn list(issued: &[Issued], now: UtcTime, json: bool) {
     );
 }
 
+/// The name by which people know the holder of a certificate.
+fn holder(identity: &Identity) -> String {
+    identity
+        .node()
+        .map_or_else(|| identity.id().to_owned(), names::node)
+}
+
+/// A certificate in words, such as `certificate 3 of the robot robot-17`.
+fn described(identity: &Identity) -> String {
+    let (serial, role) = (identity.serial(), identity.role());
+    format!("certificate {serial} of the {role} {}", holder(identity))
+}
+
 /// As JSON, with times in seconds since 1970.
 fn certificate(issued: &Issued, now: UtcTime) -> Value {
     let identity = &issued.identity;
-    let name = identity
-        .node()
-        .map_or_else(|| identity.id().to_owned(), names::node);
     json!({
         "common_name": identity.to_string(),
         "role": identity.role().name(),
         "id": identity.id(),
-        "name": name,
+        "name": holder(identity),
         "serial": identity.serial(),
         "state": issued.state(now),
         "issued": issued.issued.as_secs_f64(),

@@ -88,8 +88,13 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
     let size = best["size"]
         .as_u64()
         .map_or_else(String::new, |size| format!(" of {size}"));
+    let robots = if alive == 1 && size.is_empty() {
+        "robot"
+    } else {
+        "robots"
+    };
     outln!(
-        "fleet {}: {alive}{size} robots, strategy {}",
+        "fleet {}: {alive}{size} {robots}, strategy {}",
         plain(&best["fleet"]),
         plain(&best["strategy"])
     );
