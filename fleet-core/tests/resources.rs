@@ -11,7 +11,7 @@ use fleet_core::sim::{Scale, Storm};
 use fleet_core::transport::Destination;
 use fleet_core::{
     Ability, BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report,
-    ReportError, Robot, RobotSpec, Scheduling, Stop, Task, TaskId, TaskSpec, Time, Turn,
+    ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn,
 };
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
@@ -50,7 +50,7 @@ impl Site {
             capacity: 1e6,
             level: 1.0,
             reserve: 0.0,
-            per_metre: 0.0,
+            per_metre: 1e3,
             per_second: 0.0,
         });
         let body = |k| {
@@ -109,6 +109,7 @@ impl Site {
                         let is_for = |node: &&mut Node| {
                             sent.to == Destination::Node(node.id())
                                 || (sent.to == Destination::Robots && node.body().is_some())
+                                || (sent.to == Destination::Near && node.id() != from)
                         };
                         self.nodes
                             .values_mut()
@@ -231,6 +232,95 @@ fn a_robot_takes_the_charger_with_the_least_wait_plus_drive() {
             "{rate}, {most}: {granted:?}"
         );
     }
+}
+
+/// Robot 1 has little charge to spare and stands 20 m from a task, robot 2 is full and `rival` metres from it. The only
+/// charger is 10 m behind the task. Robot 3 has shown there that a battery fills in 100 s.
+fn site_with_charger(strategy: Strategy, level: f64, rival: f64) -> Site {
+    let mut site = Site::with(|config| {
+        let mut charger = Resource::new("charger", Kind::Charger);
+        charger.stops.push(Place::at(0.0, 30.0));
+        config.resources.push(charger);
+        (config.strategy, config.objective.flowtime) = (strategy, 1.0);
+    });
+    site.at(1).charged(level).unwrap();
+    site.at(2).moved(Place::at(-rival, 20.0).into()).unwrap();
+    site.at(3).moved(Place::at(0.0, 30.0).into()).unwrap();
+    for percent in 20..=90 {
+        site.at(3).charged(f64::from(percent) / 100.0).unwrap();
+        site.run(1);
+    }
+    site.at(3).moved(Place::at(900.0, 0.0).into()).unwrap();
+    site.run(6);
+    site
+}
+
+impl Site {
+    /// Submits the task of [`site_with_charger`], and returns the robot that gets it.
+    fn winner(&mut self) -> Option<u128> {
+        let task = TaskId::from_u128(1);
+        let spec = TaskSpec::new(task, vec![Stop::at(Place::at(0.0, 20.0))]);
+        self.at(101).submit(Task::new(spec).unwrap()).unwrap();
+        self.run(8);
+        (1..=3).find(|robot| self.at(*robot).permit(task).is_some())
+    }
+
+    /// Where the leader expects `robot` to be free, and in how many seconds.
+    fn free(&self, robot: u128) -> (Place, u64) {
+        let mut members = self.nodes[&id(101)].members();
+        let member = members.find(|member| member.robot().id() == id(robot).robot());
+        let (place, busy) = member.unwrap().free(self.now);
+        (place, busy.as_secs())
+    }
+}
+
+#[test]
+fn a_bid_contains_the_charging_that_the_task_makes_necessary() {
+    // A metre of the task costs 3. Robot 1 asks 60, and 20 + 66 more if it must charge. A queue adds about 45.
+    for (level, rival, has_queue, winner) in [
+        (0.28, 40.0, false, 1),
+        (0.26, 40.0, false, 2),
+        (0.26, 55.0, false, 1),
+        (0.26, 55.0, true, 2),
+    ] {
+        for strategy in [Strategy::Centralized, Strategy::Distributed] {
+            let mut site = site_with_charger(strategy, level, rival);
+            if has_queue {
+                site.hold("forklift", "charger", 100);
+                site.run(1);
+            }
+            assert_eq!(
+                site.winner(),
+                Some(winner),
+                "{level}, {rival}, {has_queue}, {strategy:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_robot_is_free_only_after_it_has_charged() {
+    let (mut site, charger) = (
+        site_with_charger(Strategy::Centralized, 0.26, 500.0),
+        Place::at(0.0, 30.0),
+    );
+    assert_eq!(site.winner(), Some(1));
+    // 20 s to the task, 10 s to the charger, and 66 s there.
+    assert!(
+        matches!(site.free(1), (place, 90..100) if place == charger),
+        "{:?}",
+        site.free(1)
+    );
+    site.hold("forklift", "charger", 100);
+    site.at(2).moved(Place::at(0.0, 40.0).into()).unwrap();
+    site.at(2).charged(0.2).unwrap();
+    site.run(4);
+    // The rest of a usual hold of 70 s, 10 s to the charger, and 70 s there.
+    assert!(
+        matches!(site.free(2), (place, 138..152) if place == charger),
+        "{:?}",
+        site.free(2)
+    );
 }
 
 #[test]

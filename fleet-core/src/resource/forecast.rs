@@ -13,7 +13,9 @@ use crate::time::Time;
 
 /// The assumed length of a hold, until one was measured.
 const FIRST_HOLD: Duration = Duration::from_secs(10);
-const FIRST_CHARGE: Duration = Duration::from_secs(1_200);
+pub(crate) const FIRST_CHARGE: Duration = Duration::from_secs(1_200);
+/// The rise of a battery, in millionths, from which on its pace counts.
+const LEAST_RISE: u32 = 50_000;
 /// A new measurement is this part of the mean.
 const SMOOTHING: u32 = 4;
 
@@ -45,6 +47,8 @@ pub(super) struct Charge {
     lowest: (Time, u32),
     /// When the battery will be charged. `None` until it has risen.
     pub(super) ends: Option<Time>,
+    /// How long an empty battery takes to fill at this pace.
+    pub(super) filling: Option<Duration>,
 }
 
 impl Charge {
@@ -58,7 +62,12 @@ impl Charge {
             let rest = now.since(since).checked_mul(full.saturating_sub(level))? / (level - lowest);
             Some(now + rest)
         });
+        // A short rise says little about the pace, and a battery that is full already nothing.
+        let filling = lowest
+            .filter(|(_, lowest)| level - lowest >= LEAST_RISE && level < full)
+            .and_then(|(since, lowest)| Some(now.since(since).checked_mul(1_000_000)? / (level - lowest)));
         Charge {
+            filling,
             lowest: lowest.unwrap_or((now, level)),
             ends,
         }
@@ -101,7 +110,7 @@ impl<'a> Forecast<'a> {
         }
     }
 
-    fn first_free(&self, name: &str) -> Time {
+    pub(super) fn first_free(&self, name: &str) -> Time {
         let free = self.rows.get(name).and_then(|row| row.free.iter().min());
         free.copied().unwrap_or(Time::NEVER)
     }

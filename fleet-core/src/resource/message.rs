@@ -30,6 +30,17 @@ pub(crate) enum Message {
         remembers: bool,
         highest: u64,
     },
+    /// From the leader to all robots.
+    Chargers(Bookings),
+}
+
+/// What a robot must expect that asks for a charger now.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Bookings {
+    /// The wait for each charger, in the order of the resources.
+    pub(crate) waits: Vec<Duration>,
+    /// How long an empty battery takes to fill, at the pace of the last one that charged.
+    pub(crate) filling: Option<Duration>,
 }
 
 /// Names one request of a node. Two processes with the same id never have the same ticket.

@@ -24,6 +24,10 @@
 //! # Plans
 //! Witnesses forecast each turn from the queue and from measured holds. A robot gets the charger with the least wait
 //! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
+//!
+//! While a charger is taken, the leader tells all robots when each charger will be free. A robot whose tasks would leave
+//! it below [`charge_below`](crate::Config::charge_below) adds the wait, the drive and the charging to its bid, and to
+//! the time at which it is free.
 
 mod floor;
 mod forecast;
@@ -42,12 +46,13 @@ use core::time::Duration;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use floor::Floor;
+pub(crate) use forecast::FIRST_CHARGE;
 pub(crate) use guide::{Guide, Situation};
 pub use message::Record;
-pub(crate) use message::{Answer, KIND, Message, Need, Request, Stage, Stored, Ticket};
+pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};
 pub(crate) use queue::Queue;
 pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
-pub(crate) use site::{check_name, find};
+pub(crate) use site::{chargers, check_name, find};
 pub(crate) use table::Table;
 pub(crate) use way::Ways;
 

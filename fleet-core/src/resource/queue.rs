@@ -7,7 +7,7 @@ use core::time::Duration;
 
 use super::forecast::{Charge, Forecast, Holds};
 use super::message::Key;
-use super::{Grant, HEAD_START, Need, Request, Resource, Slot, Stage, Table, Usage, User};
+use super::{Bookings, Grant, HEAD_START, Need, Request, Resource, Slot, Stage, Table, Usage, User, site};
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
@@ -21,6 +21,8 @@ pub(crate) struct Queue {
     /// Whether [`serve`](Self::serve) has something new to look at.
     changed: bool,
     holds: Holds,
+    /// The latest measurement of [`Charge::filling`].
+    filling: Option<Duration>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -101,7 +103,8 @@ impl Queue {
     /// Notes the battery `level` of a robot that holds a charger until the level is `full`.
     pub(crate) fn note_level(&mut self, key: Key, level: f64, full: f64, now: Time) {
         if let Some(Queued { charging, .. }) = self.entries.get_mut(&key) {
-            charging.charge = Some(Charge::after(charging.charge, level, full, now));
+            let charge = Charge::after(charging.charge, level, full, now);
+            (charging.charge, self.filling) = (Some(charge), charge.filling.or(self.filling));
         }
     }
 
@@ -147,9 +150,24 @@ impl Queue {
 
     /// Forecasts the turn of each waiting request, and plans its charger. O(slots + q log q) for q needs in the queue.
     pub(crate) fn plan(&mut self, resources: &[Resource], now: Time) {
-        if self.entries.values().all(|entry| entry.grant().is_some()) {
-            return;
+        if self.entries.values().any(|entry| entry.grant().is_none()) {
+            self.book(resources, now);
         }
+    }
+
+    /// Forecasts when each charger is free behind the whole queue. `None` if all are free now.
+    pub(crate) fn bookings(&mut self, resources: &[Resource], now: Time) -> Option<Bookings> {
+        site::chargers(resources).next()?;
+        let forecast = self.book(resources, now);
+        let waits = site::chargers(resources).map(|charger| forecast.first_free(&charger.name).since(now));
+        let (waits, filling): (Vec<Duration>, _) = (waits.collect(), self.filling);
+        waits
+            .iter()
+            .any(|wait| !wait.is_zero())
+            .then_some(Bookings { waits, filling })
+    }
+
+    fn book<'a>(&mut self, resources: &'a [Resource], now: Time) -> Forecast<'a> {
         let mut forecast = Forecast::new(resources, &self.holds, now);
         for entry in self.entries.values() {
             for slot in entry.grant().iter().flat_map(|grant| &grant.slots) {
@@ -166,6 +184,7 @@ impl Queue {
             }
             entry.turn = entry.planned().map(|names| forecast.book(names));
         }
+        forecast
     }
 
     /// Offers free slots under epochs above `highest`, and returns the new offers.

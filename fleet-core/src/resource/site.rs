@@ -212,6 +212,10 @@ pub(crate) fn check_name(field: &str, name: &str) -> Result<(), Invalid> {
         .map_err(|invalid| Invalid::new(field, invalid.problem))
 }
 
+pub(crate) fn chargers(resources: &[Resource]) -> impl Iterator<Item = &Resource> {
+    resources.iter().filter(|resource| resource.kind == Kind::Charger)
+}
+
 pub(crate) fn find<'a>(resources: &'a [Resource], name: &str) -> Option<&'a Resource> {
     resources.iter().find(|resource| resource.name == name)
 }

@@ -4,6 +4,7 @@ use ordered_float::OrderedFloat;
 
 use super::delay::seconds;
 use super::job::{Job, Micros, NEVER, ride};
+use super::recharge::End;
 use super::{Errand, Schedule, lateness};
 use crate::bid::Decline;
 use crate::load::Load;
@@ -21,6 +22,9 @@ pub struct Insertion {
     pub(crate) leg_out: OrderedFloat<f64>,
     begin: Micros,
     end: Micros,
+    /// When the schedule would end, and the joules that it would use more.
+    finish: Micros,
+    joules: f64,
     /// What the task adds to the cost of the schedule. The makespan term is an exception: see
     /// [`best_insertion`](Schedule::best_insertion).
     pub terms: Terms,
@@ -124,9 +128,23 @@ impl Schedule {
                 Err(reason) => refusal = refusal.max(reason),
             }
         }
-        let insertion = best.ok_or(refusal)?;
+        let mut insertion = best.ok_or(refusal)?;
         if bounds.least > self.objective.worth(job.weight()) {
             return Err(Decline::TooCostly);
+        }
+        // Only after that test: a robot that declined for the price of charging would never get low enough to charge.
+        if self.chargers.is_some() {
+            let before = self.end();
+            let end = End {
+                place: if insertion.gap == self.visits.len() {
+                    job.last()
+                } else {
+                    before.place
+                },
+                at: UtcTime::from_micros(insertion.finish),
+                joules: before.joules + insertion.joules,
+            };
+            insertion.terms = insertion.terms + self.price_of_recharge(end, travel);
         }
         Ok(insertion)
     }
@@ -219,6 +237,8 @@ impl Schedule {
             leg_out: leg_out.into(),
             begin,
             end,
+            finish,
+            joules: energy,
             terms,
         })
     }

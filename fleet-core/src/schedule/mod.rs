@@ -27,9 +27,11 @@ mod first;
 mod insertion;
 pub(crate) mod job;
 mod rebuild;
+mod recharge;
 mod room;
 mod visit;
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -42,6 +44,7 @@ pub use insertion::Insertion;
 pub use job::Job;
 use job::{Micros, NEVER, ride};
 pub(crate) use rebuild::Frozen;
+pub(crate) use recharge::Chargers;
 pub use room::Quote;
 use visit::Visit;
 
@@ -125,6 +128,7 @@ pub struct Schedule {
     speed: OrderedFloat<f64>,
     capacity: Load,
     battery: Option<Battery>,
+    chargers: Option<Arc<Chargers>>,
     objective: Objective,
     start: Start,
     visits: Vec<Visit>,
@@ -144,6 +148,7 @@ impl Schedule {
             speed: robot.speed().into(),
             capacity: robot.capacity(),
             battery: robot.battery().copied(),
+            chargers: None,
             objective,
             start,
             visits: Vec::new(),

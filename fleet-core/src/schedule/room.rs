@@ -145,6 +145,9 @@ impl Schedule {
         let mut terms = trial.terms() - self.terms();
         terms.makespan = self.objective.makespan * seconds(trial.finish_micros().saturating_sub(job.since));
         terms.unserved = price;
+        if self.chargers.is_some() {
+            terms = terms + self.price_of_recharge(trial.end(), travel);
+        }
         let begin = trial.visits().find(|visit| visit.key == job.key())?.begin;
         let end = trial.visits().filter(|visit| visit.key == job.key()).last()?.end;
         Some(Quote {

@@ -39,6 +39,7 @@ impl Agent {
         (self.claim_now, self.is_stranger) = (false, false);
         let ask = self.claimant.ask(now);
         self.forget_fences(now, cx.config);
+        let free = self.free_after_charging(cx).unwrap_or_else(|| self.free(cx));
         let claim = |(task, held): (&TaskId, &super::Held)| Claim {
             task: *task,
             epoch: held.epoch,
@@ -60,7 +61,7 @@ impl Agent {
                 .battery()
                 .map(|battery| (battery.level() * f64::from(u16::MAX)) as u16),
             activity: self.activity(),
-            free: self.free(cx),
+            free,
             claims: self.held.iter().map(claim).collect(),
             news: self
                 .news

@@ -1,5 +1,6 @@
 //! The robot's side: its schedule, its leases, its work in hand.
 
+mod charging;
 mod choose;
 mod halt;
 mod health;
@@ -40,6 +41,7 @@ use crate::schedule::{Planned, Schedule, Start};
 use crate::task::Task;
 use crate::time::{Time, UtcTime};
 use crate::transport::Class;
+use charging::Prospects;
 use sale::Offered;
 use team::Team;
 use work::Current;
@@ -85,6 +87,7 @@ pub(crate) struct Agent {
     charging: bool,
     /// Whether its charger is a resource, which it must hold first.
     shares_charger: bool,
+    prospects: Prospects,
     /// When the robot expects to get the resources that it waits for with a begun task.
     turn: Option<Time>,
     /// Where it waits, or goes to wait, since it lost a task because it was alone.
@@ -172,6 +175,7 @@ impl Agent {
             is_installing: false,
             charging: false,
             shares_charger: false,
+            prospects: Prospects::default(),
             turn: None,
             refuge: None,
             refusals: BTreeMap::new(),

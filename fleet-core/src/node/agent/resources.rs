@@ -10,7 +10,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::place::Place;
-use crate::resource::{Kind, Resource, Ways};
+use crate::resource::{self, Kind, Resource, Ways};
 use crate::task::{Priority, Task};
 use crate::time::Time;
 
@@ -84,12 +84,7 @@ impl Agent {
     /// waiting for one.
     pub(crate) fn chargers_to_ask_for(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
         let (here, mut chargers) = (self.robot.pose().place, Vec::new());
-        for charger in cx
-            .config
-            .resources
-            .iter()
-            .filter(|resource| resource.kind == Kind::Charger)
-        {
+        for charger in resource::chargers(&cx.config.resources) {
             if charger.admits(&self.robot)
                 && !self.is_barred(charger.stops.iter().copied(), cx)
                 && let Some(metres) = cx.travel.distance(here, charger.stops[0])

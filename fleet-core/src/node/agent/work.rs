@@ -246,6 +246,7 @@ impl Agent {
             },
         };
         self.schedule.restart(start, cx.travel);
+        self.schedule.set_chargers(self.chargers(cx));
     }
 
     fn work_place(&self) -> Option<Place> {

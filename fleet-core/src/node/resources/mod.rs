@@ -208,6 +208,11 @@ impl Parts<'_> {
             (Message::Answer(ticket, answer), _) if cx.config.is_witness(from) => {
                 requests.hear(from, ticket, answer, cx)
             }
+            (Message::Chargers(bookings), _) => {
+                if let Some(agent) = self.agent.as_mut().filter(|_| cx.config.is_witness(from)) {
+                    agent.hear_bookings(&bookings, cx);
+                }
+            }
             (message, Some(coordinator)) => witness.handle(from, message, coordinator, cx),
             _ => {}
         }

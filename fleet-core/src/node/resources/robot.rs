@@ -99,6 +99,10 @@ impl Resources {
         let claim = self.requests.get(&Purpose::Charging);
         let slot = claim.and_then(Claim::grant).and_then(|grant| grant.slots.first());
         let charger = slot.and_then(|slot| resource::find(&cx.config.resources, &slot.resource));
+        agent.expect_charger(
+            claim.and_then(Claim::turn),
+            charger.map(|charger| charger.stops[0]),
+        );
         let was_sent = core::mem::replace(
             &mut self.sent_to_charger,
             agent.needs_charger() && charger.is_some(),

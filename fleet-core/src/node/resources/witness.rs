@@ -13,6 +13,7 @@ use crate::resource::{
 use crate::robot::Robot;
 use crate::strategy::Coordinator;
 use crate::time::Time;
+use crate::transport::{Class, Destination};
 use crate::travel::way;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -21,6 +22,7 @@ pub(super) struct Witness {
     queue: Queue,
     floor: Floor,
     has_started: bool,
+    next_bookings: Time,
     pub(super) next: Option<Time>,
 }
 
@@ -111,7 +113,8 @@ impl Witness {
         }
     }
 
-    /// Tells a robot that waits for its way, and the coordinator, when the robot will have its turn.
+    /// Tells a robot that waits when it will have its turn. The heartbeats of the robot tell the coordinator of a wait
+    /// for a charger, and this tells it of a wait for the way.
     fn tell_forecast(
         &self,
         from: NodeId,
@@ -120,11 +123,13 @@ impl Witness {
         cx: &mut Context<'_>,
     ) {
         let now = cx.now.time;
-        if matches!(request.stage, Stage::Waiting(Need::All(_)))
+        if let Stage::Waiting(need) = &request.stage
             && coordinator.leads(now)
             && let Some(turn) = self.queue.turn((from, request.ticket))
         {
-            coordinator.expect_delay(from.robot(), turn, cx);
+            if matches!(need, Need::All(_)) {
+                coordinator.expect_delay(from.robot(), turn, cx);
+            }
             send(
                 from,
                 &Message::Answer(request.ticket, Answer::Forecast(turn.since(now))),
@@ -218,6 +223,22 @@ impl Witness {
             {
                 send(node, &Message::Answer(ticket, Answer::Offer(grant)), cx);
             }
+            self.tell_bookings(coordinator.witness().id(), cx);
+        }
+    }
+
+    fn tell_bookings(&mut self, me: NodeId, cx: &mut Context<'_>) {
+        if cx.now.time < self.next_bookings {
+            return;
+        }
+        self.next_bookings = cx.now.time + cx.config.heartbeat;
+        let Some(bookings) = self.queue.bookings(&cx.config.resources, cx.now.time) else {
+            return;
+        };
+        let content = (cx.config.edition, Message::Chargers(bookings));
+        // This witness may be a robot too, and no node hears its own broadcast.
+        for to in [Destination::Robots, Destination::Node(me)] {
+            cx.out.send_extension(to, Class::State, resource::KIND, &content);
         }
     }
 
