@@ -11,7 +11,7 @@ use fleet_core::sim::{Scale, Storm};
 use fleet_core::transport::Destination;
 use fleet_core::{
     Ability, BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report,
-    ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn,
+    ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn, UtcTime,
 };
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
@@ -458,12 +458,12 @@ fn storms_keep_the_promises() {
 #[test]
 fn storms_find_the_planted_bugs() {
     let found = [
-        (40, "R1"),
-        (15, "R2"),
-        (1, "R1"),
+        (44, "R1"),
+        (11, "R2"),
+        (14, "R1"),
         (10, "R2"),
         (1, "R3"),
-        (17, "R4"),
+        (5, "R4"),
     ];
     for (bug, (seed, promise)) in Bug::OF_RESOURCES.into_iter().zip(found) {
         plant(Some(bug));
@@ -474,4 +474,48 @@ fn storms_find_the_planted_bugs() {
             "{bug:?}"
         );
     }
+}
+
+#[test]
+fn storms_find_overtaking_at_chargers_and_in_resources_for_several() {
+    plant(Some(Bug::UnfairQueue));
+    for (seed, name, capacity) in [(13, "charger-0", 1), (60, "zone-4", 2)] {
+        let storm = Storm::draw(seed, Scale::SMALL).with_resources();
+        let mut resources = storm.config.resources.iter();
+        assert!(resources.any(|it| it.name == name && it.capacity == capacity));
+        let violation = run_storm(&storm).violation.unwrap();
+        assert!(
+            violation.promise == "R4" && violation.what.contains(name),
+            "{violation:?}"
+        );
+    }
+}
+
+#[test]
+fn a_robot_that_starts_in_a_bay_does_not_hold_it_until_its_task_is_released() {
+    let scale = Scale {
+        robots: 2,
+        tasks: 1,
+        ..Scale::SMALL
+    };
+    let mut storm = Storm::draw(0, scale);
+    let start = storm.robots[0].pose().place;
+    // Robot 2 gets the task while it waits for robot 1 to leave.
+    storm.robots[1].moved(start.into()).unwrap();
+    let mut bay = Resource::new("bay", Kind::Bay);
+    bay.regions
+        .extend(start.point().map(|at| Region::between(at, at).grown(10.0)));
+    let mut spec = TaskSpec::new(TaskId::from_u128(1), vec![Stop::at(start)]);
+    spec.release = Some(UtcTime::from_secs(250));
+    spec.needs = [Ability::of_robot(storm.robots[1].id())].into();
+    (storm.config.resources, storm.tasks) = (vec![bay], vec![(Duration::ZERO, Task::new(spec).unwrap())]);
+    (
+        storm.mishaps,
+        storm.breakdowns,
+        storm.partitions,
+        storm.commands,
+        storm.spikes,
+        storm.faults,
+    ) = Default::default();
+    assert_eq!(run_storm(&storm).violation, None);
 }

@@ -304,7 +304,8 @@ impl Queued {
         let Some(nearest_free) = chargers.iter().position(|name| free.has(name)) else {
             return false;
         };
-        let saved = drive(nearest_free).saturating_sub(drive(self.charging.planned));
+        // The robot knows best which charger is nearer: this witness may have measured from an old heartbeat.
+        let saved = drive(nearest_free).saturating_sub(drive(self.charging.planned.min(nearest_free)));
         now.since(*self.charging.passes_since.get_or_insert(now)) < saved
     }
 

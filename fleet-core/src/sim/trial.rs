@@ -182,6 +182,7 @@ fn run(
             return watch.verdict(Some(violation), Time::ZERO);
         }
     };
+    sim.plan_watched(storm);
     for (until, calm) in [(storm.calm(), false), (storm.end(), true)] {
         if calm {
             let _ = sim.set_faults(Faults::default());

@@ -52,6 +52,8 @@ pub(super) enum SimEvent {
     LookAgain(Wish),
     /// People change the settings, or look whether their change has taken effect.
     Settings,
+    /// A robot of another fleet needs a resource.
+    Watched(super::resources::Sighting),
     /// Something happens to a node.
     Trouble { slot: usize, what: Trouble },
     /// A node is up again.
@@ -358,6 +360,7 @@ impl Sim {
             SimEvent::Command(what) => self.command(what, observer),
             SimEvent::LookAgain(what) => self.look_again(what, observer),
             SimEvent::Settings => self.operate(observer),
+            SimEvent::Watched(sighting) => self.hold_for(&sighting, observer),
             SimEvent::Trouble { slot, what } => self.trouble(slot, what, observer),
             SimEvent::Restart { slot, memory } => self.restart(slot, memory, observer),
             SimEvent::Resume { slot, what } => self.resume(slot, what, observer),

@@ -7,7 +7,7 @@ use crate::node::Parts;
 use crate::node::agent::Agent;
 use crate::output::Event;
 use crate::place::Place;
-use crate::resource::{self, Move, Need, Purpose, Situation};
+use crate::resource::{self, Kind, Move, Need, Purpose, Resource, Situation};
 use crate::task::Priority;
 
 impl Parts<'_> {
@@ -51,6 +51,21 @@ impl Resources {
             agent.robot().pose().place,
             agent.task_in_hand(),
         );
+        let is_early = task
+            .and_then(|task| task.release())
+            .is_some_and(|release| release > cx.now.utc);
+        let has_both = |resource: &Resource| {
+            resource.kind != Kind::Charger
+                && resource.covers(here)
+                && goal.is_some_and(|at| resource.covers(at))
+        };
+        // The release may be hours away, so the robot makes room like an idle one, and waits outside.
+        if is_early && resources.iter().any(has_both) {
+            return match self.next_move(agent, None, cx) {
+                Move::Direct => Move::Wait,
+                answer => answer,
+            };
+        }
         let claim = self.requests.get(&Purpose::Way);
         let held = claim.and_then(Claim::grant);
         let situation = Situation {
@@ -66,9 +81,6 @@ impl Resources {
         };
         let needs = needs.iter().map(|k| &resources[*k]);
         let is_inside = needs.clone().any(|resource| resource.covers(here));
-        let is_early = task
-            .and_then(|task| task.release())
-            .is_some_and(|release| release > cx.now.utc);
         // A robot may always leave a resource.
         let closed = needs
             .clone()

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use super::waits::{Asker, Waits};
 use crate::config::Config;
-use crate::ids::NodeId;
 use crate::output::Event;
 use crate::place::Point;
-use crate::resource::{self, Change, Grant, HEAD_START, Kind, Purpose, Resource, Slot};
+use crate::resource::{self, Change, Grant, Kind, Purpose, Resource, Slot};
 use crate::sim::body::Body;
 use crate::sim::{Doing, Happening, Sim, Storm, Trouble, Violation};
 use crate::time::Time;
 
-/// The names in the coverage of storms [with resources](Storm::with_resources).
+/// The names in the coverage of storms [with resources](Storm::with_resources). Crowded ones also count watched robots.
 pub const COVERED_RESOURCES: [&str; 5] = [
     "resource: granted",
     "resource: several at once",
@@ -21,18 +21,9 @@ pub const COVERED_RESOURCES: [&str; 5] = [
     "resource: lease lost",
 ];
 
-/// A node, the number of its process, and what it asks for.
-type Asker = (NodeId, u32, Purpose);
-
 pub(in crate::sim) struct Checks {
     config: Config,
-    robots: u32,
-    /// From when the faults delay no request any more.
-    settled: Time,
-    waiting: BTreeMap<Asker, (Time, Vec<String>)>,
-    holding: BTreeMap<Asker, Time>,
-    /// The longest time that a way, or a charger, was held.
-    longest: BTreeMap<Purpose, Duration>,
+    waits: Waits,
     epochs: BTreeMap<Slot, u64>,
     pub(in crate::sim) process: u32,
     /// Whether a lease or a body has changed in this step.
@@ -46,11 +37,7 @@ impl Checks {
         let config = &storm.config;
         (!config.resources.is_empty()).then(|| Checks {
             config: config.clone(),
-            robots: storm.scale.robots,
-            settled: storm.calm() + (config.lease.guard() + config.suspicion) * 2,
-            waiting: BTreeMap::new(),
-            holding: BTreeMap::new(),
-            longest: BTreeMap::new(),
+            waits: Waits::new(storm),
             epochs: BTreeMap::new(),
             process: 0,
             changed: false,
@@ -104,36 +91,26 @@ impl Checks {
 
     fn change(&mut self, now: Time, asker: Asker, change: &Change) -> Option<&'static str> {
         self.changed = true;
-        self.measure_holds(now);
-        self.holding.remove(&asker);
-        let waited = self.waiting.remove(&asker);
         let [granted, several, second, charger, lost] = COVERED_RESOURCES;
         match change {
-            Change::Waiting(names) => drop(self.waiting.insert(asker, (now, names.clone()))),
+            Change::Waiting(names) => self.waits.ask(now, asker, names.clone()),
             Change::Granted(grant) => {
-                self.epochs_rise(now, grant);
-                self.holding.insert(asker.clone(), now);
-                if asker.2 == Purpose::Charging {
-                    return Some(charger);
-                }
-                self.nobody_is_overtaken(now, waited?.0, grant);
-                return Some(match &grant.slots[..] {
-                    [Slot { number: 0, .. }] => granted,
-                    [_] => second,
+                let name = match (&asker.2, &grant.slots[..]) {
+                    (Purpose::Charging, _) => charger,
+                    (Purpose::Watched { .. }, _) => "resource: held for a watched robot",
+                    (_, [Slot { number: 0, .. }]) => granted,
+                    (_, [_]) => second,
                     _ => several,
-                });
+                };
+                self.epochs_rise(now, grant);
+                if let Err(what) = self.waits.grant(now, asker, grant) {
+                    self.fail(now, "R4", what);
+                }
+                return Some(name);
             }
-            Change::Lost => return Some(lost),
-            Change::Released => {}
+            Change::Lost | Change::Released => _ = self.waits.end(now, &asker),
         }
-        None
-    }
-
-    fn measure_holds(&mut self, now: Time) {
-        for ((_, _, purpose), since) in &self.holding {
-            let longest = self.longest.entry(purpose.clone()).or_default();
-            *longest = now.since(*since).max(*longest);
-        }
+        (*change == Change::Lost).then_some(lost)
     }
 
     fn epochs_rise(&mut self, now: Time, grant: &Grant) {
@@ -152,35 +129,14 @@ impl Checks {
         }
     }
 
-    /// How much later than another a request can be made and still pass it, by the slowest clock.
-    fn window(&self) -> Duration {
-        (HEAD_START * 3 + self.config.heartbeat).div_f64(1.0 - 2.0 * self.config.lease.drift())
-    }
-
-    fn nobody_is_overtaken(&mut self, now: Time, asked: Time, grant: &Grant) {
-        let is_single =
-            |name: &str| resource::find(&self.config.resources, name).is_some_and(|it| it.capacity == 1);
-        let passed = self.waiting.iter().find(|(_, (since, names))| {
-            let is_rival = names
-                .iter()
-                .any(|name| is_single(name) && grant.slot(name).is_some());
-            is_rival && asked > self.settled.max(*since + self.window())
-        });
-        if let Some((asker, (since, _))) = passed {
-            self.fail(
-                now,
-                "R4",
-                format!("{asker:?} waits since {since:?}, and a request of {asked:?} passes it"),
-            );
-        }
-    }
-
     pub(in crate::sim) fn look(&mut self, sim: &Sim) {
         let now = sim.now();
-        let is_due = now >= self.next_look;
-        if is_due {
+        self.forget_ended_processes(sim);
+        if now >= self.next_look {
             self.next_look = now + Duration::from_secs(1);
-            self.waits_are_bounded(now);
+            if let Err(what) = self.waits.look(now) {
+                self.fail(now, "R4", what);
+            }
         }
         if std::mem::take(&mut self.changed)
             && let Err((promise, what)) = self.look_at_robots(sim)
@@ -189,41 +145,45 @@ impl Checks {
         }
     }
 
-    fn waits_are_bounded(&mut self, now: Time) {
-        self.measure_holds(now);
-        let handover = self.config.lease.guard() + self.config.heartbeat;
-        let late = self.waiting.iter().find(|((_, _, purpose), (since, _))| {
-            let hold = self.longest.get(purpose).copied().unwrap_or_default();
-            now > self.settled.max(*since) + self.window() + (hold + handover) * self.robots
-        });
-        if let Some((asker, (since, names))) = late {
-            self.fail(
-                now,
-                "R4",
-                format!("{asker:?} waits for {names:?} since {since:?}"),
-            );
+    /// A request for a watched robot ends with its process, and no event tells of that.
+    fn forget_ended_processes(&mut self, sim: &Sim) {
+        let has_ended = |(node, process, _): &&Asker| {
+            let mut up = sim.slots.iter().filter(|place| place.up);
+            !up.any(|place| (place.node.id(), place.number) == (*node, *process))
+        };
+        let ended: Vec<Asker> = self.waits.watched().filter(has_ended).cloned().collect();
+        for asker in ended {
+            self.waits.end(sim.now(), &asker);
         }
     }
 
     fn look_at_robots(&self, sim: &Sim) -> Result<(), (&'static str, String)> {
         let (now, mut taken) = (sim.now(), BTreeSet::new());
         for place in sim.slots.iter().filter(|place| place.up) {
-            let Some(body) = &place.body else { continue };
             let (id, clock) = (place.node.id(), place.clock.show(now));
             let grants =
                 [Purpose::Way, Purpose::Charging].map(|purpose| place.node.resource_permit(&purpose, clock));
             let slots = || grants.iter().flatten().flat_map(|grant| &grant.slots);
+            let watched = self
+                .waits
+                .watched()
+                .filter(|asker| (asker.0, asker.1) == (id, place.number));
+            let for_watched =
+                watched.filter_map(|(_, _, purpose)| place.node.resource_permit(purpose, clock));
+            for slot in slots().chain(for_watched.flat_map(|grant| &grant.slots)) {
+                let capacity =
+                    resource::find(&self.config.resources, &slot.resource).map_or(0, |it| it.capacity);
+                if slot.number >= capacity || !taken.insert(slot) {
+                    return Err(("R1", format!("{id:?} is one holder too many of {slot:?}")));
+                }
+            }
+            let Some(body) = &place.body else { continue };
             for resource in &self.config.resources {
                 let name = &resource.name;
-                match slots().find(|slot| slot.resource == *name) {
-                    Some(slot) if slot.number >= resource.capacity || !taken.insert(slot) => {
-                        return Err(("R1", format!("{id:?} is one holder too many of {slot:?}")));
-                    }
-                    // A node that is due in this very microsecond has yet to stop its body.
-                    None if place.asleep.is_none() && place.wake > now && uses(body, resource) => {
-                        return Err(("R1", format!("{id:?} uses {name} without a lease")));
-                    }
-                    _ => {}
+                let holds = slots().any(|slot| slot.resource == *name);
+                // A node that is due in this very microsecond has yet to stop its body.
+                if !holds && place.asleep.is_none() && place.wake > now && uses(body, resource) {
+                    return Err(("R1", format!("{id:?} uses {name} without a lease")));
                 }
             }
             if grants[0].is_some() && body.is_blocked() && body.next() > now && place.asleep.is_none() {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use crate::place::Point;
 use crate::resource::{Kind, Region, Resource};
+use crate::robot::{BatterySpec, Robot, RobotSpec};
 use crate::sim::draw::{Random, time};
 use crate::sim::storm::MENDED;
 use crate::sim::{Direction, Mishap, Partition, Storm, Trouble};
@@ -12,8 +13,14 @@ use crate::sim::{Direction, Mishap, Partition, Storm, Trouble};
 /// Keeps these draws apart from those of the storm itself.
 const STREAM: u64 = 0x7265_736f_7572_6365;
 
+pub(super) const fn is_crowded(seed: u64) -> bool {
+    seed % 3 == 1
+}
+
 impl Storm {
     /// Adds resources, drawn from the seed, that overlap and lie in each other's way. The chargers become resources.
+    ///
+    /// Every third storm is crowded: most robots soon need a charger, and watched robots take resources too.
     #[must_use]
     pub fn with_resources(mut self) -> Self {
         let mut random = Random::new(self.seed ^ STREAM);
@@ -41,7 +48,25 @@ impl Storm {
         for _ in 0..[0, 0, 1, 6][random.below(4) as usize] {
             self.draw_blackout(&mut random);
         }
+        if is_crowded(self.seed) {
+            self.draw_low_batteries(&mut random);
+        }
         self
+    }
+
+    /// The first robot stays without a battery. The others use so little while they wait that they outlast the queue.
+    fn draw_low_batteries(&mut self, random: &mut Random) {
+        for robot in self.robots.iter_mut().skip(1) {
+            let mut spec = RobotSpec::from(robot.clone());
+            spec.battery = Some(BatterySpec {
+                capacity: 10_000.0,
+                level: random.between(0.2, 0.45),
+                reserve: 0.15,
+                per_metre: 20.0,
+                per_second: 0.5,
+            });
+            *robot = Robot::new(spec).expect("valid");
+        }
     }
 
     /// All witnesses restart at once, while robots that may hold slots cannot remind them.

@@ -2,9 +2,12 @@
 
 mod checks;
 mod draw;
+mod waits;
+mod watched;
 
 pub use checks::COVERED_RESOURCES;
 pub(super) use checks::Checks;
+pub(super) use watched::Sighting;
 
 use super::happening::Observer;
 use super::world::{Sim, SimEvent};
