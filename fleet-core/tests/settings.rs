@@ -1,14 +1,18 @@
 //! The settings of a fleet, and the store below them.
 
+use fleet_core::health::{Effect, Restriction};
 use fleet_core::planted::{Bug, plant};
 use fleet_core::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Value};
 use fleet_core::sim::settings::storm;
+use fleet_core::sim::trial::Coverage;
+use fleet_core::sim::{Arrivals, Setup, Sim};
 use fleet_core::store::{MAX_DOCUMENTS, MAX_VALUE, Outcome, WriteError};
 use fleet_core::transport::Destination;
-use fleet_core::{Config, Euclidean, Event, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
+use fleet_core::{Config, Drain, Euclidean, Event, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
 use fleet_core::{Report, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime};
 
 const ROBOT: RobotId = RobotId::from_u128(1);
+const ABSENT: RobotId = RobotId::from_u128(2);
 
 fn value(layer: Layer, name: &str, value: Value) -> (Key, Item) {
     (Key::Value(layer, name.into()), Item::Value(value))
@@ -33,6 +37,21 @@ fn changed(
     settings
         .changed(&change(settings, stage, items), UtcTime::from_secs(1))
         .map_err(|error| error.to_string())
+}
+
+fn through(groups: &str) -> (Key, Item) {
+    value(Layer::Fleet, "promote_through", Value::Text(groups.into()))
+}
+
+/// A new speed on trial for 10 s, in the group `a` and then in `b`, which also has an absent robot.
+fn trial_items() -> Vec<(Key, Item)> {
+    vec![
+        (Key::Members("b".into()), Item::Members([ROBOT, ABSENT].into())),
+        value(Layer::Fleet, "speed", 2.0.into()),
+        value(Layer::Fleet, "promote_after", Value::Integer(10)),
+        value(Layer::Fleet, "promote_timeout", Value::Integer(5)),
+        through("a, b"),
+    ]
 }
 
 fn first_items() -> Vec<(Key, Item)> {
@@ -79,9 +98,13 @@ fn set(node: &mut Node, stage: Option<&str>, items: Vec<(Key, Item)>) {
 
 #[test]
 fn storms_lose_and_mix_no_settings() {
+    let mut all = Coverage::default();
     for seed in 0..10 {
-        assert_eq!(storm(seed).0, None, "seed {seed}");
+        let (violation, coverage) = storm(seed);
+        assert_eq!(violation, None, "seed {seed}");
+        all.add(&coverage);
     }
+    assert!(all.of("trial: promoted to all") > 0 && all.of("trial: rolled back") > 0);
 }
 
 #[test]
@@ -173,6 +196,8 @@ fn a_wrong_value_is_refused_with_its_key() {
             declare("x", Parameter::new(1.0.into()).with_range(Some(2.0), None)),
             "the default must be",
         ),
+        (through("a,c"), "promote_through: there is no such group"),
+        (through("a, b"), "b must have all robots of a, and more"),
         (declare("a b", Parameter::new(1.0.into())), "a name has"),
         (
             value(Layer::Fleet, "note", Value::Text("x".repeat(24_000))),
@@ -254,6 +279,85 @@ fn built_in_parameters_change_what_a_node_does() {
     back.replace(node.fleet_settings().values(), first().values());
     node.change_settings(Time::ZERO, &back, &mut Euclidean).unwrap();
     assert_eq!(node.regime().strategy, Strategy::Centralized);
+}
+
+#[test]
+fn the_leader_promotes_group_by_group_or_rolls_back() {
+    let (healthy, sick) = (Restriction::default(), Restriction::new(Effect::Drain, []));
+    for (health, is_excused, seconds, why) in [
+        (&healthy, true, 20..23, "promoted: b has stayed healthy".into()),
+        (
+            &healthy,
+            false,
+            25..28,
+            format!("rolled back: {ABSENT} has not shown its health in time"),
+        ),
+        (
+            &sick,
+            true,
+            15..17,
+            format!("rolled back: {ROBOT} became unhealthy"),
+        ),
+    ] {
+        let mut node = node(1, 1);
+        set(&mut node, None, first_items());
+        set(&mut node, Some("a"), trial_items());
+        let ended = (0..300).find(|tick| {
+            let mut map = Euclidean;
+            let mut turn = node.turn(Time::from_micros(tick * 100_000), &mut map);
+            turn.node.handle_timeout(turn.now, &mut Euclidean);
+            match tick {
+                50 if is_excused => turn.drain(ABSENT, Some(Drain::Finish)).unwrap(),
+                150 => turn.restrict(health.clone()).unwrap(),
+                _ => {}
+            }
+            while node.poll_output().is_some() {}
+            node.fleet_settings().stage().is_none()
+        });
+        let settings = node.fleet_settings();
+        assert!(seconds.contains(&(ended.unwrap() / 10)), "{why}: {ended:?}");
+        assert_eq!((settings.version(), &settings.history()[3].why), (4, &why));
+        assert_eq!(
+            settings.values() == first().values(),
+            why.starts_with("rolled back")
+        );
+    }
+    let mut items = trial_items();
+    items.push(through("b"));
+    assert!(
+        changed(&first(), Some("a"), items)
+            .unwrap_err()
+            .contains("does not name a")
+    );
+}
+
+#[test]
+fn a_simulation_makes_its_planned_changes_after_a_trial() {
+    let robot = Robot::new(RobotSpec::new(ROBOT, Place::at(0.0, 0.0))).unwrap();
+    let config = Config::new(NodeId::from_u128(100));
+    let mut sim = Sim::new(Setup::new(
+        config,
+        Box::new(Euclidean),
+        vec![robot],
+        Arrivals::Timed(Vec::new()),
+    ))
+    .unwrap();
+    for (at, stage, items) in [
+        (0, None, first_items()),
+        (
+            5,
+            Some("a".into()),
+            vec![value(Layer::Fleet, "promote_after", Value::Integer(3))],
+        ),
+        (20, None, vec![value(Layer::Fleet, "speed", 2.0.into())]),
+    ] {
+        sim.change_settings(Time::from_secs(at), items.into_iter().collect(), stage)
+            .unwrap();
+    }
+    while sim.step(Time::from_secs(25), &mut ()) {}
+    let history = sim.nodes().next().unwrap().fleet_settings().history().iter();
+    let writers: Vec<_> = history.map(|revision| &revision.who).collect();
+    assert_eq!(writers, ["simulation", "simulation", "leader", "simulation"]);
 }
 
 #[test]

@@ -103,6 +103,7 @@ impl Parts<'_> {
         }
         self.step_store(cx);
         self.step_settings(cx);
+        self.step_trial(cx);
         self.step_updates(cx);
     }
 }

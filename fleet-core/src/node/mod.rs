@@ -33,6 +33,7 @@ mod resources;
 mod scheduler;
 mod settings;
 mod traffic;
+mod trial;
 pub(crate) mod turn;
 mod updates;
 mod waiting;

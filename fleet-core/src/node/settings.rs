@@ -2,6 +2,7 @@
 
 use alloc::sync::Arc;
 
+use super::trial::Evidence;
 use super::turn::Turn;
 use super::{Node, Parts};
 use crate::config::Config;
@@ -21,7 +22,9 @@ use crate::travel::Travel;
 pub(super) struct LiveSettings {
     /// Of the document that was read last.
     stamp: Stamp,
-    settings: FleetSettings,
+    pub(super) settings: FleetSettings,
+    /// While the latest version is on trial.
+    pub(super) evidence: Option<Evidence>,
     parameters: Arc<Parameters>,
     strategy: Option<Strategy>,
     /// The node's own `Config`, and the same with the built-in parameters.
@@ -118,6 +121,12 @@ impl Parts<'_> {
             (live.parameters, live.configs) = (Arc::new(parameters), None);
             cx.out.event(Event::Parameters(live.parameters.clone()));
         }
+        // The store may commit one version again, under a later ballot.
+        let evidence = live
+            .evidence
+            .take()
+            .filter(|evidence| evidence.version() == settings.version());
+        live.evidence = evidence.or_else(|| settings.trial().map(Evidence::new));
         live.settings = settings;
         self.follow_strategy(&of_fleet, cx);
     }

@@ -36,6 +36,11 @@ impl Updates {
             .min()
     }
 
+    /// Whether all health checks pass, as far as the robot's program reports them.
+    pub(super) fn is_healthy(&self) -> bool {
+        self.updater.as_ref().is_none_or(Updater::is_healthy)
+    }
+
     fn view<'a>(&'a self, coordinator: &'a Coordinator, now: Moment, config: &Config) -> View<'a> {
         let members = coordinator
             .members()
@@ -166,6 +171,11 @@ impl Parts<'_> {
             }
             (Message::Order(order), Some(updater)) if cx.config.is_witness(from) => {
                 updater.obey(order, self.boot, cx.now.time)
+            }
+            (Message::Trial { version, has_passed }, _) => {
+                if let Some(evidence) = &mut self.extensions.settings.evidence {
+                    evidence.hear(from.robot(), version, has_passed, cx.now.time);
+                }
             }
             _ => {}
         }

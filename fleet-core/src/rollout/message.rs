@@ -15,6 +15,9 @@ pub(crate) enum Message {
     Status(Status),
     /// From the leader, until a status confirms it.
     Order(Order),
+    /// From a robot to all witnesses, while this version of the fleet's settings is on trial: the robot has been healthy
+    /// on it for long enough, or has become unhealthy.
+    Trial { version: u64, has_passed: bool },
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -88,6 +91,7 @@ impl Message {
                 Some(Target::Previous(version)) => check_version(version).is_ok(),
                 None => true,
             },
+            Message::Trial { .. } => true,
         }
     }
 }

@@ -115,6 +115,10 @@ impl Updater {
         (has_file || self.is_installing()).then_some(self.order.charge)
     }
 
+    pub(crate) const fn is_healthy(&self) -> bool {
+        self.software.healthy
+    }
+
     pub(crate) const fn is_installing(&self) -> bool {
         matches!(self.job, Some((Job::Install(_) | Job::Revert(_), _)))
     }

@@ -1,12 +1,17 @@
-//! The fields of [`Config`] that the settings of the fleet can override.
+//! The fields of [`Config`] that the settings of the fleet can override, and the terms of a trial.
 //!
 //! Nodes learn of a change at different moments. So no field is here that a promise depends on, such as the lease.
 
+use alloc::string::String;
 use core::time::Duration;
 
 use super::{Parameter, Parameters, Value};
 use crate::config::Config;
 use crate::regime::Strategy;
+
+pub(super) const PROMOTE_AFTER: &str = "promote_after";
+pub(super) const PROMOTE_TIMEOUT: &str = "promote_timeout";
+pub(super) const PROMOTE_THROUGH: &str = "promote_through";
 
 const STRATEGIES: [(&str, Strategy); 3] = [
     ("centralized", Strategy::Centralized),
@@ -21,6 +26,8 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
         "attempts" => range(Value::Integer(1), 1.0, 1000.0),
         "auction" | "gather" | "reoffer" => range(1.0.into(), 0.01, 3600.0),
         "charge_below" => range(0.0.into(), 0.0, 1.0),
+        PROMOTE_AFTER | PROMOTE_TIMEOUT => range(1.0.into(), 1.0, 604_800.0),
+        PROMOTE_THROUGH => Parameter::new(Value::Text(String::new())),
         "strategy" => Parameter::new(Value::Text("hybrid".into()))
             .with_choices(STRATEGIES.map(|(name, _)| name.into()).into()),
         _ => return None,

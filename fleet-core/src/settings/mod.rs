@@ -4,6 +4,10 @@
 //! change. A robot takes each value from the last of these layers that sets it: the default of the [`Parameter`], the
 //! fleet, a group of the robot, the robot itself.
 //!
+//! A staged version that sets the built-in `promote_after` is *on trial*. The leader promotes it when each robot of its
+//! group has been healthy on it for so many seconds: to the next group in `promote_through`, or to all robots. The leader
+//! rolls it back if one of them becomes unhealthy, or is `promote_timeout` seconds late.
+//!
 //! # Example
 //! ```
 //! use fleet_core::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Value};
@@ -25,12 +29,14 @@
 pub(crate) mod built_in;
 mod history;
 mod layers;
+mod trial;
 mod value;
 
 use alloc::string::String;
 
 pub use history::{Change, FleetSettings, Revision};
 pub use layers::{Item, Key, Layer, Parameters, Values, differences};
+pub(crate) use trial::{Trial, Verdict};
 pub use value::{Parameter, Value};
 
 use crate::store::WriteError;

@@ -32,7 +32,7 @@ impl Sim {
         stage: Option<String>,
     ) -> Result<(), SettingsError> {
         let mut change = Change::new(&self.operator.planned, "simulation", "planned");
-        change.stage = stage;
+        (change.stage, change.request) = (stage, change.expected + 1);
         values.into_iter().for_each(|(key, item)| change.set(key, item));
         let planned = self.operator.planned.changed(&change, UtcTime::default())?;
         planned.check_against(&self.config)?;
@@ -45,15 +45,11 @@ impl Sim {
     }
 
     pub(super) fn operate(&mut self, observer: &mut dyn Observer) {
-        let version = self
-            .nodes()
-            .map(Node::fleet_settings)
-            .map(FleetSettings::version)
-            .max();
+        let done = self.nodes().map(last_request).max();
         self.operator
             .coming
-            .retain(|(_, change)| Some(change.expected) >= version);
-        let Some((at, change)) = self.operator.coming.front().cloned() else {
+            .retain(|(_, change)| Some(change.request) > done);
+        let Some((at, mut change)) = self.operator.coming.front().cloned() else {
             return;
         };
         if at > self.now {
@@ -61,10 +57,24 @@ impl Sim {
         }
         // During a split two witnesses may lead. The version lets only one of them succeed.
         for witness in self.witnesses.clone() {
-            self.with(witness, observer, |node, now, travel| {
-                node.leads(now) && node.change_settings(now, &change, travel).is_ok()
+            let outcome = self.with(witness, observer, |node, now, travel| {
+                // The end of a trial is a version too, which nobody has planned.
+                change.expected = node.fleet_settings().version();
+                (node.leads(now) && Some(last_request(node)) == done)
+                    .then(|| node.change_settings(now, &change, travel))
             });
+            // After a rollback, a change may need something that is gone.
+            if let Some(Some(Err(SettingsError::Invalid { .. }))) = outcome {
+                self.operator.coming.pop_front();
+                break;
+            }
         }
         self.agenda.enter(self.now + PATIENCE, SimEvent::Settings);
     }
+}
+
+/// The number of the last planned change that `node` knows, from 1.
+fn last_request(node: &Node) -> u64 {
+    let history = node.fleet_settings().history().iter();
+    history.map(|revision| revision.request).max().unwrap_or(0)
 }

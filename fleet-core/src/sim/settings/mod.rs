@@ -9,7 +9,12 @@
 //! | C2 | A node that keeps its journal never returns to an older version. |
 //! | C3 | A robot runs exactly the values of one version, and a staged one only if it is in the group. |
 //! | C4 | When the faults end, a change succeeds, and all robots run it and report it. |
+//! | C5 | The leader gives a version on trial to the next group only after each robot of its group was healthy on it for the stated time. A rollback restores exactly the values from before. |
+//! | C6 | When the faults end, every trial ends: a good version reaches all robots, and a bad one is rolled back. |
+//!
+//! In every third storm, a second fleet goes through such faults with versions on trial.
 
+mod trials;
 mod writers;
 
 use std::ops::Range;
@@ -39,7 +44,14 @@ const END: Time = Time::from_secs(100);
 /// Runs the storm of `seed`. Returns the first promise that it breaks, and what happened in it.
 pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
     let mut storm = Storm::draw(seed);
-    let violation = storm.run().err();
+    let mut violation = storm.run().err();
+    if violation.is_none() && seed.is_multiple_of(3) {
+        storm = Storm {
+            coverage: storm.coverage,
+            ..Storm::draw(!seed)
+        };
+        violation = storm.run_trials().err();
+    }
     let at = storm.cluster.now;
     (
         violation.map(|(promise, what)| Violation { promise, at, what }),

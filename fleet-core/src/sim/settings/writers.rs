@@ -42,7 +42,7 @@ pub(super) struct Writers {
     runs: [u64; MACHINES],
 }
 
-fn robot(at: usize) -> RobotId {
+pub(super) fn robot(at: usize) -> RobotId {
     RobotId::from_u128(at as u128 + 1)
 }
 

@@ -38,7 +38,8 @@ pub enum Command {
         /// Remove this key
         #[arg(long, value_name = "KEY", value_parser = text::key)]
         unset: Vec<Key>,
-        /// Give the new version only to this group, until `promote` or `rollback`
+        /// Give the new version only to this group, until `promote` or `rollback`. With promote_after=SECONDS the leader
+        /// decides, by the health of the group
         #[arg(long, value_name = "GROUP")]
         stage: Option<String>,
         #[command(flatten)]

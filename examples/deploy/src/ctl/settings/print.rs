@@ -92,7 +92,7 @@ pub(super) fn history(settings: &FleetSettings, json: bool) {
                    ..
                }: &Revision| {
         let at = UtcTime::from_secs(at.as_micros() / 1_000_000).to_string();
-        json!({ "version": version, "at": at, "who": who, "stage": stage, "why": why })
+        json!({ "version": version, "at": at, "who": who, "stage": stage, "why": names::readable(why) })
     };
     list(
         &["version", "at", "who", "stage", "why"],
