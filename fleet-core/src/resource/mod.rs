@@ -54,7 +54,7 @@ pub(crate) use queue::Queue;
 pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
 pub(crate) use site::{chargers, check_name, find};
 pub(crate) use table::Table;
-pub(crate) use way::Ways;
+pub(crate) use way::is_barred;
 
 use crate::ids::NodeId;
 use crate::place::Place;

@@ -7,6 +7,7 @@ use ordered_float::OrderedFloat;
 
 use super::{Kind, Region, Resource};
 use crate::place::{Place, Point};
+use crate::robot::Robot;
 use crate::travel::Travel;
 
 /// Metres of way between a resource and the places where a robot waits for it and releases it.
@@ -18,6 +19,23 @@ const TRIES: usize = 4;
 
 /// Resources, by their position in the settings.
 pub(super) type Needs = BTreeSet<usize>;
+
+/// Whether the way from where `robot` stands through `stops` leads through a resource that the robot may not use.
+pub(crate) fn is_barred(
+    resources: &[Resource],
+    robot: &Robot,
+    stops: impl Iterator<Item = Place>,
+    travel: &mut dyn Travel,
+) -> bool {
+    let is_closed = |resource: &Resource| !resource.admits(robot) && resource.kind != Kind::Charger;
+    if !resources.iter().any(is_closed) {
+        return false;
+    }
+    let places: Vec<Place> = core::iter::once(robot.pose().place).chain(stops).collect();
+    let mut ways = Ways::new(resources, &places[1..], travel);
+    let mut needs = places.windows(2).flat_map(|leg| ways.between(leg[0], leg[1]));
+    needs.any(|k| is_closed(&resources[k]))
+}
 
 /// A map, and the parts of its floor that a robot needs a resource for.
 pub(crate) struct Ways<'a> {

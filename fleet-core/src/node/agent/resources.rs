@@ -10,7 +10,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::place::Place;
-use crate::resource::{self, Kind, Resource, Ways};
+use crate::resource;
 use crate::task::{Priority, Task};
 use crate::time::Time;
 
@@ -64,15 +64,7 @@ impl Agent {
     }
 
     fn is_barred(&self, stops: impl Iterator<Item = Place>, cx: &mut Context<'_>) -> bool {
-        let (resources, here) = (&cx.config.resources, self.robot.pose().place);
-        let is_closed = |resource: &Resource| !resource.admits(&self.robot) && resource.kind != Kind::Charger;
-        if !resources.iter().any(is_closed) {
-            return false;
-        }
-        let places: Vec<Place> = core::iter::once(here).chain(stops).collect();
-        let mut ways = Ways::new(resources, &places[1..], cx.travel);
-        let mut needs = places.windows(2).flat_map(|leg| ways.between(leg[0], leg[1]));
-        needs.any(|k| is_closed(&resources[k]))
+        resource::is_barred(&cx.config.resources, &self.robot, stops, cx.travel)
     }
 
     /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.

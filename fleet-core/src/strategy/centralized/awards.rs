@@ -172,11 +172,6 @@ impl Awards {
         if let Some(offer) = self.take_offer(from, task, epoch, fleet) {
             let sale = self.lots.get_mut(offer.lot);
             if let Some(awarded) = sale.and_then(|sale| sale.explanation.take()) {
-                if !cx.config.resources.is_empty()
-                    && let Some(row) = fleet.tasks.get_mut(task)
-                {
-                    row.note_no_way(&awarded);
-                }
                 cx.out.event(Event::Awarded(awarded));
             }
             self.lots.withdraw(offer.lot, fleet);

@@ -11,7 +11,7 @@
 //! | knowledge | `fleet`, `team`, `services`, `post`, `waiting` | what is known of tasks, robots and orders |
 //! | task table | `tasks`, `queue`, `backlog`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
 //! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
-//! | planner | `scheduler`, `patience`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | planner | `scheduler`, `patience`, `access`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
@@ -21,6 +21,7 @@
 //! `Fleet::offer`. A timer announces it: `Lots::announce`. The last bid awards it: [`handle_message`](Coordinator::handle_message)
 //! → `Awards::bids` → `close_answered` → `award` → `offer_to` → `send_award`.
 
+mod access;
 mod advise;
 mod audience;
 mod awards;

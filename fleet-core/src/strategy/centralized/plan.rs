@@ -295,6 +295,9 @@ impl Planner {
         }
         self.parts = plan.routes();
         self.note_left_out(&plan, &open, work, cx.now.time);
+        let has = |task, robot| work.held.get(&task).is_some_and(|holder| holder.robot == robot);
+        let mended = fleet.remove_closed_ways(&mut self.parts, has, cx);
+        self.stir(mended);
         if has_scheduler && self.pending.is_none() && self.is_unfinished() {
             let snapshot = self.snapshot(work, &open, fleet, cx);
             let unsearched = &core::mem::take(&mut self.unsearched) | &self.draft;
@@ -331,11 +334,12 @@ impl Planner {
         let tasks = work.held.keys().chain(open).filter_map(|task| {
             let record = fleet.record(*task)?;
             let mut barred = fleet.barred(*task, cx.now.time);
-            // For an open task all robots are asked again: they may have moved.
-            if !cx.config.resources.is_empty() && work.held.contains_key(task) {
-                barred.extend(fleet.tasks.get(*task).into_iter().flat_map(|row| &row.no_way));
-            }
             let holder = work.held.get(task).map(|holder| holder.robot);
+            barred.extend(
+                fleet
+                    .without_way(*task, cx.now.time)
+                    .filter(|robot| Some(*robot) != holder),
+            );
             if holder.is_some() && fleet.tasks.get(*task).is_some_and(Row::stays) {
                 barred.extend(work.robots.iter().filter(|robot| Some(**robot) != holder));
             }

@@ -1,6 +1,6 @@
 //! Where each task is on its way to a robot.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::epoch::Epoch;
@@ -98,8 +98,8 @@ pub(super) struct Row {
     pub(super) by_bids: bool,
     /// Robots that failed at it, and until when others are to have it.
     failed: BTreeMap<RobotId, Time>,
-    /// At a site with resources: robots that said they have no way to the task. The map alone does not show that.
-    pub(super) no_way: alloc::collections::BTreeSet<RobotId>,
+    /// The robots that may not use a resource on their way to the task, and until when plans rely on that.
+    pub(super) no_way: (BTreeSet<RobotId>, Time),
 }
 
 /// Who owned a task, and why that has ended.
@@ -140,7 +140,7 @@ impl Row {
             replanned: false,
             by_bids: false,
             failed: BTreeMap::new(),
-            no_way: alloc::collections::BTreeSet::new(),
+            no_way: (BTreeSet::new(), Time::ZERO),
         }
     }
 
@@ -263,16 +263,6 @@ impl Row {
         if let Stage::Owned(robot, epoch) = self.stage {
             (self.stage, self.lapsed) = (Stage::Idle, Some((robot, epoch)));
         }
-    }
-
-    /// Keeps the plan from moving the task to robots that may not use a resource on the way.
-    pub(super) fn note_no_way(&mut self, awarded: &crate::output::Awarded) {
-        let closed = awarded
-            .declined
-            .iter()
-            .filter(|(_, why)| *why == crate::bid::Decline::Unreachable);
-        self.no_way.extend(closed.map(|(robot, _)| *robot));
-        self.no_way.remove(&awarded.robot);
     }
 }
 
