@@ -25,6 +25,7 @@ mod events;
 mod fleet_settings;
 mod folder;
 mod health;
+mod holds;
 mod keys;
 pub mod links;
 pub mod log;

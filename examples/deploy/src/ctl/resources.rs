@@ -20,12 +20,12 @@ pub struct Resources {
 enum Command {
     /// Hold a resource for a robot of another fleet, or for a person
     ///
-    /// Ends when the resource is held. Exit code 4 means that the request still waits. The hold ends early if the
-    /// leading orchestrator fails, so repeat the command every few seconds.
+    /// Ends when the resource is held. Exit code 4 means that the request still waits. Repeat the command to extend
+    /// the hold.
     Hold {
         #[command(flatten)]
         target: Target,
-        /// The hold, or the wait, ends after this time
+        /// The hold, or the wait, ends after this time, or up to 3 s later
         #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
         seconds: u64,
     },

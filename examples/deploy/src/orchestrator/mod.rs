@@ -22,7 +22,7 @@ use crate::ros2::Topics;
 use crate::rounds::{Round, Rounds};
 use crate::settings::Settings;
 use crate::traces::OrchestratorSpans;
-use crate::{names, node, say, scheduler};
+use crate::{holds, names, node, say, scheduler};
 use network::Network;
 use observers::Observers;
 use storage::{Records, Restored};
@@ -90,6 +90,7 @@ struct Started {
     server: RequestServer,
     runner: Running,
     reader: say::Reader,
+    holds: holds::Keeper,
     /// The restart count under which the node has joined the fleet; 0 until then.
     joined: Arc<AtomicU32>,
     /// The number of entries that its journal had at the start.
@@ -113,6 +114,7 @@ impl Orchestrator<'_> {
         let (teller, reader) = say::channel();
         let (plans, schedulers) = scheduler::client(session, fleet, map::hash(self.map));
         let joined = Arc::new(AtomicU32::new(0));
+        let holds = holds::Keeper::new();
         let mut observers = Observers {
             joined: joined.clone(),
             folder: restored.folder,
@@ -121,6 +123,7 @@ impl Orchestrator<'_> {
             log: self.records.events.queue(),
             spans: self.records.tracer.clone().map(OrchestratorSpans::new),
             access,
+            holds: holds.clone(),
             teller,
             inbox: opening.inbox(),
             plans,
@@ -139,6 +142,7 @@ impl Orchestrator<'_> {
             server,
             runner,
             reader,
+            holds,
             joined,
             entries: restored.entries,
         })
@@ -201,6 +205,7 @@ impl Orchestrator<'_> {
             page.keep();
             self.records.events.tick_if_due(&handle);
             node.reader.say(&handle);
+            node.holds.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
         }

@@ -12,7 +12,7 @@ use crate::metrics::Counters;
 use crate::page::SharedHistory;
 use crate::requests::Inbox;
 use crate::traces::OrchestratorSpans;
-use crate::{events, say, scheduler};
+use crate::{events, holds, say, scheduler};
 
 /// The receivers of events. They run on the node's thread, which waits for them.
 pub(super) struct Observers {
@@ -24,6 +24,7 @@ pub(super) struct Observers {
     pub(super) log: events::Queue,
     pub(super) spans: Option<OrchestratorSpans>,
     pub(super) access: AccessList,
+    pub(super) holds: holds::Keeper,
     pub(super) teller: say::Teller,
     pub(super) inbox: Inbox,
     pub(super) plans: scheduler::Requests,
@@ -44,6 +45,7 @@ impl Observers {
             spans.tell(&event, turn);
         }
         self.access.follow(&event, turn.node);
+        self.holds.tell(&event, turn);
         self.teller.tell(&event, turn);
         self.inbox.tell(&event, turn);
         self.plans.tell(event);

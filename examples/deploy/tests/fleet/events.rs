@@ -13,9 +13,9 @@ use crate::reports::stopped;
 
 /// Three orchestrators and a robot.
 pub(crate) struct Trio {
-    folder: PathBuf,
+    pub(crate) folder: PathBuf,
     endpoints: Vec<String>,
-    processes: Vec<Process>,
+    pub(crate) processes: Vec<Process>,
 }
 
 impl Trio {
@@ -57,14 +57,14 @@ impl Trio {
         )
     }
 
-    fn orchestrator(&self, k: usize) -> Process {
+    pub(crate) fn orchestrator(&self, k: usize) -> Process {
         self.spawn(
             "orchestrator",
             &["--id", &format!("o{}", k + 1), "--listen", &self.endpoints[k]],
         )
     }
 
-    fn ctl(&self, line: &str) -> Output {
+    pub(crate) fn ctl(&self, line: &str) -> Output {
         let arguments: Vec<&str> = line.split(' ').chain(["--timeout", "30", "--json"]).collect();
         self.command("fleetctl", &arguments).output().unwrap()
     }

@@ -5,6 +5,7 @@ use std::fs;
 use fleet_deploy::log;
 use serde_json::{Value, json};
 
+use crate::events::Trio;
 use crate::processes::{Fleet, err, folder, out, program, until, until_ok};
 
 const BAY: &str = "resources = [{ name = 'bay', kind = 'bay', regions = [[10, -2, 14, 2]] }]\n";
@@ -62,6 +63,50 @@ fn robots_wait_outside_a_bay_for_a_forklift_and_then_take_turns() {
         .map(|line| line.what.as_str())
         .filter(|what| ["begin", "end"].contains(what));
     assert_eq!(work.collect::<Vec<_>>(), ["begin", "end", "begin", "end"]);
+}
+
+#[test]
+fn holds_outlast_a_killed_leader_and_no_robot_gets_in_between() {
+    let settings = "resources = [{ name = 'bay', kind = 'bay', regions = [[10, -2, 14, 2]] }, \
+        { name = 'yard', kind = 'zone', capacity = 2, regions = [[20, 20, 24, 24]] }]\nevents.log = true\n";
+    let mut trio = Trio::start("holds", settings);
+    let json = |trio: &Trio, line: &str| {
+        let output = trio.ctl(line);
+        assert!(output.status.success(), "{line}: {}", err(&output));
+        serde_json::from_slice::<Value>(&output.stdout).unwrap()
+    };
+    let hold = |name| {
+        json(
+            &trio,
+            &format!("resources hold {name} --for forklift --seconds 600"),
+        )["epoch"]
+            .as_u64()
+    };
+    // The bay keeps its epoch if a follower was faster than the leader. The yard always gets a new one.
+    let [_, epoch] = ["bay", "yard"].map(hold);
+    let is_held = |status: &Value, k: usize, after: Option<u64>| {
+        let holders = status["resources"][k]["holders"].as_array().unwrap();
+        matches!(&holders[..], [one] if one["robot"] == "forklift" && one["epoch"].as_u64() > after)
+    };
+    // A critical robot is ahead of any request that an orchestrator makes later.
+    let task = json!({ "id": "t", "priority": "critical", "stops": [{ "x": 12, "y": 0 }] });
+    fs::write(trio.folder.join("t.json"), task.to_string()).unwrap();
+    json(&trio, "submit t.json");
+    trio.until_all(|status| status["resources"][0]["waiting"][0]["robot"] == "r1");
+
+    trio.processes.remove(0);
+    trio.until_all(|status| {
+        assert!(status["robots"][0]["x"].as_f64() < Some(10.0), "{status}");
+        is_held(status, 0, None) && is_held(status, 1, epoch)
+    });
+    // The first orchestrator leads again, and takes the yard over.
+    let inherited = json(&trio, "resources")[1]["holders"][0]["epoch"].as_u64();
+    trio.processes.insert(0, trio.orchestrator(0));
+    trio.until_all(|status| is_held(status, 0, None) && is_held(status, 1, inherited));
+    assert_ne!(json(&trio, "explain t")["phase"], "done");
+
+    json(&trio, "resources release bay --for forklift");
+    trio.until_all(|status| status["tasks"]["done"] == 1);
 }
 
 #[test]

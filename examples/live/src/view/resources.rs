@@ -1,5 +1,7 @@
 //! Resources with their holders and queues.
 
+use std::collections::BTreeSet;
+
 use fleet_core::resource::{Region, Resource, Usage, User};
 use fleet_core::{Node, NodeId, Time};
 use serde_json::{Value, json};
@@ -24,7 +26,13 @@ pub fn resources_json(node: &Node, now: Time, name: impl Fn(NodeId) -> String) -
     let one = |usage: Usage<'_>| {
         let mut resource = resource_json(usage.resource);
         resource["holders"] = usage.holders.iter().map(user).collect();
-        resource["waiting"] = usage.waiting.iter().map(user).collect();
+        // Several orchestrators ask for one watched robot.
+        let mut watched: BTreeSet<_> = usage.holders.iter().map(|user| &user.watched).collect();
+        let waiting = usage
+            .waiting
+            .iter()
+            .filter(|user| user.watched.is_none() || watched.insert(&user.watched));
+        resource["waiting"] = waiting.map(user).collect();
         resource
     };
     node.resource_usage(now).map(one).collect()
