@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+mod disk;
 mod mirror;
 mod source;
 
@@ -67,9 +68,8 @@ async fn run(args: Args) -> Result<(), Error> {
     let mut last_warning = None;
     loop {
         let result = match etcd.next().await {
-            Ok(snapshot) => mirror.apply(snapshot),
+            Ok(snapshot) => mirror.apply(&snapshot),
             Err(error) => {
-                mirror.restore();
                 tokio::time::sleep(RETRY).await;
                 Err(format!("etcd: {error}").into())
             }
@@ -81,5 +81,6 @@ async fn run(args: Args) -> Result<(), Error> {
             None => eprintln!("the fleet follows etcd again"),
         }
         last_warning = warning;
+        mirror.restore();
     }
 }

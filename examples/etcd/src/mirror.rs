@@ -1,120 +1,94 @@
-//! Writes the keys into a folder, gives that to the fleet, and keeps the last folder that the fleet took.
+//! Gives each change in etcd to the fleet once, and the last good settings to a fleet that has none.
 
 use std::ffi::OsString;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use std::{fs, io};
+use std::time::{Duration, Instant};
 
 use crate::Error;
+use crate::disk::{self, Disk};
 use crate::source::Snapshot;
 
-const NEXT: &str = "next";
-const GOOD: &str = "good";
-const REVISION: &str = "revision";
+/// The least time between two looks at whether the fleet has settings. Each one starts `fleetctl`.
+const LOOK: Duration = Duration::from_secs(2);
 
 pub(crate) struct Mirror {
     folder: PathBuf,
+    disk: Disk,
     fleetctl: PathBuf,
     options: Vec<OsString>,
-    applied: Option<Snapshot>,
-    /// Whether the fleet is known to have settings.
-    has_settings: bool,
+    looked: Option<Instant>,
+    /// Whether this process has said which revision the fleet has.
+    has_told: bool,
 }
 
 impl Mirror {
     pub(crate) fn new(folder: PathBuf, fleetctl: PathBuf, options: Vec<OsString>) -> Result<Self, Error> {
-        fs::create_dir_all(&folder).map_err(|error| format!("--data: {}: {error}", folder.display()))?;
+        let disk = Disk::open(&folder).map_err(|error| format!("--data: {}: {error}", folder.display()))?;
         let found = Command::new(&fleetctl).arg("--version").output();
         found.map_err(|error| format!("{}: {error}: name it with --fleetctl", fleetctl.display()))?;
         Ok(Mirror {
             folder,
+            disk,
             fleetctl,
             options,
-            applied: None,
-            has_settings: false,
+            looked: None,
+            has_told: false,
         })
     }
 
-    pub(crate) fn apply(&mut self, snapshot: Snapshot) -> Result<(), Error> {
-        if self
-            .applied
-            .as_ref()
-            .is_some_and(|applied| applied.files == snapshot.files)
-        {
+    /// Gives `snapshot` to the fleet, unless the fleet took it last. People may have rolled it back since.
+    pub(crate) fn apply(&mut self, snapshot: &Snapshot) -> Result<(), Error> {
+        if self.disk.has_given(snapshot) {
+            if !std::mem::replace(&mut self.has_told, true) {
+                eprintln!("revision {}: the fleet has had these settings", snapshot.revision);
+            }
             return Ok(());
         }
-        // An attempt that times out can still take effect.
-        self.applied = None;
         let on_disk = |error| format!("{}: {error}", self.folder.display());
-        write(&self.folder.join(NEXT), &snapshot).map_err(on_disk)?;
-        let output = self.run_fleetctl(NEXT, &[])?;
+        let was_in_doubt = self.disk.is_in_doubt();
+        let output = self.run_fleetctl(&self.disk.prepare(snapshot).map_err(on_disk)?, &[])?;
         if !output.status.success() {
+            // A refused attempt has changed nothing. One that times out can still take effect.
+            if !was_in_doubt && matches!(output.status.code(), Some(1 | 2)) {
+                self.disk.end_doubt().map_err(on_disk)?;
+            }
             return Err(String::from_utf8_lossy(&output.stderr).trim().into());
         }
-        self.keep().map_err(on_disk)?;
+        self.disk.keep().map_err(on_disk)?;
         eprint!(
             "revision {}:\n{}",
             snapshot.revision,
             String::from_utf8_lossy(&output.stdout)
         );
-        (self.applied, self.has_settings) = (Some(snapshot), true);
+        (self.looked, self.has_told) = (Some(Instant::now()), true);
         Ok(())
     }
 
-    /// Gives the last good settings to a fleet that has none. Any other fleet may have newer ones.
+    /// Gives the last good settings to a fleet that has none. Any other fleet may have newer ones. Call this often.
     pub(crate) fn restore(&mut self) {
-        if !self.has_settings
-            && let Ok(output) = self.run_fleetctl(GOOD, &["--expect", "0"])
+        let is_due = self.looked.is_none_or(|looked| looked.elapsed() >= LOOK);
+        let Some(good) = self.disk.good().filter(|_| is_due) else {
+            return;
+        };
+        // A fleet that has settings refuses, and one that is down is asked again.
+        if let Ok(output) = self.run_fleetctl(&good, &["--expect", "0"])
+            && output.status.success()
+            // Files without values leave the fleet at version 0.
+            && let Some(change) = String::from_utf8_lossy(&output.stdout).lines().find(|line| line.starts_with("stored"))
         {
-            self.has_settings = matches!(output.status.code(), Some(0 | 1));
+            eprintln!("the fleet had lost its settings, and has the last good ones again: {change}");
         }
+        self.looked = Some(Instant::now());
     }
 
-    fn run_fleetctl(&self, name: &str, more: &[&str]) -> io::Result<Output> {
-        let folder = self.folder.join(name);
-        let why = format!("etcd revision {}", fs::read_to_string(folder.join(REVISION))?);
+    fn run_fleetctl(&self, folder: &Path, more: &[&str]) -> io::Result<Output> {
+        let why = format!("etcd revision {}", disk::revision(folder)?);
         let mut command = Command::new(&self.fleetctl);
         command
             .args(&self.options)
             .args(["settings", "apply", "--yes", "--why", &why]);
         command.args(more).arg(folder).output()
     }
-
-    fn keep(&self) -> io::Result<()> {
-        let (good, old) = (self.folder.join(GOOD), self.folder.join("previous"));
-        // Only renames touch the good folder, so a crash never leaves half of it.
-        ignore_missing(fs::remove_dir_all(&old))?;
-        ignore_missing(fs::rename(&good, old))?;
-        fs::rename(self.folder.join(NEXT), good)
-    }
-}
-
-fn ignore_missing(result: io::Result<()>) -> io::Result<()> {
-    match result {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        result => result,
-    }
-}
-
-fn write(folder: &Path, snapshot: &Snapshot) -> io::Result<()> {
-    ignore_missing(fs::remove_dir_all(folder))?;
-    fs::create_dir(folder)?;
-    let create = |name: &str, bytes: &[u8]| {
-        let mut file = fs::File::create_new(folder.join(name))?;
-        io::Write::write_all(&mut file, bytes)?;
-        file.sync_all()
-    };
-    for (key, value) in &snapshot.files {
-        create(&file_name(key), value)?;
-    }
-    create(REVISION, snapshot.revision.to_string().as_bytes())
-}
-
-/// A key can have any bytes, and must not name a hidden file or one outside the folder.
-fn file_name(key: &[u8]) -> String {
-    let escape = |byte: &u8| match byte.is_ascii_alphanumeric() || b"-_.".contains(byte) {
-        true => char::from(*byte).to_string(),
-        false => format!("%{byte:02X}"),
-    };
-    format!("key-{}.toml", key.iter().map(escape).collect::<String>())
 }

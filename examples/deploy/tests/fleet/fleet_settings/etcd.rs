@@ -110,6 +110,17 @@ fn settings_come_from_a_server_that_hangs_and_is_killed_compacted_and_restored()
     layers_stages_and_mistakes(&fleet, &etcd);
     etcd.ctl(&["snapshot", "save", "backup"]);
 
+    // Neither a restart nor a mistake that is taken back undoes the rollback.
+    bridge.signal("TERM");
+    assert_eq!(bridge.end().0, Some(0));
+    let bridge = etcd.bridge(&program);
+    etcd.warns(&fleet, "the fleet has had these settings");
+    etcd.put(&fleet, "values", "fleet.sped = 1");
+    etcd.warns(&fleet, "is unknown");
+    etcd.put(&fleet, "values", "fleet.speed = 1.5");
+    etcd.warns(&fleet, "follows etcd again");
+    assert_eq!(fleet.json(&["settings", "history"]).as_array().unwrap().len(), 5);
+
     server.signal("STOP");
     etcd.warns(&fleet, "no answer");
     drop(server);
@@ -139,12 +150,25 @@ fn settings_come_from_a_server_that_hangs_and_is_killed_compacted_and_restored()
     let server = etcd.start("restored");
     runs(&fleet, [(8, 1.5); 2]);
 
-    // Only the bridge's disk is left.
+    lose_settings(&mut fleet);
+    runs(&fleet, [(1, 1.5); 2]);
+    etcd.put(&fleet, "values", "fleet.speed = 0.8");
+    runs(&fleet, [(2, 0.8); 2]);
+
+    // Only the bridge's disk is left, as after a crash between its two renames.
     bridge.signal("TERM");
     assert_eq!(bridge.end().0, Some(0));
-    drop((server, fleet.orchestrator.take()));
+    drop(server);
+    let disk = fleet.folder.join("fleet-data/etcd");
+    fs::rename(disk.join("good"), disk.join("next")).unwrap();
+    File::create(disk.join("doubt")).unwrap();
+    lose_settings(&mut fleet);
+    let _bridge = etcd.bridge(&program);
+    runs(&fleet, [(1, 0.8); 2]);
+}
+
+fn lose_settings(fleet: &mut Fleet) {
+    fleet.orchestrator = None;
     fs::remove_file(fleet.folder.join("data/orchestrator-1.journal")).unwrap();
     fleet.start_orchestrator();
-    let _bridge = etcd.bridge(&program);
-    runs(&fleet, [(1, 1.5); 2]);
 }
