@@ -4,6 +4,7 @@ mod certs;
 mod children;
 mod kills;
 mod news;
+mod overlap;
 mod report;
 mod update;
 mod work;
@@ -56,6 +57,9 @@ pub struct Args {
     #[arg(long, default_value_t = 0, value_name = "TIMES")]
     pub kill_leader: u32,
     /// Meanwhile roll out a bad version, then a good one, and kill the leader during each; 20 robots by default
+    ///
+    /// More tasks keep coming. The demo fails unless work goes on through both rollouts, and robots finish at least
+    /// --tasks tasks during them.
     #[arg(long)]
     pub update: bool,
     /// Seconds after which the demo gives up
@@ -96,6 +100,9 @@ pub fn run(args: &Args) -> Result<(), String> {
     let robots = args.common.size.unwrap_or(if args.update { 20 } else { 50 });
     if !(1..=500).contains(&robots) {
         return Err(format!("--size: must be from 1 to 500 robots, but is {robots}"));
+    }
+    if args.update && robots < 2 {
+        return Err("--size: --update needs two robots, so that one works while the other is updated".into());
     }
     if args.common.map.is_some() {
         return Err(
@@ -319,6 +326,9 @@ fn settings(args: &Args, robots: usize, fleet: &str) -> Result<(String, Vec<Stri
     let endpoints = children::endpoints(if args.tls { "tls" } else { "tcp" }, listening)?;
     let common = &args.common;
     let mut text = format!("fleet = {fleet:?}\nsize = {robots}\n");
+    if args.update {
+        text += "events.log = true\n";
+    }
     for (key, choice) in [
         (
             "strategy",

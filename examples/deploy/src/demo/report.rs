@@ -134,9 +134,11 @@ impl Report {
         for rollout in &self.rollouts {
             let [version, stage] = ["version", "stage"].map(|key| rollout[key].as_str().unwrap_or_default());
             outln!(
-                "version {version:<14}{stage} after {} s; it reached {} robots",
+                "version {version:<14}{stage} after {} s; it reached {} robots; {} tasks done meanwhile, longest pause {:.1} s",
                 rollout["seconds"],
-                rollout["robots"]
+                rollout["robots"],
+                rollout["tasks_meanwhile"],
+                rollout["longest_pause"].as_f64().unwrap_or_default()
             );
         }
         for (what, times) in [("awarded", &self.awarded), ("claimed", &self.claimed)] {

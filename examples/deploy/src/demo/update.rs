@@ -1,25 +1,28 @@
 //! `demo --update`: a bad version is rolled back, then a good one reaches all robots. The leader dies during each.
 //!
 //! A version is a signed script that starts `robot`. In the bad version the robot's self-test fails.
+//! Tasks keep coming, and the robots' own logs must show that work went on.
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 
 use fleet_core::rollout::{Command, Group, Plan};
 use serde_json::{Value, json};
 
 use super::children::Children;
 use super::news::News;
+use super::overlap::Overlap;
 use super::report::Report;
 use super::{Demo, kills};
 use crate::update::{READ, WRITE, at, signature, symlink};
-use crate::{answers, node, say};
+use crate::{answers, log, node, say};
 
 const KEY: &str = "signing.key";
 const FIRST: &str = "initial";
 const BAD: &str = "2.0";
 const GOOD: &str = "2.1";
+/// Unfinished tasks for each robot, so that none runs out of work.
+const BACKLOG: u32 = 10;
 
 /// The folder with the signing key, the versions, and each robot's link and settings.
 #[derive(Clone)]
@@ -73,45 +76,110 @@ pub(super) fn run(
     let Some(Releases(folder)) = children.releases.clone() else {
         return Ok(());
     };
-    let (all, first) = (demo.robots, demo.robots.div_ceil(10));
-    wait(demo, children, "all robots report a version", |status| {
-        count(status, FIRST) == all
+    let mut rollouts = Rollouts {
+        demo,
+        children,
+        news,
+        folder,
+        tasks,
+        report,
+        owed: demo.args.tasks as usize,
+    };
+    rollouts.wait("all robots report a version", |status| {
+        count(status, FIRST) == demo.robots
     })?;
-    for (version, end, running) in [(BAD, "rolled back", FIRST), (GOOD, "completed", GOOD)] {
-        let began = Instant::now();
-        let artefact = signature::sign(&folder.join(version), version, &folder.join(KEY))?;
-        let command = Command::Start(artefact, Box::new(plan(demo, first, version)));
-        let request = json!({ "id": node::process(), "command": command });
-        demo.client
-            .seek_named(WRITE, &request, |_| true)
-            .map_err(|error| error.to_string())?;
-        wait(demo, children, "a robot runs the new version", |status| {
+    rollouts.roll_out(BAD, "rolled back", FIRST)?;
+    rollouts.roll_out(GOOD, "completed", GOOD)?;
+    match rollouts.owed {
+        0 => Ok(()),
+        owed => Err(format!(
+            "robots finished {owed} tasks too few during the rollouts"
+        )),
+    }
+}
+
+struct Rollouts<'a> {
+    demo: &'a Demo,
+    children: &'a mut Children,
+    news: &'a News,
+    folder: PathBuf,
+    /// The number of tasks that were submitted.
+    tasks: &'a mut u32,
+    report: &'a mut Report,
+    /// The number of tasks that robots must still finish during a rollout.
+    owed: usize,
+}
+
+impl Rollouts<'_> {
+    /// The rollout of `version` must come to the stage `end`, with all robots `running` one version.
+    fn roll_out(&mut self, version: &str, end: &str, running: &str) -> Result<(), String> {
+        let (demo, all, first) = (self.demo, self.demo.robots, self.demo.robots.div_ceil(10));
+        let artefact = signature::sign(&self.folder.join(version), version, &self.folder.join(KEY))?;
+        self.command(&Command::Start(artefact, Box::new(plan(demo, first, version))))?;
+        let (began, logs) = (node::utc().as_secs_f64(), self.children.logs());
+        let overlap =
+            || log::read(&logs).map(|lines| Overlap::of(&lines, &(began..node::utc().as_secs_f64())));
+        self.wait("a robot runs the new version", |status| {
             count(status, version) > 0 || has_ended(status)
         })?;
         say::milestone(format_args!(
             "version {version}: the first robots run it; killing the leader"
         ));
-        report.kills.push(kills::kill(demo, children, news, tasks)?);
-        let status = wait(demo, children, "the rollout has ended", has_ended)?;
+        let pause = kills::kill(demo, self.children, self.news, self.tasks)?;
+        self.report.kills.push(pause);
+        let owed = self.owed;
+        let may_go_on =
+            |status: &Value| status["stage"] == "paused" && overlap().is_ok_and(|work| work.tasks >= owed);
+        let mut status = self.wait("the rollout has ended, or its last group may begin", |status| {
+            has_ended(status) || may_go_on(status)
+        })?;
+        if !has_ended(&status) {
+            self.command(&Command::Resume(None))?;
+            status = self.wait("the rollout has ended", has_ended)?;
+        }
         let reached = answers::items(&status["robots"])
             .filter(|robot| !robot["group"].is_null())
             .count();
         if status["stage"] != end || (version == BAD && reached > first) {
             return Err(format!("version {version} should be {end}: {status}"));
         }
-        wait(demo, children, "all robots run one version", |status| {
+        self.wait("all robots run one version", |status| {
             count(status, running) == all
         })?;
-        let done = demo.until("the tasks are counted", children, |status| {
+        let (work, seconds) = (overlap()?, (node::utc().as_secs_f64() - began) as u64);
+        work.check(version)?;
+        self.owed = owed.saturating_sub(work.tasks);
+        let done = demo.until("the tasks are counted", self.children, |status| {
             Some(status["tasks"]["done"].as_u64().unwrap_or(0))
         })?;
-        let seconds = began.elapsed().as_secs();
         say::milestone(format_args!("version {version}: {end} after {seconds} s"));
-        report.rollouts.push(json!({
+        self.report.rollouts.push(json!({
             "version": version, "stage": end, "reason": status["reason"], "robots": reached, "seconds": seconds, "tasks_done": done,
+            "tasks_meanwhile": work.tasks, "longest_pause": work.pause,
         }));
+        Ok(())
     }
-    Ok(())
+
+    fn command(&self, command: &Command) -> Result<(), String> {
+        let request = json!({ "id": node::process(), "command": command });
+        let answer = self.demo.client.seek_named(WRITE, &request, |_| true);
+        answer.map(drop).map_err(|error| error.to_string())
+    }
+
+    /// Keeps the robots busy until the status of the rollout `holds`, and returns that status.
+    fn wait(&mut self, what: &str, holds: impl Fn(&Value) -> bool) -> Result<Value, String> {
+        let (demo, tasks) = (self.demo, &mut *self.tasks);
+        demo.until(what, self.children, |fleet| {
+            let done = fleet["tasks"]["done"].as_u64().unwrap_or(0) as u32;
+            let wanted = (done + BACKLOG * demo.robots as u32).max(*tasks);
+            if let Err(error) = demo.submit(*tasks..wanted) {
+                return Some(Err(error));
+            }
+            *tasks = wanted;
+            let status = demo.client.seek_named(READ, &json!({}), answers::leads);
+            status.ok().filter(&holds).map(Ok)
+        })?
+    }
 }
 
 fn plan(demo: &Demo, first: usize, version: &str) -> Plan {
@@ -121,6 +189,8 @@ fn plan(demo: &Demo, first: usize, version: &str) -> Plan {
         Group::percent(50),
         Group::percent(100),
     ];
+    // The demo lets the last group begin when enough tasks are done, however fast this machine updates.
+    plan.groups[2].approve = true;
     (plan.at_once, plan.min_robots, plan.healthy_for) = (robots.div_ceil(2), robots / 2, 1);
     if version == BAD {
         // The fleet waits this long for the self-test to pass. A robot must be able to finish a task in that time.
@@ -137,18 +207,4 @@ fn count(status: &Value, version: &str) -> usize {
     answers::items(&status["robots"])
         .filter(|robot| robot["version"] == version)
         .count()
-}
-
-fn wait(
-    demo: &Demo,
-    children: &mut Children,
-    what: &str,
-    holds: impl Fn(&Value) -> bool,
-) -> Result<Value, String> {
-    demo.until(what, children, |_| {
-        demo.client
-            .seek_named(READ, &json!({}), answers::leads)
-            .ok()
-            .filter(&holds)
-    })
 }

@@ -199,18 +199,17 @@ fn mistakes_are_named_before_anything_changes() {
 
 #[test]
 fn the_demo_rolls_a_bad_version_back_and_a_good_one_out() {
+    let folder = folder("demo-update");
     let output = program("demo")
-        .args("--update --json --size 3 --tasks 30 --side 4".split(' '))
+        .args("--update --json --size 3 --tasks 30 --side 4 --keep".split(' '))
+        .arg(&folder)
         .output()
         .unwrap();
     assert!(output.status.success(), "{}", err(&output));
     let result: Value = serde_json::from_slice(&output.stdout).unwrap();
-    assert_eq!(
-        [
-            &result["rollouts"][0]["robots"],
-            &result["rollouts"][1]["robots"],
-            &result["phases"]["done"]
-        ],
-        [1, 3, 80]
-    );
+    let each = |key: &str| [0, 1].map(|k| result["rollouts"][k][key].as_u64().unwrap());
+    assert_eq!(each("robots"), [1, 3]);
+    let [bad, good] = each("tasks_meanwhile");
+    assert!(bad > 0 && good > 0 && bad + good >= 30, "{result}");
+    assert_eq!(result["phases"]["done"], result["tasks"]);
 }
