@@ -44,6 +44,17 @@ test("the map moves between two answers, and a click selects a robot", async () 
   await page.shows("#inspector", "Nothing is planned");
 });
 
+test("without an auction the page says who decided, and what the task adds", async () => {
+  for (const [choice, why] of [["--strategy=distributed", /cart-\d chose the task itself, for [\d.]+/], ["--algorithm=plan-based", /orchestrator gave the task to cart-\d by its plan/]]) {
+    const other = simulate("yard.toml", "--speed", "5", choice);
+    const tab = await open(`${await other.url()}/#task=long`);
+    await tab.shows("#inspector .why", why);
+    await tab.shows("#inspector .note", /adds [\d.]+ m and .+ to the robot's schedule/);
+    await tab.close();
+    await other.end("SIGKILL");
+  }
+});
+
 test("the keyboard leads to a task, its bids, and its robot's schedule", async () => {
   await page.keyboard.press("/");
   await page.keyboard.type("LONG");

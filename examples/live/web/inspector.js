@@ -64,11 +64,18 @@ function taskDetails(task) {
   ];
 }
 
-function auctionPart({ name, auction }) {
+function auctionPart({ name, robot, auction, choice, detour }) {
+  const why = (text) => el("p", { class: "why" }, text);
+  const adds = detour && note(`The task adds ${number(detour.metres)} m and ${span(detour.seconds)} to the robot's schedule.`);
+  if (choice) {
+    const sum = terms([robot, choice.cost, choice.terms]);
+    const rival = choice.second === null ? "it had heard no other bid" : `the best other bid that it had heard was ${number(choice.second)}`;
+    return el("div", {}, why(`${robot} chose the task itself, for ${number(choice.cost)}${sum ? `: ${sum}` : ""}; ${rival}.`), adds);
+  }
   if (auction?.bidders) return el("div", { "data-key": `${name} ${auction.closed}`, "data-fixed": true }, auctionBody(auction));
-  if (auction) return note("The fleet's plan gave the task to this robot, without bids.");
-  if (state.fleet.strategy !== "centralized") return note("Robots choose their tasks themselves, and do not report their bids.");
-  return note("No running orchestrator remembers this auction.");
+  if (auction) return el("div", {}, why(`The leading orchestrator gave the task to ${robot} by its plan for the fleet, without bids.`), adds);
+  if (state.fleet.strategy !== "centralized") return el("div", {}, note("Robots choose their tasks themselves. This one is silent, or has forgotten its bid."), adds);
+  return el("div", {}, note("No running orchestrator remembers this auction."), adds);
 }
 
 function robotDetails(detail) {

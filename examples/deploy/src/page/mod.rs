@@ -8,7 +8,7 @@
 //! | `page/view/<orchestrator>/*` | a [`fleet_live::Query`] |
 //! | `page/urls/<orchestrator>/*` | where browsers find the orchestrators |
 //! | `page/ask/<verb>/<caller>` | an order from the page, for the request server |
-//! | `schedule/<robot>/*` | the schedule of a robot |
+//! | `schedule/<robot>/*` | the schedule of a robot; with the id of a task, why the robot has it |
 
 mod backend;
 mod certificate;
@@ -35,7 +35,7 @@ use directory::Directory;
 use login::Login;
 pub(crate) use peers::Peers;
 use peers::Responder;
-pub(crate) use schedule::ScheduleServer;
+pub(crate) use schedule::{ScheduleServer, SharedReasons};
 pub(crate) use views::{SharedHistory, Views};
 
 /// Whether and where an orchestrator serves the page.

@@ -1,9 +1,11 @@
 //! The schedule of a robot. Heartbeats do not carry it, so the orchestrator asks the robot that a user has selected.
+//! The same key serves the robot's reason for a task, so that the access rules of earlier builds let it pass.
 
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use fleet_core::RobotId;
-use fleet_live::Visit;
+use fleet_core::{Event, RobotId, TaskId, Turn};
+use fleet_live::{Reason, Reasons, Visit};
 use fleet_zenoh::{FleetId, Handle};
 use serde_json::{Value, json};
 use zenoh::Session;
@@ -12,6 +14,20 @@ use super::peers::{Peers, Responder};
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(1);
+
+/// Why this robot has its tasks. Only the node's thread locks it.
+#[derive(Clone, Default)]
+pub(crate) struct SharedReasons(Arc<Mutex<Reasons>>);
+
+impl SharedReasons {
+    pub(crate) fn note(&self, event: &Event, turn: &mut Turn<'_>) {
+        self.lock().note(event, turn.node, turn.travel);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Reasons> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
 
 /// Runs on a robot, and answers queries for its schedule.
 pub(crate) struct ScheduleServer {
@@ -24,11 +40,15 @@ impl ScheduleServer {
         fleet: &FleetId,
         robot: RobotId,
         node: Handle,
+        reasons: SharedReasons,
     ) -> Result<Self, String> {
-        let answer = move |_: &[u8]| {
-            Some(json!(
-                node.ask(|turn| fleet_live::schedule(turn.node)).wait(NODE).ok()?
-            ))
+        let answer = move |question: &[u8]| {
+            let (task, reasons) = (serde_json::from_slice::<TaskId>(question).ok(), reasons.clone());
+            let answer = node.ask(move |turn| match task {
+                Some(task) => json!(reasons.lock().of(task, turn.node, turn.travel)),
+                None => json!(fleet_live::schedule(turn.node)),
+            });
+            answer.wait(NODE).ok()
         };
         let _responder = Peers::new(session, fleet).serve(&format!("schedule/{robot}"), answer)?;
         Ok(ScheduleServer { _responder })
@@ -37,4 +57,9 @@ impl ScheduleServer {
 
 pub(super) fn ask(peers: &Peers, robot: RobotId) -> Option<Vec<Visit>> {
     peers.ask(&format!("schedule/{robot}"), &Value::Null)
+}
+
+/// `None` also if the robot is of an earlier build, which answers with its schedule.
+pub(super) fn ask_reason(peers: &Peers, robot: RobotId, task: TaskId) -> Option<Reason> {
+    peers.ask(&format!("schedule/{robot}"), &json!(task))
 }

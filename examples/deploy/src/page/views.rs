@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use fleet_core::{Event, NodeId, RobotId, TaskId, Turn};
-use fleet_live::{History, Names, Query, View};
+use fleet_live::{History, Names, Query, Reason, View};
 use fleet_maps::SiteMap;
 use fleet_zenoh::Handle;
 use serde_json::{Value, json};
@@ -91,7 +91,17 @@ impl Views {
             }
             _ => {}
         }
+        if let Some(reason) = self.reason(query, &view) {
+            fleet_live::add_reason(&mut view, &reason);
+        }
         Ok(view)
+    }
+
+    /// Asks the robot of a task that no auction explains.
+    fn reason(&self, query: &Query, view: &Value) -> Option<Reason> {
+        let Query::Task(task) = query else { return None };
+        let robot = SiteNames.robot_id(fleet_live::robot_to_ask(view)?)?;
+        schedule::ask_reason(&self.peers, robot, SiteNames.task_id(task)?)
     }
 
     fn of(&self, orchestrator: NodeId, query: &Query) -> Option<Value> {

@@ -20,7 +20,7 @@ use crate::links::{Following, Neighbours};
 use crate::log::Log;
 use crate::map::{self, Follower, Planner, RobotMap};
 use crate::node::Calendar;
-use crate::page::ScheduleServer;
+use crate::page::{ScheduleServer, SharedReasons};
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
 use crate::settings::{Settings, warn_of_missing_address};
@@ -135,11 +135,14 @@ fn serve<B: Body>(
     let (mut teller, mut reader) = say::channel();
     let planner = Planner::of_robot(map.clone());
     let counters = monitoring.counters();
+    let reasons = SharedReasons::default();
+    let noted = reasons.clone();
     let on_event = move |event: Event, turn: &mut Turn<'_>| {
         counters.count(&event, turn);
         if !map::is_about_map(&event) {
             teller.tell(&event, turn);
         }
+        noted.note(&event, turn);
         access.follow(&event, turn.node);
         drop(tell.send(event));
     };
@@ -151,7 +154,7 @@ fn serve<B: Body>(
         .map(|topics| topics.start(&session, runner.handle(), monitoring.state()))
         .transpose()?;
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
-    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, runner.handle())?;
+    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, runner.handle(), reasons)?;
     log.process("up");
     let mut work = Work::new(
         runner.handle(),

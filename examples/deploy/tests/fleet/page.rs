@@ -5,7 +5,7 @@ use std::net::TcpStream;
 
 use serde_json::{Value, json};
 
-use crate::processes::{Fleet, Process, err, free_port, program, until};
+use crate::processes::{Fleet, Process, err, free_port, program, until, until_ok};
 
 const HOST: &str = "Host: fleet.example";
 
@@ -39,6 +39,34 @@ fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) 
     stream.read_to_string(&mut response).unwrap();
     let (head, body) = response.split_once("\r\n\r\n").unwrap();
     (head[9..12].parse().unwrap(), serde_json::from_str(body).unwrap())
+}
+
+#[test]
+fn the_robot_says_why_it_has_a_task_that_no_auction_gave_it() {
+    for (name, setting, chooses) in [
+        ("page-distributed", "strategy = 'distributed'", true),
+        ("page-hybrid", "strategy = 'hybrid'", true),
+        ("page-plan", "algorithm = 'plan-based'", false),
+    ] {
+        let mut fleet = Fleet::with(name, 0, setting);
+        let address = serve(&mut fleet);
+        let _robot = fleet.start_robot(1);
+        let output = fleet.ctl_with(
+            &["submit"],
+            r#"{"id": "t", "stops": [{"x": 11, "y": 0, "service": 0.1}]}"#,
+        );
+        assert!(output.status.success(), "{}", err(&output));
+        let task = until_ok("the ended task has a reason", || {
+            let (_, task) = post(&address, "view", HOST, &json!({ "task": "t" }));
+            match task["phase"] == "done" && task["detour"].is_object() {
+                true => Ok(task),
+                false => Err(task),
+            }
+        });
+        let [metres, seconds] = ["metres", "seconds"].map(|key| task["detour"][key].as_f64().unwrap());
+        assert!(metres == 10.0 && (seconds - 0.3).abs() < 1e-3, "{task}");
+        assert_eq!(task["choice"]["cost"].as_f64() > Some(0.0), chooses, "{task}");
+    }
 }
 
 #[test]

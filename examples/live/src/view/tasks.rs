@@ -105,6 +105,7 @@ impl View<'_> {
         (view["after"], view["team"]) = (named(task.after()), named(task.team()));
         view["release"] = task.release().map(UtcTime::as_secs_f64).into();
         view["deadline"] = task.deadline().map(UtcTime::as_secs_f64).into();
+        view["epoch"] = record.state.epoch.count.into();
         view["failures"] = record.state.failures.into();
         view["auction"] = self
             .auction(record)

@@ -6,7 +6,7 @@ use std::time::Instant;
 use fleet_core::sim::updates::Updates;
 use fleet_core::sim::{Happening, Observer, Sim, Wish};
 use fleet_core::{Event, NodeId, RobotId, Task, TaskId, TaskSpec, Time, Travel, UtcTime};
-use fleet_live::{History, Names, Query, View};
+use fleet_live::{History, Names, Query, Reasons, View};
 use serde_json::Value;
 
 use crate::run::Choices;
@@ -21,6 +21,7 @@ pub(super) struct World {
     updates: Option<Updates>,
     routes: Box<dyn Travel>,
     listener: Listener,
+    reasons: BTreeMap<NodeId, Reasons>,
     tasks: BTreeMap<TaskId, String>,
     nodes: BTreeMap<NodeId, String>,
 }
@@ -28,6 +29,8 @@ pub(super) struct World {
 #[derive(Default)]
 struct Listener {
     history: History,
+    /// Events for the reasons of their robots. An observer cannot look at the node.
+    unnoted: Vec<(NodeId, Event)>,
     /// The witness whose events the page lists. All witnesses report most events.
     shown: Option<NodeId>,
     /// Why the latest order was not taken.
@@ -62,6 +65,7 @@ impl World {
             updates: operations.start(&mut sim)?,
             sim,
             routes: setup(Some(ROUTE_CACHE)).travel,
+            reasons: BTreeMap::new(),
             listener: Listener {
                 shown: scenario.deployment.config.witnesses.first().copied(),
                 ..Listener::default()
@@ -83,11 +87,23 @@ impl World {
 
     /// Simulates up to `until`, but stops at the `deadline` of the real clock.
     pub(super) fn advance(&mut self, until: Time, deadline: Instant) {
-        let mut step = || match &mut self.updates {
+        while self.step(until) && Instant::now() < deadline {}
+    }
+
+    fn step(&mut self, until: Time) -> bool {
+        let goes_on = match &mut self.updates {
             Some(updates) => updates.step(&mut self.sim, until, &mut self.listener),
             None => self.sim.step(until, &mut self.listener),
         };
-        while step() && Instant::now() < deadline {}
+        for (id, event) in self.listener.unnoted.drain(..) {
+            if let Some(node) = self.sim.nodes().find(|node| node.id() == id) {
+                self.reasons
+                    .entry(id)
+                    .or_default()
+                    .note(&event, node, &mut *self.routes);
+            }
+        }
+        goes_on
     }
 
     /// Answers with what the leader knows, as a site does. So a robot that is cut off stays where it was last heard.
@@ -113,6 +129,14 @@ impl World {
             && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
         {
             fleet_live::add_schedule(&mut view, &fleet_live::schedule(robot), self);
+        }
+        if let Query::Task(name) = query
+            && let Some(task) = self.task_id(name)
+            && let Some(id) = fleet_live::robot_to_ask(&view).and_then(|name| self.robot_id(name))
+            && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
+        {
+            let reasons = self.reasons.entry(id.node()).or_default();
+            fleet_live::add_reason(&mut view, &reasons.of(task, robot, &mut *self.routes));
         }
         fleet_live::add_route(&mut view, &mut *self.routes);
         Ok(view)
@@ -168,6 +192,11 @@ impl Names for World {
 
 impl Observer for Listener {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        if let Happening::Event { node, event } = happening
+            && Reasons::needs(event)
+        {
+            self.unnoted.push((*node, (*event).clone()));
+        }
         match happening {
             Happening::Event { node, event }
                 if self.shown == Some(*node) || matches!(event, Event::Awarded(_)) =>
