@@ -1,11 +1,13 @@
 //! The body of a robot that has ROS 2.
 
+mod grants;
 mod sensors;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
+use fleet_core::resource::Grant;
 use fleet_core::{Place, Point, Pose, Robot, Stop, Task};
 use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
@@ -13,7 +15,8 @@ use tracing::warn;
 
 use super::{Body, Doing};
 use crate::settings::Ros2Table;
-use crate::{Wrong, ros2, say, tasks};
+use crate::{Wrong, names, ros2, say, tasks};
+use grants::Grants;
 use sensors::Sensors;
 
 /// How long a program that ends waits until the robot stands still.
@@ -36,6 +39,7 @@ pub struct Ros2 {
     worker: Option<Worker>,
     work_timeout: Duration,
     sensors: Sensors,
+    grants: Grants,
     places: Box<dyn Fn(Place) -> Option<Target> + Send>,
     act: Act,
     pose: Pose,
@@ -73,6 +77,11 @@ impl Ros2 {
             "battery_topic",
             table.battery_topic.as_deref().unwrap_or("battery_state"),
         )?;
+        let grants = table.resolve(
+            "grant_topic",
+            table.grant_topic.as_deref().unwrap_or("resource_grants"),
+        )?;
+        let every = table.every()?;
         let resolve =
             |key, name: &Option<String>| name.as_ref().map(|name| table.resolve(key, name)).transpose();
         let action = resolve("work_action", &table.work_action)?;
@@ -101,6 +110,11 @@ impl Ros2 {
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
+            grants: Grants::new(
+                node.publisher(&grants).map_err(wrong)?,
+                names::robot(robot.id()),
+                every,
+            ),
             places: Box::new(|_| None),
             act: Act::Nothing,
             pose: robot.pose(),
@@ -154,12 +168,18 @@ impl Ros2 {
 
 impl Body for Ros2 {
     fn drive(&mut self, to: Place, now: Instant) {
-        self.halt(now);
+        self.navigator.stop(now);
+        self.stop_work(now);
+        self.grants.drive(now);
         self.act = match ((self.places)(to), to) {
             (Some(target), _) => Act::Leaving(target),
             (None, Place::Point(point)) => Act::Leaving(Target { point, heading: None }),
             (None, Place::Site(site)) => Act::Failed(format!("the robot has no map with the place {site}")),
         };
+    }
+
+    fn enter(&mut self, grant: &Grant) {
+        self.grants.enter(grant);
     }
 
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
@@ -184,10 +204,12 @@ impl Body for Ros2 {
     fn halt(&mut self, now: Instant) {
         self.navigator.stop(now);
         self.stop_work(now);
+        self.grants.halt();
         self.act = Act::Nothing;
     }
 
     fn look(&mut self, now: Instant) -> Doing {
+        self.grants.publish_if_due(now);
         let drive = self.navigator.look(now);
         let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
         self.read_sensors(now);

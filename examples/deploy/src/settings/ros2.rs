@@ -43,6 +43,8 @@ pub struct Ros2Table {
     pub pose_topic: Option<String>,
     /// The topic with the robot's battery.
     pub battery_topic: Option<String>,
+    /// The topic on which the robot shows slot and epoch to doors and lifts.
+    pub grant_topic: Option<String>,
     /// The action that does the work at a stop.
     pub work_action: Option<String>,
     /// The service that does the work at a stop.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use fleet_core::{Place, Point};
 use fleet_deploy::body::{Body, Doing, Ros2, Target};
 use fleet_deploy::settings::{File, Settings};
-use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped};
+use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped, StringMessage};
 use serde_json::Value;
 use zenoh::Wait;
 
@@ -141,6 +141,29 @@ fn the_goal_for_a_named_place_has_its_heading_and_the_coordinates_of_its_level()
     assert_eq!([x, y, degrees.round()], [-4.25, 0.75, -115.0]);
     server.end(&goal, SUCCEEDED, "");
     wait_for_phase(&site.fleet, "t", "done");
+}
+
+#[test]
+fn a_door_hears_the_slot_and_the_epoch_of_the_robot_even_if_it_listens_late() {
+    let door = "resources = [{ name = 'gate', kind = 'door', regions = [[0.5, -2, 2, 2]] }]";
+    let site = Site::new("ros2-door", door);
+    let server = Server::new(&site.endpoint, NAVIGATE);
+    submit(&site.fleet, "id,x,y\nt,9,0\n");
+    let _goal = server.next(true);
+    let ros = client(&site.endpoint);
+    let grants = ros
+        .declare_subscriber("0/robot_7/resource_grants/**")
+        .wait()
+        .unwrap();
+    let sample = grants.recv_timeout(LONG).unwrap().unwrap();
+    let message = StringMessage::decode(&sample.payload().to_bytes()).unwrap();
+    let epoch = until("the witness lists the holder", || {
+        site.fleet.json(&["resources"])[0]["holders"][0]["epoch"].as_u64()
+    });
+    assert_eq!(
+        serde_json::from_str::<Value>(&message.data).unwrap(),
+        serde_json::json!({ "robot": "robot-7", "resource": "gate", "slot": 0, "epoch": epoch })
+    );
 }
 
 #[test]
