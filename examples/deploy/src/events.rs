@@ -7,10 +7,11 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::{Config, Event, Invalid, Node, NodeId, TaskId, Turn};
-use fleet_examples::events::{EventLog, Map, Names, Observation};
+use fleet_examples::events::{EventLog, Health, Map, Names, Observation};
 use fleet_zenoh::Handle;
 use tracing::warn;
 
+use crate::health::Board;
 use crate::map::SiteMap;
 use crate::settings::Settings;
 use crate::{names, node};
@@ -102,15 +103,20 @@ impl Events {
         self.queue.clone()
     }
 
-    pub(crate) fn tick_if_due(&mut self, node: &Handle) {
+    pub(crate) fn tick_if_due(&mut self, node: &Handle, board: &Board) {
         if self.last_tick.elapsed() >= TICK && self.queue.counts.waiting.load(Ordering::Relaxed) < BUSY {
-            self.tick(node);
+            self.tick(node, board);
         }
     }
 
-    /// Fetches the robots' states and the recording from the node.
-    pub(crate) fn tick(&mut self, node: &Handle) {
+    /// Fetches the robots' states and the recording from the node, and the health of all programs from `board`.
+    pub(crate) fn tick(&mut self, node: &Handle, board: &Board) {
         self.last_tick = Instant::now();
+        self.queue.push(|| {
+            let reports = board.snapshot().nodes.into_iter();
+            let programs = reports.map(|(name, report)| Health::new(&name, report.level(), &report.checks));
+            Observation::health(node::utc(), programs.collect())
+        });
         let queue = self.queue();
         // If the node is too busy, the next tick fetches everything.
         let _ = node.post(move |turn| {

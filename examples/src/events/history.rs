@@ -7,8 +7,9 @@ use std::path::PathBuf;
 use fleet_core::{Abilities, Phase};
 use fleet_encryption::Keys;
 
+use super::conditions::Subject;
 use super::read::{ReadError, read, unreadable};
-use super::{Header, Line, LogEvent, Progress, TaskDetails};
+use super::{Header, Line, LogEvent, Progress, ResourceDetails, TaskDetails};
 
 /// Seconds by which orchestrators may disagree on when one task was submitted.
 const SAME_TASK: f64 = 600.0;
@@ -23,12 +24,17 @@ pub struct History {
     pub tasks: BTreeMap<String, TaskDetails>,
     /// The abilities of the robots, by name.
     pub robots: BTreeMap<String, Abilities>,
-    /// The events in order of time, each once. Notes start with the name of their orchestrator.
+    /// The resources, by name.
+    pub resources: BTreeMap<String, ResourceDetails>,
+    /// The events in order of time, each once. Notes start with the name of their orchestrator. Health, queues and
+    /// rollouts that began before the period have a line at its first moment.
     pub lines: Vec<Line>,
     /// Damage that was skipped.
     pub damage: Vec<String>,
     /// The current key in `tasks`, for names that were used again.
     renamed: BTreeMap<String, String>,
+    /// The last line of each condition before the period.
+    earlier: BTreeMap<Subject, Line>,
 }
 
 impl History {
@@ -40,14 +46,18 @@ impl History {
         let (mut history, mut covered) = (History::default(), Vec::new());
         for log in logs {
             let fleet = history.header.as_ref().map(|header| header.fleet.clone());
-            let mut runs = BTreeMap::<u32, Range<f64>>::new();
+            let mut runs = BTreeMap::<(u32, bool), Range<f64>>::new();
             let damage = read(log, keys, |line| {
-                let at = line.at;
+                let (at, is_late) = (line.at, begins_late(&line.entry));
                 history.add(line, period, &covered);
                 let run = history.header.as_ref().map_or(0, |header| header.run);
                 if period.contains(&at) {
-                    let span = runs.entry(run).or_insert(at..at);
-                    *span = span.start.min(at)..span.end.max(at.next_up());
+                    runs.entry((run, is_late)).or_insert(at..at);
+                    // The first late line begins their span, and any line extends it.
+                    for ((_, late), span) in runs.range_mut((run, false)..=(run, true)) {
+                        let start = if *late { span.start } else { span.start.min(at) };
+                        *span = start..span.end.max(at.next_up());
+                    }
                 }
             })?;
             if let Some((fleet, header)) = fleet.zip(history.header.as_ref())
@@ -59,27 +69,42 @@ impl History {
                 ));
             }
             history.damage.extend(damage);
-            covered.extend(runs.into_values());
+            covered.extend(runs.into_iter().map(|((_, late), span)| (late, span)));
         }
         history.lines.sort_by(|a, b| a.at.total_cmp(&b.at));
         history.drop_repeated_phases();
+        history.settle_conditions();
         Ok(history)
     }
 
-    fn add(&mut self, Line { at, entry }: Line, period: &Range<f64>, covered: &[Range<f64>]) {
+    fn add(&mut self, Line { at, entry }: Line, period: &Range<f64>, covered: &[(bool, Range<f64>)]) {
+        let is_late = begins_late(&entry);
         match entry {
             _ if at >= period.end => {}
             LogEvent::Log(header) => self.header = Some(*header),
             LogEvent::Task(details) => self.describe(*details),
             LogEvent::Robot { robot, abilities } => self.robots.entry(robot).or_default().extend(abilities),
             LogEvent::Unknown => {}
-            _ if at < period.start => {}
+            LogEvent::Resource(details) => _ = self.resources.insert(details.name.clone(), *details),
+            entry if at < period.start => {
+                if let Some(subject) = entry.subject()
+                    && self.earlier.get(&subject).is_none_or(|last| last.at <= at)
+                {
+                    self.earlier.insert(subject, Line { at, entry });
+                }
+            }
             // Every orchestrator sees the robots. The first log that covers a moment counts.
             LogEvent::State(_)
             | LogEvent::Gone { .. }
             | LogEvent::Joined { .. }
             | LogEvent::Messages { .. }
-                if covered.iter().any(|span| span.contains(&at)) => {}
+            | LogEvent::Health(_)
+            | LogEvent::Usage(_)
+            | LogEvent::Rollout(_)
+            | LogEvent::Update(_)
+                if covered
+                    .iter()
+                    .any(|(late, span)| *late == is_late && span.contains(&at)) => {}
             LogEvent::Note { text, fault } => {
                 let node = self.header.as_ref().map_or("?", |header| &header.node);
                 let entry = LogEvent::Note {
@@ -115,6 +140,16 @@ impl History {
         self.tasks.insert(details.task.clone(), details);
     }
 
+    /// Begins the period with the conditions that it inherits, and drops those that a new file only repeats.
+    fn settle_conditions(&mut self) {
+        let earlier = std::mem::take(&mut self.earlier).into_values();
+        if let Some(at) = self.lines.first().map(|first| first.at) {
+            self.lines.splice(..0, earlier.map(|line| Line { at, ..line }));
+        }
+        let mut latest = BTreeMap::new();
+        self.lines.retain(|line| line.entry.is_news(&mut latest));
+    }
+
     /// Every orchestrator logs every phase, some much later. Keeps the lines that take a task further.
     fn drop_repeated_phases(&mut self) {
         let mut reached = BTreeMap::new();
@@ -135,6 +170,14 @@ impl History {
             is_further
         });
     }
+}
+
+/// Whether a run writes such lines only once it has caught up. Until then the log of another orchestrator counts.
+const fn begins_late(entry: &LogEvent) -> bool {
+    matches!(
+        entry,
+        LogEvent::Usage(_) | LogEvent::Rollout(_) | LogEvent::Update(_)
+    )
 }
 
 impl Progress {

@@ -7,7 +7,7 @@ use fleet_core::output::Reopened;
 use fleet_core::{Abilities, Decline, Priority, Terms};
 use serde::{Deserialize, Serialize};
 
-use super::Picture;
+use super::{Health, Picture, ResourceDetails, ResourceUse, RolloutState, Update};
 
 pub(super) const FORMAT: u32 = 1;
 /// Bytes of `,"crc":"12345678"}` and the line break.
@@ -57,6 +57,16 @@ pub enum LogEvent {
     Messages { kinds: BTreeMap<String, FrameCounts> },
     /// Another event, in words; `fault` if people should look at it.
     Note { text: String, fault: bool },
+    /// A check of a program has changed its level.
+    Health(Box<Health>),
+    /// Describes a resource, before its first use in each file.
+    Resource(Box<ResourceDetails>),
+    /// The holders of a resource have changed, or its queue.
+    Usage(Box<ResourceUse>),
+    /// A rollout has come to another stage or group.
+    Rollout(Box<RolloutState>),
+    /// A robot has taken a step in a rollout.
+    Update(Box<Update>),
     /// A line that a later release has added.
     #[serde(other)]
     Unknown,

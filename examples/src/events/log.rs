@@ -9,6 +9,7 @@ use fleet_core::message::KINDS;
 use fleet_core::node::FrameCounts;
 use fleet_core::{Abilities, Decline, Event, RobotId, Task, TaskId, Time, UtcTime};
 
+use super::conditions::{Conditions, Subject};
 use super::files::{EVENTS, Series};
 use super::track::{Sample, Track};
 use super::{Header, Line, LogEvent, Map, Names, Options, translate};
@@ -17,6 +18,8 @@ use super::{Header, Line, LogEvent, Map, Names, Options, translate};
 const BUFFER: usize = 32 << 10;
 /// Ticks between two lines about messages.
 const MESSAGE_TICKS: u64 = 10;
+/// Ticks in which a witness that has restarted learns the queues, and what has become of a rollout.
+const CATCH_UP: u64 = 2;
 
 pub(super) struct Log {
     files: Series,
@@ -28,6 +31,8 @@ pub(super) struct Log {
     tracks: BTreeMap<RobotId, (Option<Time>, Track)>,
     traffic: BTreeMap<String, FrameCounts>,
     ticks: u64,
+    /// The ticks at which the node took part in the fleet.
+    pub(super) ticks_in_fleet: u64,
     last_tick: f64,
     /// Events and lines that were not written, and that the log does not mention yet.
     pub(super) lost: u64,
@@ -42,6 +47,7 @@ struct CurrentFile {
     /// By id and time of submission, with the reasons for which each was last unsold.
     tasks: BTreeMap<(TaskId, UtcTime), Option<BTreeSet<Decline>>>,
     robots: BTreeMap<RobotId, Abilities>,
+    conditions: BTreeMap<Subject, LogEvent>,
 }
 
 impl Log {
@@ -55,6 +61,7 @@ impl Log {
             tracks: BTreeMap::new(),
             traffic: BTreeMap::new(),
             ticks: 0,
+            ticks_in_fleet: 0,
             last_tick: 0.0,
             lost: 0,
         }
@@ -85,6 +92,22 @@ impl Log {
         match self.file.unwritten.len() < BUFFER {
             true => Ok(()),
             false => self.flush(at),
+        }
+    }
+
+    pub(super) fn conditions(&mut self, at: f64, conditions: Conditions) {
+        if self.header.run > 1 && self.ticks_in_fleet <= CATCH_UP {
+            return;
+        }
+        for entry in conditions.entries(&*self.names) {
+            self.condition(at, entry);
+        }
+    }
+
+    /// Adds a condition, unless the current file has said it last.
+    pub(super) fn condition(&mut self, at: f64, entry: LogEvent) {
+        if entry.is_news(&mut self.file.conditions) {
+            self.push(at, entry);
         }
     }
 

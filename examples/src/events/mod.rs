@@ -5,6 +5,7 @@
 //!
 //! Orchestrators and the simulator write with [`EventLog`]. [`read()`] and [`replay()`] read.
 
+mod conditions;
 mod files;
 mod history;
 mod line;
@@ -22,9 +23,11 @@ use std::sync::Arc;
 
 use fleet_core::membership::Member;
 use fleet_core::node::Recording;
-use fleet_core::{Event, Node, NodeId, RobotId, Task, TaskId, Time, UtcTime};
+use fleet_core::{Event, Node, NodeId, RobotId, Task, TaskId, Time, UtcTime, rollout};
 use fleet_encryption::Keys;
 
+use conditions::Conditions;
+pub use conditions::{Health, Problem, ResourceDetails, ResourceUse, RolloutState, Update};
 pub use history::History;
 pub use line::{Award, Header, Line, LogEvent, Progress, RobotState, TaskDetails};
 use log::Log;
@@ -82,12 +85,21 @@ pub struct Observation {
 #[derive(Debug)]
 enum Content {
     Event(Event, Option<(Arc<Task>, UtcTime)>),
-    Tick(Time, Vec<Member>, Option<Recording>),
+    Tick(Time, Vec<Member>, Option<Recording>, Option<Conditions>),
+    Health(Vec<Health>),
+    Conditions(Conditions),
 }
 
 impl Observation {
     /// Takes an event of `node`.
     pub fn event(at: UtcTime, node: &Node, event: &Event) -> Self {
+        // A stage can be shorter than a tick.
+        if matches!(event, Event::Document { name, .. } if name == rollout::DOCUMENT) {
+            return Observation {
+                at: at.as_secs_f64(),
+                content: Box::new(Content::Conditions(Conditions::of_rollout(node))),
+            };
+        }
         let record = translate::task_of(event).and_then(|task| node.record(task));
         let task = record.map(|record| (record.task.clone(), record.submitted));
         Observation {
@@ -96,16 +108,26 @@ impl Observation {
         }
     }
 
-    /// Takes the robots of `node`, and its latest `recording`. Do this once a second. `now` is the node's own clock.
+    /// Takes the robots, resources and rollout of `node`, and its latest `recording`. Do this once a second. `now` is the node's own clock.
     pub fn tick(at: UtcTime, now: Time, node: &Node, recording: Option<Recording>) -> Self {
         let robots = node
             .members()
             .filter(|member| member.is_alive())
             .cloned()
             .collect();
+        // A node that has yet to join would show all resources as free.
+        let conditions = node.takes_part().then(|| Conditions::of(node, now));
         Observation {
             at: at.as_secs_f64(),
-            content: Box::new(Content::Tick(now, robots, recording)),
+            content: Box::new(Content::Tick(now, robots, recording, conditions)),
+        }
+    }
+
+    /// Takes the health of all programs. Do this before each [`tick`](Self::tick), which writes the changes.
+    pub fn health(at: UtcTime, programs: Vec<Health>) -> Self {
+        Observation {
+            at: at.as_secs_f64(),
+            content: Box::new(Content::Health(programs)),
         }
     }
 }
@@ -153,7 +175,21 @@ impl EventLog {
         let at = observation.at;
         match *observation.content {
             Content::Event(event, task) => self.log.event(at, &event, task),
-            Content::Tick(now, robots, recording) => {
+            Content::Conditions(conditions) => {
+                self.log.conditions(at, conditions);
+                Ok(())
+            }
+            Content::Health(programs) => {
+                for health in programs {
+                    self.log.condition(at, LogEvent::Health(Box::new(health)));
+                }
+                Ok(())
+            }
+            Content::Tick(now, robots, recording, conditions) => {
+                if let Some(conditions) = conditions {
+                    self.log.ticks_in_fleet += 1;
+                    self.log.conditions(at, conditions);
+                }
                 let traffic = recording.as_ref().map_or(&[][..], Recording::traffic);
                 let logged = self.log.tick(at, now, &robots, traffic);
                 self.record(at, recording).and(logged)

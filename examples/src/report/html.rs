@@ -57,12 +57,11 @@ pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
     write_with(path.as_ref(), report, None)
 }
 
-/// Like [`write()`], with the story of the resources.
-pub(crate) fn write_with(
-    path: &Path,
-    report: &Report,
-    resources: Option<serde_json::Value>,
-) -> io::Result<()> {
+/// Like [`write()`], with the story of the resources from [`tell_history`](crate::run::tell_history).
+///
+/// # Errors
+/// As [`write()`].
+pub fn write_with(path: &Path, report: &Report, resources: Option<serde_json::Value>) -> io::Result<()> {
     let Some(name) = path.file_name() else {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,

@@ -26,5 +26,4 @@ mod json;
 mod thin;
 
 pub use data::*;
-pub(crate) use html::write_with;
-pub use html::{grouped, render, write};
+pub use html::{grouped, render, write, write_with};

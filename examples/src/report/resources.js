@@ -6,8 +6,9 @@ function resourcesAt(t) {
   for (const { robot, wanted, held, asked, granted, ended } of requests) {
     if (asked > t) break;
     if ((ended ?? Infinity) <= t) continue;
-    if ((granted ?? Infinity) <= t) for (const name of held) resources.get(name).holders.push({ robot });
-    else for (const name of wanted) resources.get(name).waiting.push({ robot, seconds: Math.floor(t - asked) });
+    const watched = typeof robot === "string";
+    if ((granted ?? Infinity) <= t) for (const name of held) resources.get(name).holders.push({ robot, watched });
+    else for (const name of wanted) resources.get(name).waiting.push({ robot, watched, seconds: Math.floor(t - asked) });
   }
   return [...resources.values()];
 }

@@ -13,7 +13,7 @@ mod summary;
 mod trace;
 
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
-pub use logged::report_of_history;
+pub use logged::{report_of_history, tell_history};
 pub use recorder::Recorder;
 pub(crate) use resources::Figures;
 pub use rows::{clock, facts, rows};

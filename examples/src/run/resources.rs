@@ -2,26 +2,37 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::resource::{Change, Purpose, Resource};
+use fleet_core::resource::{Change, Purpose};
 use fleet_core::sim::{Doing, Happening};
 use fleet_core::{Event, NodeId, Time};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::events::ResourceDetails;
 use crate::report::{Fact, SummaryGroup};
 use crate::scenario::Scenario;
 
 pub(crate) struct ResourceLog {
-    resources: Vec<Resource>,
+    resources: Vec<ResourceDetails>,
     robots: BTreeMap<NodeId, usize>,
     requests: Vec<Request>,
     open: BTreeMap<(NodeId, Purpose), usize>,
 }
 
+/// Who asks for a resource.
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(super) enum User {
+    /// The index of a robot of the report.
+    Robot(usize),
+    /// The name of a robot that the fleet only watches.
+    Watched(String),
+}
+
 /// Times are seconds from the start.
 #[derive(Serialize)]
 struct Request {
-    robot: usize,
+    robot: User,
     wanted: Vec<String>,
     held: Vec<String>,
     asked: f64,
@@ -43,9 +54,17 @@ pub(crate) struct Figures {
 impl ResourceLog {
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let ids = scenario.robots.iter().map(|named| named.robot.id().node());
+        let resources = scenario.deployment.config.resources.iter();
         ResourceLog {
-            resources: scenario.deployment.config.resources.clone(),
             robots: ids.zip(0..).collect(),
+            ..ResourceLog::of(resources.map(ResourceDetails::of).collect())
+        }
+    }
+
+    pub(super) const fn of(resources: Vec<ResourceDetails>) -> Self {
+        ResourceLog {
+            resources,
+            robots: BTreeMap::new(),
             requests: Vec::new(),
             open: BTreeMap::new(),
         }
@@ -76,29 +95,45 @@ impl ResourceLog {
     fn change(&mut self, now: f64, key: (NodeId, Purpose), change: &Change) -> Option<()> {
         match change {
             Change::Waiting(wanted) => {
-                let robot = *self.robots.get(&key.0)?;
-                self.open.insert(key, self.requests.len());
-                self.requests.push(Request {
-                    robot,
-                    wanted: wanted.clone(),
-                    held: Vec::new(),
-                    asked: now,
-                    granted: None,
-                    ended: None,
-                });
+                let request = self.ask(User::Robot(*self.robots.get(&key.0)?), wanted.clone(), now);
+                self.open.insert(key, request);
             }
             Change::Granted(grant) => {
-                let request = &mut self.requests[*self.open.get(&key)?];
-                request.held = grant.slots.iter().map(|slot| slot.resource.clone()).collect();
-                request.granted = Some(now);
+                let held = grant.slots.iter().map(|slot| slot.resource.clone());
+                self.grant(*self.open.get(&key)?, held.collect(), now);
             }
-            _ => self.requests[self.open.remove(&key)?].ended = Some(now),
+            _ => {
+                let request = self.open.remove(&key)?;
+                self.end(request, now);
+            }
         }
         Some(())
     }
 
+    /// Adds a request, and returns its number.
+    pub(super) fn ask(&mut self, robot: User, wanted: Vec<String>, now: f64) -> usize {
+        self.requests.push(Request {
+            robot,
+            wanted,
+            held: Vec::new(),
+            asked: now,
+            granted: None,
+            ended: None,
+        });
+        self.requests.len() - 1
+    }
+
+    pub(super) fn grant(&mut self, request: usize, held: Vec<String>, now: f64) {
+        let request = &mut self.requests[request];
+        (request.held, request.granted) = (held, Some(now));
+    }
+
+    pub(super) fn end(&mut self, request: usize, now: f64) {
+        self.requests[request].ended = Some(now);
+    }
+
     pub(crate) fn figures(&self, end: f64) -> Vec<Figures> {
-        let one = |resource: &Resource| {
+        let one = |resource: &ResourceDetails| {
             let concerns = |request: &&Request| {
                 request
                     .granted
@@ -126,8 +161,7 @@ impl ResourceLog {
 
     /// What the report's script needs. `None` at a site without resources.
     pub(crate) fn story(&self) -> Option<Value> {
-        let all: Value = self.resources.iter().map(fleet_live::resource_json).collect();
-        (!self.resources.is_empty()).then(|| json!({ "all": all, "requests": self.requests }))
+        (!self.resources.is_empty()).then(|| json!({ "all": self.resources, "requests": self.requests }))
     }
 }
 

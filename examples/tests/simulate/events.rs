@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use fleet_core::health::{Level, Status};
 use fleet_core::node::{Replay, ReplayError};
 use fleet_core::sim::{Happening, Observer, Scale, Sim, Storm};
-use fleet_core::{Euclidean, Event, Node, Scheduling, Strategy, Time};
+use fleet_core::{Euclidean, Event, Node, NodeId, Scheduling, Strategy, TaskId, Time, UtcTime};
 use fleet_encryption::Keys;
 use fleet_examples::events::{self, Ending, History, LogEvent, Options, ReadError, Replayed, SimulatedLog};
 use fleet_examples::report::{Report, RobotState, RobotTrack};
@@ -293,6 +294,41 @@ fn the_log_continues_after_a_disk_failure_and_says_what_it_lacks() {
             .count(),
         1
     );
+}
+
+#[test]
+fn only_changes_of_health_are_told_and_a_period_inherits_the_last_one() {
+    let options = options("health");
+    let mut log = events::EventLog::create(&options, "f", "o", &events::Map::None, Box::new(Ids)).unwrap();
+    for (at, level) in [(1, Level::Ok), (2, Level::Warn), (3, Level::Warn), (4, Level::Ok)] {
+        let checks = [Status::new("disk", level, format!("{at} GB"))];
+        let programs = vec![events::Health::new("r", level, &checks)];
+        log.add(events::Observation::health(UtcTime::from_secs(at), programs))
+            .unwrap();
+    }
+    log.close().unwrap();
+    for start in [0.5, 3.5] {
+        let logs = std::slice::from_ref(&options.folder);
+        let history = History::read(logs, &Keys::default(), &(start..9.0)).unwrap();
+        let events = run::report_of_history(&history).unwrap().events;
+        let texts: Vec<_> = events.iter().map(|event| &event.text).collect();
+        assert_eq!(
+            texts,
+            ["Health of r: disk is WARN (2 GB).", "r is healthy again."]
+        );
+    }
+}
+
+struct Ids;
+
+impl events::Names for Ids {
+    fn task(&self, task: TaskId) -> String {
+        task.to_string()
+    }
+
+    fn node(&self, node: NodeId) -> String {
+        node.to_string()
+    }
 }
 
 #[test]

@@ -203,7 +203,7 @@ impl Orchestrator<'_> {
                 ));
             }
             page.keep();
-            self.records.events.tick_if_due(&handle);
+            self.records.events.tick_if_due(&handle, &self.monitoring.board());
             node.reader.say(&handle);
             node.holds.keep(&handle);
             calendar.keep(&handle);
@@ -212,11 +212,11 @@ impl Orchestrator<'_> {
     }
 
     fn end(mut self, node: Started, stop: &AtomicBool) -> Result<(), String> {
-        let handle = node.runner.handle();
+        let (handle, board) = (node.runner.handle(), self.monitoring.board());
         self.monitoring.end(stop);
         node.reader.end(&handle);
         node.server.close();
-        self.records.events.tick(&handle);
+        self.records.events.tick(&handle, &board);
         // The records are closed even if the node has failed: they may say why.
         let ended = node::end(node.runner);
         self.records.close();

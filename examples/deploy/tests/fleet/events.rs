@@ -5,7 +5,7 @@ use std::process::{Command, Output, Stdio};
 use std::{env, fs};
 
 use fleet_deploy::answers;
-use fleet_examples::report::{Report, TaskOutcome};
+use fleet_examples::report::{Fact, Report, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::processes::{Process, err, fed, folder, leave_out, out, program, three_orchestrators, until};
@@ -143,16 +143,7 @@ fn a_fleet_that_lost_its_leader_is_replayed_reported_and_exported() {
 }
 
 fn check_report(trio: &Trio) {
-    lines(&trio.ctl("report"));
-    let page = fs::read_to_string(trio.folder.join("fleet-report.html")).unwrap();
-    let data = page
-        .split_once("id=\"data\">")
-        .unwrap()
-        .1
-        .split_once("</script>")
-        .unwrap()
-        .0;
-    let report: Report = serde_json::from_str(data).unwrap();
+    let report: Report = serde_json::from_value(report_in(&trio.folder)).unwrap();
     let outcomes: Vec<_> = report
         .tasks
         .iter()
@@ -251,4 +242,59 @@ fn check_mistakes(trio: &Trio) {
         );
     }
     assert!(trio.folder.join("rest.html").exists());
+}
+
+/// The data of the report that `fleetctl` makes of the logs in the data folder below `folder`.
+fn report_in(folder: &Path) -> Value {
+    let mut command = program("fleetctl");
+    lines(
+        &command
+            .current_dir(folder)
+            .args(["report", "data", "--json"])
+            .output()
+            .unwrap(),
+    );
+    let page = fs::read_to_string(folder.join("fleet-report.html")).unwrap();
+    let data = page.split_once("id=\"data\">").unwrap().1;
+    serde_json::from_str(data.split_once("</script>").unwrap().0).unwrap()
+}
+
+/// Checks the logs of `demo --update`.
+pub(crate) fn check_health_and_rollouts(folder: &Path) {
+    let report: Report = serde_json::from_value(report_in(folder)).unwrap();
+    let texts: Vec<_> = report.events.iter().map(|event| &event.text).collect();
+    for part in [
+        "self-test is ERROR",
+        "Rollout of 2.0: running",
+        "to 2.0: failed",
+        "to 2.1: updated",
+    ] {
+        assert!(texts.iter().any(|text| text.contains(part)), "{part}: {texts:#?}");
+    }
+    let rollouts = report
+        .summary
+        .iter()
+        .find(|group| group.title == "Rollouts")
+        .unwrap();
+    assert_eq!(
+        rollouts.rows,
+        [Fact::new("2.0", "rolled back"), Fact::new("2.1", "completed")]
+    );
+}
+
+/// Checks that the robot has waited for the bay while a forklift held it, across a change of the leader.
+pub(crate) fn check_queues(trio: &mut Trio) {
+    trio.stop();
+    let resources = report_in(&trio.folder)["resources"].take();
+    assert_eq!(resources["all"][0]["areas"], json!([[10, -2, 14, 2]]));
+    let first = |robot: Value| {
+        let mut requests = answers::items(&resources["requests"]);
+        requests
+            .find(|it| it["robot"] == robot && it["wanted"][0] == "bay")
+            .unwrap()
+    };
+    let (forklift, robot) = (first("forklift".into()), first(0.into()));
+    let time = |value: &Value| value.as_f64().unwrap();
+    assert!(time(&forklift["granted"]) <= time(&robot["asked"]), "{resources}");
+    assert!(time(&robot["asked"]) < time(&forklift["ended"]), "{resources}");
 }

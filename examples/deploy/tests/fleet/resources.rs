@@ -107,6 +107,7 @@ fn holds_outlast_a_killed_leader_and_no_robot_gets_in_between() {
 
     json(&trio, "resources release bay --for forklift");
     trio.until_all(|status| status["tasks"]["done"] == 1);
+    crate::events::check_queues(&mut trio);
 }
 
 #[test]

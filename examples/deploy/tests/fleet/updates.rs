@@ -212,4 +212,5 @@ fn the_demo_rolls_a_bad_version_back_and_a_good_one_out() {
     let [bad, good] = each("tasks_meanwhile");
     assert!(bad > 0 && good > 0 && bad + good >= 30, "{result}");
     assert_eq!(result["phases"]["done"], result["tasks"]);
+    crate::events::check_health_and_rollouts(&folder);
 }

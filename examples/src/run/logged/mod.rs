@@ -1,11 +1,13 @@
 //! The report of a real run. The event log fills the same [`Recorder`] that a simulation fills.
 
+mod conditions;
 mod feed;
 mod roster;
 mod timeline;
 
 use feed::Feed;
 use roster::Roster;
+use serde_json::Value;
 
 use super::recorder::{BodyLog, Recorder};
 use super::summary::{Summary, Totals};
@@ -23,6 +25,14 @@ const SIMULATED_ONLY: [&str; 3] = ["promises broken", "copies lost", "computing 
 /// # Errors
 /// If the history is empty, or longer than 31 days.
 pub fn report_of_history(history: &History) -> Result<Report, String> {
+    tell_history(history).map(|(report, _)| report)
+}
+
+/// Returns the report of `history`, and the story of its resources for [`write_with`](crate::report::write_with).
+///
+/// # Errors
+/// As [`report_of_history`].
+pub fn tell_history(history: &History) -> Result<(Report, Option<Value>), String> {
     let (first, last) = history
         .lines
         .first()
@@ -38,7 +48,10 @@ pub fn report_of_history(history: &History) -> Result<Report, String> {
         Roster::of(history, first.at).map_err(|invalid| format!("the log has a wrong value: {invalid}"))?;
     let mut feed = Feed::new(&roster, &scenario);
     history.lines.iter().for_each(|line| _ = feed.line(line));
-    let recorder: Recorder = feed.finish(end, &mut scenario);
+    let mut recorder: Recorder = feed.finish(end, &mut scenario);
+    recorder.resources = conditions::resources(history, &roster);
+    recorder.notes.extend(conditions::notes(history, first.at));
+    recorder.notes.sort_by(|a, b| a.0.total_cmp(&b.0));
     let totals = Totals {
         end,
         complete: recorder.lives.iter().all(|life| life.ended.is_some()),
@@ -61,7 +74,8 @@ pub fn report_of_history(history: &History) -> Result<Report, String> {
         .iter_mut()
         .for_each(|task| task.id.clone_from(&task.name));
     report.facts = facts(history, roster.origin);
-    Ok(report)
+    report.summary.extend(conditions::rollouts(history));
+    Ok((report, recorder.resources.story()))
 }
 
 fn facts(history: &History, [x, y]: [f64; 2]) -> Vec<Fact> {

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use fleet_examples::events::{self, History, ReadError};
 use fleet_examples::report::{self, Fact};
-use fleet_examples::run::report_of_history;
+use fleet_examples::run::tell_history;
 use fleet_files::moment::Calendar;
 use serde_json::json;
 
@@ -85,10 +85,11 @@ pub(super) fn run(command: &Command, common: &Common, json: bool) -> Result<(), 
         }
         Command::Report { selection, out } => {
             let history = selection.history(&settings)?;
-            let mut report = report_of_history(&history).map_err(Failure::Input)?;
+            let (mut report, resources) = tell_history(&history).map_err(Failure::Input)?;
             let start = Calendar::today(settings.zone).show((history.lines[0].at * 1e6) as i64);
             report.facts.insert(0, Fact::new("start", start));
-            report::write(out, &report).map_err(|error| Wrong::new(out.display().to_string(), error))?;
+            report::write_with(out, &report, resources)
+                .map_err(|error| Wrong::new(out.display().to_string(), error))?;
             written(out, history, json)
         }
     };
