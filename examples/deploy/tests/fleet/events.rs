@@ -295,6 +295,9 @@ pub(crate) fn check_queues(trio: &mut Trio) {
     };
     let (forklift, robot) = (first("forklift".into()), first(0.into()));
     let time = |value: &Value| value.as_f64().unwrap();
-    assert!(time(&forklift["granted"]) <= time(&robot["asked"]), "{resources}");
-    assert!(time(&robot["asked"]) < time(&forklift["ended"]), "{resources}");
+    let hold = time(&forklift["asked"])..time(&forklift["ended"]);
+    assert!(
+        forklift["granted"].is_number() && hold.contains(&time(&robot["asked"])),
+        "{resources}"
+    );
 }

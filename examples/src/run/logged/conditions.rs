@@ -97,13 +97,16 @@ pub(super) fn resources(history: &History, roster: &Roster<'_>) -> ResourceLog {
         let LogEvent::Usage(usage) = &line.entry else {
             continue;
         };
-        if !history.resources.contains_key(&usage.resource) {
+        let Some(details) = history.resources.get(&usage.resource) else {
             continue;
-        }
+        };
+        let is_full = usage.holders.len() >= details.capacity as usize;
         let (now, open) = (line.at - roster.start, open.entry(&usage.resource).or_default());
         open.retain(|name, (request, is_granted)| {
-            // A holder that waits again has made a new request.
-            let lasts = usage.holders.contains(name) || (!*is_granted && usage.waiting.contains(name));
+            // A witness lists a holder as waiting until it has granted the slot itself. Only if others have all
+            // slots, the holder has surely made a new request.
+            let lasts =
+                usage.holders.contains(name) || (usage.waiting.contains(name) && !(*is_granted && is_full));
             if !lasts {
                 log.end(*request, now);
             }
