@@ -75,18 +75,22 @@ fn holds_outlast_a_killed_leader_and_no_robot_gets_in_between() {
         assert!(output.status.success(), "{line}: {}", err(&output));
         serde_json::from_slice::<Value>(&output.stdout).unwrap()
     };
+    // Epochs rise for each slot, so only both together name a lease.
+    let lease = |of: &Value| json!([of["slot"], of["epoch"]]);
     let hold = |name| {
         json(
             &trio,
             &format!("resources hold {name} --for forklift --seconds 600"),
-        )["epoch"]
-            .as_u64()
+        )
     };
-    // The bay keeps its epoch if a follower was faster than the leader. The yard always gets a new one.
-    let [_, epoch] = ["bay", "yard"].map(hold);
-    let is_held = |status: &Value, k: usize, after: Option<u64>| {
-        let holders = status["resources"][k]["holders"].as_array().unwrap();
-        matches!(&holders[..], [one] if one["robot"] == "forklift" && one["epoch"].as_u64() > after)
+    let [_, first] = ["bay", "yard"].map(hold);
+    // The bay keeps its lease if a follower was faster than the leader. The yard always gets a new one.
+    let are_held = |status: &Value, before: &Value| {
+        let holder = |k: usize| match &status["resources"][k]["holders"].as_array()?[..] {
+            [one] if one["robot"] == "forklift" => Some(lease(one)),
+            _ => None,
+        };
+        holder(0).is_some() && holder(1).is_some_and(|yard| yard != lease(before))
     };
     // A critical robot is ahead of any request that an orchestrator makes later.
     let task = json!({ "id": "t", "priority": "critical", "stops": [{ "x": 12, "y": 0 }] });
@@ -97,12 +101,12 @@ fn holds_outlast_a_killed_leader_and_no_robot_gets_in_between() {
     trio.processes.remove(0);
     trio.until_all(|status| {
         assert!(status["robots"][0]["x"].as_f64() < Some(10.0), "{status}");
-        is_held(status, 0, None) && is_held(status, 1, epoch)
+        are_held(status, &first)
     });
     // The first orchestrator leads again, and takes the yard over.
-    let inherited = json(&trio, "resources")[1]["holders"][0]["epoch"].as_u64();
+    let inherited = json(&trio, "resources")[1]["holders"][0].take();
     trio.processes.insert(0, trio.orchestrator(0));
-    trio.until_all(|status| is_held(status, 0, None) && is_held(status, 1, inherited));
+    trio.until_all(|status| are_held(status, &inherited));
     assert_ne!(json(&trio, "explain t")["phase"], "done");
 
     json(&trio, "resources release bay --for forklift");
