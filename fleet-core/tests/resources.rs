@@ -456,6 +456,17 @@ fn storms_keep_the_promises() {
 }
 
 #[test]
+fn a_robot_gives_up_a_charger_that_it_may_not_drive_to() {
+    let scale = Scale {
+        strategy: Strategy::Hybrid,
+        ..Scale::SMALL
+    };
+    // The storm also has a plan that wants a robot behind a resource that the robot may not use.
+    let storm = Storm::draw(22, scale).with_resources();
+    assert_eq!(run_storm(&storm).violation, None);
+}
+
+#[test]
 fn storms_find_the_planted_bugs() {
     let found = [
         (44, "R1"),

@@ -131,8 +131,9 @@ pub enum Change {
     Granted(Grant),
     /// The node neither holds nor waits any more.
     Released,
-    /// The lease is running out. Unless it was for a watched robot: **stop the robot**, and forget its goal. The node
-    /// gives the task back, and sends new events for what comes next.
+    /// The lease is running out, or the way to a charger is [forbidden](Move::Forbidden). Unless the lease was for a
+    /// watched robot: **stop the robot**, and forget its goal. The node gives the task back, and sends new events for
+    /// what comes next.
     Lost,
 }
 

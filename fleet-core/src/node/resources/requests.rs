@@ -63,8 +63,13 @@ impl Requests {
     }
 
     pub(super) fn release(&mut self, purpose: &Purpose, cx: &mut Context<'_>) {
+        self.end(purpose, Change::Released, cx);
+    }
+
+    /// Releases a request, and tells the application of that as `change`.
+    pub(super) fn end(&mut self, purpose: &Purpose, change: Change, cx: &mut Context<'_>) {
         if let Some(claim) = self.claims.remove(purpose) {
-            tell(purpose, Change::Released, cx.out);
+            tell(purpose, change, cx.out);
             self.release_ticket(claim.ticket(), cx);
         }
     }

@@ -7,7 +7,7 @@ use crate::node::Parts;
 use crate::node::agent::Agent;
 use crate::output::Event;
 use crate::place::Place;
-use crate::resource::{self, Kind, Move, Need, Purpose, Resource, Situation};
+use crate::resource::{self, Change, Kind, Move, Need, Purpose, Resource, Situation};
 use crate::task::Priority;
 
 impl Parts<'_> {
@@ -92,6 +92,10 @@ impl Resources {
         };
         if let Some(answer) = without {
             self.requests.release(&Purpose::Way, cx);
+            if closed.is_some() && self.sent_to_charger {
+                // The robot has moved since it chose the charger. It must not keep the charger from the others for ever.
+                self.requests.end(&Purpose::Charging, Change::Lost, cx);
+            }
             return answer;
         }
         let need = Need::All(needs.map(|resource| resource.name.clone()).collect());
