@@ -468,14 +468,7 @@ fn a_robot_gives_up_a_charger_that_it_may_not_drive_to() {
 
 #[test]
 fn storms_find_the_planted_bugs() {
-    let found = [
-        (44, "R1"),
-        (11, "R2"),
-        (14, "R1"),
-        (10, "R2"),
-        (1, "R3"),
-        (5, "R4"),
-    ];
+    let found = [(7, "R1"), (2, "R2"), (1, "R1"), (2, "R2"), (1, "R3"), (5, "R4")];
     for (bug, (seed, promise)) in Bug::OF_RESOURCES.into_iter().zip(found) {
         plant(Some(bug));
         let violation = run_storm(&Storm::draw(seed, Scale::SMALL).with_resources()).violation;
