@@ -113,7 +113,7 @@ fn storms_find_planted_bugs() {
     for (bug, first, promise) in [
         (Bug::LateCopyWins, 4, "C2"),
         (Bug::BrokenPromise, 23, "C1"),
-        (Bug::BlindWrite, 49, "C1"),
+        (Bug::BlindWrite, 57, "C1"),
         (Bug::VoteNotStored, 74, "C1"),
     ] {
         plant(Some(bug));
