@@ -22,7 +22,14 @@ fn a_mistake_is_found_made_smaller_and_replayed() {
         assert_eq!((ended.code, ended.err.as_str()), (Some(1), ""), "{arguments:?}");
         serde_json::from_str::<Value>(&ended.out).expect("JSON")
     };
-    let options = ["--plant", "grant-without-majority", "--stop-at-failure"];
+    // Some failures hang on which messages are lost, and each part that is left out changes that. This one does not.
+    let options = [
+        "--plant",
+        "grant-without-majority",
+        "--stop-at-failure",
+        "--from",
+        "10",
+    ];
     let found = told(&options);
     assert_eq!(found["plant"], "grant-without-majority");
     let (failure, smaller) = (&found["failures"][0], &found["smaller"][0]);
