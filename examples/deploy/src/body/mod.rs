@@ -6,7 +6,7 @@ mod ros2;
 mod simulated;
 mod way;
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
@@ -30,6 +30,11 @@ pub trait Body: Send {
     fn halt(&mut self, now: Instant);
     /// Returns the body's progress with its latest command. The robot's program calls this often.
     fn look(&mut self, now: Instant) -> Doing;
+    /// Returns how long the latest command will still take, counted from the last `look`. The robot's program then
+    /// looks at that moment. By default the body does not know, and the program notices the end up to 50 ms late.
+    fn time_left(&self) -> Option<Duration> {
+        None
+    }
     /// Use these values from the settings of the fleet from now on. By default the body ignores them.
     fn configure(&mut self, _parameters: &Parameters) {}
     /// Returns the position and heading of the body.

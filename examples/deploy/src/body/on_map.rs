@@ -98,6 +98,10 @@ impl<B: Body> Body for OnMap<B> {
         }
     }
 
+    fn time_left(&self) -> Option<Duration> {
+        self.body.time_left()
+    }
+
     fn configure(&mut self, parameters: &Parameters) {
         self.body.configure(parameters);
     }

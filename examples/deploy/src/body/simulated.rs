@@ -149,6 +149,14 @@ impl Body for Simulated {
         doing
     }
 
+    fn time_left(&self) -> Option<Duration> {
+        match self.doing {
+            Act::Driving => Duration::try_from_secs_f64(self.way.as_ref()?.metres() / self.speed).ok(),
+            Act::Working(left) => Some(left),
+            Act::Nothing | Act::Charging(_) => None,
+        }
+    }
+
     fn pose(&self) -> Pose {
         self.place.into()
     }
@@ -208,6 +216,19 @@ mod tests {
             (body.look(at(12.0)), body.look(at(13.5))),
             (Doing::Busy, Doing::Finished)
         );
+    }
+
+    #[test]
+    fn the_body_finishes_when_it_said() {
+        let start = Instant::now();
+        let mut body = body(20.0, start);
+        assert_eq!(body.time_left(), None);
+        body.drive(Place::at(10.0, 0.0), start);
+        let looked = start + Duration::from_secs(1);
+        body.look(looked);
+        assert_eq!(body.time_left(), Some(Duration::from_secs(4)));
+        assert_eq!(body.look(looked + Duration::from_secs(4)), Doing::Finished);
+        assert_eq!(body.time_left(), None);
     }
 
     #[test]

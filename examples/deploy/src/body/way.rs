@@ -26,6 +26,10 @@ impl Way {
         self.0.is_empty()
     }
 
+    pub(super) fn metres(&self) -> f64 {
+        self.0.iter().map(|(_, metres, _)| metres).sum()
+    }
+
     /// Moves `place` along the way by up to `most` metres. Returns how far it went.
     pub(super) fn advance(&mut self, place: &mut Place, most: f64) -> f64 {
         let mut gone = 0.0;

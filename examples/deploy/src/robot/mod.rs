@@ -30,8 +30,6 @@ use crate::{links, names, node, say};
 use uplink::Uplink;
 use work::Work;
 
-/// Time between two looks at the body.
-const LOOK: Duration = Duration::from_millis(50);
 /// How long the witnesses are waited for, when all is given back, until they have noted it.
 const NOTED: Duration = Duration::from_secs(5);
 
@@ -168,7 +166,7 @@ fn serve<B: Body>(
     let mut following = Following::new(neighbours);
     let (mut follower, mut has_map) = (Follower::new(map, &session, settings, id), Ok(()));
     while has_map.is_ok() {
-        match told.recv_timeout(LOOK) {
+        match told.recv_timeout(work.pause()) {
             Ok(Event::Joined { boot, .. }) => {
                 work.join(&links);
                 map.warn_if_missing();

@@ -1,5 +1,6 @@
 //! From what the node wants to what the body does, and back.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -20,6 +21,8 @@ use crate::node;
 const NODE: Duration = Duration::from_secs(1);
 /// Time between two words to the node of where the body is.
 const POSE: Duration = Duration::from_millis(250);
+/// The pause between two looks at the body. The shortest keeps a body that always says "at once" from using a whole core.
+const LOOK: RangeInclusive<Duration> = Duration::from_millis(1)..=Duration::from_millis(50);
 
 /// The task in hand.
 struct Job {
@@ -50,6 +53,7 @@ pub(super) struct Work<B> {
     /// On its way to a charger, or charging.
     charger: Option<(Place, bool)>,
     told: Instant,
+    looked: Instant,
     is_still: bool,
 }
 
@@ -66,6 +70,7 @@ impl<B: Body> Work<B> {
             job,
             charger,
             told,
+            looked: told,
             is_still: false,
         }
     }
@@ -154,9 +159,19 @@ impl<B: Body> Work<B> {
         }
     }
 
+    /// Returns the pause until [`go_on`](Self::go_on) is due.
+    pub(super) fn pause(&self) -> Duration {
+        let left = self
+            .body
+            .time_left()
+            .map(|left| left.saturating_sub(self.looked.elapsed()));
+        left.unwrap_or(Duration::MAX).clamp(*LOOK.start(), *LOOK.end())
+    }
+
     /// Looks at the body, and takes the next step.
     pub(super) fn go_on(&mut self) {
         let now = Instant::now();
+        self.looked = now;
         let doing = self.body.look(now);
         self.is_still = false;
         self.tell_pose(now, doing != Doing::Busy);
