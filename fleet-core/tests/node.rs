@@ -6,6 +6,8 @@ mod alone;
 mod auction;
 #[path = "node/awards.rs"]
 mod awards;
+#[path = "node/backlog.rs"]
+mod backlog;
 #[path = "node/bandwidth.rs"]
 mod bandwidth;
 #[path = "node/calendar.rs"]

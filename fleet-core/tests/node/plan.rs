@@ -168,22 +168,6 @@ fn a_long_trip_is_put_off_only_while_tasks_keep_coming_and_time_has_no_price() {
 }
 
 #[test]
-fn a_backlog_is_offered_along_the_routes_of_the_robots() {
-    let mut fleet = Fleet::of([robot(1, 0.0), robot(2, 1_200.0)]);
-    (1..=1_200).for_each(|k| fleet.submit(task(k, (k * 7 % 1_200) as f64)));
-    fleet.run(0.2);
-    let lots = fleet.said.iter().flat_map(|(_, message)| match message {
-        Message::Announce(lots) => &lots[..],
-        _ => &[],
-    });
-    let places: Vec<f64> = lots
-        .map(|lot| lot.task.stops()[0].place.point().unwrap().x())
-        .collect();
-    assert!(places.contains(&63.0) && places.contains(&1_136.0), "{places:?}");
-    assert!(places.iter().all(|x| !(64.0..1_136.0).contains(x)), "{places:?}");
-}
-
-#[test]
 fn the_plan_knows_how_much_of_the_work_in_hand_is_done() {
     let config = Config {
         scheduling: Scheduling::PlanBased,

@@ -3,6 +3,7 @@
 //! | who is told | when | what robots do with it |
 //! |---|---|---|
 //! | all, where tasks are auctioned | when their part changes | they [bid](crate::message::Message::Bids) as if they had the rest of it |
+//! | those with the least work, in a backlog | before its next tasks are announced | the same |
 //! | all, where robots choose in cells | also with each heartbeat | they choose what they are advised to do |
 //! | those that do not hear who leads | also with each heartbeat | the same |
 //!
@@ -18,6 +19,7 @@ use super::plan::{GROUP, Holder, Move, Planner, STEP, Work};
 use super::scheduler::robots_of;
 use super::tasks::Row;
 use super::timers::Timer;
+use crate::allocate::Routes;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
@@ -153,6 +155,23 @@ impl Advisor {
         self.told = planned;
         if due && !lasts && (sells || self.planner.awaits_return(&self.held)) {
             self.repeat_later(fleet, cx);
+        }
+    }
+
+    /// A backlog has no plan. Instead robots are told the `routes` for which its next tasks were picked. Otherwise busy
+    /// robots would outbid an idle one for the first task of its route, again and again.
+    pub(super) fn advise_on_backlog(&self, routes: Routes, fleet: &mut Fleet, cx: &mut Context<'_>) {
+        if !self.told.is_empty() || !fleet.advises_bidders(cx.config) {
+            return;
+        }
+        for (robot, mut tasks) in routes {
+            tasks.truncate(cx.config.limits.plan);
+            for task in &tasks {
+                if let Some(row) = fleet.tasks.get_mut(*task) {
+                    row.planned = Some(robot);
+                }
+            }
+            tell(robot, tasks, false, cx);
         }
     }
 

@@ -6,6 +6,7 @@ use core::cmp::Reverse;
 use core::time::Duration;
 
 use super::fleet::Fleet;
+use crate::allocate::Routes;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::standing::Urgency;
@@ -19,13 +20,13 @@ const OVERDUE: Duration = Duration::from_secs(60);
 impl Fleet {
     /// Takes those that are to be announced now out of the queue, with so many lots for sale already: all, if there is room;
     /// if not, the most urgent, what is for later last, and for every three of them the one that has waited longest. Teams come
-    /// as a whole.
+    /// as a whole. Also returns the routes for which tasks of a backlog were picked.
     pub(super) fn choose_lots(
         &mut self,
         lots: usize,
         postponed: &BTreeSet<TaskId>,
         cx: &mut Context<'_>,
-    ) -> BTreeSet<TaskId> {
+    ) -> (BTreeSet<TaskId>, Routes) {
         let queue = self.tasks.queue().iter().map(|(task, since)| (*since, *task));
         let waited =
             queue.filter(|(_, task)| !self.is_planned(*task, cx.config) && !postponed.contains(task));
@@ -35,14 +36,20 @@ impl Fleet {
         let window = self
             .window(waited.len() + unsold, lots, cx)
             .map(|window| window.next_multiple_of(WAITED));
-        self.has_backlog = window.is_some();
+        let had_backlog = core::mem::replace(&mut self.has_backlog, window.is_some());
         let room = self.room(lots, cx).min(window.unwrap_or(usize::MAX));
         if waited.len() <= room {
             let all = waited.into_iter().map(|(_, task)| task);
-            return all.filter(|task| self.tasks.dequeue(*task)).collect();
+            let all: BTreeSet<TaskId> = all.filter(|task| self.tasks.dequeue(*task)).collect();
+            // The last tasks of a backlog decide whether all robots finish together.
+            let routes = match had_backlog {
+                true => self.pick_near(all.iter().copied(), all.len(), cx),
+                false => Routes::new(),
+            };
+            return (all, routes);
         }
         if room == 0 {
-            return BTreeSet::new();
+            return Default::default();
         }
         let urgent = waited.iter().filter_map(|(_, task)| {
             Some((
@@ -56,11 +63,14 @@ impl Fleet {
         waited.sort_by_key(|(since, _)| *since);
         let is_fair = !self.has_backlog || unsold > 0 || cx.now.time.since(waited[0].0) >= OVERDUE;
         let most = room - if is_fair { room.div_ceil(WAITED) } else { 0 };
-        let mut chosen = BTreeSet::new();
+        let (mut chosen, mut routes) = (BTreeSet::new(), Routes::new());
         for class in urgent.chunk_by(|a, b| (a.0, a.1) == (b.0, b.1)) {
             let (tasks, left) = (class.iter().map(|(_, _, task)| *task), most - chosen.len());
             match self.has_backlog && (1..class.len()).contains(&left) {
-                true => chosen.extend(self.pick_near(tasks, left, cx)),
+                true => {
+                    routes = self.pick_near(tasks, left, cx);
+                    chosen.extend(routes.iter().flat_map(|(_, tasks)| tasks));
+                }
                 false => chosen.extend(tasks.take(left)),
             }
         }
@@ -73,7 +83,7 @@ impl Fleet {
         let fellows: Vec<TaskId> = chosen.iter().flat_map(|task| self.team_of(*task)).collect();
         chosen.extend(fellows);
         chosen.retain(|task| self.tasks.dequeue(*task));
-        chosen
+        (chosen, routes)
     }
 
     /// How many more lots there is room for: as many as robots keep in mind. While a fleet gathers, no more than one task

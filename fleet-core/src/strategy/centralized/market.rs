@@ -38,12 +38,11 @@ fn announce_to(lots: BTreeMap<RobotId, Vec<Lot>>, cx: &mut Context<'_>) {
 }
 
 impl Lots {
-    /// Announces what is queued and not `postponed`, as far as robots keep it in mind; the rest soon.
-    pub(super) fn announce(&mut self, postponed: &BTreeSet<TaskId>, fleet: &mut Fleet, cx: &mut Context<'_>) {
+    /// Announces the `chosen` tasks. What is still queued gets its turn soon.
+    pub(super) fn announce(&mut self, chosen: BTreeSet<TaskId>, fleet: &mut Fleet, cx: &mut Context<'_>) {
         let responsive = fleet.members.responsive(cx.now.time, cx.config);
         let (mut to_all, mut to_some) = (Vec::new(), BTreeMap::<RobotId, Vec<Lot>>::new());
         let from = self.next();
-        let chosen = fleet.choose_lots(self.len(), postponed, cx);
         if fleet
             .tasks
             .queue()

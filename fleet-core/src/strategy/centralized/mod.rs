@@ -11,7 +11,7 @@
 //! | knowledge | `fleet`, `team`, `services`, `post`, `waiting` | what is known of tasks, robots and orders |
 //! | task table | `tasks`, `queue`, `backlog`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
 //! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
-//! | planner | `scheduler`, `patience`, `access`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | planner | `scheduler`, `patience`, `access`, `start`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
@@ -20,6 +20,10 @@
 //! A task that is submitted is queued by [`submit`](Coordinator::submit) → `catch_up` → `perform` → `changed` →
 //! `Fleet::offer`. A timer announces it: `Lots::announce`. The last bid awards it: [`handle_message`](Coordinator::handle_message)
 //! → `Awards::bids` → `close_answered` → `award` → `offer_to` → `send_award`.
+//!
+//! For comparison, commit `f440f76` had `submit` → `catch_up` → `perform` → `changed` → `offer`, then `announce`, then
+//! `handle_message` → `bids` → `close_answered` → `award` → `offer_to` → `send_award`. These chains are as long, but all
+//! were methods of one object, whose files called each other in circles.
 
 mod access;
 mod advise;
@@ -43,6 +47,7 @@ mod recall;
 mod scheduler;
 mod services;
 mod shortlists;
+mod start;
 mod tasks;
 mod team;
 mod team_award;
@@ -288,9 +293,12 @@ impl Coordinator {
                 // Bids fit the plan only if robots know their parts first.
                 match self.advisor.is_drafting() {
                     true => fleet.timers.set(cx.now.time + STEP, Timer::Gather),
-                    false => awards
-                        .lots
-                        .announce(&fleet.postponed(self.advisor.routes(), cx), fleet, cx),
+                    false => {
+                        let postponed = fleet.postponed(self.advisor.routes(), cx);
+                        let (chosen, routes) = fleet.choose_lots(awards.lots.len(), &postponed, cx);
+                        self.advisor.advise_on_backlog(routes, fleet, cx);
+                        awards.lots.announce(chosen, fleet, cx);
+                    }
                 }
                 fleet.look_at_queue_again(cx);
             }

@@ -26,10 +26,8 @@ use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::membership::Member;
-use crate::message::Activity;
-use crate::place::Place;
 use crate::task::Task;
-use crate::time::{Time, UtcTime};
+use crate::time::Time;
 
 /// So many visits are searched together. A larger plan is searched in steps, one group of near robots in each.
 pub(super) const GROUP: usize = 500;
@@ -325,7 +323,7 @@ impl Planner {
             let member = fleet.members.get(*robot)?;
             Some(RobotInPlan {
                 robot: member.robot().clone(),
-                free: fleet.start_of(member, &work.held, cx),
+                free: fleet.start_of(member, |task| work.held.contains_key(task), cx),
                 waits_for_team: waiting.contains(robot),
                 room,
             })
@@ -522,68 +520,5 @@ impl Fleet {
         let mut open: Vec<_> = queue.map(weigh).collect();
         open.sort_unstable();
         open.into_iter().map(|(_, _, _, task)| task).collect()
-    }
-
-    /// If the robot `member` works at a stop of `task`: the place of the stop, and how much of the work there is done.
-    fn work_in_hand(&self, task: TaskId, member: &Member, cx: &mut Context<'_>) -> Option<(Place, Duration)> {
-        let (record, (done, since)) = (self.record(task)?, self.tasks.get(task)?.progress?);
-        let stops = record.task.stops();
-        let stop = stops.get(done as usize)?;
-        if record.state.phase != Phase::Running(done) || record.order.stops() {
-            return None;
-        }
-        // Robots report when they begin the first stop, and of the later ones only the end.
-        let drive = match stops[..done as usize].last() {
-            None => 0.0,
-            Some(_) if member.activity() != Activity::Working => return None,
-            Some(before) => cx.travel.distance(before.place, stop.place)? / member.robot().speed(),
-        };
-        let worked = cx
-            .now
-            .time
-            .since(since + Duration::try_from_secs_f64(drive).ok()?);
-        Some((stop.place, worked.min(stop.service)))
-    }
-
-    /// Where a robot will be when it is through with what is not to be planned.
-    fn start_of(
-        &self,
-        member: &Member,
-        planned: &BTreeMap<TaskId, Holder>,
-        cx: &mut Context<'_>,
-    ) -> (Place, UtcTime) {
-        if !member.holds.iter().any(|task| planned.contains_key(task)) {
-            let (place, busy) = member.free(cx.now.time);
-            return (place, cx.now.utc + busy);
-        }
-        let (mut place, mut busy) = (member.robot().pose().place, 0.0);
-        let speed = member.robot().speed();
-        for task in member.holds.iter().filter(|task| !planned.contains_key(task)) {
-            // Holdings may still name a task that has ended.
-            let record = self.record(*task);
-            let Some(record) = record.filter(|record| !record.state.phase.is_terminal()) else {
-                continue;
-            };
-            let done = match record.state.phase {
-                Phase::Running(stops) => stops as usize,
-                _ => 0,
-            };
-            if let Some((stop, worked)) = self.work_in_hand(*task, member, cx) {
-                (place, busy) = (stop, busy - worked.as_secs_f64());
-            }
-            for stop in record.task.stops().iter().skip(done) {
-                let metres = cx.travel.distance(place, stop.place).unwrap_or(0.0);
-                busy += metres / speed + stop.service.as_secs_f64();
-                place = stop.place;
-            }
-        }
-        let busy = Duration::try_from_secs_f64(busy.max(0.0)).unwrap_or(Duration::MAX); // a robot may say that it hardly moves
-        // Without a task that it must finish first, the robot can leave the queue.
-        let delay = if busy.is_zero() {
-            Duration::ZERO
-        } else {
-            member.delay.left(cx.now.time)
-        };
-        (place, cx.now.utc + busy + delay)
     }
 }
