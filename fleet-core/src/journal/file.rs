@@ -3,7 +3,7 @@ use std::io::{self, Read, Seek, Write};
 use std::path::{Path, PathBuf};
 use std::vec::Vec;
 
-use super::{MAX_BYTES, Storage};
+use super::{FileLock, MAX_BYTES, Storage};
 
 /// A journal in a file on disk. Only one process at a time can use the file.
 ///
@@ -16,7 +16,7 @@ pub struct FileStorage {
     path: PathBuf,
     file: File,
     /// Locked for as long as this lives. It is not the file itself, because that one is replaced.
-    _lock: File,
+    _lock: FileLock,
 }
 
 /// Why a file cannot hold a journal. The text of this error says what to do.
@@ -131,13 +131,13 @@ fn resolve(path: &Path) -> Result<PathBuf, FileError> {
     }
 }
 
-fn lock(path: &Path) -> Result<File, FileError> {
+fn lock(path: &Path) -> Result<FileLock, FileError> {
     let name = beside(path, ".lock");
     let mut options = OpenOptions::new();
     options.write(true).create(true).truncate(false);
     let file = options.open(&name).map_err(failed(&name, "open the file"))?;
-    match file.try_lock() {
-        Ok(()) => Ok(file),
+    match FileLock::take(file) {
+        Ok(lock) => Ok(lock),
         Err(TryLockError::WouldBlock) => Err(FileError::InUse(path.into())),
         Err(TryLockError::Error(error)) => Err(failed(&name, "lock the file")(error)),
     }

@@ -49,6 +49,8 @@ mod error;
 #[cfg(feature = "std")]
 mod file;
 mod frame;
+#[cfg(feature = "std")]
+mod lock;
 mod memory;
 mod storage;
 
@@ -58,6 +60,8 @@ use content::{Batch, Image};
 pub use error::{AppendError, CompactError, OpenError, SyncError};
 #[cfg(feature = "std")]
 pub use file::{FileError, FileStorage};
+#[cfg(feature = "std")]
+pub use lock::FileLock;
 pub use memory::{MemoryError, MemoryStorage};
 pub use storage::Storage;
 

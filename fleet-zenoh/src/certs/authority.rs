@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use fleet_core::UtcTime;
+use fleet_core::journal::FileLock;
 use rcgen::KeyPair;
 
 use super::error::CertsError;
@@ -73,7 +74,7 @@ pub struct Authority {
     index: Index,
     issuer: rcgen::Issuer<'static, KeyPair>,
     /// Unlocked when it is dropped.
-    _lock: File,
+    _lock: FileLock,
 }
 
 impl Authority {
@@ -317,12 +318,11 @@ const fn usual(role: Role) -> Duration {
     }
 }
 
-fn lock(folder: &Path) -> Result<File, CertsError> {
+fn lock(folder: &Path) -> Result<FileLock, CertsError> {
     let path = folder.join(LOCK);
     let file = File::create(&path).map_err(failed("create", &path))?;
-    file.try_lock().map_err(|error| match error {
+    FileLock::take(file).map_err(|error| match error {
         TryLockError::WouldBlock => CertsError::Busy(folder.to_owned()),
         TryLockError::Error(source) => failed("lock", &path)(source),
-    })?;
-    Ok(file)
+    })
 }

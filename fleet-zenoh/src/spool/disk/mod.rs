@@ -7,13 +7,14 @@ mod item;
 mod listing;
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions, TryLockError};
+use std::fs::{self, OpenOptions, TryLockError};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 pub use error::SpoolError;
 use error::failed;
+use fleet_core::journal::FileLock;
 use fleet_encryption::{HEADER, Keys, OVERHEAD};
 pub use item::Item;
 
@@ -80,7 +81,7 @@ pub struct Spool {
     counts: Counts,
     keys: Keys,
     /// Unlocked when it is dropped.
-    _lock: File,
+    _lock: FileLock,
 }
 
 impl Spool {
@@ -311,14 +312,13 @@ impl Spool {
     }
 }
 
-fn lock(folder: &Path) -> Result<File, SpoolError> {
+fn lock(folder: &Path) -> Result<FileLock, SpoolError> {
     let path = folder.join(LOCK);
     let mut options = OpenOptions::new();
     options.write(true).create(true).truncate(false);
     let file = options.open(&path).map_err(failed("open", &path))?;
-    file.try_lock().map_err(|error| match error {
+    FileLock::take(file).map_err(|error| match error {
         TryLockError::WouldBlock => SpoolError::Busy(folder.to_owned()),
         TryLockError::Error(source) => failed("lock", &path)(source),
-    })?;
-    Ok(file)
+    })
 }
