@@ -177,7 +177,8 @@ impl Witness {
     /// Joins what another remembers. Promises from before the restart were made by majorities, so others know of them.
     fn remember(&mut self, record: &TaskRecord, promised: Epoch, now: Time) {
         let task = record.task.id();
-        self.join(record, now);
+        // This witness may have taken the end before its restart, so a promise that another has told of must not bar it.
+        self.join_from(Epoch::ZERO, record, now);
         if let Some(promise) = self.ledger.promise_mut(task)
             && promise.epoch < promised
         {

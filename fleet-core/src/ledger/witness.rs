@@ -585,6 +585,12 @@ impl Witness {
 
     /// Joins a record that another witness has, as far as what was promised here allows.
     pub(super) fn join(&mut self, other: &TaskRecord, now: Time) {
+        let known = self.ledger.get(other.task.id());
+        self.join_from(known.map_or(Epoch::ZERO, |known| known.promise.epoch), other, now);
+    }
+
+    /// Joins a record that another witness has, but no unsettled end under an epoch below `floor`.
+    pub(super) fn join_from(&mut self, floor: Epoch, other: &TaskRecord, now: Time) {
         let task = other.task.id();
         let Some(known) = self.ledger.get(task) else {
             let room = self.ledger.len() < self.rules.tasks;
@@ -594,15 +600,14 @@ impl Witness {
             }
             return;
         };
-        let (mine, promise) = (&known.record, known.promise);
+        let mine = &known.record;
         if mine.task != other.task {
             self.out.push_back(Effect::Conflict(task));
             if mine.state.is_accepted() || !other.state.is_accepted() {
                 return;
             }
         }
-        let barred =
-            other.state.phase.is_terminal() && !other.state.settled && other.state.epoch < promise.epoch;
+        let barred = other.state.phase.is_terminal() && !other.state.settled && other.state.epoch < floor;
         if barred {
             return;
         }

@@ -1,10 +1,11 @@
 //! What a witness without memory must not spoil: majorities that it was part of before its restart, and that still form.
 
 use fleet_core::Epoch;
-use fleet_core::ledger::Phase;
+use fleet_core::ledger::{Phase, Said};
+use fleet_core::message::News;
 
 use crate::amnesia::{accepted, claim, first, is_ready, promise};
-use crate::fleet::{Fleet, id, millis, secs, terms};
+use crate::fleet::{Fleet, id, millis, robot, secs, terms};
 
 /// A grant from before the restart, and one that is on its way, are a majority whose promise nobody tells of if the
 /// witness asks too early.
@@ -59,6 +60,39 @@ fn it_does_not_agree_to_an_end_below_what_it_promised_before_its_restart() {
     fleet.heal();
     fleet.run(secs(20));
     assert!((0..3).all(|k| fleet.state(k, id(0)).unwrap().settled));
+}
+
+/// Witnesses 1 and 2 have told a robot that they keep its end. Witness 0 has not heard of the end, and has promised more.
+#[test]
+fn it_keeps_an_end_that_it_took_before_its_restart_whoever_answers_first() {
+    let (with_0, with_1) = (vec![0, 1, 0], vec![1, 0, 0]);
+    for sides in [[&with_0, &with_1], [&with_1, &with_0]] {
+        let mut fleet = accepted(3, 1);
+        fleet.side = vec![0, 1, 2];
+        for k in [1, 2] {
+            assert_eq!(claim(&mut fleet, k, 0, first()), Ok(()));
+            let said = fleet.with(k, |witness, now| {
+                witness.report(robot(0), id(0), first(), &News::Done, now)
+            });
+            assert_eq!(said, Some(Said::Kept));
+        }
+        let higher = first().next(2, robot(1).node());
+        assert_eq!(claim(&mut fleet, 0, 1, higher), Ok(()));
+        fleet.restart(2, false);
+        fleet.run(terms().guard());
+        for side in sides {
+            fleet.side.clone_from(side);
+            fleet.run_while(secs(3), |fleet| !is_ready(fleet, 2));
+        }
+        let again = claim(&mut fleet, 2, 1, higher.next(2, robot(1).node()));
+        assert!(again.is_err(), "a task that is done is granted: {sides:?}");
+        fleet.heal();
+        fleet.run(secs(5));
+        fleet.rule(0, id(0), Phase::Open);
+        fleet.run(secs(20));
+        assert_eq!(fleet.end_of(id(0)), Some(&Phase::Done), "{sides:?}");
+        assert!(is_ready(&fleet, 2));
+    }
 }
 
 /// Of five, witness 4 has one promise of witness 0 from before its restart and gets another later. Witness 0 must not vote
