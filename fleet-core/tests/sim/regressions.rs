@@ -65,6 +65,8 @@ seeds! {
 seeds! {
     Scale { strategy: Strategy::Distributed, ..Scale::SMALL };
     what_ended_while_others_decided_is_not_chosen_for_ever: 20;
+    a_witness_that_gets_its_memory_back_keeps_an_end_below_a_promise: 5369;
+    a_robot_does_not_keep_a_task_waiting_that_the_witnesses_have_opened_again: 7567;
 }
 
 seeds! {

@@ -227,6 +227,20 @@ impl Agent {
         }
     }
 
+    /// Gives up waiting best-effort tasks whose lease ran out long ago, and that a witness has passed on. While another
+    /// witness is silent, no majority may ever refuse them, and other robots would wait for this one.
+    pub(super) fn give_up_lapsed(&mut self, cx: &mut Context<'_>) {
+        let current = self.current.as_ref().map(|current| current.task);
+        let lapsed = |(task, lease): (TaskId, &Lease)| {
+            let is_old = lease.until()? + cx.config.suspicion <= cx.now.time;
+            (is_old && lease.is_barred() && current != Some(task)).then_some((task, lease.barrier()?))
+        };
+        let lapsed: Vec<(TaskId, Epoch)> = self.claimant.leases().filter_map(lapsed).collect();
+        for (task, barrier) in lapsed {
+            self.not_granted(task, Refusal::Stale(barrier), cx);
+        }
+    }
+
     /// Whether the robot may begin it, or go on.
     pub(super) fn may_act(&self, task: TaskId, now: Time) -> bool {
         let best_effort = |held: &super::Held| held.task.assurance() == Assurance::BestEffort;

@@ -266,6 +266,7 @@ impl Agent {
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         self.give_up_missed(cx);
         self.give_up_claims(cx);
+        self.give_up_lapsed(cx);
         self.give_up_teams(cx);
         self.steer(cx);
         if cx.now.time >= self.next_heartbeat || self.claim_now {
