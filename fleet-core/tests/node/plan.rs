@@ -46,6 +46,27 @@ fn a_robot_gives_back_what_it_has_not_begun_for_one_that_comes_nearer() {
 }
 
 #[test]
+fn while_robots_are_joining_each_gets_only_its_first_task() {
+    let config = Config {
+        scheduling: Scheduling::PlanBased,
+        objective: Objective::miniave(),
+        ..Config::new(CHIEF)
+    };
+    let mut fleet = Fleet::with(config, []);
+    fleet.join(robot(1, 0.0), 1);
+    for (k, x) in [(1, 10.0), (2, 20.0), (3, 210.0), (4, 220.0)] {
+        fleet.submit(task(k, x));
+    }
+    let owners = |fleet: &Fleet| (1..=4).map(|k| fleet.owner(k)).collect::<Vec<_>>();
+    fleet.run(1.0);
+    assert_eq!(owners(&fleet), [Some(1), None, None, None]);
+    fleet.join(robot(2, 200.0), 1);
+    fleet.run(1.5);
+    assert_eq!(owners(&fleet), [Some(1), Some(1), Some(2), Some(2)]);
+    assert_eq!(fleet.count("return"), 0);
+}
+
+#[test]
 fn what_has_begun_stays_with_its_robot() {
     let mut fleet = planned([robot(1, 0.0)]);
     fleet.submit(task(1, 200.0));

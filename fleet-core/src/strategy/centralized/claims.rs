@@ -37,14 +37,12 @@ impl Coordinator {
         let fleet = &mut self.fleet;
         cx.out.event(Event::RobotJoined(robot));
         if fleet.members.is_alone(robot) {
+            fleet.complete_from = cx.now.time + cx.config.heartbeat * ROLL_CALL;
             // Waiting for all robots saves metres and costs time. A plan is revised when more robots join.
-            let is_hasty = fleet.gives_by_plan(cx.config) && cx.config.objective.travel == 0.0;
-            fleet.complete_from = cx.now.time
-                + if is_hasty {
-                    cx.config.retry
-                } else {
-                    cx.config.heartbeat
-                } * ROLL_CALL;
+            fleet.gives_from = match cx.config.objective.travel == 0.0 {
+                true => cx.now.time + cx.config.retry * ROLL_CALL,
+                false => fleet.complete_from,
+            };
         }
         fleet
             .timers

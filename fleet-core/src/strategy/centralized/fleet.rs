@@ -47,6 +47,8 @@ pub(super) struct Fleet {
     pub(super) has_quorum: bool,
     /// When all robots will have joined that began together with the first.
     pub(super) complete_from: Time,
+    /// When robots get their first tasks by plan. The other tasks follow when the fleet is complete.
+    pub(super) gives_from: Time,
     /// Decisions to be made, in order.
     pub(super) decisions: VecDeque<Decision>,
     /// Robots that hear no coordinator that leads, and that this one hears.
@@ -77,6 +79,7 @@ impl Fleet {
             leading: false,
             has_quorum: false,
             complete_from: Time::ZERO,
+            gives_from: Time::ZERO,
             decisions: VecDeque::new(),
             adrift: BTreeSet::new(),
             replans: false,

@@ -101,6 +101,8 @@ pub(super) struct Planner {
     draft: BTreeSet<RobotId>,
     /// Where tasks are given by plan: the earliest time for the next step.
     rests_until: Time,
+    /// How many robots the first plan had, while more may join.
+    early: Option<usize>,
 }
 
 impl Planner {
@@ -217,7 +219,7 @@ impl Planner {
         if !fleet.gives_by_plan(cx.config) {
             return Vec::new();
         }
-        if !fleet.may_award(now) || now < fleet.complete_from {
+        if !fleet.may_award(now) || now < fleet.gives_from {
             return Vec::new(); // former leases may run, or robots are still joining
         }
         if self.is_draft() && self.awaits_scheduler(fleet, now) && now >= self.rests_until {
@@ -234,6 +236,12 @@ impl Planner {
             open: fleet.open_by_plan(cx),
         };
         self.stir(core::mem::take(&mut fleet.stirred));
+        if now < fleet.complete_from {
+            self.early.get_or_insert(work.robots.len());
+        } else if self.early.take().is_some_and(|early| early < work.robots.len()) {
+            // A plan that was mended for each late robot is worse than one for all.
+            self.draft.extend(&work.robots);
+        }
         let plan = self.plan(&work, true, fleet, cx);
         if self.is_draft() {
             self.rests_until = now + STEP;
@@ -247,6 +255,11 @@ impl Planner {
         fleet.put_off(&plan, &work.held, cx);
         let (mut moves, postponed) = (self.moves(&work.held), fleet.postponed(&self.parts, cx));
         moves.retain(|step| !matches!(step, Move::Give(task, _) if postponed.contains(task)));
+        if now < fleet.complete_from {
+            // Most of a route would have to be given back for the robots that are still joining.
+            let firsts: BTreeSet<&TaskId> = self.parts.iter().filter_map(|(_, part)| part.first()).collect();
+            moves.retain(|step| !matches!(step, Move::Give(task, _) if !firsts.contains(task)));
+        }
         moves
     }
 
@@ -466,7 +479,7 @@ impl Fleet {
     /// What is still queued is planned later: there was no room for it, or it could not be given to anybody yet.
     pub(super) fn look_at_queue_again(&mut self, cx: &Context<'_>) {
         if self.gives_by_plan(cx.config) && !self.tasks.queue().is_empty() {
-            let soon = self.complete_from.max(cx.now.time + cx.config.retry);
+            let soon = self.gives_from.max(cx.now.time + cx.config.retry);
             self.timers.repeat(soon, Timer::Gather);
         }
     }
