@@ -44,3 +44,13 @@ fn near_robots_do_not_outbid_the_others_for_all_of_a_backlog() {
     let owners: BTreeSet<u128> = (1..=1_200).filter_map(|k| fleet.owner(k)).collect();
     assert_eq!(owners.len(), 8, "{owners:?}");
 }
+
+#[test]
+fn robots_that_had_nothing_to_do_are_told_their_routes_with_the_first_lots() {
+    let mut fleet = Fleet::of((1..=8).map(|k| robot(k, if k <= 4 { 0.0 } else { -100.0 })));
+    (1..=1_200).for_each(|k| fleet.submit(task(k, k as f64 / 10.0)));
+    fleet.run(0.2);
+    assert_eq!(fleet.count("advice"), 8);
+    let owners: BTreeSet<u128> = (1..=1_200).filter_map(|k| fleet.owner(k)).collect();
+    assert!(owners.last() > Some(&4), "{owners:?}");
+}

@@ -161,10 +161,11 @@ impl Advisor {
     /// A backlog has no plan. Instead robots are told the `routes` for which its next tasks were picked. Otherwise busy
     /// robots would outbid an idle one for the first task of its route, again and again.
     pub(super) fn advise_on_backlog(&self, routes: Routes, fleet: &mut Fleet, cx: &mut Context<'_>) {
-        if !self.told.is_empty() || !fleet.advises_bidders(cx.config) {
+        if !fleet.advises_bidders(cx.config) {
             return;
         }
-        for (robot, mut tasks) in routes {
+        let has_no_part = |(robot, _): &(RobotId, _)| self.told.get(robot).is_none_or(Vec::is_empty);
+        for (robot, mut tasks) in routes.into_iter().filter(has_no_part) {
             tasks.truncate(cx.config.limits.plan);
             for task in &tasks {
                 if let Some(row) = fleet.tasks.get_mut(*task) {
