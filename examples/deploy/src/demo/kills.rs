@@ -58,15 +58,34 @@ pub(super) fn kill(
     Ok(Duration::from_secs_f64((awarded - killed).max(0.0)))
 }
 
-/// Waits until all orchestrators answer and one leads.
+/// Waits until the fleet can lose an orchestrator again.
 fn whole(demo: &Demo) -> Result<(), String> {
     while Instant::now() < demo.end && !demo.stop.load(Ordering::Relaxed) {
         let statuses = demo.client.all(Verb::Status, &json!({})).unwrap_or_default();
-        let leaders = statuses.iter().filter(|status| answers::leads(status)).count();
-        if statuses.len() == ORCHESTRATORS && leaders == 1 {
+        if is_whole(&statuses) {
             return Ok(());
         }
         thread::sleep(Duration::from_millis(50));
     }
-    Err("the orchestrator that was started again does not answer".to_owned())
+    Err("the orchestrator that was started again is not ready".to_owned())
+}
+
+/// Whether all orchestrators are ready and one leads. An orchestrator answers before it counts towards a majority.
+pub(super) fn is_whole(statuses: &[Value]) -> bool {
+    let count = |is: fn(&Value) -> bool| statuses.iter().filter(|status| is(status)).count();
+    count(answers::is_ready) == ORCHESTRATORS && count(answers::leads) == 1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_leader_is_killed_while_another_orchestrator_is_still_joining() {
+        let status = |leads: bool, ready: bool| json!({ "leads": leads, "ready": ready });
+        let with = |third| is_whole(&[status(true, true), status(false, true), third]);
+        assert!(with(status(false, true)));
+        assert!(!with(status(false, false)));
+        assert!(!with(status(true, true)));
+    }
 }

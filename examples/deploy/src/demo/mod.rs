@@ -199,8 +199,7 @@ impl Demo {
         // Orchestrators that begin with empty folders ask each other first.
         self.until("all orchestrators are ready", children, |_| {
             let all = self.client.all(Verb::Status, &json!({})).ok()?;
-            let ready = all.iter().filter(|one| one["ready"] != false);
-            (ready.count() == ORCHESTRATORS).then_some(())
+            kills::is_whole(&all).then_some(())
         })?;
         report.starting = began.elapsed();
         say::milestone(format_args!(
