@@ -42,11 +42,11 @@ ELSEWHERE = {
     r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run",
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
-    r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by examples/deploy/tests/fleet/astray.rs",
+    r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by fleet-zenoh/programs/tests/fleet/astray.rs",
     r"/10\.0\.0\.|/var/fleet|--config |depot\.yaml": "needs a site",
     r"^ros2|--ros2|--body ros2": "needs ROS 2",
     r"\.txt|FOLDER|^pip ": "needs published problems, or packages",
-    r"--kill-leader": "takes minutes; examples/deploy/tests does it with fewer kills",
+    r"--kill-leader": "takes minutes; fleet-zenoh/programs/tests does it with fewer kills",
 }
 
 # Flags of cargo, ROS 2, systemctl, fleet-etcd, the client in Python, and the comparison with other solvers.

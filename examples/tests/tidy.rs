@@ -320,7 +320,7 @@ fn files(folder: &Path, kinds: &[&str]) -> Vec<PathBuf> {
         let name = path.file_name().unwrap().to_str().unwrap();
         let kind = name.rsplit('.').next().unwrap();
         if path.is_dir() {
-            if !["target", ".git", "corpus", "artifacts", "book"].contains(&name) {
+            if !path.is_symlink() && !["target", ".git", "corpus", "artifacts", "book"].contains(&name) {
                 found.extend(files(&path, kinds));
             }
         } else if kinds.contains(&kind) {

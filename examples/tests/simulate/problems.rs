@@ -88,7 +88,11 @@ fn tasks_are_drawn_and_done_on_each_kind_of_map() {
     ] {
         let all = summary(
             name,
-            &[&data(&format!("../../maps/tests/data/{name}")), "--tasks", "12"],
+            &[
+                &data(&format!("../../../fleet-core/maps/tests/data/{name}")),
+                "--tasks",
+                "12",
+            ],
         );
         assert_eq!(all["tasks"]["done"], 12, "{name}");
     }

@@ -1,0 +1,3 @@
+//! Re-exports the package in `fleet-zenoh/programs`.
+
+pub use moved::*;

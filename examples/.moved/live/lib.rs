@@ -1,0 +1,3 @@
+//! Re-exports the package in `fleet-core/live`.
+
+pub use moved::*;

@@ -1,0 +1,32 @@
+//! The map of a site: one reader for all formats, and the shortest ways on what it has read.
+//!
+//! ```
+//! use fleet_core::{Place, Travel};
+//! use fleet_maps::SiteMap;
+//!
+//! let map = SiteMap::open("../../examples/scenarios/warehouse.map")?;
+//! let free = map.survey().points(0, 100);
+//! let metres = map.travel().distance(Place::Point(free[0]), Place::Point(free[50]));
+//! assert!(metres.is_some());
+//! # Ok::<(), fleet_maps::MapError>(())
+//! ```
+//!
+//! # Levels
+//! A fleet knows only one plane. So a [`SiteMap`] lays its levels side by side along x, and the first level keeps its
+//! coordinates. [`SiteMap::point`] and [`SiteMap::locate`] convert between a level and that plane.
+
+mod error;
+mod formats;
+mod grid;
+mod layout;
+mod map;
+mod picture;
+mod plane;
+mod survey;
+mod ways;
+
+pub use error::MapError;
+pub use formats::{Files, Format};
+pub use map::{Location, SiteMap};
+pub use survey::{LevelFacts, Part, Survey};
+pub use ways::{Leg, MapTravel};

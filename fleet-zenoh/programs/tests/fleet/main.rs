@@ -1,0 +1,46 @@
+//! The programs, as processes of their own on this machine.
+
+mod astray;
+mod chaos;
+mod clocks;
+mod commands;
+mod demo;
+#[cfg(target_os = "linux")]
+mod doctor;
+mod drains;
+mod encryption;
+mod events;
+mod fleet_settings;
+mod health;
+mod majority;
+mod manifests;
+mod maps;
+mod namespaces;
+mod offload;
+mod orders;
+mod page;
+mod patterns;
+mod place;
+mod processes;
+mod python;
+#[cfg(target_os = "linux")]
+mod realtime;
+mod recorded;
+#[path = "../../../tests/loopback/relay.rs"]
+mod relay;
+mod reports;
+mod resources;
+mod ros2;
+mod rounds;
+mod says;
+mod scheduler;
+mod secured;
+mod settings;
+mod site;
+mod slow_links;
+#[path = "../../../tests/shared/stock.rs"]
+mod stock;
+mod task_files;
+mod traces;
+mod updates;
+mod upgrade;
