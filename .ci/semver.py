@@ -36,7 +36,7 @@ def output(*command: str) -> bytes:
 
 def published_crates() -> list[Crate]:
     """The published libraries, each after its dependencies."""
-    built = output("cargo", "clippy", "--locked", "--workspace", "--lib", "--test=tidy", "--message-format=json")
+    built = output("cargo", "clippy", "--locked", "--workspace", "--lib", "--test=examples", "--message-format=json")
     libraries = {
         message["package_id"]: message
         for message in map(json.loads, built.splitlines())

@@ -1,11 +1,8 @@
 //! The small examples run, end by themselves, and do what they say.
 
-#[path = "embedding/control_loop.rs"]
 mod control_loop;
-#[path = "simulate/program.rs"]
-mod program;
 
-use program::{folder, run};
+use crate::program::{folder, run};
 
 fn said(name: &str) -> String {
     let ended = run(name, &folder(name), &[]);

@@ -1,14 +1,13 @@
 //! The allocators: each keeps all rules and costs what it says; and what each is proven to be worth.
 
-mod routes;
-
 use fleet_core::allocate::Rule;
 use fleet_core::allocate::search::{
     Allocator, BundleAuction, Exact, Improve, Model, NearestRobot, OptimalAssignment, PairwiseExchange,
     Robot, Rounds, SequentialAuction, Stop, Task, Ways, Weights, best_of,
 };
 use proptest::prelude::*;
-use routes::case;
+
+use crate::routes::case;
 
 fn all() -> Vec<Box<dyn Allocator>> {
     vec![

@@ -1,11 +1,8 @@
 //! The laws of auctions, against models that remember nothing but the bids.
 
-mod common;
-
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use common::{NOW, Traits, objective, robot, spec, task};
 use fleet_core::allocate::{Auction, Award, Plan, Problem, Rule, sequential_auction};
 use fleet_core::schedule::{Insertion, Job, Schedule, Start};
 use fleet_core::travel::{Euclidean, PlaceError, Travel};
@@ -14,6 +11,9 @@ use fleet_core::{
     Ability, Cost, Decline, Objective, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskSpec,
 };
 use proptest::prelude::*;
+
+use crate::common;
+use crate::common::{NOW, Traits, objective, robot, spec, task};
 
 /// An auction as its documentation tells it.
 #[derive(Default)]

@@ -1,12 +1,8 @@
 //! Allocation by consensus: what it comes to, on any network that gets messages through, and on one that loses them.
 
-#[path = "consensus/greedy.rs"]
-mod greedy;
-#[path = "consensus/hearsay.rs"]
+pub(crate) mod greedy;
 mod hearsay;
-#[path = "consensus/passing.rs"]
 mod passing;
-#[path = "consensus/team.rs"]
 mod team;
 
 use fleet_core::allocate::{Problem, Rule, sequential_auction};

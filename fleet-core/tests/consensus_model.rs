@@ -4,15 +4,8 @@
 //! is calm, within a few rounds; and each mistake that can be planted is found. With `FLEET_MODEL=full` there are more
 //! worlds, in which also tasks close, robots seem to be gone, and robots begin anew; they take long.
 
-#[path = "consensus_model/check.rs"]
 mod check;
-#[path = "consensus/greedy.rs"]
-mod greedy;
-#[path = "model/shared.rs"]
-mod shared;
-#[path = "consensus_model/state.rs"]
 mod state;
-#[path = "consensus_model/world.rs"]
 mod world;
 
 use stateright::{Checker, HasDiscoveries, Model};

@@ -1,13 +1,12 @@
 //! Pairs of robots that share out anew what they have.
 
-mod routes;
-
 use fleet_core::allocate::search::{
     Allocator, BundleAuction, Model, NearestRobot, PairwiseExchange, Robot, Rounds, Solution, Stop, Task,
     Ways, Weights,
 };
 use proptest::prelude::*;
-use routes::{Case, case};
+
+use crate::routes::{Case, case};
 
 /// With three times the robots: every third is alike.
 fn many(case: Case) -> Case {

@@ -1,10 +1,7 @@
 //! Plans made better: no dearer, whole, and as lawful as before.
 
-mod common;
-
 use std::time::Duration;
 
-use common::{NOW, Traits, objective, robot, spec, task};
 use fleet_core::allocate::search::Rounds;
 use fleet_core::allocate::{Plan, Problem, Rule, improve, sequential_auction};
 use fleet_core::schedule::{Job, Schedule, Start};
@@ -12,6 +9,8 @@ use fleet_core::travel::Euclidean;
 use fleet_core::urgency::Scheme;
 use fleet_core::{Load, Objective, Place, Robot, RobotId, RobotSpec, Stop, Task, UtcTime};
 use proptest::prelude::*;
+
+use crate::common::{NOW, Traits, objective, robot, spec, task};
 
 /// A delay that is nobody's: times are rounded.
 const NEGLIGIBLE: Duration = Duration::from_millis(1);

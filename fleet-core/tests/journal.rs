@@ -1,14 +1,9 @@
 //! What a journal keeps, through crashes, failing disks and damage.
 
-#[path = "journal/damage.rs"]
 mod damage;
-#[path = "journal/faults.rs"]
 mod faults;
-#[path = "journal/file.rs"]
 mod file;
-#[path = "journal/model.rs"]
 mod model;
-#[path = "journal/storage.rs"]
 mod storage;
 
 use fleet_core::journal::{

@@ -5,25 +5,15 @@
 //! little as it takes. What is checked are the promises S1, S2 and S4, and that each mistake which can be put back is
 //! found. With `FLEET_MODEL=full` the worlds are larger, and take minutes.
 
-#[path = "model/check.rs"]
 mod check;
-#[path = "model/disk.rs"]
 mod disk;
-#[path = "model/net.rs"]
 mod net;
-#[path = "model/robot.rs"]
 mod robot;
-#[path = "model/seat.rs"]
 mod seat;
-#[path = "model/shared.rs"]
-mod shared;
-#[path = "model/state.rs"]
+pub(crate) mod shared;
 mod state;
-#[path = "model/steps.rs"]
 mod steps;
-#[path = "model/world.rs"]
 mod world;
-#[path = "model/worlds.rs"]
 mod worlds;
 
 use fleet_core::planted::Bug;

@@ -1,12 +1,8 @@
 //! The simulated network: who hears whom, who passes on for whom, and how links fade.
 
-#[path = "network/fading.rs"]
 mod fading;
-#[path = "network/fleet.rs"]
 mod fleet;
-#[path = "network/hops.rs"]
 mod hops;
-#[path = "network/sites.rs"]
 mod sites;
 
 use std::time::Duration;

@@ -4,12 +4,11 @@
     dead_code,
     reason = "the test without a planted mistake looks at more of an outcome"
 )]
-#[path = "sim/one_frame.rs"]
-mod one_frame;
-
 use fleet_core::planted::{Bug, plant};
 use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Astray, Scale, Storm};
+
+use crate::sim::one_frame;
 
 /// The promise that one of these storms breaks if this mistake is made.
 fn broken_at(scale: Scale, bug: Bug, storms: std::ops::Range<u64>) -> Option<&'static str> {

@@ -1,11 +1,8 @@
 //! A plan that is kept up while robots work: whatever happens, nothing is lost, doubled or taken from who has begun it.
 
-mod common;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use common::{NOW, Traits, objective, robot, task};
 use fleet_core::allocate::search::Rounds;
 use fleet_core::allocate::{Change, Replanner, Replanning};
 use fleet_core::schedule::Start;
@@ -16,6 +13,8 @@ use fleet_core::{
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
+
+use crate::common::{NOW, Traits, objective, robot, task};
 
 #[derive(Clone, Debug)]
 enum Event {

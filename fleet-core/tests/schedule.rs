@@ -1,10 +1,5 @@
 //! The laws of one robot's schedule, against an oracle that walks the plan.
 
-mod common;
-
-use common::{
-    Known, NOW, Oracle, Traits, agree, at, close, job, objective, robot, same_terms, schedule, task,
-};
 use fleet_core::schedule::{Job, Schedule, Start};
 use fleet_core::travel::{Euclidean, PlaceError, Travel};
 use fleet_core::urgency::{PriorityScheme, Scheme};
@@ -14,6 +9,11 @@ use fleet_core::{
 };
 use proptest::prelude::*;
 use std::time::Duration;
+
+use crate::common;
+use crate::common::{
+    Known, NOW, Oracle, Traits, agree, at, close, job, objective, robot, same_terms, schedule, task,
+};
 
 /// A schedule and its oracle, filled by best insertions.
 #[derive(Clone)]

@@ -1,11 +1,10 @@
 //! The improvement search, against all solutions there are of small problems.
 
-mod routes;
-
 use fleet_core::Load;
 use fleet_core::allocate::search::{Model, Robot, Search, Solution, Stop, Task, Ways, Weights};
 use proptest::prelude::*;
-use routes::{Case, Routes, case};
+
+use crate::routes::{Case, Routes, case};
 
 proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(400) })]

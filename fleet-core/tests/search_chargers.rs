@@ -1,14 +1,13 @@
 //! Robots that charge on the way, at chargers with few docks.
 
-mod routes;
-
 use fleet_core::Load;
 use fleet_core::allocate::search::{
     Allocator, BundleAuction, Charger, Exact, Improve, Model, NearestRobot, PairwiseExchange, Rate, Robot,
     Rounds, Search, SequentialAuction, Solution, Stop, Task, Ways, Weights,
 };
 use proptest::prelude::*;
-use routes::{Case, case};
+
+use crate::routes::{Case, case};
 
 /// Robots whose charge lasts for some tasks, and chargers at some of the places.
 fn charged(tasks: usize) -> impl Strategy<Value = Case> {

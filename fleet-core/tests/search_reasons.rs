@@ -1,13 +1,12 @@
 //! What is left out comes with the reason of each robot, and the reasons are true.
 
-mod routes;
-
 use fleet_core::Load;
 use fleet_core::allocate::search::{
     Allocator, Charger, Improve, Model, Rate, Reason, Robot, Rounds, Solution, Stop, Task, Ways, Weights,
 };
 use proptest::prelude::*;
-use routes::{Case, case};
+
+use crate::routes::{Case, case};
 
 /// What it costs more that this robot does a task too, at best; `None` if it cannot.
 fn cheapest(case: &Case, plan: &Solution, robot: usize, task: u32) -> Option<f64> {

@@ -4,25 +4,15 @@
 //! `FLEET_SEEDS=5000` as many as it says; with `FLEET_TRACE=1` everything that happens is printed. The program `soak`
 //! does the same with a summary of what happened, and makes a storm that fails smaller.
 
-#[path = "sim/determinism.rs"]
 mod determinism;
-#[path = "sim/large.rs"]
 mod large;
-#[path = "sim/one_frame.rs"]
-mod one_frame;
-#[path = "sim/regressions.rs"]
+pub(crate) mod one_frame;
 mod regressions;
-#[path = "sim/single_loss.rs"]
 mod single_loss;
-#[path = "sim/steady.rs"]
 mod steady;
-#[path = "sim/survival.rs"]
 mod survival;
-#[path = "sim/timing.rs"]
 mod timing;
-#[path = "sim/trace.rs"]
 mod trace;
-#[path = "sim/updates.rs"]
 mod updates;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -163,7 +153,7 @@ fn every_seed_of(run: fn(Scale, u64), scale: Scale, seeds: u64) {
         .for_each(|(seed, words)| eprintln!("FLEET_SEED={seed}: {words}"));
     assert!(
         failures.is_empty(),
-        "{} of {seeds} seeds failed at {scale:?}; one again: FLEET_SEED={} cargo test -p fleet-core --test sim",
+        "{} of {seeds} seeds failed at {scale:?}; one again: FLEET_SEED={} cargo test -p fleet-core sim::",
         failures.len(),
         failures[0].0,
     );

@@ -1,8 +1,6 @@
 //! What every transport must do, over those of this crate.
 
-#[path = "transport/faulty.rs"]
 mod faulty;
-#[path = "transport/suite.rs"]
 mod suite;
 
 use std::sync::Arc;

@@ -1,10 +1,7 @@
 //! What urgency promises: no lateness by less urgent work, an earlier start for more urgency, no starving.
 
-mod common;
-
 use std::time::Duration;
 
-use common::{Known, NOW, Oracle, Traits, agree, at, first, job, objective, robot, schedule, spec, task};
 use fleet_core::allocate::{Problem, Rule, sequential_auction};
 use fleet_core::schedule::{Quote, Schedule, Start};
 use fleet_core::travel::Euclidean;
@@ -16,6 +13,11 @@ use fleet_core::{
 use proptest::prelude::*;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
+
+use crate::common;
+use crate::common::{
+    Known, NOW, Oracle, Traits, agree, at, first, job, objective, robot, schedule, spec, task,
+};
 
 /// A robot that takes tasks as they come, and the tasks that it has.
 struct Online {

@@ -1,21 +1,12 @@
 //! Messages as bytes: golden bytes, round trips, and what damage does.
 
-#[path = "wire/between.rs"]
 mod between;
-#[path = "wire/bundles.rs"]
 mod bundles;
-#[path = "wire/damage.rs"]
 mod damage;
-#[path = "wire/entries.rs"]
 mod entries;
-#[path = "wire/format.rs"]
 mod format;
-mod formats;
-#[path = "wire/golden.rs"]
 mod golden;
-#[path = "wire/messages.rs"]
 mod messages;
-#[path = "wire/neighbours.rs"]
 mod neighbours;
 
 use fleet_core::message::{KINDS, Message};

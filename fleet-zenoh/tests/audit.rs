@@ -1,19 +1,16 @@
 //! The file of the audit.
-#![cfg(feature = "tls")]
 
 #[allow(dead_code)]
-mod loopback;
-mod secure;
-
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use fleet_core::{TaskId, UtcTime};
 use fleet_zenoh::audit::{Audit, AuditRecord, Keep};
-use loopback::LONG;
-use secure::Folder;
 use serde_json::Value;
+
+use crate::loopback::LONG;
+use crate::secure::Folder;
 
 fn record(k: u128) -> AuditRecord {
     let mut record = AuditRecord::allowed(UtcTime::from_secs(1_800_000_000), "operator.anna.7", "cancel");

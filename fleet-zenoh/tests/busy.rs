@@ -1,10 +1,6 @@
 //! A fleet over TLS that works while its robots send bulk data.
-#![cfg(feature = "tls")]
 
 #[allow(dead_code)]
-mod loopback;
-mod secure;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -19,10 +15,11 @@ use fleet_core::{Config, Event, Node, NodeId, Place, Report, ReportError, Robot,
 use fleet_core::{Stop, Task, TaskId, TaskSpec};
 use fleet_zenoh::certs::Role;
 use fleet_zenoh::{FleetId, Runner, Seat, Turn, ZenohTransport, monotonic};
-use loopback::LONG;
-use secure::Fleet;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
+
+use crate::loopback::LONG;
+use crate::secure::Fleet;
 
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
 const ROBOTS: u128 = 3;

@@ -1,10 +1,6 @@
 //! Authorities, the folders that they fill, and what is wrong with others.
-#![cfg(feature = "tls")]
 
 #[allow(dead_code)]
-mod loopback;
-mod secure;
-
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
@@ -12,7 +8,8 @@ use std::time::Duration;
 use fleet_core::NodeId;
 use fleet_zenoh::certs::{Authority, CertsError, Request, Role, State};
 use fleet_zenoh::{Access, SettingsError, Tls, ZenohSettings};
-use secure::{Fleet, now};
+
+use crate::secure::{Fleet, now};
 
 const ROBOT: &str = "00000000-0000-0000-0000-0000000000a1";
 const DAY: Duration = Duration::from_secs(86_400);

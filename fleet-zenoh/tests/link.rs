@@ -1,7 +1,5 @@
 //! Links measured over real sessions.
 
-mod loopback;
-
 use std::time::Duration;
 
 use fleet_core::NodeId;
@@ -9,8 +7,9 @@ use fleet_core::pattern::LinkBudget;
 use fleet_core::transport::{Class, Destination, Outgoing, Transport};
 use fleet_zenoh::link::{LinkReport, LinkSettings, Links, Metered, Shortfall, worst};
 use fleet_zenoh::{FleetId, Seat, ZenohTransport};
-use loopback::{LONG, connected, listening, new_fleet, until};
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, connected, listening, new_fleet, until};
 
 const A: NodeId = NodeId::from_u128(1);
 const B: NodeId = NodeId::from_u128(2);

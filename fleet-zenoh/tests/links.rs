@@ -1,18 +1,15 @@
 //! Links that fall silent, and come back.
 
-mod loopback;
-#[path = "loopback/relay.rs"]
-mod relay;
-
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
 use fleet_core::transport::{Class, Destination, Outgoing, Transport};
 use fleet_zenoh::{Arrivals, Seat, ZenohSettings, ZenohTransport};
-use loopback::{LONG, connected, listening_with, new_fleet, until};
-use relay::Relay;
 use zenoh::Session;
+
+use crate::loopback::{LONG, connected, listening_with, new_fleet, until};
+use crate::relay::Relay;
 
 const A: NodeId = NodeId::from_u128(0xa);
 const B: NodeId = NodeId::from_u128(0xb);

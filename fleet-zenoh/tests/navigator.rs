@@ -1,16 +1,15 @@
 //! A robot of ROS 2 is driven by its action `NavigateToPose`. The test is the robot's server: it has the keys, attachments
 //! and bytes that real nodes of ROS 2 were seen to use.
 
-mod loopback;
-
 use std::cell::RefCell;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
 use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Ros2Settings};
-use loopback::{LONG, connected, listening, until};
 use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, connected, listening, until};
 
 const ACTION: &str = "7/robot_7/navigate_to_pose/_action";
 const SUCCEEDED: u8 = 4;

@@ -1,9 +1,5 @@
 //! Who has a link, and what a coordinator makes of one that has ended.
 
-mod loopback;
-#[path = "loopback/relay.rs"]
-mod relay;
-
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
@@ -11,9 +7,10 @@ use fleet_core::drive::Driver;
 use fleet_core::travel::Euclidean;
 use fleet_core::{Config, Node, NodeId};
 use fleet_zenoh::{Change, Presence, Runner, Seat, ZenohTransport, monotonic};
-use loopback::{LONG, connected, listening, mesh, new_fleet, until};
-use relay::Relay;
 use zenoh::Session;
+
+use crate::loopback::{LONG, connected, listening, mesh, new_fleet, until};
+use crate::relay::Relay;
 
 const A: NodeId = NodeId::from_u128(0xa);
 const B: NodeId = NodeId::from_u128(0xb);

@@ -1,11 +1,7 @@
 //! What is refused over TLS, and leaves its line in the audit. All sessions are real; those that attack do not keep to any
 //! rules themselves.
-#![cfg(feature = "tls")]
 
 #[allow(dead_code)]
-mod loopback;
-mod secure;
-
 use std::fs;
 use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
@@ -15,10 +11,11 @@ use fleet_core::transport::Transport;
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use fleet_zenoh::certs::{Request, Role};
 use fleet_zenoh::{Arrivals, Seat, ZenohSettings, ZenohTransport};
-use loopback::{LONG, until};
-use secure::{Fleet, now};
 use serde_json::Value;
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, until};
+use crate::secure::{Fleet, now};
 
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
 const A: NodeId = NodeId::from_u128(0xa);

@@ -1,9 +1,5 @@
 //! Topics of ROS 2 over real sessions: what a node with `rmw_zenoh`, or a bridge, would see of them, and what they send.
 
-mod loopback;
-#[path = "shared/stock.rs"]
-mod stock;
-
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 
@@ -17,9 +13,11 @@ use fleet_zenoh::ros2::message::{
 };
 use fleet_zenoh::ros2::{FleetReport, Ros2Fleet, Ros2Node, Ros2Settings, TASK_REQUESTS, TaskRequests};
 use fleet_zenoh::{Mode, ZenohSettings};
-use loopback::{LONG, connected, free_port, listening, until};
 use zenoh::sample::Sample;
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, connected, free_port, listening, until};
+use crate::stock;
 
 const UTC: UtcTime = UtcTime::from_micros(1_700_000_000_000_005);
 const ROBOT: RobotId = RobotId::from_u128(1);

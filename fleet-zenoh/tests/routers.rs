@@ -1,9 +1,5 @@
 //! Routers: at one site, between sites, and lost.
 
-mod loopback;
-#[path = "loopback/relay.rs"]
-mod relay;
-
 use std::cell::Cell;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -11,9 +7,10 @@ use std::time::{Duration, Instant};
 use fleet_core::NodeId;
 use fleet_core::transport::{Class, Destination, Incoming, Outgoing, Transport};
 use fleet_zenoh::{Arrivals, FleetId, Mode, Seat, SettingsError, ZenohSettings, ZenohTransport};
-use loopback::{LONG, listening_with, new_fleet, until};
-use relay::Relay;
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, listening_with, new_fleet, until};
+use crate::relay::Relay;
 
 const A: NodeId = NodeId::from_u128(0xa);
 const B: NodeId = NodeId::from_u128(0xb);

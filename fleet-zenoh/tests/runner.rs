@@ -1,7 +1,5 @@
 //! Nodes on threads of their own, over real sessions.
 
-mod loopback;
-
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -16,9 +14,10 @@ use fleet_core::{Stop, Task, TaskId, TaskSpec};
 use fleet_zenoh::{
     AskError, FleetId, PostError, Runner, Seat, StopError, Turn, ZenohSettings, ZenohTransport, monotonic,
 };
-use loopback::{LONG, connected, listening, new_fleet, until};
 use tokio::runtime::{Builder, Runtime};
 use zenoh::Session;
+
+use crate::loopback::{LONG, connected, listening, new_fleet, until};
 
 const CHIEF: NodeId = NodeId::from_u128(100);
 

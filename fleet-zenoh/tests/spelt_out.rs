@@ -1,11 +1,8 @@
 //! With rules of access, nothing that a fleet says may come under the number of a key alone: Zenoh then looks up what it
 //! decided before without the lock that this needs, and the process may crash. All keys end with a wildcard for that.
-#![cfg(feature = "tls")]
-
-mod loopback;
-mod secure;
 
 use std::fmt::{self, Write};
+use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -14,13 +11,16 @@ use fleet_core::transport::{Class, Destination, Outgoing, Transport};
 use fleet_zenoh::certs::Role;
 use fleet_zenoh::link::{LinkSettings, Links};
 use fleet_zenoh::{Arrivals, FleetId, Mode, Presence, Seat, ZenohTransport};
-use loopback::{listening_with, until};
-use secure::Fleet;
 use tracing::field::{Field, Visit};
 use tracing::{Event, Subscriber};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt};
 use zenoh::Wait;
 
+use crate::loopback::{listening_with, until};
+use crate::secure::Fleet;
+
+/// Set in a process that runs this test and no other.
+const ALONE: &str = "FLEET_TEST_ALONE";
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
 const A: NodeId = NodeId::from_u128(0xa);
 const B: NodeId = NodeId::from_u128(0xb);
@@ -74,6 +74,14 @@ fn speak(from: &mut ZenohTransport, to: &mut ZenohTransport, destination: Destin
 
 #[test]
 fn what_a_fleet_says_is_spelt_out() {
+    // A process has one subscriber, which would hear the sessions of the other tests too.
+    if std::env::var_os(ALONE).is_none() {
+        let mut alone = Command::new(std::env::current_exe().unwrap());
+        alone.args(["--exact", "spelt_out::what_a_fleet_says_is_spelt_out"]);
+        let ended = alone.env(ALONE, "1").output().unwrap();
+        let said = String::from_utf8_lossy(&ended.stdout);
+        return assert!(ended.status.success() && said.contains("1 passed"), "{said}");
+    }
     let looked_up = LookedUp::default();
     let subscriber = tracing_subscriber::registry().with(looked_up.clone());
     tracing::subscriber::set_global_default(subscriber).unwrap();

@@ -1,12 +1,6 @@
 //! A fleet over TLS, in which everybody says only what they may.
-#![cfg(feature = "tls")]
 
 #[allow(dead_code)]
-mod loopback;
-#[path = "loopback/relay.rs"]
-mod relay;
-mod secure;
-
 use std::sync::mpsc::channel;
 
 use fleet_core::drive::Driver;
@@ -16,10 +10,11 @@ use fleet_core::{Stop, Task, TaskId, TaskSpec};
 use fleet_zenoh::certs::Role;
 use fleet_zenoh::link::{LinkSettings, Links};
 use fleet_zenoh::{FleetId, Mode, Runner, Seat, Turn, ZenohTransport, monotonic};
-use loopback::{LONG, connected, listening, listening_with, new_fleet, until};
-use relay::Relay;
-use secure::Fleet;
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, connected, listening, listening_with, new_fleet, until};
+use crate::relay::Relay;
+use crate::secure::Fleet;
 
 const CHIEF: NodeId = NodeId::from_u128(0xc0);
 

@@ -1,6 +1,5 @@
 //! The transport over real sessions, through TCP on this machine.
 
-mod loopback;
 #[path = "../../fleet-core/tests/transport/suite.rs"]
 mod suite;
 
@@ -10,9 +9,10 @@ use std::time::Duration;
 use fleet_core::transport::{Class, Destination, Incoming, Outgoing, SendError, Transport};
 use fleet_core::{NodeId, RobotId};
 use fleet_zenoh::{Arrivals, FleetId, Room, Seat, ZenohTransport};
-use loopback::{LONG, listening, mesh, new_fleet, until};
 use suite::{frame, to};
 use zenoh::{Session, Wait};
+
+use crate::loopback::{LONG, listening, mesh, new_fleet, until};
 
 const A: NodeId = NodeId::from_u128(0xa);
 const B: NodeId = NodeId::from_u128(0xb);

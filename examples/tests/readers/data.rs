@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::common::open;
+use crate::readers::common::open;
 
 /// Every file under `folder` with one of the extensions that can be opened.
 fn files(folder: &Path, found: &mut Vec<PathBuf>) {

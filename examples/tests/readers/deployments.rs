@@ -7,7 +7,7 @@ use fleet_core::sim::{Fading, Faults};
 use fleet_examples::run::Choices;
 use fleet_examples::scenario::{Deployment, Scenario};
 
-use crate::common::{assert_error, folder, open, write};
+use crate::readers::common::{assert_error, folder, open, write};
 
 /// The keys at the beginning of a file, and its tables after those of the floor and the robots.
 fn text(robots: usize, keys: &str, tables: &str) -> String {

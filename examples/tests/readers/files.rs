@@ -1,6 +1,6 @@
 use fleet_examples::readers::{self, Options};
 
-use crate::common::{data, folder, open, write};
+use crate::readers::common::{data, folder, open, write};
 
 fn refused(path: &str) -> String {
     open(data(path)).unwrap_err().to_string()

@@ -5,7 +5,7 @@ use fleet_core::Place;
 use fleet_examples::readers::{self, Options, ReadError};
 use fleet_examples::scenario::Reveal;
 
-use crate::common::{assert_error, change, data, folder, open, write};
+use crate::readers::common::{assert_error, change, data, folder, open, write};
 
 const JSON: &str = include_str!("../data/lorr/yard_3.json");
 const AGENTS: &str = include_str!("../data/lorr/agents/yard.agents");

@@ -1,7 +1,7 @@
 use fleet_examples::readers::{self, Options};
 use fleet_examples::scenario::TaskKind;
 
-use crate::common::{assert_error, data, folder, open, write};
+use crate::readers::common::{assert_error, data, folder, open, write};
 
 #[test]
 fn robots_and_tasks_are_drawn_on_the_largest_part() {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use proptest::prelude::*;
 
-use crate::common::{data, folder, open, write};
+use crate::readers::common::{data, folder, open, write};
 
 /// Changes of a text: cut it, put something in, leave something out, repeat something.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use fleet_core::{Robot, Task};
 use fleet_examples::scenario::Scenario;
 use serde_json::Value;
 
-use crate::common::open;
+use crate::readers::common::open;
 
 fn recorded(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -4,8 +4,8 @@ use fleet_core::{Place, UtcTime};
 use fleet_examples::readers::{self, Options};
 use fleet_examples::scenario::Floor;
 
-use crate::common::{change, folder, open, write};
-use crate::problems;
+use crate::readers::common::{change, folder, open, write};
+use crate::solve::problems;
 
 #[test]
 fn each_format_becomes_robots_and_tasks() {

@@ -5,7 +5,7 @@ use fleet_core::{Abilities, Ability, Assurance, Place, Point, Priority, UtcTime}
 use fleet_examples::readers::{self, Options};
 use fleet_examples::scenario::{Floor, Reveal, Scenario, TimedTask};
 
-use crate::common::{data, folder, open, write};
+use crate::readers::common::{data, folder, open, write};
 
 fn small() -> Scenario {
     open(data("small.toml")).unwrap()

@@ -1,6 +1,6 @@
 use fleet_examples::readers::ReadError;
 
-use crate::common::{assert_error, change, data, folder, open, write};
+use crate::readers::common::{assert_error, change, data, folder, open, write};
 
 /// A scenario without mistakes; each test makes one, in a line that it marks.
 const GOOD: &str = r#"

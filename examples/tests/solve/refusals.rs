@@ -1,7 +1,7 @@
 use std::fs;
 
-use crate::problems::{MDVRP, PDPTW, VRPLIB, VRPTW, write};
 use crate::program::{folder, run};
+use crate::solve::problems::{MDVRP, PDPTW, VRPLIB, VRPTW, write};
 
 #[test]
 fn what_is_wrong_with_a_file_is_said_with_its_line() {

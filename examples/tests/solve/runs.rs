@@ -1,7 +1,7 @@
 use serde_json::Value;
 
-use crate::problems::write;
 use crate::program::{folder, run};
+use crate::solve::problems::write;
 
 fn solved(arguments: &[&str]) -> Vec<Value> {
     let folder = folder(&arguments.join("-").replace(['/', '.'], "_"));

@@ -1,6 +1,6 @@
-use crate::problems::write;
 use crate::program::{folder, start};
 use crate::signal::send;
+use crate::solve::problems::write;
 
 #[test]
 fn an_interrupt_prints_the_best_so_far() {

@@ -5,7 +5,7 @@ use fleet_core::membership::HaltState;
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, Node};
 
-use crate::site::{CHIEF, Site, config, robot, task_id};
+use crate::join::site::{CHIEF, Site, config, robot, task_id};
 
 #[test]
 fn a_robot_that_lost_its_folder_is_let_in_with_a_higher_restart_count() {

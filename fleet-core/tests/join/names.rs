@@ -4,7 +4,7 @@ use fleet_core::output::Outside;
 use fleet_core::planted::{Bug, plant};
 use fleet_core::{Event, Node};
 
-use crate::site::{CHIEF, Site, config, robot, task_id};
+use crate::join::site::{CHIEF, Site, config, robot, task_id};
 
 #[test]
 fn a_copied_robot_is_kept_out_while_the_first_one_works() {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fleet_core::Node;
 
-use crate::site::{CHIEF, Site, config, task_id};
+use crate::join::site::{CHIEF, Site, config, task_id};
 
 #[test]
 fn work_goes_on_while_the_only_orchestrator_is_started_again() {

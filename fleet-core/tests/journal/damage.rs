@@ -3,7 +3,7 @@
 use fleet_core::journal::{Journal, MAX_ENTRY, MemoryStorage, OpenError};
 use proptest::prelude::*;
 
-use crate::{entries, journal_of, open, recover, refusal};
+use crate::journal::{entries, journal_of, open, recover, refusal};
 
 /// A journal of a node's second start: the bytes, and how many of them were put there when it was opened.
 fn second_start(old: &[Vec<u8>], new: &[Vec<u8>]) -> (Vec<u8>, usize) {

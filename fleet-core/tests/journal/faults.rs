@@ -2,7 +2,7 @@
 
 use fleet_core::journal::{AppendError, CompactError, MemoryError, MemoryStorage, Storage, SyncError};
 
-use crate::{Memory, journal_of, open};
+use crate::journal::{Memory, journal_of, open};
 
 /// What is found after a crash that keeps `keep` bytes that were not synced.
 fn after_crash(journal: &Memory, keep: usize) -> (Vec<Vec<u8>>, Option<u64>) {

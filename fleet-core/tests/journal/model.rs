@@ -3,7 +3,7 @@
 use fleet_core::journal::{Journal, MemoryStorage};
 use proptest::prelude::*;
 
-use crate::{Memory, open};
+use crate::journal::{Memory, open};
 
 /// Something that happens to a journal.
 #[derive(Clone, Debug)]

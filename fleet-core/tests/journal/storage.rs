@@ -2,7 +2,7 @@
 
 use fleet_core::journal::{FileStorage, MemoryStorage, Storage};
 
-use crate::file::Folder;
+use crate::journal::file::Folder;
 
 /// The bytes that are read are those that were written, in their order.
 fn check(mut storage: impl Storage) {

@@ -4,7 +4,7 @@ use fleet_core::ledger::{Phase, Witness};
 use fleet_core::message::Refusal;
 use fleet_core::{Epoch, TaskId};
 
-use crate::fleet::{Fleet, id, millis, robot, secs, task, terms, witness};
+use crate::ledger::fleet::{Fleet, id, millis, robot, secs, task, terms, witness};
 
 pub(crate) fn first() -> Epoch {
     Epoch::ZERO.next(1, witness(0))

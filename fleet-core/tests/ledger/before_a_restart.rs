@@ -4,8 +4,8 @@ use fleet_core::Epoch;
 use fleet_core::ledger::{Phase, Said};
 use fleet_core::message::News;
 
-use crate::amnesia::{accepted, claim, first, is_ready, promise};
-use crate::fleet::{Fleet, id, millis, robot, secs, terms};
+use crate::ledger::amnesia::{accepted, claim, first, is_ready, promise};
+use crate::ledger::fleet::{Fleet, id, millis, robot, secs, terms};
 
 /// A grant from before the restart, and one that is on its way, are a majority whose promise nobody tells of if the
 /// witness asks too early.

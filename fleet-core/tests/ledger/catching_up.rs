@@ -3,7 +3,7 @@
 use fleet_core::ledger::Phase;
 use fleet_core::{Epoch, UtcTime};
 
-use crate::fleet::{Fleet, Traffic, id, millis, robot, rules, secs, task, witness};
+use crate::ledger::fleet::{Fleet, Traffic, id, millis, robot, rules, secs, task, witness};
 
 /// Witnesses with the same `n` tasks.
 fn alike(seats: usize, n: usize) -> Fleet {

@@ -6,7 +6,7 @@ use fleet_core::ledger::Claimant;
 use fleet_core::message::Refusal;
 use fleet_core::{Epoch, NodeId, Quorum, Time};
 
-use crate::fleet::{EDITION, id, terms, witness};
+use crate::ledger::fleet::{EDITION, id, terms, witness};
 
 fn quorum(n: usize) -> Quorum {
     let witnesses: Vec<NodeId> = (0..n).map(witness).collect();

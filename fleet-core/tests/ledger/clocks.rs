@@ -9,7 +9,7 @@ use fleet_core::planted::{Bug, plant};
 use fleet_core::{Epoch, Time};
 use proptest::prelude::*;
 
-use crate::fleet::{UTC, id, rules, task, witness};
+use crate::ledger::fleet::{UTC, id, rules, task, witness};
 
 const N: usize = 3;
 const ROBOTS: usize = 2;
@@ -187,7 +187,7 @@ impl World {
 }
 
 fn robot(r: usize) -> fleet_core::NodeId {
-    crate::fleet::robot(r).node()
+    crate::ledger::fleet::robot(r).node()
 }
 
 fn clock() -> impl Strategy<Value = Clock> {

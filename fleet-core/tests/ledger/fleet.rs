@@ -10,8 +10,8 @@ use fleet_core::{Epoch, NodeId, Place, Quorum, RobotId, Stop, Task, TaskId, Task
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-pub(crate) use crate::network::{Conditions, Mail, Traffic};
-use crate::robots::Robot;
+pub(crate) use crate::ledger::network::{Conditions, Mail, Traffic};
+use crate::ledger::robots::Robot;
 
 pub(crate) const UTC: UtcTime = UtcTime::from_secs(1_000);
 /// Of the settings.

@@ -7,7 +7,7 @@ use fleet_core::message::Between;
 use fleet_core::planted::{Bug, plant};
 use fleet_core::{Stop, Task, TaskSpec, Time};
 
-use crate::fleet::{EDITION, Fleet, Traffic, UTC, id, rules, secs, task, witness};
+use crate::ledger::fleet::{EDITION, Fleet, Traffic, UTC, id, rules, secs, task, witness};
 
 fn short(n: usize) -> Rules {
     Rules {

@@ -7,7 +7,7 @@ use fleet_core::{Epoch, NodeId, RobotId, UtcTime};
 use proptest::option;
 use proptest::prelude::*;
 
-use crate::fleet::content;
+use crate::ledger::fleet::content;
 
 fn epoch() -> impl Strategy<Value = Epoch> {
     (0..3_u32, 0..2_u32, 0..2_u128).prop_map(|(count, boot, issuer)| Epoch {

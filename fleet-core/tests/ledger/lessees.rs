@@ -4,7 +4,7 @@ use fleet_core::ledger::{Effect, Entry, Phase, Rules, Witness};
 use fleet_core::message::{Between, Refusal};
 use fleet_core::{Epoch, Time, UtcTime};
 
-use crate::fleet::{id, robot, rules, task, witness};
+use crate::ledger::fleet::{id, robot, rules, task, witness};
 
 /// A witness alone that has granted a task to the first robot, what it wrote down, and the epoch.
 fn granted() -> (Witness, Vec<Entry>, Epoch) {

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use fleet_core::message::Between;
 
-use crate::fleet::millis;
-use crate::robots::{Beat, Heard};
+use crate::ledger::fleet::millis;
+use crate::ledger::robots::{Beat, Heard};
 
 /// How bad the network is.
 #[derive(Clone, Copy, Debug)]

@@ -6,7 +6,7 @@ use fleet_core::ledger::{Claimant, Phase, Said};
 use fleet_core::message::{News, Refusal};
 use fleet_core::{Epoch, TaskId, Time};
 
-use crate::fleet::{Fleet, Mail, robot, witness};
+use crate::ledger::fleet::{Fleet, Mail, robot, witness};
 
 /// What a robot says to a witness.
 #[derive(Clone)]

@@ -4,7 +4,7 @@ use fleet_core::Epoch;
 use fleet_core::ledger::Phase;
 use fleet_core::message::{News, Refusal};
 
-use crate::fleet::{Conditions, Fleet, id, millis, robot, rules, secs, task, terms, witness};
+use crate::ledger::fleet::{Conditions, Fleet, id, millis, robot, rules, secs, task, terms, witness};
 
 /// Witnesses who have accepted task 0.
 fn accepted(n: usize) -> Fleet {

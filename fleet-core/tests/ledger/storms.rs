@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use fleet_core::ledger::Phase;
 use fleet_core::planted::{Bug, plant};
 
-use crate::fleet::{Conditions, Fleet, id, millis, rules, secs, task};
+use crate::ledger::fleet::{Conditions, Fleet, id, millis, rules, secs, task};
 
 const TASKS: usize = 4;
 const ROBOTS: usize = 3;
@@ -62,7 +62,8 @@ fn happen(fleet: &mut Fleet) {
 
 /// Fewer than a majority may be without memory at a time.
 fn lose_memory(fleet: &mut Fleet, k: usize) {
-    let ready = |seat: &crate::fleet::Seat| seat.witness.as_ref().is_some_and(|witness| witness.is_ready());
+    let ready =
+        |seat: &crate::ledger::fleet::Seat| seat.witness.as_ref().is_some_and(|witness| witness.is_ready());
     let n = fleet.seats.len();
     if n > 1 && fleet.seats.iter().all(ready) {
         fleet.restart(k, false);

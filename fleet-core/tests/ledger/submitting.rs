@@ -7,7 +7,9 @@ use fleet_core::Time;
 use fleet_core::ledger::{Effect, Phase, Witness};
 use fleet_core::message::Between;
 
-use crate::fleet::{Conditions, EDITION, Fleet, UTC, content, id, millis, rules, secs, task, witness};
+use crate::ledger::fleet::{
+    Conditions, EDITION, Fleet, UTC, content, id, millis, rules, secs, task, witness,
+};
 
 #[test]
 fn one_witness_accepts_at_once() {

@@ -3,7 +3,7 @@
 use fleet_core::Time;
 use fleet_core::ledger::{Entry, Phase, TaskRecord, Witness};
 
-use crate::fleet::{Fleet, UTC, id, rules, secs, task, witness};
+use crate::ledger::fleet::{Fleet, UTC, id, rules, secs, task, witness};
 
 /// Found by fuzzing, as the bytes `0a 0a 0a`: an empty frame, and nothing else that tells the time.
 #[test]

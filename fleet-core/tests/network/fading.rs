@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::Time;
 use fleet_core::sim::{Fading, Faults, Network, Topology};
 
-use crate::{joined, to};
+use crate::network::{joined, to};
 
 const BURST: Fading = Fading::GilbertElliott {
     burst: Duration::from_millis(200),

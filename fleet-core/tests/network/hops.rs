@@ -2,7 +2,7 @@ use fleet_core::sim::{Direction, Faults, Network, Partition, Topology};
 use fleet_core::transport::Destination;
 use fleet_core::{Point, Time};
 
-use crate::{HOP, joined, network, node, steady, to};
+use crate::network::{HOP, joined, network, node, steady, to};
 
 /// How many hops a frame takes, if it arrives.
 fn hops(network: &mut Network, now: Time, from: usize, end: usize) -> Option<u32> {

@@ -8,7 +8,7 @@ use fleet_core::sim::{
 use fleet_core::travel::Euclidean;
 use fleet_core::{Config, NodeId, Place, Robot, RobotId, RobotSpec, Time};
 
-use crate::{HOP, joined, node, steady, to};
+use crate::network::{HOP, joined, node, steady, to};
 
 const FAR: Duration = Duration::from_millis(200);
 

@@ -5,8 +5,8 @@ use fleet_core::message::Forfeit;
 use fleet_core::output::StopReason;
 use fleet_core::{Alone, Assurance, Event, NodeId, Place, Report, TaskSpec};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
-use crate::witnesses::{settings, witness};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::witnesses::{settings, witness};
 
 fn refuge(x: f64) -> Place {
     Place::at(x, 7.0)

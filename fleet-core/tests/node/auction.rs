@@ -4,7 +4,7 @@ use fleet_core::message::Message;
 use fleet_core::output::Awarded;
 use fleet_core::{Abilities, Ability, Decline, Event};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 fn lifting() -> Abilities {
     [Ability::new("lift").unwrap()].into()

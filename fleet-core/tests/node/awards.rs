@@ -5,7 +5,7 @@ use fleet_core::message::{Answer, Message, News};
 use fleet_core::output::Reopened;
 use fleet_core::{Decline, Event, Place, Pose};
 
-use crate::fleet::{CHIEF, Fleet, Order, name, robot, robot_id, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, name, robot, robot_id, task, task_id};
 
 /// The last message of a kind that was said.
 fn last(fleet: &Fleet, kind: &str) -> Message {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fleet_core::message::Message;
 
-use crate::fleet::{Fleet, robot, task};
+use crate::node::fleet::{Fleet, robot, task};
 
 /// Returns where the announced tasks are.
 fn announced(fleet: &Fleet) -> Vec<f64> {

@@ -6,9 +6,9 @@ use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 use fleet_core::{Config, Scheduling, Strategy, wire};
 
-use crate::distributed::choosing;
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task};
-use crate::hybrid::each_done_once;
+use crate::node::distributed::choosing;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task};
+use crate::node::hybrid::each_done_once;
 
 #[test]
 fn robots_keep_their_budget_and_still_do_all_tasks() {

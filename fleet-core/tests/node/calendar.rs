@@ -3,7 +3,7 @@
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, TaskSpec, UtcTime};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 
 const TODAY: UtcTime = UtcTime::from_secs(20_000 * 86_400);
 

@@ -5,7 +5,7 @@ use fleet_core::{Assurance, Report, wire};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 const ROBOTS: u128 = 3;
 const TASKS: u128 = 6;
@@ -83,7 +83,7 @@ impl Chaos {
         let _ = self
             .fleet
             .robot(k)
-            .report(now, crate::fleet::task_id(task), report, travel);
+            .report(now, crate::node::fleet::task_id(task), report, travel);
         self.fleet.settle();
     }
 

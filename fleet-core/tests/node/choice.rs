@@ -6,7 +6,7 @@ use fleet_core::ledger::Phase;
 use fleet_core::message::Message;
 use fleet_core::{Abilities, Ability, Config, Load, Priority, TaskSpec};
 
-use crate::fleet::{CHIEF, Fleet, number, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, number, robot, task, task_id};
 
 /// Tasks that a robot keeps in mind.
 const LOTS: usize = 64;

@@ -6,7 +6,7 @@ use fleet_core::{
     Task, TaskSpec, Time,
 };
 
-use crate::fleet::{CHIEF, Fleet, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, robot, task, task_id};
 
 fn refused(fleet: &mut Fleet, spec: TaskSpec, travel: &mut dyn Travel) -> SubmitError {
     let (now, task) = (fleet.now, Task::new(spec).unwrap());

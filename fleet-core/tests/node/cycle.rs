@@ -6,8 +6,8 @@ use fleet_core::output::{Reopened, StopReason};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, Place, Report, Stop};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 const ALL: [NodeId; 3] = [witness(0), witness(1), witness(2)];
 

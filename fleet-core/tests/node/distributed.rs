@@ -7,8 +7,8 @@ use fleet_core::message::{Drain, Message};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Ability, Config, Epoch, Event, NodeId, OnLoss, RobotSpec, Strategy, Time};
 
-use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task, task_id};
-use crate::witnesses::settings;
+use crate::node::fleet::{CHIEF, Fleet, name, robot, robot_id, task, task_id};
+use crate::node::witnesses::settings;
 
 /// The settings of a fleet with so many witnesses of their own, whose robots choose for themselves.
 pub(crate) fn choosing(witnesses: u128) -> Config {

@@ -5,7 +5,7 @@ use fleet_core::node::DropCause;
 use fleet_core::wire::{VERSION, encode};
 use fleet_core::{Config, Epoch, NodeId};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task_id};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task_id};
 
 /// How often each cause has been counted, in their order.
 fn drops(fleet: &mut Fleet, node: NodeId) -> Vec<(DropCause, u64, NodeId)> {
@@ -76,11 +76,11 @@ fn a_healthy_fleet_drops_nothing() {
     ] {
         let config = Config {
             strategy,
-            ..crate::witnesses::settings(3)
+            ..crate::node::witnesses::settings(3)
         };
         let mut fleet = Fleet::with(config, [robot(1, 0.0), robot(2, 9.0)]);
         fleet.work_by_themselves(1.0);
-        (1..=5).for_each(|k| fleet.submit(crate::fleet::task(k, k as f64)));
+        (1..=5).for_each(|k| fleet.submit(crate::node::fleet::task(k, k as f64)));
         fleet.run(30.0);
         for node in &fleet.nodes {
             assert_eq!(

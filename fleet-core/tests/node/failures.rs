@@ -5,8 +5,8 @@ use fleet_core::message::{Forfeit, Message};
 use fleet_core::output::StopReason;
 use fleet_core::{Event, NodeId, Place, Pose, Report};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 /// Every end that any witness was told of, of any task.
 fn ends(fleet: &Fleet) -> Vec<(u128, Phase)> {

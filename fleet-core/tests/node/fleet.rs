@@ -13,7 +13,7 @@ use fleet_core::{
     TaskSpec, Time, wire,
 };
 
-use crate::witnesses::Hand;
+use crate::node::witnesses::Hand;
 
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);

@@ -7,8 +7,8 @@ use fleet_core::output::StopReason;
 use fleet_core::travel::Euclidean;
 use fleet_core::{BatterySpec, Config, Event, Node, NodeId, Place, Report, Robot, Time};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 fn halt_at(fleet: &mut Fleet, at: NodeId, k: u128, halt: bool) {
     let now = fleet.now;

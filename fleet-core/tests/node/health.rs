@@ -6,7 +6,7 @@ use fleet_core::health::{Effect, Level, Monitor, Restriction, Rule, Status, Summ
 use fleet_core::message::Message;
 use fleet_core::{Ability, Config, Euclidean, Report, Scheduling, Strategy, TaskSpec, Time};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
 
 fn gpu() -> Ability {
     Ability::new("gpu").unwrap()

@@ -3,8 +3,8 @@
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, Strategy, Time};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id};
+use crate::node::witnesses::witness;
 
 /// What a node told of witnesses since that was last asked.
 fn told(fleet: &mut Fleet, node: NodeId) -> Vec<Event> {

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use fleet_core::message::{Compare, Message};
 use fleet_core::{Config, NodeId, Strategy};
 
-use crate::distributed::choosing;
-use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task, task_id};
+use crate::node::distributed::choosing;
+use crate::node::fleet::{CHIEF, Fleet, name, robot, robot_id, task, task_id};
 
 /// One witness, and robots in two places far from each other, so many in each, who do by themselves what they start.
 fn two_groups(robots: u128) -> Fleet {

@@ -7,7 +7,7 @@ use fleet_core::message::Message;
 use fleet_core::output::StopReason;
 use fleet_core::{Event, TaskSpec};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
 
 fn ends(fleet: &Fleet, k: u128) -> Vec<Phase> {
     fleet.news(|event| match event {

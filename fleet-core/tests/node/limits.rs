@@ -8,7 +8,7 @@ use fleet_core::{
     Bid, Config, Epoch, NodeId, Place, Point, Pose, Stop, Task, TaskSpec, Terms, UtcTime, wire,
 };
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 
 fn lot(number: u32, spec: TaskSpec) -> Lot {
     let task = Task::new(spec).unwrap();

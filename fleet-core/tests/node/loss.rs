@@ -8,9 +8,9 @@ use fleet_core::output::Reopened;
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, OnLoss, Report, TaskSpec, UtcTime};
 
-use crate::cycle::{owned, reopened};
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::cycle::{owned, reopened};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 fn drain(fleet: &mut Fleet, witness: NodeId, k: u128, how: Option<Drain>) {
     let now = fleet.now;

@@ -5,9 +5,9 @@ use core::time::Duration;
 use fleet_core::message::Message;
 use fleet_core::{Ability, Event, Mode, NodeId, RobotSpec, Scheduling, Strategy};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
-use crate::hybrid::each_done_once;
-use crate::witnesses::{settings, witness};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::hybrid::each_done_once;
+use crate::node::witnesses::{settings, witness};
 
 /// Three witnesses, and so many robots, fifty metres apart, who do by themselves what they start.
 fn fleet(strategy: Strategy, robots: u128) -> Fleet {

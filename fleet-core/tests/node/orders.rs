@@ -7,8 +7,8 @@ use fleet_core::message::{Activity, Drain, Heartbeat, Message};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, Place, Pose, Report, SubmitError};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 const LONE: NodeId = witness(2);
 

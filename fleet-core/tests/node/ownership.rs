@@ -8,8 +8,8 @@ use fleet_core::output::{Reopened, StopReason};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Assurance, Event, NodeId, Report, ReportError, Time};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::{settings, witness};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::{settings, witness};
 
 /// A fleet of two; the first owns and works at task 1.
 fn at_work() -> Fleet {

@@ -4,7 +4,7 @@ use fleet_core::message::Message;
 use fleet_core::output::Reopened;
 use fleet_core::{Config, Event, Objective, Priority, Report, RobotSpec, Scheduling, Strategy, TaskSpec};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 fn planned(robots: impl IntoIterator<Item = RobotSpec>) -> Fleet {
     let config = Config {

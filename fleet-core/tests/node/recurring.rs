@@ -8,7 +8,7 @@ use fleet_core::{Euclidean, NodeId, Task, UtcTime};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 
 /// From 110 s to 200 s, every 10 s. The tasks of the round at 110 s are 110 and 111. Only robot 2 may do the second.
 struct EveryTenSeconds;

@@ -3,9 +3,9 @@
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, Priority, Regime, RobotId, Strategy};
 
-use crate::distributed::choosing;
-use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task};
-use crate::witnesses::witness;
+use crate::node::distributed::choosing;
+use crate::node::fleet::{CHIEF, Fleet, name, robot, robot_id, task};
+use crate::node::witnesses::witness;
 
 fn order(fleet: &mut Fleet, node: NodeId, strategy: Strategy) -> Regime {
     let now = fleet.now;

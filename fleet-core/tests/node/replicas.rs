@@ -6,8 +6,8 @@ use fleet_core::ledger::Phase;
 use fleet_core::message::{Message, News};
 use fleet_core::{Event, NodeId, Report, SubmitError, Task};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 fn is_done(message: &Message) -> bool {
     matches!(message, Message::Report { news: News::Done, .. })

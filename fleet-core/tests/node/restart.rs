@@ -5,7 +5,7 @@ use fleet_core::message::{Forfeit, Message};
 use fleet_core::output::{Reopened, StopReason};
 use fleet_core::{Event, Report};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task};
 
 #[test]
 fn the_tasks_of_a_robot_that_restarts_go_to_others_at_once() {

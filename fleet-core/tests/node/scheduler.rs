@@ -7,7 +7,7 @@ use fleet_core::allocate::{PlanReply, PlanRequest};
 use fleet_core::{Config, Euclidean, Event, Scheduling, Strategy};
 use serde_json::json;
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 
 const PLANNERS: [(Strategy, Scheduling); 3] = [
     (Strategy::Centralized, Scheduling::PlanBased),
@@ -130,7 +130,7 @@ fn every_task_is_done_once_however_late_the_replies_are() {
             fleet.told.clear();
         }
         fleet.wait(120.0, |fleet| (1..=20).all(|k| fleet.is_over(k)));
-        crate::hybrid::each_done_once(&fleet, 20);
+        crate::node::hybrid::each_done_once(&fleet, 20);
     }
 }
 

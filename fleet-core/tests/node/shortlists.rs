@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use fleet_core::message::{Message, Scope};
 use fleet_core::{Assurance, Config, Event, NodeId, Priority, Strategy, TaskSpec};
 
-use crate::distributed::choosing;
-use crate::fleet::{CHIEF, Fleet, name, robot, robot_id, task};
-use crate::hybrid::each_done_once;
+use crate::node::distributed::choosing;
+use crate::node::fleet::{CHIEF, Fleet, name, robot, robot_id, task};
+use crate::node::hybrid::each_done_once;
 
 const BOTH: [Strategy; 2] = [Strategy::Distributed, Strategy::Hybrid];
 

@@ -8,8 +8,8 @@ use fleet_core::{
     Ability, Config, Event, NodeId, Report, ReportError, RobotSpec, Strategy, SubmitError, TaskSpec, Time,
 };
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::witnesses::settings;
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
+use crate::node::witnesses::settings;
 
 const ALL: [Strategy; 3] = [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid];
 

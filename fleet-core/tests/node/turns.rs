@@ -3,7 +3,7 @@
 use fleet_core::ledger::Phase;
 use fleet_core::{Config, Priority, Report, RobotSpec, Scheduling, Strategy, TaskSpec, UtcTime, Waiting};
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
 
 const EACH: [(Strategy, Scheduling); 4] = [
     (Strategy::Centralized, Scheduling::AuctionBased),

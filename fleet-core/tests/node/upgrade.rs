@@ -4,10 +4,10 @@
 use fleet_core::message::Message;
 use fleet_core::{Config, NodeId, Strategy, wire};
 
-use crate::fleet::{Fleet, name, robot, robot_id, task};
 use crate::formats::{ENTRY, MESSAGE, Types, recorded};
-use crate::hybrid::each_done_once;
-use crate::witnesses::{settings, witness};
+use crate::node::fleet::{Fleet, name, robot, robot_id, task};
+use crate::node::hybrid::each_done_once;
+use crate::node::witnesses::{settings, witness};
 
 const WITNESSES: u128 = 3;
 const ROBOTS: u128 = 4;

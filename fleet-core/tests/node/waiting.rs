@@ -4,8 +4,8 @@ use fleet_core::message::Drain;
 use fleet_core::travel::Euclidean;
 use fleet_core::{Ability, Config, Decline, OnLoss, Report, Strategy, Unfit, UtcTime, Waiting};
 
-use crate::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
-use crate::witnesses::witness;
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
 
 fn why(fleet: &Fleet, k: u128) -> Option<Waiting> {
     fleet.nodes[0].why_waiting(fleet.now, task_id(k))

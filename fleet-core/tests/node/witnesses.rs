@@ -10,7 +10,7 @@ use fleet_core::{
     Time,
 };
 
-use crate::fleet::{CHIEF, Fleet, number, task_id};
+use crate::node::fleet::{CHIEF, Fleet, number, task_id};
 
 /// The witness that comes `k`-th, from 0.
 pub(crate) const fn witness(k: u128) -> NodeId {
@@ -245,7 +245,7 @@ impl Fleet {
     /// A robot sets about a task that it has started before.
     pub(crate) fn take_in_hand(&mut self, robot: u128, task: u128) {
         let (task, begun, next) = (task_id(task), false, self.now);
-        let node = crate::fleet::robot_id(robot).node();
+        let node = crate::node::fleet::robot_id(robot).node();
         self.hands.insert(node, Hand { task, begun, next });
     }
 

@@ -11,7 +11,7 @@ use fleet_core::{
     RobotSpec, Stop, TaskSpec, UtcTime,
 };
 
-use crate::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
 
 fn urgent(k: u128, x: f64) -> TaskSpec {
     let mut spec = task(k, x);

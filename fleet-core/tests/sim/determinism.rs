@@ -5,7 +5,7 @@ use std::process::Command;
 
 use fleet_core::sim::{Fingerprint, Scale, Sim, Storm};
 
-use crate::number;
+use crate::sim::number;
 
 /// What a child process is told to run.
 const VARIABLE: &str = "FLEET_FINGERPRINT_OF";
@@ -43,7 +43,7 @@ fn a_run_repeats_itself_in_another_process() {
     let child = Command::new(std::env::current_exe().unwrap())
         .args([
             "--exact",
-            "determinism::a_run_repeats_itself_in_another_process",
+            "sim::determinism::a_run_repeats_itself_in_another_process",
             "--nocapture",
         ])
         .env(VARIABLE, "7")

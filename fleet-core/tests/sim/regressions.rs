@@ -7,7 +7,7 @@ use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
 use fleet_core::{Scheduling, Strategy};
 
-use crate::{run, run_astray};
+use crate::sim::{run, run_astray};
 
 macro_rules! seeds {
     ($scale:expr; $($rest:tt)+) => {

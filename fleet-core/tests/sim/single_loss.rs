@@ -2,7 +2,7 @@
 
 use fleet_core::{Config, NodeId};
 
-use crate::one_frame::sweep;
+use crate::sim::one_frame::sweep;
 
 fn costs_time_only(witnesses: u128) {
     let config = Config::new(NodeId::from_u128(1));

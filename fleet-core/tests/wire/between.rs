@@ -9,7 +9,7 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
-use crate::messages::{drain, epoch, refusal, task, task_id, utc};
+use crate::wire::messages::{drain, epoch, refusal, task, task_id, utc};
 
 pub(crate) fn node() -> impl Strategy<Value = NodeId> {
     any::<u128>().prop_map(NodeId::from_u128)

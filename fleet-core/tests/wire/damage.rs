@@ -7,8 +7,8 @@ use fleet_core::wire::{VERSION, decode, encode};
 use fleet_core::{Bid, Robot, RobotSpec, Task};
 use proptest::prelude::*;
 
-use crate::between::entry;
-use crate::messages::message;
+use crate::wire::between::entry;
+use crate::wire::messages::message;
 
 const LIMIT: usize = 1 << 20;
 

@@ -5,8 +5,8 @@ use fleet_core::message::Drain;
 use fleet_core::{NodeId, RobotId};
 use proptest::prelude::*;
 
-use crate::between::entry;
-use crate::golden::{EPOCH, TASK, bytes, halt, hex, order, record, states};
+use crate::wire::between::entry;
+use crate::wire::golden::{EPOCH, TASK, bytes, halt, hex, order, record, states};
 
 /// The version of the encoding.
 const VERSION: u8 = 1;

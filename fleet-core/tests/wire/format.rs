@@ -10,10 +10,10 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use serde_reflection::{ContainerFormat, Samples, Tracer, TracerConfig};
 
-use crate::between::entry;
 use crate::formats::{ENTRY, FIRST, MESSAGE, Types, recorded};
-use crate::golden::frames;
-use crate::messages::message;
+use crate::wire::between::entry;
+use crate::wire::golden::frames;
+use crate::wire::messages::message;
 
 /// Random messages and entries that are looked at: each variant of each type is among so many.
 const SAMPLES: usize = 4_000;

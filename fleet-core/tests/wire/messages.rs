@@ -15,8 +15,8 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
-use crate::between::{between, halt, order};
-use crate::neighbours::to_neighbours;
+use crate::wire::between::{between, halt, order};
+use crate::wire::neighbours::to_neighbours;
 
 pub(crate) fn task_id() -> impl Strategy<Value = TaskId> {
     any::<u128>().prop_map(TaskId::from_u128)

@@ -10,8 +10,8 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
-use crate::between::{node, order, robot, scope, state};
-use crate::messages::{amount, epoch, task, task_id, utc};
+use crate::wire::between::{node, order, robot, scope, state};
+use crate::wire::messages::{amount, epoch, task, task_id, utc};
 
 fn numbered() -> impl Strategy<Value = (RobotId, u32, u32)> {
     (robot(), any::<u32>(), any::<u32>())

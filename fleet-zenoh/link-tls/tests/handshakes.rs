@@ -1,15 +1,14 @@
 //! Who gets a link, and who does not.
 
 #[allow(dead_code)]
-mod ends;
-
 use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::time::Duration;
 
-use ends::{Authority, FUTURE, LONG, Listener, Parameters, connect, runtime};
 use tokio::time::timeout;
 use zenoh_link_commons::{LinkManagerUnicastTrait, LinkUnicast};
+
+use crate::ends::{Authority, FUTURE, LONG, Listener, Parameters, connect, runtime};
 
 /// Tries to connect, and returns why there is no link. Over TLS 1.3 who connects may learn that only when it reads.
 async fn refused(listener: &Listener, parameters: &Parameters) -> String {

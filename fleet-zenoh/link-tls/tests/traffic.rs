@@ -1,7 +1,6 @@
 //! What a link carries, whatever happens to it and to those who use it.
 
 #[allow(dead_code)]
-mod ends;
 #[allow(dead_code)]
 #[path = "../../tests/loopback/relay.rs"]
 mod relay;
@@ -12,10 +11,11 @@ use std::pin::pin;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use ends::{Authority, LONG, Listener, connect, linked, runtime};
 use relay::Relay;
 use tokio::time::timeout;
 use zenoh_link_commons::LinkUnicast;
+
+use crate::ends::{Authority, LONG, Listener, connect, linked, runtime};
 
 const MESSAGE: usize = 1_000_000;
 /// Tasks that write to each end, and as many that read from it.

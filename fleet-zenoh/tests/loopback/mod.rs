@@ -6,10 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use fleet_zenoh::{FleetId, ZenohSettings};
 use zenoh::Session;
 
-#[path = "../shared/waiting.rs"]
-mod waiting;
-#[allow(unused_imports)] // not all tests wait for both
-pub(crate) use waiting::{LONG, until};
+pub(crate) use crate::waiting::{LONG, until};
 
 /// A session that listens, and the endpoint to connect to.
 pub(crate) fn listening(connect: &[String]) -> (Session, String) {

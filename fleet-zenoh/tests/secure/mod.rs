@@ -7,9 +7,7 @@ use fleet_zenoh::certs::{Authority, Issued, Request, Role};
 use fleet_zenoh::{Tls, ZenohSettings};
 use zenoh::Session;
 
-#[path = "../shared/folder.rs"]
-mod folder;
-pub(crate) use folder::Folder;
+pub(crate) use crate::folder::Folder;
 
 pub(crate) fn now() -> UtcTime {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();

@@ -4,7 +4,7 @@ use std::fs;
 
 use fleet_zenoh::spool::{Item, Keep, NameError, PART, Spool, SpoolError};
 
-use crate::places::{Folder, name, noise, unpacked};
+use crate::spool::places::{Folder, name, noise, unpacked};
 
 /// Takes what is first.
 fn take(spool: &mut Spool) -> Option<(Item, Vec<u8>)> {

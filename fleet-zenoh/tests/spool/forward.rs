@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use fleet_zenoh::spool::{ForwardError, Forwarder, Sink, SinkError, Spool};
 
-use crate::places::{Folder, LONG, Mood, Shelf, name, noise, settings, until};
+use crate::spool::places::{Folder, LONG, Mood, Shelf, name, noise, settings, until};
 
 fn start(spool: Spool, shelf: &Shelf) -> Forwarder {
     Forwarder::start(spool, shelf.clone(), settings()).unwrap()

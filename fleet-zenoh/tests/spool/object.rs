@@ -5,7 +5,7 @@ use std::path::Path;
 
 use fleet_zenoh::spool::{Forwarder, ObjectSink, PART, Sink, SinkError, Target};
 
-use crate::places::{Folder, LONG, name, noise, settings, unpacked};
+use crate::spool::places::{Folder, LONG, name, noise, settings, unpacked};
 
 fn sink(folder: &Path) -> ObjectSink {
     let target: Target = folder.to_str().unwrap().parse().unwrap();

@@ -9,12 +9,8 @@ use std::time::Duration;
 use flate2::read::GzDecoder;
 use fleet_zenoh::spool::{ForwardSettings, Keep, Name, Sink, SinkError, Spool};
 
-#[path = "../shared/folder.rs"]
-mod folder;
-#[path = "../shared/waiting.rs"]
-mod waiting;
-pub(crate) use folder::Folder;
-pub(crate) use waiting::{LONG, until};
+pub(crate) use crate::folder::Folder;
+pub(crate) use crate::waiting::{LONG, until};
 
 impl Folder {
     /// The spool in it.

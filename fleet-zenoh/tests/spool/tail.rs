@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use fleet_zenoh::spool::{Forwarder, Tail};
 
-use crate::places::{Folder, LONG, Mood, Shelf, name, settings};
+use crate::spool::places::{Folder, LONG, Mood, Shelf, name, settings};
 
 /// A log, and where its lines go.
 struct Log {

@@ -72,9 +72,12 @@ fn newest_in(path: &Path) -> SystemTime {
 
 /// An empty folder for one test.
 pub(crate) fn folder(test: &str) -> PathBuf {
+    // A test's thread has the test's path as its name, and the tests of two programs may ask for the same folder.
+    let thread = std::thread::current();
+    let program = thread.name().and_then(|name| name.split("::").next());
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
         .join("programs")
-        .join(format!("{}-{test}", env!("CARGO_CRATE_NAME")));
+        .join(format!("{}-{test}", program.unwrap_or_default()));
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).expect("the target directory can be written to");
     folder

@@ -1,0 +1,15 @@
+//! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
+
+mod compare;
+mod embedding;
+mod program;
+mod readers;
+mod report;
+mod run;
+#[cfg(unix)]
+#[path = "program/signal.rs"]
+mod signal;
+mod simulate;
+mod soak;
+mod solve;
+mod tidy;
