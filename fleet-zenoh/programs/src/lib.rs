@@ -53,9 +53,8 @@ pub mod stop;
 pub mod tasks;
 mod traces;
 pub mod update;
-mod wrong;
 
-pub use wrong::Wrong;
+pub use fleet_site::Wrong;
 
 #[doc(hidden)]
 #[deprecated(note = "use `requests`")]
