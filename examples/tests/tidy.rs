@@ -391,9 +391,10 @@ fn layer(module: &str) -> Option<usize> {
 /// The top module that a file of the core belongs to; none for `lib.rs`, which may name everything.
 fn module(path: &Path) -> Option<String> {
     let inside = path.strip_prefix(root().join("fleet-core/src")).unwrap();
+    let inside = inside.strip_prefix("domain").unwrap_or(inside);
     let top = inside.iter().next().unwrap().to_str().unwrap();
     let name = top.strip_suffix(".rs").unwrap_or(top);
-    (name != "lib").then(|| name.to_owned())
+    (name != "lib" && name != "mod").then(|| name.to_owned())
 }
 
 /// What `lib.rs` exports, and the module that it comes from.
@@ -404,7 +405,7 @@ fn exports() -> Vec<(String, String)> {
         let path = statement
             .split_once("pub use ")
             .and_then(|(_, path)| path.split_once("::"));
-        if let Some((module, items)) = path {
+        if let Some((module, items)) = path.filter(|(module, _)| *module != "domain") {
             exports.extend(words(items).map(|item| (item.to_owned(), module.to_owned())));
         }
     }

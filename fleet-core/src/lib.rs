@@ -87,57 +87,45 @@
 
 extern crate alloc;
 
-pub mod ability;
 mod agreement;
 pub mod allocate;
 pub mod bandwidth;
-mod bid;
-#[doc(hidden)]
-pub mod bundle;
 mod config;
 mod context;
+mod domain;
 pub mod drive;
-mod epoch;
 pub mod health;
-pub mod ids;
-mod invalid;
 pub mod journal;
 pub mod ledger;
-pub mod limits;
-mod load;
 pub mod membership;
 pub mod message;
 pub mod node;
-mod objective;
 mod old_names;
 pub mod output;
 pub mod pattern;
-mod place;
 pub mod placement;
 #[doc(hidden)]
 pub mod planted;
-pub mod precedence;
-mod quorum;
-mod record;
 pub mod recurring;
-mod regime;
 pub mod resource;
-mod robot;
 pub mod rollout;
 pub mod schedule;
 pub mod settings;
 #[cfg(feature = "sim")]
 pub mod sim;
-mod standing;
 pub mod store;
 mod strategy;
-mod task;
-mod time;
 pub mod transport;
 pub mod travel;
 pub mod urgency;
-mod waiting;
 pub mod wire;
+
+#[doc(hidden)]
+pub use domain::bundle;
+pub use domain::{ability, ids, limits, precedence};
+use domain::{
+    bid, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task, time, waiting,
+};
 
 pub use ability::{Abilities, Ability};
 pub use bid::{Bid, Decline};

@@ -1,0 +1,25 @@
+//! The types that all other rooms speak of: tasks, robots, places, times, bids, and what is recorded of them.
+//!
+//! This room imports no other. The root of the crate names each of its modules, so their paths are `crate::task` and
+//! the like.
+
+pub mod ability;
+pub(crate) mod bid;
+#[doc(hidden)]
+pub mod bundle;
+pub(crate) mod epoch;
+pub mod ids;
+pub(crate) mod invalid;
+pub mod limits;
+pub(crate) mod load;
+pub(crate) mod objective;
+pub(crate) mod place;
+pub mod precedence;
+pub(crate) mod quorum;
+pub(crate) mod record;
+pub(crate) mod regime;
+pub(crate) mod robot;
+pub(crate) mod standing;
+pub(crate) mod task;
+pub(crate) mod time;
+pub(crate) mod waiting;
