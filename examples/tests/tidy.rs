@@ -216,10 +216,10 @@ fn no_layer_imports_a_higher_one() {
 
 #[test]
 fn the_readers_of_imports_and_links_read_all_forms() {
-    let code = "use crate::tidy::task::Task;\nuse crate::tidy::{node::{Node, Event}, ids, sim::*};\nlet x = crate::tidy::time::micros(y);";
+    let code = "use crate::task::Task;\nuse crate::{node::{Node, Event}, ids, sim::*};\nlet x = crate::time::micros(y);";
     let names: Vec<String> = imports(code).into_iter().collect();
     assert_eq!(names, ["ids", "node", "sim", "task", "time"]);
-    assert_eq!(strip_comment("let x = 1; // crate::tidy::sim"), "let x = 1; ");
+    assert_eq!(strip_comment("let x = 1; // crate::sim"), "let x = 1; ");
     assert_eq!(strip_comment("at(\"tcp://host\")"), "at(\"tcp://host\")");
     assert_eq!(
         links("[a](b.md#c) [d](#e) [f](https://g) [h](../i.md)\n[j]: k.md#l\n"),
@@ -289,7 +289,7 @@ fn the_fuzz_targets_can_compile_the_problems_alone() {
     let files = files(&root().join("examples/src/instances"), &["rs"]);
     assert!(!files.is_empty());
     let found = files.iter().flat_map(|path| {
-        let others = code(path).replace("crate::tidy::instances", "");
+        let others = code(path).replace("crate::instances", "");
         find(
             path,
             &others,
@@ -412,7 +412,7 @@ fn exports() -> Vec<(String, String)> {
     exports
 }
 
-/// The first names after `crate::`, in imports and in paths: `b` and `c` of `crate::tidy::{b::X, c}`.
+/// The first names after `crate::`, in imports and in paths: `b` and `c` of `crate::{b::X, c}`.
 fn imports(code: &str) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for (at, start) in code.match_indices("crate::") {
