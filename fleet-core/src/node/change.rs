@@ -40,8 +40,8 @@ impl Node {
             }
             coordinator.change_quorum(config.quorum(), now);
         }
-        if let Some(agent) = &mut self.agent {
-            agent.change_quorum(config.quorum());
+        if let Some(robot) = &mut self.robot {
+            robot.change_quorum(config.quorum());
         }
         self.config = config;
         Ok(())

@@ -78,7 +78,7 @@ impl Parts<'_> {
         Host {
             id: self.id,
             boot: self.boot,
-            is_robot: self.agent.is_some(),
+            is_robot: self.robot.is_some(),
             is_witness: witness.is_some(),
             votes: witness.is_some_and(|coordinator| coordinator.witness().is_ready()),
         }

@@ -150,7 +150,7 @@ impl Parts<'_> {
             | Message::Noted { .. }
             | Message::Cancel { .. }
             | Message::Return { .. }
-            | Message::Advice { .. } => (self.agent.is_some(), true),
+            | Message::Advice { .. } => (self.robot.is_some(), true),
             Message::Hello { .. }
             | Message::Heartbeat(_)
             | Message::Bids(_)

@@ -184,8 +184,8 @@ impl Node {
 
     /// It was started more often than its journal knows.
     pub(super) fn count_from(&mut self, boot: u32) {
-        if let Some(agent) = &self.agent {
-            self.agent = Some(agent.begin_anew(boot, self.gate.first_ask(), &self.config));
+        if let Some(robot) = &self.robot {
+            self.robot = Some(robot.begin_anew(boot, self.gate.first_ask(), &self.config));
         }
         if self.coordinator.is_some() {
             self.coordinator = Some(Coordinator::new(self.id, boot, &self.config));
@@ -345,8 +345,8 @@ impl Node {
     /// The others have let it in. It begins anew, with what it remembers of tasks.
     fn enter(&mut self, now: Time, travel: &mut dyn Travel) {
         let (boot, config) = (self.boot, &self.config);
-        if let Some(agent) = &self.agent {
-            self.agent = Some(agent.begin_anew(boot, self.gate.first_ask(), config));
+        if let Some(robot) = &self.robot {
+            self.robot = Some(robot.begin_anew(boot, self.gate.first_ask(), config));
         }
         if config.is_witness(self.id) {
             let mut coordinator = self.remembered();
@@ -389,7 +389,7 @@ impl Node {
         self.extensions.resources.leave(&mut self.out);
         let remembers = |coordinator: &Coordinator| !coordinator.is_blank();
         self.remembers = self.coordinator.as_ref().is_some_and(remembers);
-        if let Some(agent) = &mut self.agent {
+        if let Some(robot) = &mut self.robot {
             let mut cx = crate::context::Context {
                 now: self.calendar.at(now),
                 config: &self.config,
@@ -397,7 +397,7 @@ impl Node {
                 travel,
                 out: &mut self.out,
             };
-            agent.leave(&mut cx);
+            robot.leave(&mut cx);
         }
         // What it says when it is back is numbered from one again. Under this count others would take that for old.
         self.recount(self.boot.saturating_add(1));
@@ -488,9 +488,9 @@ impl Node {
 
     fn introduction(&self, blank: bool, answer: Option<Admission>) -> Message {
         let ask = self
-            .agent
+            .robot
             .as_ref()
-            .map_or(0, |agent| agent.last_ask().max(self.gate.first_ask()));
+            .map_or(0, |robot| robot.last_ask().max(self.gate.first_ask()));
         let introduction = self
             .gate
             .introduction((self.boot, ask), blank, &self.config, answer);
@@ -512,21 +512,21 @@ impl Parts<'_> {
             .as_ref()
             .map(Distributed::records)
             .unwrap_or_default();
-        if let Some(agent) = &mut self.agent {
-            agent.tell_all(witness, known, cx);
+        if let Some(robot) = &mut self.robot {
+            robot.tell_all(witness, known, cx);
         }
     }
 
     /// What a robot may not do any longer ends, whatever else waits.
     pub(super) fn expire(&mut self, cx: &mut crate::context::Context<'_>) {
-        if let Some(agent) = &mut self.agent {
-            agent.handle_timeout(cx);
+        if let Some(robot) = &mut self.robot {
+            robot.handle_timeout(cx);
         }
     }
 
     pub(super) fn handle_timeout(&mut self, cx: &mut crate::context::Context<'_>) {
-        if let Some(agent) = &mut self.agent {
-            agent.handle_timeout(cx);
+        if let Some(robot) = &mut self.robot {
+            robot.handle_timeout(cx);
         }
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.handle_timeout(cx);

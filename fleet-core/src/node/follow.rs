@@ -1,6 +1,6 @@
 //! What this node does for the strategy in use: the robot on it chooses or is led, the witness tells what it knows.
 
-use super::{Agent, Parts};
+use super::{Parts, RobotRole};
 use crate::context::Context;
 use crate::regime::Mode;
 use crate::strategy::{Coordinator, Distributed, Robot as _};
@@ -11,18 +11,18 @@ impl Parts<'_> {
     pub(super) fn choose(&mut self, cx: &mut Context<'_>) {
         self.see_mode(cx);
         let strategy = self.regime.strategy;
-        let chooses = match self.agent {
+        let chooses = match self.robot {
             Some(_) => self.ladder.mode() != Mode::Centralized,
             None => strategy.robots_choose(),
         };
         let called = self.coordinator.as_ref().is_some_and(Coordinator::is_called);
         if self.distributed.is_none() && (chooses || called) {
-            let plan = self.agent.as_ref().map(Agent::schedule);
+            let plan = self.robot.as_ref().map(RobotRole::schedule);
             *self.distributed = Some(Distributed::new(self.id, self.boot, plan, strategy, cx.config));
         }
-        if let Some(agent) = self.agent.as_mut().filter(|_| !chooses) {
-            agent.take_refusals();
-            agent.take_failures();
+        if let Some(robot) = self.robot.as_mut().filter(|_| !chooses) {
+            robot.take_refusals();
+            robot.take_failures();
         }
         let Some(distributed) = self.distributed else {
             return;
@@ -46,11 +46,11 @@ impl Parts<'_> {
         if let Some(coordinator) = self.coordinator {
             coordinator.be_reminded(recalled, cx);
         }
-        let robot = self.agent.as_mut().filter(|_| chooses).map(|agent| agent as _);
+        let robot = self.robot.as_mut().filter(|_| chooses).map(|robot| robot as _);
         distributed.act(robot, cx);
         // Only now: of all that the robot took at once, the first of its plan is not always the first that it took.
-        if let Some(agent) = self.agent.as_mut().filter(|_| chooses) {
-            agent.go_on(cx);
+        if let Some(robot) = self.robot.as_mut().filter(|_| chooses) {
+            robot.go_on(cx);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The effect of a robot's health on its tasks.
 
-use super::{Agent, Node, not_a_robot};
+use super::{Node, RobotRole, not_a_robot};
 use crate::health::Restriction;
 use crate::invalid::Invalid;
 use crate::time::Time;
@@ -22,8 +22,8 @@ impl Node {
     ) -> Result<(), Invalid> {
         let takes_part = self.takes_part();
         self.with(now, travel, |parts, cx| {
-            let agent = parts.agent.as_mut().ok_or_else(|| not_a_robot("restriction"))?;
-            agent.restrict(restriction, takes_part, cx);
+            let robot = parts.robot.as_mut().ok_or_else(|| not_a_robot("restriction"))?;
+            robot.restrict(restriction, takes_part, cx);
             Ok(())
         })
     }
@@ -31,6 +31,6 @@ impl Node {
     /// Returns the robot's [restriction](Self::restrict), without abilities that the robot never had. `None` if this
     /// node has no robot.
     pub fn restriction(&self) -> Option<&Restriction> {
-        self.agent.as_ref().map(Agent::restriction)
+        self.robot.as_ref().map(RobotRole::restriction)
     }
 }

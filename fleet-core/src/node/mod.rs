@@ -11,7 +11,6 @@
 //!
 //! The other methods only return what the node knows.
 
-mod agent;
 mod calendar;
 mod change;
 mod documents;
@@ -30,6 +29,7 @@ mod regime;
 mod register;
 mod replay;
 mod resources;
+mod robot;
 mod scheduler;
 mod settings;
 mod traffic;
@@ -43,8 +43,6 @@ use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
-use agent::Agent;
-pub use agent::{Report, ReportError};
 use drops::DropCounts;
 pub use drops::{DropCause, Drops};
 use gate::Gate;
@@ -53,6 +51,8 @@ use mode::Ladder;
 pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
+use robot::RobotRole;
+pub use robot::{Report, ReportError};
 
 use crate::bandwidth::Limiter;
 use crate::config::Config;
@@ -117,7 +117,7 @@ pub struct Node {
     id: NodeId,
     config: Config,
     calendar: Calendar,
-    agent: Option<Agent>,
+    robot: Option<RobotRole>,
     coordinator: Option<Coordinator>,
     /// Its part in the distributed strategy, once that is or was in use.
     distributed: Option<Distributed>,
@@ -157,7 +157,7 @@ impl Node {
     pub fn robot(config: Config, robot: Robot, boot: u32) -> Result<Self, Invalid> {
         let id = robot.id().node();
         let mut node = Node::empty(config, id)?;
-        node.agent = Some(Agent::new(robot, boot, &node.config));
+        node.robot = Some(RobotRole::new(robot, boot, &node.config));
         if node.config.is_witness(id) {
             node.coordinator = Some(Coordinator::new(id, boot, &node.config));
         }
@@ -189,7 +189,7 @@ impl Node {
     fn take_part(&mut self, boot: u32) {
         self.boot = boot;
         if self.config.strategy.robots_choose() {
-            let plan = self.agent.as_ref().map(Agent::schedule);
+            let plan = self.robot.as_ref().map(RobotRole::schedule);
             let strategy = self.config.strategy;
             self.distributed = Some(Distributed::new(self.id, boot, plan, strategy, &self.config));
         }
@@ -222,8 +222,8 @@ impl Node {
         }
         self.extensions.recover(&mut entries);
         self.remembers = !entries.is_empty();
-        if let Some(agent) = &mut self.agent
-            && agent.recover(&entries)
+        if let Some(robot) = &mut self.robot
+            && robot.recover(&entries)
         {
             self.out.event(Event::Halted);
         }
@@ -238,7 +238,7 @@ impl Node {
     pub fn memory(&self) -> impl Iterator<Item = Vec<u8>> + '_ {
         let started = self.recounted.then_some(Entry::Started(self.boot));
         let of_witness = self.coordinator.iter().flat_map(Coordinator::memory);
-        let of_robot = self.agent.iter().flat_map(Agent::memory);
+        let of_robot = self.robot.iter().flat_map(RobotRole::memory);
         let entries = started.into_iter().chain(of_witness).chain(of_robot);
         entries
             .chain(self.extensions.memory())
@@ -250,7 +250,7 @@ impl Node {
         Ok(Node {
             id,
             calendar: Calendar::default(),
-            agent: None,
+            robot: None,
             coordinator: None,
             distributed: None,
             boot: 1,
@@ -298,7 +298,7 @@ impl Node {
 
     /// Returns the robot on this node, as the node knows it. `None` if the node has no robot.
     pub fn body(&self) -> Option<&Robot> {
-        self.agent.as_ref().map(Agent::robot)
+        self.robot.as_ref().map(RobotRole::state)
     }
 
     /// Handles a frame from the node `from`. Take `from` from the transport, and never from the frame.
@@ -367,15 +367,15 @@ impl Node {
         if !self.takes_part() {
             return gate;
         }
-        let agent = self.agent.as_ref().map(|agent| agent.next_timeout(&self.config));
+        let robot = self.robot.as_ref().map(|robot| robot.next_timeout(&self.config));
         if self.gate.is_unsure() {
             let leases = self.extensions.resources.next_of_requests();
-            return agent.into_iter().chain(gate).chain(leases).min();
+            return robot.into_iter().chain(gate).chain(leases).min();
         }
         let coordinator = self.coordinator.as_ref().and_then(Coordinator::next_timeout);
         let distributed = self.distributed.as_ref().map(Distributed::next_timeout);
         let regime = Some(self.next_regime).filter(|_| self.regime.number > 0);
-        [agent, coordinator, distributed, regime, gate]
+        [robot, coordinator, distributed, regime, gate]
             .into_iter()
             .flatten()
             .chain(self.extensions.next_timeout())
@@ -424,8 +424,8 @@ impl Node {
     /// # Errors
     /// If this node has no robot, or a coordinate is not finite.
     pub fn moved(&mut self, pose: Pose) -> Result<(), Invalid> {
-        match &mut self.agent {
-            Some(agent) => agent.moved(pose),
+        match &mut self.robot {
+            Some(robot) => robot.moved(pose),
             None => Err(not_a_robot("pose")),
         }
     }
@@ -436,8 +436,8 @@ impl Node {
     /// # Errors
     /// If this node has no robot, or the level is not from 0 to 1.
     pub fn charged(&mut self, now: Time, level: f64, travel: &mut dyn Travel) -> Result<(), Invalid> {
-        self.with(now, travel, |parts, cx| match &mut parts.agent {
-            Some(agent) => agent.charged(level, cx),
+        self.with(now, travel, |parts, cx| match &mut parts.robot {
+            Some(robot) => robot.charged(level, cx),
             None => Err(not_a_robot("battery.level")),
         })
     }
@@ -458,8 +458,8 @@ impl Node {
         if report == Report::Begun && self.missing_at_stop(task, now).next().is_some() {
             return Err(ReportError::NoResource);
         }
-        self.with(now, travel, |parts, cx| match &mut parts.agent {
-            Some(agent) => agent.report(task, report, cx),
+        self.with(now, travel, |parts, cx| match &mut parts.robot {
+            Some(robot) => robot.report(task, report, cx),
             None => Err(ReportError::NotOwned),
         })
     }
@@ -469,7 +469,7 @@ impl Node {
     ///
     /// The plan also has tasks that the robot has claimed and does not own yet.
     pub fn plan(&self) -> impl Iterator<Item = (TaskId, Planned)> + '_ {
-        self.agent.iter().flat_map(Agent::plan)
+        self.robot.iter().flat_map(RobotRole::plan)
     }
 
     /// Returns whether the robot may still act on `task` at `now`. Ask this before each step that cannot be undone.
@@ -478,7 +478,7 @@ impl Node {
     /// out, people have [halted](Self::halt) it, it [lacks a resource](Self::lacks_resource), or the task is not its
     /// own. The answer is also right after the process was asleep.
     pub fn permit(&self, task: TaskId, now: Time) -> Option<Epoch> {
-        self.agent
+        self.robot
             .as_ref()?
             .permit(task, now)
             .filter(|_| !self.lacks_resource(task, now))
@@ -487,15 +487,15 @@ impl Node {
     /// Makes the robot on this node take new tasks (`true`, as at the start), or none (`false`). It keeps the tasks
     /// that it owns.
     pub fn take_tasks(&mut self, take: bool) {
-        if let Some(agent) = &mut self.agent {
-            agent.take_tasks(take);
+        if let Some(robot) = &mut self.robot {
+            robot.take_tasks(take);
         }
     }
 
     /// Returns whether the robot on this node can leave the fleet without leaving work behind. It has no task then, and
     /// a majority of the witnesses has stored how each of its tasks ended.
     pub fn is_clear(&self) -> bool {
-        self.agent.as_ref().is_none_or(Agent::is_clear)
+        self.robot.as_ref().is_none_or(RobotRole::is_clear)
     }
 
     fn with<R>(
@@ -521,7 +521,7 @@ impl Node {
             out: &mut self.out,
         };
         let mut parts = Parts {
-            agent: &mut self.agent,
+            robot: &mut self.robot,
             coordinator: &mut self.coordinator,
             distributed: &mut self.distributed,
             id: self.id,
@@ -574,7 +574,7 @@ fn not_a_robot(field: &str) -> Invalid {
 
 /// The parts of a node, while its settings and its outbox are lent out.
 struct Parts<'a> {
-    agent: &'a mut Option<Agent>,
+    robot: &'a mut Option<RobotRole>,
     coordinator: &'a mut Option<Coordinator>,
     distributed: &'a mut Option<Distributed>,
     id: NodeId,
@@ -602,8 +602,8 @@ impl Parts<'_> {
             | Message::Noted { .. }
             | Message::Cancel { .. }
             | Message::Return { .. } => {
-                if let Some(agent) = self.agent.as_mut().filter(|_| from_witness) {
-                    agent.handle_message(from, message, cx);
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.handle_message(from, message, cx);
                 }
             }
             Message::Hello { .. }
@@ -639,8 +639,8 @@ impl Parts<'_> {
                 }
             }
             Message::Advice { ref tasks, .. } => {
-                if let Some(agent) = self.agent.as_mut().filter(|_| from_witness) {
-                    agent.take_advice(tasks, cx.config);
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.take_advice(tasks, cx.config);
                 }
                 if let Some(distributed) = self.distributed.as_mut().filter(|_| from_witness) {
                     distributed.handle_message(from, message, cx);
@@ -649,8 +649,8 @@ impl Parts<'_> {
             Message::Regime(regime) => self.adopt(regime, cx),
             Message::Introduction(_) => {} // the gate's
             Message::Halts(halts) => {
-                if let Some(agent) = self.agent.as_mut().filter(|_| from_witness) {
-                    agent.obey_halts(from, &halts, cx);
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.obey_halts(from, &halts, cx);
                 }
                 if let Some(coordinator) = self.coordinator {
                     coordinator.learn_halts(from, halts, cx);

@@ -1,7 +1,7 @@
 //! What a robot can still go by: a coordinator, advice, other robots, or nobody.
 
-use super::agent::Leader;
 use super::recording::Input;
+use super::robot::Leader;
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
@@ -131,7 +131,7 @@ impl Ladder {
 impl Node {
     /// Returns how the robot on this node gets new tasks at present. `None` if the node has no robot.
     pub fn mode(&self) -> Option<Mode> {
-        self.agent.as_ref().map(|_| self.ladder.mode())
+        self.robot.as_ref().map(|_| self.ladder.mode())
     }
 
     /// Adapts to a measured link how long the robot on this node waits when it loses its leader.
@@ -155,14 +155,14 @@ impl Node {
 impl Parts<'_> {
     /// Something was heard.
     pub(super) fn hear(&mut self, from: NodeId, message: &Message, cx: &Context<'_>) {
-        let Some(agent) = self.agent else { return };
+        let Some(robot) = self.robot else { return };
         let now = cx.now.time;
         if from != self.id {
             self.ladder.others.hear(now, cx.config);
         }
         if let Message::Heard(heard) = message
             && cx.config.is_witness(from)
-            && heard.boot == agent.boot()
+            && heard.boot == robot.boot()
         {
             self.ladder.witness.hear(now, cx.config);
             if heard.leads {
@@ -174,14 +174,14 @@ impl Parts<'_> {
     /// Sees what the robot can go by.
     pub(super) fn see_mode(&mut self, cx: &mut Context<'_>) {
         let strategy = self.regime.strategy;
-        let Some(agent) = self.agent else { return };
+        let Some(robot) = self.robot else { return };
         let before = self.ladder.mode();
         self.ladder.look(strategy, cx.now.time, cx.config);
         let now = self.ladder.mode();
         if before != now {
             cx.out.event(Event::Mode { before, now });
         }
-        agent.set_leader(self.ladder.leader(strategy, cx.now.time, cx.config));
+        robot.set_leader(self.ladder.leader(strategy, cx.now.time, cx.config));
     }
 }
 

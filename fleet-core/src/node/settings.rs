@@ -113,7 +113,7 @@ impl Parts<'_> {
             return; // the last good settings stay
         };
         let of_fleet = settings.fleet_parameters();
-        let parameters = match self.agent {
+        let parameters = match self.robot {
             Some(_) => settings.parameters(self.id.robot()),
             None => of_fleet.clone(),
         };

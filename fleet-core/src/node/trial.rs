@@ -102,12 +102,12 @@ impl Parts<'_> {
             return;
         };
         let now = cx.now.time;
-        let agent = self
-            .agent
+        let robot = self
+            .robot
             .as_ref()
             .filter(|_| evidence.trial.robots.contains(&self.id.robot()));
         let is_healthy =
-            agent.map(|agent| agent.restriction().is_none() && self.extensions.updates.is_healthy());
+            robot.map(|robot| robot.restriction().is_none() && self.extensions.updates.is_healthy());
         let has_passed = is_healthy.and_then(|is_healthy| evidence.follow_health(is_healthy, cx));
         let leader = self.coordinator.as_ref();
         let leader = leader.filter(|coordinator| coordinator.leads(now) && !self.hearing.lacks_majority);

@@ -140,7 +140,7 @@ impl Turn<'_> {
         self.node.with(self.now, self.travel, |parts, cx| {
             let updater = parts.extensions.updates.updater.as_mut()?;
             updater.expire(cx.now.time);
-            updater.take_job(parts.agent.as_ref()?.condition())
+            updater.take_job(parts.robot.as_ref()?.condition())
         })
     }
 
@@ -202,12 +202,12 @@ impl Parts<'_> {
     }
 
     fn step_updater(&mut self, cx: &mut Context<'_>) {
-        let (Some(updater), Some(agent)) = (&mut self.extensions.updates.updater, self.agent.as_mut()) else {
+        let (Some(updater), Some(robot)) = (&mut self.extensions.updates.updater, self.robot.as_mut()) else {
             return;
         };
         updater.expire(cx.now.time);
-        agent.hold_for_update(updater.hold(), updater.is_installing(), cx);
-        if let Some(status) = updater.status(self.boot, agent.condition(), cx.now.time, cx.config.heartbeat) {
+        robot.hold_for_update(updater.hold(), updater.is_installing(), cx);
+        if let Some(status) = updater.status(self.boot, robot.condition(), cx.now.time, cx.config.heartbeat) {
             let message = Message::Status(status);
             for witness in cx.config.quorum().all() {
                 cx.out

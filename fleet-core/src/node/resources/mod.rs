@@ -100,10 +100,10 @@ impl Node {
     /// Returns whether [`permit`](Self::permit) refuses `task` only for lack of a resource. Either the lease for the robot's
     /// way has ended, or the robot is in a resource of its next stop without holding it.
     pub fn lacks_resource(&self, task: TaskId, now: Time) -> bool {
-        let Some(agent) = self.agent.as_ref().filter(|_| !self.config.resources.is_empty()) else {
+        let Some(robot) = self.robot.as_ref().filter(|_| !self.config.resources.is_empty()) else {
             return false;
         };
-        if agent.permit(task, now).is_none() {
+        if robot.permit(task, now).is_none() {
             return false;
         }
         let way = self.extensions.resources.requests.get(&Purpose::Way);
@@ -111,7 +111,7 @@ impl Node {
         has_ended
             || self
                 .missing_at_stop(task, now)
-                .any(|resource| resource.covers(agent.robot().pose().place))
+                .any(|resource| resource.covers(robot.state().pose().place))
     }
 
     /// The resources of the next stop of `task` that the robot does not hold.
@@ -120,7 +120,7 @@ impl Node {
         task: TaskId,
         now: Time,
     ) -> impl Iterator<Item = &resource::Resource> {
-        let stop = self.agent.as_ref().and_then(|agent| agent.next_stop(task));
+        let stop = self.robot.as_ref().and_then(|robot| robot.next_stop(task));
         let held = self.resource_permit(&Purpose::Way, now);
         self.config.resources.iter().filter(move |resource| {
             let is_needed =
@@ -209,8 +209,8 @@ impl Parts<'_> {
                 requests.hear(from, ticket, answer, cx)
             }
             (Message::Chargers(bookings), _) => {
-                if let Some(agent) = self.agent.as_mut().filter(|_| cx.config.is_witness(from)) {
-                    agent.hear_bookings(&bookings, cx);
+                if let Some(robot) = self.robot.as_mut().filter(|_| cx.config.is_witness(from)) {
+                    robot.hear_bookings(&bookings, cx);
                 }
             }
             (message, Some(coordinator)) => witness.handle(from, message, coordinator, cx),

@@ -4,7 +4,7 @@ use super::Resources;
 use super::claim::Claim;
 use crate::context::Context;
 use crate::node::Parts;
-use crate::node::agent::Agent;
+use crate::node::robot::RobotRole;
 use crate::output::Event;
 use crate::place::Place;
 use crate::resource::{self, Change, Kind, Move, Need, Purpose, Resource, Situation};
@@ -15,9 +15,9 @@ impl Parts<'_> {
         if self.expire_requests(cx) {
             return Move::Wait;
         }
-        match self.agent.as_ref() {
-            Some(agent) if agent.is_halted() => Move::Wait,
-            Some(agent) => self.extensions.resources.next_move(agent, goal, cx),
+        match self.robot.as_ref() {
+            Some(robot) if robot.is_halted() => Move::Wait,
+            Some(robot) => self.extensions.resources.next_move(robot, goal, cx),
             None => Move::Direct,
         }
     }
@@ -25,10 +25,10 @@ impl Parts<'_> {
     pub(super) fn step_requests(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
         self.expire_requests(cx);
         let resources = &mut self.extensions.resources;
-        if let Some(agent) = self.agent.as_mut() {
-            resources.follow_battery(agent, cx);
-            resources.follow_halt(agent, cx);
-            agent.expect_turn(resources.requests.get(&Purpose::Way).and_then(Claim::turn), cx);
+        if let Some(robot) = self.robot.as_mut() {
+            resources.follow_battery(robot, cx);
+            resources.follow_halt(robot, cx);
+            robot.expect_turn(resources.requests.get(&Purpose::Way).and_then(Claim::turn), cx);
         }
         resources.requests.step(self.boot, is_admitted, cx);
     }
@@ -36,20 +36,20 @@ impl Parts<'_> {
     /// Returns whether the robot must stop.
     fn expire_requests(&mut self, cx: &mut Context<'_>) -> bool {
         let must_stop = self.extensions.resources.requests.expire(cx);
-        if let Some(agent) = self.agent.as_mut().filter(|_| must_stop) {
+        if let Some(robot) = self.robot.as_mut().filter(|_| must_stop) {
             self.extensions.resources.sent_to_charger = false;
-            agent.lose_resource(cx);
+            robot.lose_resource(cx);
         }
         must_stop
     }
 }
 
 impl Resources {
-    fn next_move(&mut self, agent: &Agent, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
+    fn next_move(&mut self, robot: &RobotRole, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
         let (resources, here, task) = (
             &cx.config.resources,
-            agent.robot().pose().place,
-            agent.task_in_hand(),
+            robot.state().pose().place,
+            robot.task_in_hand(),
         );
         let is_early = task
             .and_then(|task| task.release())
@@ -61,7 +61,7 @@ impl Resources {
         };
         // The release may be hours away, so the robot makes room like an idle one, and waits outside.
         if is_early && resources.iter().any(has_both) {
-            return match self.next_move(agent, None, cx) {
+            return match self.next_move(robot, None, cx) {
                 Move::Direct => Move::Wait,
                 answer => answer,
             };
@@ -84,7 +84,7 @@ impl Resources {
         // A robot may always leave a resource.
         let closed = needs
             .clone()
-            .find(|resource| !resource.admits(agent.robot()) && !resource.covers(here));
+            .find(|resource| !resource.admits(robot.state()) && !resource.covers(here));
         let without = match closed {
             Some(resource) => Some(Move::Forbidden(resource.name.clone())),
             None if needs.len() == 0 => Some(step.then),
@@ -103,34 +103,34 @@ impl Resources {
             let priority = match task {
                 _ if is_inside => Priority::Critical,
                 Some(task) => task.priority(),
-                None => agent.charging_priority(cx.config),
+                None => robot.charging_priority(cx.config),
             };
-            self.requests.ask(Purpose::Way, need, priority, agent.boot(), cx);
+            self.requests.ask(Purpose::Way, need, priority, robot.boot(), cx);
         }
         Move::Wait
     }
 
     /// A robot gets its charger before it sets out, and keeps it until it has left the dock.
-    fn follow_battery(&mut self, agent: &mut Agent, cx: &mut Context<'_>) {
+    fn follow_battery(&mut self, robot: &mut RobotRole, cx: &mut Context<'_>) {
         let claim = self.requests.get(&Purpose::Charging);
         let slot = claim.and_then(Claim::grant).and_then(|grant| grant.slots.first());
         let charger = slot.and_then(|slot| resource::find(&cx.config.resources, &slot.resource));
-        agent.expect_charger(
+        robot.expect_charger(
             claim.and_then(Claim::turn),
             charger.map(|charger| charger.stops[0]),
         );
         let was_sent = core::mem::replace(
             &mut self.sent_to_charger,
-            agent.needs_charger() && charger.is_some(),
+            robot.needs_charger() && charger.is_some(),
         );
-        let here = agent.robot().pose().place;
-        match (agent.needs_charger(), charger) {
+        let here = robot.state().pose().place;
+        match (robot.needs_charger(), charger) {
             (true, Some(charger)) if !was_sent => cx.out.event(Event::Charge { at: charger.stops[0] }),
             (true, None) if claim.is_none() => {
-                if let Some(chargers) = agent.chargers_to_ask_for(cx) {
-                    let priority = agent.charging_priority(cx.config);
+                if let Some(chargers) = robot.chargers_to_ask_for(cx) {
+                    let priority = robot.charging_priority(cx.config);
                     self.requests
-                        .ask(Purpose::Charging, Need::Any(chargers), priority, agent.boot(), cx);
+                        .ask(Purpose::Charging, Need::Any(chargers), priority, robot.boot(), cx);
                 }
             }
             (true, _) => {}
@@ -141,8 +141,8 @@ impl Resources {
     }
 
     /// A halted robot leaves the queue. It keeps what it holds, because it may stand in there.
-    fn follow_halt(&mut self, agent: &Agent, cx: &mut Context<'_>) {
-        if agent.is_halted()
+    fn follow_halt(&mut self, robot: &RobotRole, cx: &mut Context<'_>) {
+        if robot.is_halted()
             && self
                 .requests
                 .get(&Purpose::Way)

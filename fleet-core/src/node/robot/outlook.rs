@@ -7,13 +7,13 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::Agent;
+use super::RobotRole;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::schedule::{Job, Schedule};
 
-impl Agent {
+impl RobotRole {
     /// The coordinator's plan gives these tasks to this robot, in this order.
     pub(crate) fn take_advice(&mut self, tasks: &[TaskId], config: &Config) {
         self.advised = tasks.iter().copied().take(config.limits.plan).collect();

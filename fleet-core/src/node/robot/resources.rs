@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
-use super::{Agent, Forfeit};
+use super::{Forfeit, RobotRole};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::TaskId;
@@ -14,7 +14,7 @@ use crate::resource;
 use crate::task::{Priority, Task};
 use crate::time::Time;
 
-impl Agent {
+impl RobotRole {
     pub(crate) fn task_in_hand(&self) -> Option<&Task> {
         Some(&self.held.get(&self.current.as_ref()?.task)?.task)
     }

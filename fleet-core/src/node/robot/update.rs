@@ -1,10 +1,10 @@
 //! A robot gets ready for an update.
 
-use super::Agent;
+use super::RobotRole;
 use crate::context::Context;
 use crate::rollout::Condition;
 
-impl Agent {
+impl RobotRole {
     pub(crate) fn condition(&self) -> Condition {
         Condition {
             is_at_rest: self.is_clear() && !self.charging && !self.is_halted(),

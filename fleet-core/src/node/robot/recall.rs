@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::Agent;
+use super::RobotRole;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -18,17 +18,17 @@ const STATE: usize = 256;
 /// Tasks that a robot remembers to have finished.
 const DONE: usize = 256;
 
-impl Agent {
+impl RobotRole {
     /// The same robot in a process that has just been let in, with heartbeats that are numbered from `first_ask` on, or
     /// go on from those that were sent. It owns nothing.
     pub(crate) fn begin_anew(&self, boot: u32, first_ask: u32, config: &Config) -> Self {
-        let mut agent = Agent::new(self.robot.clone(), boot, config);
-        agent.claimant = agent.claimant.asking_after(first_ask.max(self.last_ask()));
-        (agent.taking, agent.halt) = (self.taking, self.halt);
-        (agent.restriction, agent.next_hello) = (self.restriction.clone(), self.next_hello);
-        (agent.update_charge, agent.is_installing) = (self.update_charge, self.is_installing);
-        agent.done.clone_from(&self.done);
-        agent
+        let mut role = RobotRole::new(self.robot.clone(), boot, config);
+        role.claimant = role.claimant.asking_after(first_ask.max(self.last_ask()));
+        (role.taking, role.halt) = (self.taking, self.halt);
+        (role.restriction, role.next_hello) = (self.restriction.clone(), self.next_hello);
+        (role.update_charge, role.is_installing) = (self.update_charge, self.is_installing);
+        role.done.clone_from(&self.done);
+        role
     }
 
     /// The number of the last heartbeat.

@@ -10,7 +10,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{Agent, Forfeit};
+use super::{Forfeit, RobotRole};
 use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::{Claimant, Lease};
@@ -65,7 +65,7 @@ impl Team {
     }
 }
 
-impl Agent {
+impl RobotRole {
     /// Whether a task of a team is one too many: a robot has one at a time that has not begun, so that no two teams
     /// wait for each other, and never two of one team.
     pub(super) fn is_bound(&self, task: &Task) -> bool {

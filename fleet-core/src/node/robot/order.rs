@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::Agent;
+use super::RobotRole;
 use crate::allocate::Cluster;
 use crate::allocate::search::Rounds;
 use crate::context::Context;
@@ -16,7 +16,7 @@ const ROUNDS: u64 = 20;
 /// longer. Each new task continues the search.
 const LONG: u64 = 10;
 
-impl Agent {
+impl RobotRole {
     /// Looks for a better order of what has not begun, if it is not the same as before.
     pub(super) fn put_in_order(&mut self, cx: &mut Context<'_>) {
         if !core::mem::take(&mut self.unordered) || self.schedule.not_begun() < 2 {

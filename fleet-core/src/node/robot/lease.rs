@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::team::Team;
-use super::{Agent, Forfeit};
+use super::{Forfeit, RobotRole};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -31,7 +31,7 @@ pub(crate) enum Leader {
     Lost,
 }
 
-impl Agent {
+impl RobotRole {
     /// Tells all witnesses that it is there and what it claims.
     pub(super) fn beat(&mut self, cx: &mut Context<'_>) {
         let now = cx.now.time;

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Agent, StopReason};
+use super::{RobotRole, StopReason};
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
@@ -15,7 +15,7 @@ fn latest(halt: &Halt) -> Latest<bool> {
     (halt.number, halt.halted).into()
 }
 
-impl Agent {
+impl RobotRole {
     pub(crate) const fn is_halted(&self) -> bool {
         self.halt.wish
     }

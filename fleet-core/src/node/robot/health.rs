@@ -2,12 +2,12 @@
 
 use alloc::vec::Vec;
 
-use super::{Agent, Forfeit, Held};
+use super::{Forfeit, Held, RobotRole};
 use crate::context::Context;
 use crate::health::Restriction;
 use crate::ids::TaskId;
 
-impl Agent {
+impl RobotRole {
     pub(crate) const fn restriction(&self) -> &Restriction {
         &self.restriction
     }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 
 use super::team::Team;
-use super::{Agent, Final, Held};
+use super::{Final, Held, RobotRole};
 use crate::bid::{Bid, Decline};
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -36,7 +36,7 @@ pub(super) struct Offered {
     asked: OrderedFloat<f64>,
 }
 
-impl Agent {
+impl RobotRole {
     /// Answers to all lots that it has the abilities for. On the others the coordinator needs no answer: it
     /// knows what its robots can do.
     pub(super) fn announced(&mut self, from: NodeId, lots: Vec<Lot>, cx: &mut Context<'_>) {

@@ -6,7 +6,7 @@ use core::cmp::Reverse;
 
 use ordered_float::OrderedFloat;
 
-use super::{Agent, Forfeit, Held};
+use super::{Forfeit, Held, RobotRole};
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::invalid::Invalid;
@@ -70,7 +70,7 @@ pub enum ReportError {
     NoResource,
 }
 
-impl Agent {
+impl RobotRole {
     pub(crate) fn charged(&mut self, level: f64, cx: &mut Context<'_>) -> Result<(), Invalid> {
         self.robot.charged(level)?;
         self.schedule.set_battery(self.robot.battery().copied());

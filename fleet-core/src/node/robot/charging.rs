@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::Agent;
+use super::RobotRole;
 use crate::context::Context;
 use crate::limits;
 use crate::place::{Place, Pose};
@@ -26,7 +26,7 @@ pub(super) struct Prospects {
     held: Option<Place>,
 }
 
-impl Agent {
+impl RobotRole {
     pub(crate) fn hear_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
         let (now, prospects) = (cx.now.time, &mut self.prospects);
         let waits = bookings.waits.iter().take(resource::MAX_RESOURCES);

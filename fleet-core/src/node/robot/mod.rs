@@ -47,7 +47,7 @@ use team::Team;
 use work::Current;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(crate) struct Agent {
+pub(crate) struct RobotRole {
     robot: Robot,
     boot: u32,
     /// Tasks for sale, by coordinator and lot.
@@ -146,10 +146,10 @@ impl Held {
     }
 }
 
-impl Agent {
+impl RobotRole {
     pub(crate) fn new(robot: Robot, boot: u32, config: &Config) -> Self {
         let start = Start::new(robot.pose().place, UtcTime::default());
-        Agent {
+        RobotRole {
             schedule: Schedule::new(&robot, config.objective.breaking_ties(), start),
             robot,
             boot,
@@ -203,7 +203,7 @@ impl Agent {
         self.leader = leader;
     }
 
-    pub(crate) fn robot(&self) -> &Robot {
+    pub(crate) fn state(&self) -> &Robot {
         &self.robot
     }
 

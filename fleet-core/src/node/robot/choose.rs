@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Agent, Held};
+use super::{Held, RobotRole};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -20,7 +20,7 @@ use crate::strategy::{Claims, Robot};
 use crate::task::Task;
 use crate::time::UtcTime;
 
-impl Agent {
+impl RobotRole {
     /// A task that it chose itself was refused to it.
     pub(super) fn note_refusal(&mut self, task: TaskId, refusal: Refusal) {
         let me = self.robot.id().node();
@@ -36,7 +36,7 @@ impl Agent {
     }
 }
 
-impl Robot for Agent {
+impl Robot for RobotRole {
     fn claims(&self) -> Claims {
         let claim = |(task, held): (&TaskId, &Held)| (*task, (held.epoch, self.owns(*task)));
         self.held.iter().map(claim).collect()
@@ -77,11 +77,11 @@ impl Robot for Agent {
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        Agent::is_barred_from(self, task, cx)
+        RobotRole::is_barred_from(self, task, cx)
     }
 
     fn new_key(&mut self) -> u32 {
-        Agent::new_key(self)
+        RobotRole::new_key(self)
     }
 
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool {
