@@ -14,7 +14,7 @@ use fleet_core::transport::{Incoming, MemoryNetwork, MemoryTransport, Outgoing, 
 use fleet_core::travel::Euclidean;
 use fleet_core::{RobotId, RobotSpec, Stop, TaskSpec, UtcTime};
 
-use super::program::folder;
+use crate::program::folder;
 
 include!("../../embed_robot/control.rs");
 

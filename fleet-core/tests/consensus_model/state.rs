@@ -8,8 +8,8 @@ use fleet_core::urgency::{PriorityScheme, Scheme};
 use fleet_core::{NodeId, TaskId, Time, UtcTime};
 
 use super::check::gives_up_what_it_lost;
-use super::shared::Shared;
 use super::world::{Bundles, Counts, Mistake, World};
+use crate::model::shared::Shared;
 
 /// News on their way.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
