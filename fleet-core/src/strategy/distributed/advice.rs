@@ -79,16 +79,16 @@ impl Distributed {
         let first = self.advice.from.replace((from, cx.now.time)).is_none();
         if core::mem::replace(&mut self.advice.idle, idle) != idle {
             self.look_at_advised();
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
         if first || tasks != self.advice.tasks {
             let before = core::mem::replace(&mut self.advice.tasks, tasks);
-            self.to_look_at.extend(before);
-            self.to_look_at.extend(&self.advice.tasks);
+            self.agenda.look_at(before);
+            self.agenda.look_at(self.advice.tasks.iter().copied());
             if first {
-                self.look_at_all();
+                self.agenda.look_at_all(&self.board);
             }
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
     }
 
@@ -112,7 +112,7 @@ impl Distributed {
 
     /// What is next of it may be another.
     pub(super) fn look_at_advised(&mut self) {
-        self.to_look_at.extend(&self.advice.tasks);
+        self.agenda.look_at(self.advice.tasks.iter().copied());
     }
 
     /// Advice of a coordinator that is not heard any more is worth nothing, once another one would have been heard.
@@ -122,7 +122,7 @@ impl Distributed {
         let late = |until: Time| until <= cx.now.time;
         if self.advice.from.is_some_and(old) || self.advice.expected.is_some_and(late) {
             self.advice = Advice::default();
-            self.look_at_all();
+            self.agenda.look_at_all(&self.board);
         }
     }
 }

@@ -1,12 +1,12 @@
 //! The robot's side: which tasks it may bid for, and when it claims what it chose.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::Distributed;
-use super::board::Post;
+use super::bidding::{Claims, STRAY};
 use crate::allocate::consensus::Choice;
 use crate::bid::Decline;
 use crate::config::Config;
@@ -20,17 +20,10 @@ use crate::place::Place;
 use crate::schedule::{Job, Schedule};
 use crate::standing::Standing;
 use crate::task::Task;
-use crate::time::{Time, UtcTime, pause};
+use crate::time::{UtcTime, pause};
 
 /// An idle robot with an empty battery looks at so many tasks before it believes that it must charge.
 const LOOKED_AT: usize = 16;
-
-/// So many times [`Config::commit`] a task has to be open to be anybody's, whatever cell it is left to, and to be claimed
-/// by whose choice it is, however short a time it has been that.
-const STRAY: u32 = 4;
-
-/// What a robot claims: the epoch, and whether a majority has granted it.
-pub(crate) type Claims = BTreeMap<TaskId, (Epoch, bool)>;
 
 /// The robot on this node, as far as it is needed here.
 pub(crate) trait Robot {
@@ -65,83 +58,18 @@ pub(crate) trait Robot {
     fn whereabouts(&self) -> (Place, f64);
 }
 
-/// What a robot minds of its bids.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Bidding {
-    claims: Claims,
-    /// Tasks that it does not bid for until then, and how often in a row it did not get them.
-    rests: BTreeMap<TaskId, (Time, u32)>,
-    /// Tasks that it failed at: it leaves them to others until then. And how often it did.
-    failed: BTreeMap<TaskId, (Time, u32)>,
-    /// Epochs that it was told of.
-    floors: BTreeMap<TaskId, Epoch>,
-    /// Since when it knows tasks to be open, whether it rests from them or not.
-    opened: BTreeMap<TaskId, Time>,
-    /// Tasks that have ended, as a witness said, whatever is heard of them under this epoch.
-    over: BTreeMap<TaskId, Epoch>,
-    /// Whether it bids only for what can begin now.
-    only_now: bool,
-    /// The restriction under which the robot last looked at the tasks.
-    restriction: Restriction,
-    /// When its plan was last looked at; never if it is another since.
-    planned: Option<Time>,
-    /// Since when it has nothing to do, and what it may take therefore, whoever it was left to.
-    idle: Option<Time>,
-    strays: BTreeSet<TaskId>,
-    /// Of what it chose of teams: whether there are robots for the others, and since when.
-    pub(super) teams: BTreeMap<TaskId, (bool, Time)>,
-}
-
-impl Bidding {
-    pub(super) fn rests(&self, task: TaskId, now: Time) -> bool {
-        let rests = [self.rests.get(&task), self.failed.get(&task)];
-        rests.into_iter().flatten().any(|(until, _)| *until > now)
-    }
-
-    /// It failed at a task, and leaves it to others for longer each time.
-    fn fail(&mut self, task: TaskId, cx: &Context<'_>) {
-        let (until, times) = self.failed.entry(task).or_default();
-        *times = times.saturating_add(1);
-        *until = cx.now.time + cx.config.pause_after(*times);
-    }
-
-    pub(super) fn rest(&mut self, task: TaskId, until: Time, tries: u32) {
-        self.rests.insert(task, (until, tries));
-    }
-
-    /// Since when a task is known to be open.
-    pub(super) fn since(&self, task: TaskId) -> Option<Time> {
-        self.opened.get(&task).copied()
-    }
-
-    pub(super) fn is_stray(&self, task: TaskId) -> bool {
-        self.strays.contains(&task)
-    }
-
-    pub(super) fn claims(&self, task: TaskId) -> bool {
-        self.claims.contains_key(&task)
-    }
-
-    /// When the next rest is over.
-    fn next(&self, now: Time) -> Time {
-        let times = self.rests.values().chain(self.failed.values());
-        let times = times.map(|(until, _)| *until);
-        times.filter(|until| *until > now).min().unwrap_or(Time::NEVER)
-    }
-}
-
 impl Distributed {
     /// Takes note of what the robot claims now.
     pub(super) fn see_claims(&mut self, robot: &mut dyn Robot, cx: &mut Context<'_>) {
         for (task, refusal) in robot.take_refusals() {
             match refusal {
                 Refusal::Stale(epoch) | Refusal::Taken(epoch) => {
-                    let floor = self.bidding.floors.entry(task).or_default();
-                    *floor = (*floor).max(epoch);
+                    self.bidding.raise_floor(task, epoch);
                 }
                 Refusal::Ended => {
-                    let epoch = self.board.get(task).map(|post| post.epoch());
-                    self.bidding.over.extend(epoch.map(|epoch| (task, epoch)));
+                    if let Some(post) = self.board.get(task) {
+                        self.bidding.end(task, post.epoch());
+                    }
                 }
                 // A witness that is the only one may have lost its memory, and will perhaps be given the task again.
                 Refusal::Unknown if !cx.config.has_one_witness() => self.end(task, cx),
@@ -151,34 +79,26 @@ impl Distributed {
         for task in robot.take_failures() {
             self.bidding.fail(task, cx);
         }
-        if *robot.restriction() != self.bidding.restriction {
-            self.bidding.restriction = robot.restriction().clone();
-            self.look_at_all();
-            self.stir(cx);
+        if self.bidding.restrict(robot.restriction()) {
+            self.agenda.look_at_all(&self.board);
+            self.agenda.stir(cx);
         }
-        let claims = robot.claims();
-        if claims == self.bidding.claims {
+        let Some(before) = self.bidding.see_claims(robot.claims()) else {
             return;
-        }
-        let before = core::mem::replace(&mut self.bidding.claims, claims);
+        };
         for (task, (_, owned)) in &before {
-            if !self.bidding.claims.contains_key(task) {
+            if !self.bidding.claims(*task) {
                 self.let_rest(*task, *owned, cx);
-                self.look_anew(*task);
+                self.agenda.look_anew(*task, &self.board);
             }
         }
-        let new = self
-            .bidding
-            .claims
-            .keys()
-            .filter(|task| !before.contains_key(task));
-        self.to_look_at.extend(new);
-        if !before.keys().eq(self.bidding.claims.keys()) {
-            self.consensus
-                .claim(self.bidding.claims.keys().copied().collect());
-            self.bidding.planned = None;
+        let claimed = self.bidding.claimed().keys().copied();
+        let new = claimed.clone().filter(|task| !before.contains_key(task));
+        self.agenda.look_at(new);
+        if !before.keys().copied().eq(claimed.clone()) {
+            self.consensus.claim(claimed.collect());
             self.look_at_advised();
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
     }
 
@@ -186,9 +106,9 @@ impl Distributed {
     /// it. All are told, or each robot would try to get the task again and again.
     fn end(&mut self, task: TaskId, cx: &Context<'_>) {
         if self.board.end(task, cx.now.time) {
-            self.to_tell.entry(task).or_default();
-            self.look_anew(task);
-            self.stir(cx);
+            self.agenda.tell(task, false);
+            self.agenda.look_anew(task, &self.board);
+            self.agenda.stir(cx);
         }
     }
 
@@ -197,13 +117,13 @@ impl Distributed {
     pub(super) fn let_rest(&mut self, task: TaskId, owned: bool, cx: &Context<'_>) {
         let now = cx.now.time;
         self.look_at_advised();
-        if self.is_bound(task) {
+        if self.board.is_bound(task) {
             return self.let_team_rest(task, owned, cx);
         }
         if owned {
             return self.bidding.rest(task, now + cx.config.lease.guard(), 0);
         }
-        let tries = self.bidding.rests.get(&task).map_or(0, |(_, tries)| tries + 1);
+        let tries = self.bidding.next_try(task);
         let seed = task.uuid().as_u128() as u64 ^ self.me.uuid().as_u128() as u64;
         let until = now + pause(cx.config.retry, tries, seed);
         self.bidding.rest(task, until, tries);
@@ -212,30 +132,26 @@ impl Distributed {
     /// Chooses, and claims what is settled.
     pub(super) fn think(&mut self, robot: Option<&mut (dyn Robot + '_)>, cx: &mut Context<'_>) {
         let Some(robot) = robot else {
-            self.to_look_at.clear();
+            self.agenda.take_to_look_at();
             self.consensus.think(cx.now.time, cx.travel);
             return;
         };
         let now = cx.now.time;
-        let rests = self.bidding.rests.iter().chain(&self.bidding.failed);
-        let rested = rests.filter(|(_, (until, _))| *until <= now);
-        self.to_look_at.extend(rested.map(|(task, _)| *task));
+        self.agenda.look_at(self.bidding.rested(now));
         let (room, only_now) = robot.room(cx.now.utc, cx.config);
-        if core::mem::replace(&mut self.bidding.only_now, only_now) != only_now {
-            self.look_at_all();
+        if self.bidding.set_only_now(only_now) {
+            self.agenda.look_at_all(&self.board);
         }
-        for task in core::mem::take(&mut self.to_look_at) {
+        for task in self.agenda.take_to_look_at() {
             if self.has_moved_on(task) {
                 robot.let_go(task, cx);
             }
             self.look_at(task, robot, cx);
         }
         self.see_claims(robot, cx);
-        let stale = |planned: Time| planned + cx.config.heartbeat <= now;
-        if self.bidding.planned.is_none_or(stale) {
+        if self.bidding.takes_plan(cx) {
             let plan = robot.plan(cx);
             self.consensus.rebase(plan, cx.travel);
-            self.bidding.planned = Some(now);
         }
         let room = if self.holds_back { 0 } else { room };
         // Who is advised does its part, and no more than one task that nobody else came for.
@@ -245,17 +161,20 @@ impl Distributed {
         self.consensus.set_bound(robot.waits_for_team());
         self.consensus.think(now, cx.travel);
         self.claim_what_is_settled(robot, cx);
-        let idle = room > 0 && self.bidding.claims.is_empty() && self.consensus.choices().next().is_none();
+        let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
         if idle {
             self.see_whether_it_starves(robot, cx);
         }
-        self.see_strays(idle, cx);
-        self.next_thought = self.next_thought.min(self.bidding.next(now));
+        if let Some(strays) = self.bidding.see_strays(idle, self.cells.is_some(), cx) {
+            self.agenda.look_at(strays);
+            self.agenda.stir(cx);
+        }
+        self.agenda.think_by(self.bidding.next(now));
     }
 
     /// Whether a task that the robot claims is open under a later epoch.
     fn has_moved_on(&self, task: TaskId) -> bool {
-        let claim = self.bidding.claims.get(&task);
+        let claim = self.bidding.claimed().get(&task);
         let post = self.board.get(task).filter(|post| post.is_open());
         claim
             .zip(post)
@@ -264,24 +183,11 @@ impl Distributed {
 
     /// Sees whether the robot may bid for a task.
     fn look_at(&mut self, task: TaskId, robot: &mut dyn Robot, cx: &mut Context<'_>) {
-        let free = !self.bidding.claims.contains_key(&task) && !self.bidding.rests(task, cx.now.time);
-        let open = self.board.get(task).filter(|post| post.is_open());
-        if open.is_some() {
-            self.bidding.opened.entry(task).or_insert(cx.now.time);
-        } else {
-            self.bidding.opened.remove(&task);
-            self.bidding.rests.remove(&task);
-            self.bidding.floors.remove(&task);
-            self.bidding.over.remove(&task);
-            if self.board.get(task).is_none_or(Post::has_ended) {
-                self.bidding.failed.remove(&task);
-            }
-        }
-        let over = self.bidding.over.get(&task);
-        let open = open.filter(|post| over != Some(&post.epoch()));
-        let content = open.filter(|_| free).and_then(|post| post.content()).cloned();
+        let post = self.board.get(task);
+        let free = self.bidding.see_task(task, post, cx.now.time);
+        let content = post.filter(|_| free).and_then(|post| post.content()).cloned();
         let may =
-            |task: &Task| robot.may_do(task) && !(self.bidding.only_now && task.is_for_later(cx.now.utc));
+            |task: &Task| robot.may_do(task) && !(self.bidding.only_now() && task.is_for_later(cx.now.utc));
         let content = content.filter(|(content, _)| may(content));
         let content = content.filter(|(content, _)| !robot.is_barred_from(content, cx));
         match content.filter(|(content, _)| self.is_left_to_it(content, cx)) {
@@ -297,28 +203,7 @@ impl Distributed {
             }
             None => self.consensus.close(task),
         }
-        self.consensus.bind(task, self.is_bound(task));
-    }
-
-    /// Where tasks are left to cells: whoever has had nothing to do for a while may take what nobody took for long.
-    fn see_strays(&mut self, idle: bool, cx: &Context<'_>) {
-        let (now, commit) = (cx.now.time, cx.config.commit);
-        self.bidding.idle = self.bidding.idle.or(Some(now)).filter(|_| idle);
-        let strays = match self.bidding.idle {
-            Some(since) if since + commit <= now && self.cells.is_some() => {
-                let opened = self.bidding.opened.iter();
-                let old = opened.filter(|(_, since)| **since + commit * STRAY <= now);
-                old.map(|(task, _)| *task).collect()
-            }
-            None if !self.bidding.claims.is_empty() => BTreeSet::new(),
-            _ => return,
-        };
-        if strays != self.bidding.strays {
-            self.to_look_at.extend(&strays);
-            let before = core::mem::replace(&mut self.bidding.strays, strays);
-            self.to_look_at.extend(before);
-            self.stir(cx);
-        }
+        self.consensus.bind(task, self.board.is_bound(task));
     }
 
     /// Claims choices that have stood long enough: the next tasks of the plan, and what has been open for long.
@@ -332,10 +217,10 @@ impl Distributed {
         self.see_teams(&choices, cx);
         for choice in choices {
             let settled = choice.at + cx.config.settle;
-            let opened = self.bidding.opened.get(&choice.task).copied().unwrap_or(now);
+            let opened = self.bidding.since(choice.task).unwrap_or(now);
             let patient = (choice.at + commit).min(opened + commit * STRAY);
             let (may, due) = match next.contains(&choice.key) {
-                _ if self.is_bound(choice.task) => self.team_is_due(&choice, cx),
+                _ if self.board.is_bound(choice.task) => self.team_is_due(&choice, cx),
                 true => (true, settled),
                 // A coordinator may yet think of something better, but not for long while others stand about.
                 false if advised && !self.advice.others_are_idle() => continue,
@@ -343,11 +228,11 @@ impl Distributed {
                 false => (true, settled.max(patient)),
             };
             if due > now {
-                self.next_thought = self.next_thought.min(due);
+                self.agenda.think_by(due);
             } else if !(may && self.claim(&choice, robot, cx)) {
                 self.let_rest(choice.task, false, cx);
-                self.to_look_at.insert(choice.task);
-                self.stir(cx);
+                self.agenda.look_at([choice.task]);
+                self.agenda.stir(cx);
             }
         }
         self.see_claims(robot, cx);
@@ -361,9 +246,9 @@ impl Distributed {
         let Some((content, submitted)) = post.content().cloned() else {
             return false;
         };
-        let floor = self.bidding.floors.get(&task).copied().unwrap_or_default();
+        let floor = self.bidding.floor(task);
         let epoch = post.epoch().max(floor).next(self.boot, self.me);
-        self.bidding.floors.insert(task, epoch);
+        self.bidding.raise_floor(task, epoch);
         let standing = cx.standing(&content, submitted);
         let claimed = robot.claim(content, standing, epoch, cx);
         if claimed {

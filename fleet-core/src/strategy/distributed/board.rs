@@ -10,6 +10,7 @@ use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Differences, Order, Phase, Sums, TaskRecord, TaskState};
 use crate::message::{Posting, Scope};
+use crate::place::Place;
 use crate::task::{OnLoss, Task};
 use crate::time::{Time, UtcTime};
 
@@ -326,5 +327,30 @@ impl Board {
     /// The live tasks of a part.
     pub(super) fn live(&self, scope: Scope) -> impl Iterator<Item = TaskId> + '_ {
         self.sums.tasks(scope)
+    }
+
+    /// Whether a task is of a team that is to begin together.
+    pub(super) fn is_bound(&self, task: TaskId) -> bool {
+        self.get(task).is_some_and(|post| post.is_bound())
+    }
+
+    fn content(&self, task: TaskId) -> Option<&Task> {
+        let content = self.get(task)?.content();
+        content.map(|(task, _)| &**task)
+    }
+
+    /// The others of its team.
+    pub(super) fn fellows(&self, task: TaskId) -> Vec<TaskId> {
+        self.content(task)
+            .map(|task| task.team().to_vec())
+            .unwrap_or_default()
+    }
+
+    /// By which task and place it is decided which cell a task is left to: its own, or those of the first of a team that is
+    /// to begin together.
+    pub(super) fn stand_in(&self, task: &Task) -> (TaskId, Place) {
+        let lead = task.lead().filter(|_| self.is_bound(task.id()));
+        let lead = lead.and_then(|lead| self.content(lead)).unwrap_or(task);
+        (lead.id(), lead.stops()[0].place)
     }
 }

@@ -14,9 +14,6 @@ use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
 
-/// A member of a cell gives one sign of so many to all its neighbours, and the others to its cell.
-const SELDOM: u32 = 8;
-
 impl Distributed {
     /// From now on the robots choose in cells, or all together.
     pub(super) fn set_cells(&mut self, cells: bool, cx: &mut Context<'_>) {
@@ -30,7 +27,7 @@ impl Distributed {
         };
         self.see_circle();
         self.next_sign = Time::ZERO;
-        self.stir(cx);
+        self.agenda.stir(cx);
     }
 
     /// This node's robot does not choose any more: tells those of its cell.
@@ -48,12 +45,7 @@ impl Distributed {
             self.consensus.retain(|robot| circle.contains(&robot.node()));
         }
         self.neighbours_changed();
-        self.look_at_all();
-    }
-
-    /// Each task may have become one to bid for, or none.
-    pub(super) fn look_at_all(&mut self) {
-        self.to_look_at.extend(self.board.live(Scope::ALL));
+        self.agenda.look_at_all(&self.board);
     }
 
     pub(super) fn hear_of_cells(&mut self, from: NodeId, said: message::Cells, cx: &mut Context<'_>) {
@@ -77,7 +69,7 @@ impl Distributed {
         let Some(cells) = &mut self.cells else { return };
         cells.pass(passes);
         if cells.take_moved() {
-            self.look_at_all();
+            self.agenda.look_at_all(&self.board);
         }
         self.speak_of_cells(body, cx);
     }
@@ -91,21 +83,6 @@ impl Distributed {
         match cells.leader() {
             Some(leader) if !(to_all || relays) => cx.out.send(leader.node(), Class::State, said),
             _ => self.tell_neighbours(Class::State, said, cx),
-        }
-    }
-
-    /// Whether this sign is one for all neighbours. In cells that is each one of a leader, and of who has no cell.
-    pub(super) fn speaks_to_all(&self) -> bool {
-        self.cells.as_ref().is_none_or(|cells| {
-            cells.leads() || cells.leader().is_none() || self.number.is_multiple_of(SELDOM)
-        })
-    }
-
-    /// How long nothing is heard of a neighbour before it is none any more.
-    pub(super) fn silence(&self, cx: &Context<'_>) -> Duration {
-        match self.cells {
-            Some(_) => cx.config.absence * (SELDOM / 2),
-            None => cx.config.absence,
         }
     }
 
@@ -144,7 +121,7 @@ impl Distributed {
                 continue;
             };
             let wants = wanted.contains(&task);
-            let (task, place) = self.stand_in(content);
+            let (task, place) = self.board.stand_in(content);
             let passed = cells.passes(task);
             let mut here = || cells.home(task, place, cx) == cells.leader();
             if !passes.contains(&task) && (passed || (!wants && here())) {
@@ -172,7 +149,7 @@ impl Distributed {
             (Some(_), _) => self.is_advised_next(task, cx.now.time),
             (None, _) if self.advice.may_come() => false,
             (None, Some(leader)) => {
-                let (id, place) = self.stand_in(task);
+                let (id, place) = self.board.stand_in(task);
                 let home = cells.home(id, place, cx);
                 home.is_none_or(|home| home == leader)
             }

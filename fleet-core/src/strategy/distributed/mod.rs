@@ -13,7 +13,10 @@
 //! In a large fleet, a [shortlist] from the leading witness replaces the neighbours and the cell of each robot.
 
 mod advice;
+mod agenda;
+mod audience;
 mod bid;
+mod bidding;
 mod board;
 mod cells;
 mod home;
@@ -26,7 +29,8 @@ use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 use advice::Advice;
-use bid::Bidding;
+use agenda::Agenda;
+use bidding::Bidding;
 use board::{Board, Heard};
 use cells::Cells;
 use neighbours::Neighbours;
@@ -38,16 +42,13 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Order, TaskRecord};
-use crate::message::{Message, Posting, Scope, Sign};
+use crate::message::{Message, Posting, Scope};
 use crate::regime::Strategy;
 use crate::schedule::Schedule;
 use crate::time::Time;
-use crate::transport::Class;
 
-pub(crate) use bid::{Claims, Robot};
-
-/// Nothing is told again more often than so.
-const TOLD: usize = 16;
+pub(crate) use bid::Robot;
+pub(crate) use bidding::Claims;
 
 /// What others told of a task.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -83,10 +84,7 @@ pub(crate) struct Distributed {
     called: bool,
     /// Whether the robot, though it chooses, wants nothing for now.
     holds_back: bool,
-    /// Tasks to be told of, and whether with their content.
-    to_tell: BTreeMap<TaskId, bool>,
-    /// Tasks that may have become open to bids, or closed.
-    to_look_at: BTreeSet<TaskId>,
+    agenda: Agenda,
     /// What others told of tasks, until a witness on this node has been reminded of it.
     recalled: BTreeMap<TaskId, Recalled>,
     bidding: Bidding,
@@ -95,8 +93,6 @@ pub(crate) struct Distributed {
     /// Those whom a sign named last; none if somebody has asked since.
     named: Option<Vec<NodeId>>,
     next_sign: Time,
-    /// When to think and tell, if there is something to.
-    next_thought: Time,
     /// Not before then is a neighbour asked what it knows.
     next_question: Time,
 }
@@ -132,14 +128,12 @@ impl Distributed {
             chooses: strategy.robots_choose(),
             called: false,
             holds_back: false,
-            to_tell: BTreeMap::new(),
-            to_look_at: BTreeSet::new(),
+            agenda: Agenda::new(),
             recalled: BTreeMap::new(),
             bidding: Bidding::default(),
             number: 0,
             named: None,
             next_sign: Time::ZERO,
-            next_thought: Time::NEVER,
             next_question: Time::ZERO,
         }
     }
@@ -151,7 +145,7 @@ impl Distributed {
 
     pub(crate) fn next_timeout(&self) -> Time {
         match self.takes_part() {
-            true => self.next_sign.min(self.next_thought),
+            true => self.next_sign.min(self.agenda.due()),
             false => Time::NEVER,
         }
     }
@@ -171,7 +165,7 @@ impl Distributed {
     /// Whether the robot lets others have what it would choose, until further notice.
     pub(crate) fn hold_back(&mut self, holds_back: bool, cx: &Context<'_>) {
         if core::mem::replace(&mut self.holds_back, holds_back) != holds_back {
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
     }
 
@@ -182,11 +176,12 @@ impl Distributed {
         self.consensus.claim(Vec::new());
         self.bidding = Bidding::default();
         self.advice = Advice::default();
-        self.to_look_at.extend(self.board.iter().map(|(task, _)| task));
+        self.agenda.look_at(self.board.iter().map(|(task, _)| task));
         self.tell(cx);
         self.leave_cell(cx);
         self.shortlist = None;
-        (self.next_sign, self.next_thought) = (Time::ZERO, Time::NEVER);
+        self.next_sign = Time::ZERO;
+        self.agenda.calm();
     }
 
     /// The tasks that have not ended, as far as is known here.
@@ -218,13 +213,13 @@ impl Distributed {
                 self.look_around(robot.as_deref_mut(), cx);
                 self.give_sign(cx);
             }
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
         if let Some(robot) = robot.as_deref_mut() {
             self.see_claims(robot, cx);
         }
-        if now >= self.next_thought {
-            self.next_thought = Time::NEVER;
+        if now >= self.agenda.due() {
+            self.agenda.calm();
             if self.awaits_shortlist(cx) {
                 return;
             }
@@ -232,11 +227,6 @@ impl Distributed {
             self.think(robot, cx);
             self.tell(cx);
         }
-    }
-
-    /// There is something to think about, or to tell.
-    fn stir(&mut self, cx: &Context<'_>) {
-        self.next_thought = self.next_thought.min(cx.now.time + cx.config.gather);
     }
 
     /// A witness on this node says how a task stands. If there are many neighbours, and all hear the witness that leads,
@@ -247,23 +237,12 @@ impl Distributed {
         if self.board.join(posting, cx.now.time, limit) == Heard::New {
             let other = leader.filter(|leader| *leader != self.me && self.neighbours.are_many());
             if !other.is_some_and(|leader| self.is_heard_by_all(leader)) {
-                *self.to_tell.entry(posting.task).or_default() |= news;
+                self.agenda.tell(posting.task, news);
             }
-            self.look_anew(posting.task);
-            self.stir(cx);
+            self.agenda.look_anew(posting.task, &self.board);
+            self.agenda.stir(cx);
         }
         self.recall(posting.task);
-    }
-
-    /// What people ordered of a task, and who owns it, may be news to a witness on this node: also if it has said so itself,
-    /// and forgot.
-    fn recall(&mut self, task: TaskId) {
-        let Some(post) = self.board.get(task) else { return };
-        let owner = post.last_owner().map(|robot| (robot, post.epoch()));
-        let order = post.last_order();
-        if owner.is_some() || order != Order::default() {
-            self.recalled.insert(task, Recalled { order, owner });
-        }
     }
 
     /// What others told of tasks, for a witness on this node.
@@ -303,133 +282,33 @@ impl Distributed {
             said.or_else(|| there().then_some(!self.advice.names(task)))
         };
         let changed = self.board.doubt(now, cx.config.lease.guard(), claims);
-        self.to_look_at.extend(changed);
+        self.agenda.look_at(changed);
     }
 
-    /// The neighbours have changed, or theirs have. To tell the gossip costs neighbours squared: with many, once for many signs.
-    fn neighbours_changed(&mut self) {
-        self.unseen = true;
-        if !self.neighbours.are_many() {
-            self.see_neighbours();
-        }
-    }
-
-    /// Tells the gossip of neighbours that have changed.
-    fn see_neighbours(&mut self) {
-        if !core::mem::take(&mut self.unseen) {
+    pub(crate) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
+        if !self.takes_part() {
             return;
         }
-        let Some(cells) = &self.cells else {
-            return self.gossip.set_neighbours(self.neighbours.lists());
-        };
-        self.floods.set_neighbours(self.neighbours.lists());
-        let neighbours = self.neighbours.lists();
-        self.gossip
-            .set_neighbours(neighbours.filter(|(node, _)| cells.circle().contains(node)));
-    }
-
-    /// Whether this node chooses together with another one.
-    fn is_together_with(&self, node: NodeId) -> bool {
-        self.shortlist.is_some() || self.cells.as_ref().is_none_or(|cells| cells.includes(node))
-    }
-
-    /// Whether all neighbours hear `node` directly.
-    fn is_heard_by_all(&mut self, node: NodeId) -> bool {
-        self.see_neighbours();
-        if self.neighbours.are_many() && self.neighbours.nodes().binary_search(&node).is_err() {
-            return true; // its first sign was lost
-        }
-        match self.cells {
-            Some(_) => self.floods.is_heard_by_all(node),
-            None => self.gossip.is_heard_by_all(node),
-        }
-    }
-
-    fn give_sign(&mut self, cx: &mut Context<'_>) {
-        self.number += 1;
-        let changed = |nodes: &Vec<NodeId>| match &self.named {
-            Some(named) => named != nodes && !self.neighbours.are_many(),
-            None => true,
-        };
-        let neighbours = Some(self.neighbours.nodes().to_vec()).filter(changed);
-        if neighbours.is_some() {
-            self.named = neighbours.clone();
-        }
-        let sign = Sign {
-            boot: self.boot,
-            number: self.number,
-            digests: self.digests(),
-            reach: self.neighbours.reach(),
-            near: neighbours,
-            others: self.neighbours.take_untold(),
-        };
-        let sign = Message::Sign(sign);
-        match self.speaks_to_all() {
-            true => cx.out.neighbours(Class::State, &sign),
-            false => self.tell_the_circle(Class::State, sign, cx),
-        }
-        self.tell_again(cx);
-    }
-
-    /// What the robot here came to want is told again with each sign, as long as others are waited for: it may have been
-    /// lost.
-    fn tell_again(&mut self, cx: &mut Context<'_>) {
-        let me = self.me.robot();
-        let Some(bundle) = self.consensus.bundle(me) else {
-            return;
-        };
-        let waited = |since: Time| since + cx.config.settle <= cx.now.time;
-        while self.told.get(1).is_some_and(|(at, _)| waited(*at)) || self.told.len() >= TOLD {
-            self.told.pop_front();
-        }
-        let base = self.told.front().map_or(0, |(_, version)| *version);
-        let news = (base < bundle.version()).then(|| bundle.news(me, base));
-        self.told.push_back((cx.now.time, bundle.version()));
-        if let Some(news) = news {
-            self.tell_the_circle(Class::Control, Message::Bundles(alloc::vec![news]), cx);
-        }
-    }
-
-    /// To all neighbours that choose for themselves.
-    fn tell_neighbours(&self, class: Class, message: Message, cx: &mut Context<'_>) {
-        match self.all_choose || self.neighbours.are_many() {
-            true => cx.out.neighbours(class, &message),
-            // Only a few robots have lost the leader. All others would drop the message.
-            false => cx.out.send_each(self.neighbours.nodes(), class, message),
-        }
-    }
-
-    /// To all neighbours that choose together with this node.
-    fn tell_the_circle(&self, class: Class, message: Message, cx: &mut Context<'_>) {
-        let Some(cells) = &self.cells else {
-            return cx.out.neighbours(class, &message);
-        };
-        let neighbours = self.neighbours.nodes().iter().copied();
-        let circle: Vec<NodeId> = neighbours.filter(|node| cells.circle().contains(node)).collect();
-        cx.out.send_each(&circle, class, message);
-    }
-
-    fn digests(&self) -> (u64, u64) {
-        (self.consensus.digest(), self.board.sum(Scope::ALL))
-    }
-
-    /// Tells all neighbours what is new.
-    fn tell(&mut self, cx: &mut Context<'_>) {
-        let tasks = core::mem::take(&mut self.to_tell);
-        if self.shortlist.is_some() {
-            return self.tell_rivals(cx);
-        }
-        let postings = tasks.into_iter();
-        let postings = postings.filter_map(|(task, whole)| self.board.posting(task, whole));
-        for tasks in talk::batches(postings, &cx.config.limits) {
-            self.tell_neighbours(Class::Control, Message::Tasks { tasks, scope: None }, cx);
-        }
-        self.see_neighbours();
-        let mut news = self.gossip.tell(&self.consensus);
-        while !news.is_empty() {
-            let more = news.split_off(news.len().min(cx.config.limits.batch));
-            self.tell_the_circle(Class::Control, Message::Bundles(news), cx);
-            news = more;
+        let is_listed = self.shortlist.is_some();
+        match message {
+            Message::Sign(sign) if sign.is_of_shortlist() => self.take_rivals(from, sign, cx),
+            Message::Tasks {
+                tasks,
+                scope: Some(Scope::SHORTLIST),
+            } => self.take_shortlist(from, &tasks, cx),
+            Message::Sign(sign) if is_listed => self.answer_sign(from, &sign, cx),
+            Message::Tasks { tasks, .. } if is_listed && !cx.config.is_witness(self.me) => {
+                self.take_contents(tasks, cx)
+            }
+            Message::Cells(_) if is_listed => {}
+            Message::Sign(sign) => self.sign(from, sign, cx),
+            Message::Bundles(_) if self.awaits_shortlist(cx) => {}
+            Message::Bundles(news) => self.bundles(from, &news, cx),
+            Message::Tasks { tasks, scope } => self.tasks(from, &tasks, scope, cx),
+            Message::Compare(compare) => self.compare(from, compare, cx),
+            Message::Cells(said) => self.hear_of_cells(from, said, cx),
+            Message::Advice { tasks, idle } => self.take_advice(from, tasks, idle, cx),
+            _ => {}
         }
     }
 }

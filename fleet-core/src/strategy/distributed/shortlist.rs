@@ -93,7 +93,7 @@ impl Distributed {
         }
         if self.shortlist.is_none() {
             self.leave_neighbours();
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
         let list = self.shortlist.get_or_insert_default();
         (list.from, list.heard) = (from, now);
@@ -107,7 +107,7 @@ impl Distributed {
         self.neighbours = Neighbours::new(self.me);
         self.neighbours_changed();
         self.consensus.retain(|_| false);
-        self.look_at_all();
+        self.agenda.look_at_all(&self.board);
     }
 
     /// Takes the digest of the shortlist, and the rivals.
@@ -126,7 +126,7 @@ impl Distributed {
         if list.expected != list.digest {
             // The list itself may be just behind its digest.
             list.ask_by(cx.now.time + cx.config.retry);
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
         if self.consensus.choices().next().is_some() {
             self.send_bundle(&new, 0, cx);
@@ -143,10 +143,10 @@ impl Distributed {
         let before = core::mem::replace(&mut list.tasks, tasks.clone());
         list.digest = postings.iter().map(fingerprint).fold(0, u64::wrapping_add);
         list.ask_by(now + cx.config.retry);
-        self.to_look_at.extend(before.symmetric_difference(&tasks));
+        self.agenda.look_at(before.symmetric_difference(&tasks).copied());
         let is_witness = cx.config.is_witness(self.me);
         if !is_witness {
-            self.to_look_at.extend(self.board.keep_only(&tasks));
+            self.agenda.look_at(self.board.keep_only(&tasks));
         }
         for posting in postings {
             let heard = match is_witness {
@@ -154,12 +154,12 @@ impl Distributed {
                 false => self.board.replace(posting, now, limit),
             };
             if heard == Heard::New {
-                self.look_anew(posting.task);
+                self.agenda.look_anew(posting.task, &self.board);
             }
         }
         self.look_at_advised();
         ask_for_content(&self.board, from, &tasks, cx);
-        self.stir(cx);
+        self.agenda.stir(cx);
     }
 
     /// Takes the content of listed tasks. How they stand, only the shortlist says.
@@ -170,8 +170,8 @@ impl Distributed {
             };
             let whole = Posting { content, ..known };
             if self.board.join(&whole, cx.now.time, cx.config.limits.tasks) == Heard::New {
-                self.look_anew(task);
-                self.stir(cx);
+                self.agenda.look_anew(task, &self.board);
+                self.agenda.stir(cx);
             }
         }
     }
@@ -189,7 +189,7 @@ impl Distributed {
             let waits = ask_for_content(&self.board, from, &list.tasks, cx) || is_lost;
             list.next_question = waits.then(|| now + cx.config.retry);
         }
-        self.next_thought = self.next_thought.min(list.next_question.unwrap_or(Time::NEVER));
+        self.agenda.think_by(list.next_question.unwrap_or(Time::NEVER));
     }
 
     /// Answers a neighbour without a shortlist: it hears no leader, or runs an earlier build. The answer tells it that
@@ -222,7 +222,7 @@ impl Distributed {
         if self.shortlist.take_if(is_old).is_some() {
             self.consensus.retain(|_| false);
             self.named = None;
-            self.look_at_all();
+            self.agenda.look_at_all(&self.board);
         }
     }
 
@@ -252,7 +252,7 @@ impl Distributed {
             // All changes since the last heartbeat, so that a rival can follow though it has missed one.
             let (rivals, base) = (list.rivals.clone(), list.repeated);
             self.send_bundle(&rivals, base, cx);
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
     }
 

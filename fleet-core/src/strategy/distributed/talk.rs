@@ -1,18 +1,23 @@
-//! What neighbours say, and what is answered.
+//! What a node says to its neighbours, what they say, and what it answers.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::{Distributed, Heard};
+use super::{Distributed, Heard, Recalled};
 use crate::bundle::{Bundle, BundleNews, Followed};
 use crate::config::Limits;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::Order;
 use crate::message::{Compare, Message, Posting, Scope, Sign};
+use crate::time::Time;
 use crate::transport::Class;
 
+/// Nothing is told again more often than so.
+const TOLD: usize = 16;
+
 /// `postings` in messages that keep to the limits of their length.
-pub(super) fn batches(postings: impl Iterator<Item = Posting>, limits: &Limits) -> Vec<Vec<Posting>> {
+fn batches(postings: impl Iterator<Item = Posting>, limits: &Limits) -> Vec<Vec<Posting>> {
     limits.batches(postings, |posting| {
         let content = posting.content.as_ref();
         Posting::BYTES + content.map_or(0, |(task, _)| task.size_bound())
@@ -38,34 +43,7 @@ fn missing(news: &BundleNews, known: &Bundle) -> Option<(RobotId, u32, u32)> {
 }
 
 impl Distributed {
-    pub(crate) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
-        if !self.takes_part() {
-            return;
-        }
-        let is_listed = self.shortlist.is_some();
-        match message {
-            Message::Sign(sign) if sign.is_of_shortlist() => self.take_rivals(from, sign, cx),
-            Message::Tasks {
-                tasks,
-                scope: Some(Scope::SHORTLIST),
-            } => self.take_shortlist(from, &tasks, cx),
-            Message::Sign(sign) if is_listed => self.answer_sign(from, &sign, cx),
-            Message::Tasks { tasks, .. } if is_listed && !cx.config.is_witness(self.me) => {
-                self.take_contents(tasks, cx)
-            }
-            Message::Cells(_) if is_listed => {}
-            Message::Sign(sign) => self.sign(from, sign, cx),
-            Message::Bundles(_) if self.awaits_shortlist(cx) => {}
-            Message::Bundles(news) => self.bundles(from, &news, cx),
-            Message::Tasks { tasks, scope } => self.tasks(from, &tasks, scope, cx),
-            Message::Compare(compare) => self.compare(from, compare, cx),
-            Message::Cells(said) => self.hear_of_cells(from, said, cx),
-            Message::Advice { tasks, idle } => self.take_advice(from, tasks, idle, cx),
-            _ => {}
-        }
-    }
-
-    fn sign(&mut self, from: NodeId, mut sign: Sign, cx: &mut Context<'_>) {
+    pub(super) fn sign(&mut self, from: NodeId, mut sign: Sign, cx: &mut Context<'_>) {
         let (now, limit) = (cx.now.time, cx.config.limits.robots);
         if !self.neighbours.note(from, sign.boot, sign.number, now, limit) {
             return;
@@ -108,7 +86,7 @@ impl Distributed {
         }
     }
 
-    fn bundles(&mut self, from: NodeId, news: &[BundleNews], cx: &mut Context<'_>) {
+    pub(super) fn bundles(&mut self, from: NodeId, news: &[BundleNews], cx: &mut Context<'_>) {
         let mut missed = Vec::new();
         let mut changed = false;
         self.unseen |= self.neighbours.are_many() && self.neighbours.meet(from, cx.now.time);
@@ -146,11 +124,11 @@ impl Distributed {
             cx.out.send(from, Class::Control, compare);
         }
         if changed {
-            self.stir(cx);
+            self.agenda.stir(cx);
         }
     }
 
-    fn compare(&mut self, from: NodeId, compare: Compare, cx: &mut Context<'_>) {
+    pub(super) fn compare(&mut self, from: NodeId, compare: Compare, cx: &mut Context<'_>) {
         match compare {
             Compare::Bundles(known) => {
                 let named: BTreeSet<RobotId> = known.iter().map(|(robot, ..)| *robot).collect();
@@ -190,7 +168,13 @@ impl Distributed {
         }
     }
 
-    fn tasks(&mut self, from: NodeId, tasks: &[Posting], scope: Option<Scope>, cx: &mut Context<'_>) {
+    pub(super) fn tasks(
+        &mut self,
+        from: NodeId,
+        tasks: &[Posting],
+        scope: Option<Scope>,
+        cx: &mut Context<'_>,
+    ) {
         let (now, limit) = (cx.now.time, cx.config.limits.tasks);
         // Of many neighbours each compares what it knows with others before this node could tell all of them.
         let many = self.neighbours.are_many();
@@ -199,12 +183,12 @@ impl Distributed {
         for posting in tasks.iter().take(cx.config.limits.batch) {
             match self.board.join(posting, now, limit) {
                 Heard::New => {
-                    self.look_anew(posting.task);
+                    self.agenda.look_anew(posting.task, &self.board);
                     if !relayed || (scope.is_some() && !many) {
-                        *self.to_tell.entry(posting.task).or_default() |= posting.content.is_some();
+                        self.agenda.tell(posting.task, posting.content.is_some());
                     }
                     self.recall(posting.task);
-                    self.stir(cx);
+                    self.agenda.stir(cx);
                 }
                 Heard::Ended => outdated.push(posting.task),
                 Heard::Known => {}
@@ -252,6 +236,86 @@ impl Distributed {
         let scope = scope.filter(|_| parts.len() == 1);
         for tasks in parts {
             cx.out.send(to, Class::Control, Message::Tasks { tasks, scope });
+        }
+    }
+
+    /// What people ordered of a task, and who owns it, may be news to a witness on this node: also if it has said so itself,
+    /// and forgot.
+    pub(super) fn recall(&mut self, task: TaskId) {
+        let Some(post) = self.board.get(task) else { return };
+        let owner = post.last_owner().map(|robot| (robot, post.epoch()));
+        let order = post.last_order();
+        if owner.is_some() || order != Order::default() {
+            self.recalled.insert(task, Recalled { order, owner });
+        }
+    }
+
+    pub(super) fn give_sign(&mut self, cx: &mut Context<'_>) {
+        self.number += 1;
+        let changed = |nodes: &Vec<NodeId>| match &self.named {
+            Some(named) => named != nodes && !self.neighbours.are_many(),
+            None => true,
+        };
+        let neighbours = Some(self.neighbours.nodes().to_vec()).filter(changed);
+        if neighbours.is_some() {
+            self.named = neighbours.clone();
+        }
+        let sign = Sign {
+            boot: self.boot,
+            number: self.number,
+            digests: self.digests(),
+            reach: self.neighbours.reach(),
+            near: neighbours,
+            others: self.neighbours.take_untold(),
+        };
+        let sign = Message::Sign(sign);
+        match self.speaks_to_all() {
+            true => cx.out.neighbours(Class::State, &sign),
+            false => self.tell_the_circle(Class::State, sign, cx),
+        }
+        self.tell_again(cx);
+    }
+
+    /// What the robot here came to want is told again with each sign, as long as others are waited for: it may have been
+    /// lost.
+    fn tell_again(&mut self, cx: &mut Context<'_>) {
+        let me = self.me.robot();
+        let Some(bundle) = self.consensus.bundle(me) else {
+            return;
+        };
+        let waited = |since: Time| since + cx.config.settle <= cx.now.time;
+        while self.told.get(1).is_some_and(|(at, _)| waited(*at)) || self.told.len() >= TOLD {
+            self.told.pop_front();
+        }
+        let base = self.told.front().map_or(0, |(_, version)| *version);
+        let news = (base < bundle.version()).then(|| bundle.news(me, base));
+        self.told.push_back((cx.now.time, bundle.version()));
+        if let Some(news) = news {
+            self.tell_the_circle(Class::Control, Message::Bundles(alloc::vec![news]), cx);
+        }
+    }
+
+    fn digests(&self) -> (u64, u64) {
+        (self.consensus.digest(), self.board.sum(Scope::ALL))
+    }
+
+    /// Tells all neighbours what is new.
+    pub(super) fn tell(&mut self, cx: &mut Context<'_>) {
+        let tasks = self.agenda.take_to_tell();
+        if self.shortlist.is_some() {
+            return self.tell_rivals(cx);
+        }
+        let postings = tasks.into_iter();
+        let postings = postings.filter_map(|(task, whole)| self.board.posting(task, whole));
+        for tasks in batches(postings, &cx.config.limits) {
+            self.tell_neighbours(Class::Control, Message::Tasks { tasks, scope: None }, cx);
+        }
+        self.see_neighbours();
+        let mut news = self.gossip.tell(&self.consensus);
+        while !news.is_empty() {
+            let more = news.split_off(news.len().min(cx.config.limits.batch));
+            self.tell_the_circle(Class::Control, Message::Bundles(news), cx);
+            news = more;
         }
     }
 }
