@@ -7,7 +7,9 @@
 //! Committed values spread to all witnesses. Documents whose names begin with [`SHARED`] also reach all robots. A fleet
 //! without documents sends and stores nothing for them.
 
+mod accept;
 mod register;
+mod send;
 mod share;
 mod sync;
 mod write;
@@ -22,10 +24,7 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
 use crate::ledger::{DocumentChange, Entry};
-use crate::output::Event;
-use crate::planted::{self, Bug};
 use crate::time::Time;
-use crate::transport::{Class, Destination};
 use register::{Marks, Register};
 
 pub use crate::ledger::Document;
@@ -113,11 +112,6 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    pub(crate) fn get(&self, name: &str) -> Option<&Document> {
-        let committed = &self.registers.get(name)?.committed;
-        (committed.version() > 0).then_some(committed)
-    }
-
     /// Takes the store's entries out of `entries`.
     pub(crate) fn recover(&mut self, entries: &mut Vec<Entry>) {
         for entry in entries.extract_if(.., |entry| matches!(entry, Entry::Document { .. })) {
@@ -183,95 +177,5 @@ impl Store {
         }
         self.step_writes(host, cx);
         self.share_changes(host, cx);
-    }
-
-    /// Adds `change` to a register and to the journal, unless it is old.
-    fn merge(&mut self, name: &str, change: DocumentChange, cx: &mut Context<'_>) {
-        let has_room = self.registers.len() < ROOM || self.registers.contains_key(name);
-        if !has_room
-            || name.len() > MAX_NAME
-            || !self.registers.entry(name.into()).or_default().merge(&change)
-        {
-            return;
-        }
-        self.next_beat.get_or_insert(cx.now.time);
-        let is_commit = matches!(change, DocumentChange::Committed(_));
-        if is_commit || !planted::is(Bug::VoteNotStored) {
-            cx.out.store(Entry::Document {
-                name: name.into(),
-                change,
-            });
-        }
-        if is_commit {
-            self.sharing.has_changed |= name.starts_with(SHARED);
-            self.announce(name, cx);
-        }
-    }
-
-    fn announce(&self, name: &str, cx: &mut Context<'_>) {
-        if let Some(version) = self.get(name).map(Document::version) {
-            cx.out.event(Event::Document {
-                name: name.into(),
-                version,
-            });
-        }
-    }
-
-    fn marks(&self, name: &str) -> Marks {
-        self.registers.get(name).map(Register::marks).unwrap_or_default()
-    }
-
-    fn on_prepare(&mut self, from: NodeId, round: RoundId, known: Epoch, cx: &mut Context<'_>) {
-        self.merge(&round.name, DocumentChange::Promised(round.ballot), cx);
-        if let Some(register) = self.admits(from, &round, cx) {
-            let accepted = Some(register.accepted.clone()).filter(|(ballot, _)| *ballot > known);
-            send(from, &StoreMessage::Promise { round, accepted }, cx);
-        }
-    }
-
-    fn on_accept(&mut self, from: NodeId, round: RoundId, document: Document, cx: &mut Context<'_>) {
-        self.merge(&round.name, DocumentChange::Accepted(round.ballot, document), cx);
-        if planted::is(Bug::BrokenPromise) || self.admits(from, &round, cx).is_some() {
-            send(from, &StoreMessage::Accepted { round }, cx);
-        }
-    }
-
-    /// Returns the register if `round` has its highest ballot. Otherwise tells the proposer of the higher one.
-    fn admits(&self, proposer: NodeId, round: &RoundId, cx: &mut Context<'_>) -> Option<&Register> {
-        let register = self.registers.get(&round.name)?;
-        if register.promised == round.ballot {
-            return Some(register);
-        }
-        send_copy(
-            proposer,
-            &round.name,
-            DocumentChange::Promised(register.promised),
-            cx,
-        );
-        None
-    }
-}
-
-fn send(to: NodeId, message: &StoreMessage, cx: &mut Context<'_>) {
-    // Values can be large, and must not delay leases.
-    cx.out
-        .send_extension(Destination::Node(to), Class::State, KIND, message);
-}
-
-fn send_copy(to: NodeId, name: &str, change: DocumentChange, cx: &mut Context<'_>) {
-    send(
-        to,
-        &StoreMessage::Copy {
-            name: name.into(),
-            change,
-        },
-        cx,
-    );
-}
-
-/// Sends to all witnesses, including this node if it is one.
-fn send_to_witnesses(message: &StoreMessage, cx: &mut Context<'_>) {
-    for witness in cx.config.quorum().all() {
-        send(*witness, message, cx);
     }
 }

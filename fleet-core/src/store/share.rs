@@ -3,7 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use super::{Host, KIND, SHARED, Store, StoreMessage, send, send_copy, send_to_witnesses};
+use super::send::{send, send_copy, send_to_witnesses};
+use super::{Host, KIND, SHARED, Store, StoreMessage};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Stamp};

@@ -6,7 +6,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use super::register::Marks;
-use super::{Host, Store, StoreMessage, send_copy, send_to_witnesses};
+use super::send::{send_copy, send_to_witnesses};
+use super::{Host, Store, StoreMessage};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;

@@ -5,9 +5,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{
-    Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage, send, send_to_witnesses,
-};
+use super::send::{send, send_to_witnesses};
+use super::{Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
