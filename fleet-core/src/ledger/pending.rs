@@ -1,10 +1,10 @@
-//! Pending quorums: a majority has yet to store that a task was submitted, or that it has ended.
+//! Changes of records, and pending quorums: a majority has yet to store that a task was submitted, or that it has ended.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::Witness;
-use super::store::Known;
+use super::store::{Known, Ledger};
+use super::{Effect, Entry, Witness};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Between;
@@ -51,7 +51,11 @@ impl Witness {
             .get(&task)
             .is_none_or(|pending| pending.about != about)
         {
-            let rank = if mine { 0 } else { self.rank(now) };
+            let rank = if mine {
+                0
+            } else {
+                self.peers.rank(self.me, &self.rules, now)
+            };
             let next = now + self.rules.retry * rank;
             let pending = PendingQuorum {
                 about,
@@ -62,22 +66,22 @@ impl Witness {
             };
             self.pending.insert(task, pending);
             self.conclude(task, now);
-            self.repeat(task, now);
+            self.repeat(task, now); // a first attempt calls for no decision
         }
     }
 
-    /// Tells the others again what a majority must get to know, if it is time to.
-    pub(super) fn repeat(&mut self, task: TaskId, now: Time) {
+    /// Tells the others again what a majority must get to know, if it is time to. Returns the end that has to be decided
+    /// anew, after several attempts in vain.
+    pub(super) fn repeat(&mut self, task: TaskId, now: Time) -> Option<Phase> {
         let retry = self.rules.retry;
-        let Some(pending) = self.pending.get_mut(&task).filter(|pending| pending.next <= now) else {
-            return;
-        };
+        let pending = self
+            .pending
+            .get_mut(&task)
+            .filter(|pending| pending.next <= now)?;
         let tries = pending.tries;
         (pending.next, pending.tries) = (now + retry * (1 << tries.min(3)), tries + 1);
         let (agree, phase) = (pending.agree.clone(), pending.about.1.clone());
-        let Some(known) = self.ledger.get(task) else {
-            return;
-        };
+        let known = self.ledger.get(task)?;
         let message = Between::Records {
             records: alloc::vec![known.record.clone()],
             scope: None,
@@ -87,9 +91,7 @@ impl Witness {
             self.send(peer, message.clone());
         }
         // Some have promised not to take this end any more: it takes a new decision.
-        if tries >= 3 && phase.is_terminal() {
-            self.rule(task, phase, None, Epoch::ZERO, now);
-        }
+        (tries >= 3 && phase.is_terminal()).then_some(phase)
     }
 
     /// `from` has this record.
@@ -165,6 +167,55 @@ impl Witness {
                 scope: None,
                 echo,
             });
+        }
+    }
+
+    /// Changes a record, writes it down and tells of it. A majority may then have to store it.
+    pub(super) fn change(&mut self, task: TaskId, now: Time, change: impl FnOnce(&mut TaskRecord) -> bool) {
+        let record = |ledger: &Ledger| ledger.get(task).map(|known| known.record.clone());
+        let Some(before) = record(&self.ledger) else {
+            return;
+        };
+        if !self.ledger.change(task, now, change) {
+            return;
+        }
+        let Some(record) = record(&self.ledger) else {
+            return;
+        };
+        let (after, order) = (record.state.clone(), record.order);
+        let (other_content, ordered) = (before.task != record.task, before.order != order);
+        let before = before.state;
+        if other_content {
+            self.store(Entry::Record(record));
+        } else if !after.phase.is_owned() || before == after {
+            // Who owns it, and how far they are, robots go on saying: that need not survive a restart.
+            let state = after.clone();
+            self.store(Entry::State { task, state, order });
+        }
+        if before != after {
+            if after.settled {
+                self.ended.push_back((now, task));
+                self.log.push_back(task);
+            }
+            if after.epoch > before.epoch {
+                self.outdated(task);
+            }
+            self.changed(task, Some(before), after);
+            self.stir(task, now, false);
+        }
+        if ordered {
+            self.emit(Effect::Ordered(task));
+        }
+    }
+
+    /// Others have gone on: that the task is open need not be decided any more.
+    fn outdated(&mut self, task: TaskId) {
+        if self
+            .rulings
+            .get(&task)
+            .is_some_and(|ruling| !ruling.wish.is_terminal())
+        {
+            self.rulings.remove(&task);
         }
     }
 }

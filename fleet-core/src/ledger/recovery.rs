@@ -204,8 +204,8 @@ impl Witness {
         let remembers = |node: NodeId| recovery.complete.get(&node) == Some(&true);
         let all = self
             .peers
-            .peers
-            .keys()
+            .ids()
+            .iter()
             .all(|peer| recovery.complete.contains_key(peer));
         let is_first = self.boot == 1 && (!recovery.asks_robots || self.rules.is_new(self.me));
         let enough = is_first && quorum.is_in_every_majority(self.me, remembers);
@@ -232,7 +232,7 @@ impl Witness {
             self.counts_on_robots = true;
             recalled.values().for_each(|record| self.recall(record, now));
         }
-        self.peers.next = now;
+        self.peers.beat_at(now);
         self.stir_all(now);
     }
 

@@ -19,7 +19,7 @@ use crate::time::{Time, pause};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Ruling {
     epoch: Epoch,
-    wish: Phase,
+    pub(super) wish: Phase,
     /// Who did it, if somebody did.
     robot: Option<RobotId>,
     yes: BTreeSet<NodeId>,
@@ -101,17 +101,6 @@ impl Witness {
     pub fn holder(&self, task: TaskId, now: Time) -> Option<(NodeId, Epoch)> {
         let promise = self.ledger.get(task).map(|known| known.promise)?;
         promise.owner.filter(|_| promise.is_taken(None, now))
-    }
-
-    /// Others have gone on: that the task is open need not be decided any more.
-    pub(super) fn outdated(&mut self, task: TaskId) {
-        if self
-            .rulings
-            .get(&task)
-            .is_some_and(|ruling| !ruling.wish.is_terminal())
-        {
-            self.rulings.remove(&task);
-        }
     }
 
     /// Asks all for a promise of a new epoch, itself first.
@@ -283,7 +272,7 @@ impl Witness {
     fn hurry(&mut self, task: TaskId, now: Time) {
         if let Some(pending) = self.pending.get_mut(&task) {
             pending.next = now;
-            self.repeat(task, now);
+            self.repeat_or_rule(task, now);
         }
     }
 
@@ -317,6 +306,13 @@ impl Witness {
             for peer in self.peers.ids().into_iter().filter(|peer| !yes.contains(peer)) {
                 self.send(peer, Between::Prepare { task, epoch, end });
             }
+        }
+    }
+
+    /// Tells the others again what a majority must get to know, and decides anew on an end that they do not take.
+    pub(super) fn repeat_or_rule(&mut self, task: TaskId, now: Time) {
+        if let Some(end) = self.repeat(task, now) {
+            self.rule(task, end, None, Epoch::ZERO, now);
         }
     }
 }
