@@ -6,6 +6,7 @@ use super::gate::{Gate, Step};
 use super::mode::Ladder;
 use super::recording::Input;
 use super::register::{Passage, patience};
+use super::robot::RobotRole;
 use super::{Node, Parts};
 use crate::agreement;
 use crate::ids::{NodeId, RobotId};
@@ -89,12 +90,6 @@ impl Node {
     /// this is true, call [`copied`](Self::copied) again at the next start.
     pub const fn is_copy(&self) -> bool {
         self.gate.copied
-    }
-
-    /// Returns whether this node takes part in the fleet. Always `true`, unless the node [asks](Self::joining) the
-    /// others first.
-    pub const fn takes_part(&self) -> bool {
-        self.gate.inside
     }
 
     /// Returns why this node is kept out of the fleet. `None` if it is not.
@@ -502,6 +497,15 @@ impl Node {
         let message = self.introduction(false, answer);
         self.out.send_each(&to, Class::Control, message);
     }
+
+    pub(super) fn take_part(&mut self, boot: u32) {
+        self.boot = boot;
+        if self.config.strategy.robots_choose() {
+            let plan = self.robot.as_ref().map(RobotRole::schedule);
+            let strategy = self.config.strategy;
+            self.distributed = Some(Distributed::new(self.id, boot, plan, strategy, &self.config));
+        }
+    }
 }
 
 impl Parts<'_> {
@@ -514,22 +518,6 @@ impl Parts<'_> {
             .unwrap_or_default();
         if let Some(robot) = &mut self.robot {
             robot.tell_all(witness, known, cx);
-        }
-    }
-
-    /// What a robot may not do any longer ends, whatever else waits.
-    pub(super) fn expire(&mut self, cx: &mut crate::context::Context<'_>) {
-        if let Some(robot) = &mut self.robot {
-            robot.handle_timeout(cx);
-        }
-    }
-
-    pub(super) fn handle_timeout(&mut self, cx: &mut crate::context::Context<'_>) {
-        if let Some(robot) = &mut self.robot {
-            robot.handle_timeout(cx);
-        }
-        if let Some(coordinator) = &mut self.coordinator {
-            coordinator.handle_timeout(cx);
         }
     }
 }

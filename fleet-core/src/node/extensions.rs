@@ -5,13 +5,12 @@
 
 use alloc::vec::Vec;
 
-use super::{Node, Parts};
+use super::Parts;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::store::{self, Store};
 use crate::time::Time;
-use crate::travel::Travel;
 use crate::wire::{self, FrameError};
 
 /// The state of the optional parts.
@@ -44,27 +43,8 @@ impl Extensions {
     }
 }
 
-impl Node {
-    /// Whether the gate lets this node talk to the others.
-    pub(super) fn is_admitted(&self) -> bool {
-        self.takes_part() && !self.gate.is_unsure()
-    }
-
-    pub(super) fn handle_extension(
-        &mut self,
-        now: Time,
-        from: NodeId,
-        frame: &[u8],
-        travel: &mut dyn Travel,
-    ) {
-        if self.is_admitted() {
-            self.with(now, travel, |parts, cx| parts.handle_extension(from, frame, cx));
-        }
-    }
-}
-
 impl Parts<'_> {
-    fn handle_extension(&mut self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
+    pub(super) fn handle_extension(&mut self, from: NodeId, frame: &[u8], cx: &mut Context<'_>) {
         if let Err(error) = self.route_extension(from, frame, cx) {
             self.drops.add_unreadable(error, frame, from);
         }
@@ -103,7 +83,7 @@ impl Parts<'_> {
         }
         self.step_store(cx);
         self.step_settings(cx);
-        self.step_trial(cx);
+        self.step_trial(self.extensions.updates.is_healthy(), cx);
         self.step_updates(cx);
     }
 }

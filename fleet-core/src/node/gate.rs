@@ -8,6 +8,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use super::Node;
 use super::register::{Met, Register, first_ask, patience};
 use crate::agreement::{self, Difference};
 use crate::config::Config;
@@ -390,5 +391,18 @@ impl Gate {
         let outvoted = !config.quorum().is_majority(|node| agree.contains(&node));
         let (with, differences) = against.into_iter().next().filter(|_| outvoted)?;
         Some(Outside::Settings { with, differences })
+    }
+}
+
+impl Node {
+    /// Returns whether this node takes part in the fleet. Always `true`, unless the node [asks](Self::joining) the
+    /// others first.
+    pub const fn takes_part(&self) -> bool {
+        self.gate.inside
+    }
+
+    /// Whether the gate lets this node talk to the others.
+    pub(super) fn is_admitted(&self) -> bool {
+        self.takes_part() && !self.gate.is_unsure()
     }
 }

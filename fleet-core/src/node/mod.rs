@@ -13,6 +13,7 @@
 
 mod calendar;
 mod change;
+mod dispatch;
 mod documents;
 mod drops;
 mod enter;
@@ -32,6 +33,7 @@ mod resources;
 mod robot;
 mod scheduler;
 mod settings;
+mod store;
 mod traffic;
 mod trial;
 pub(crate) mod turn;
@@ -56,13 +58,13 @@ pub use robot::{Report, ReportError};
 
 use crate::bandwidth::Limiter;
 use crate::config::Config;
-use crate::context::{Calendar, Context};
+use crate::context::Calendar;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::ledger::{Entry, EntryError, TaskRecord};
 use crate::membership::Member;
-use crate::message::{Compare, Drain, Message};
+use crate::message::{Drain, Message};
 use crate::output::{Event, Outbox, Output};
 use crate::place::Pose;
 use crate::regime::Regime;
@@ -186,13 +188,18 @@ impl Node {
         Ok(node)
     }
 
-    fn take_part(&mut self, boot: u32) {
-        self.boot = boot;
-        if self.config.strategy.robots_choose() {
-            let plan = self.robot.as_ref().map(RobotRole::schedule);
-            let strategy = self.config.strategy;
-            self.distributed = Some(Distributed::new(self.id, boot, plan, strategy, &self.config));
-        }
+    /// Creates a [`coordinator`](Self::coordinator) that records all its inputs. Fetch them regularly with
+    /// [`take_recording`](Self::take_recording). [`Replay`] has an example.
+    ///
+    /// A [custom scheme](Self::with_scheme) is code and is not recorded, so a replay of such a node diverges.
+    ///
+    /// # Errors
+    /// As for [`coordinator`](Self::coordinator).
+    pub fn recording_coordinator(config: Config, id: NodeId, boot: u32) -> Result<Self, Invalid> {
+        let mut node = Node::coordinator(config.clone(), id, boot)?;
+        node.recorder = Some(Recorder::new(config));
+        node.note(|| Input::Create(id, boot));
+        Ok(node)
     }
 
     /// Gives the node everything that it had stored before this start, in the same order. Then it can continue at once.
@@ -308,7 +315,10 @@ impl Node {
         self.note(|| Input::Frame(now, from, frame));
         self.see_absence(now, true);
         if wire::extension(frame).is_some() {
-            return self.handle_extension(now, from, frame, travel);
+            if self.is_admitted() {
+                self.with(now, travel, |parts, cx| parts.handle_extension(from, frame, cx));
+            }
+            return;
         }
         match wire::decode(frame, self.config.limits.frame) {
             Ok(Message::Introduction(other)) => self.introduced(now, from, &other, travel),
@@ -497,59 +507,6 @@ impl Node {
     pub fn is_clear(&self) -> bool {
         self.robot.as_ref().is_none_or(RobotRole::is_clear)
     }
-
-    fn with<R>(
-        &mut self,
-        now: Time,
-        travel: &mut dyn Travel,
-        act: impl FnOnce(&mut Parts<'_>, &mut Context<'_>) -> R,
-    ) -> R {
-        self.refill_budget(now);
-        let scheme: &dyn PriorityScheme = match &self.scheme {
-            Some(custom) => &*custom.0,
-            None => &self.config.scheme,
-        };
-        let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
-        // A robot that is still joining sends no heartbeats, so the silence of the witnesses means nothing.
-        let expects_answers = self.takes_part() || self.coordinator.is_some();
-        let changed = self.extensions.settings.config(&self.config);
-        let mut cx = Context {
-            now,
-            config: changed.as_deref().unwrap_or(&self.config),
-            scheme,
-            travel,
-            out: &mut self.out,
-        };
-        let mut parts = Parts {
-            robot: &mut self.robot,
-            coordinator: &mut self.coordinator,
-            distributed: &mut self.distributed,
-            id: self.id,
-            boot: self.boot,
-            regime: &mut self.regime,
-            next_regime: &mut self.next_regime,
-            ladder: &mut self.ladder,
-            calendar: &mut self.calendar,
-            hearing: &mut self.hearing,
-            drops: &mut self.drops,
-            extensions: &mut self.extensions,
-        };
-        let result = act(&mut parts, &mut cx);
-        loop {
-            while let Some(message) = cx.out.next_own() {
-                parts.handle_message(self.id, message, &mut cx);
-            }
-            parts.choose(&mut cx);
-            parts.tell_regime(&mut cx);
-            if expects_answers {
-                parts.look_at_witnesses(&mut cx);
-            }
-            parts.step_extensions(is_admitted, &mut cx);
-            if cx.out.has_no_own() {
-                return result;
-            }
-        }
-    }
 }
 
 /// A scheme of the application: equal to itself only.
@@ -586,82 +543,4 @@ struct Parts<'a> {
     hearing: &'a mut Hearing,
     drops: &'a mut DropCounts,
     extensions: &'a mut extensions::Extensions,
-}
-
-impl Parts<'_> {
-    fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
-        let from_witness = cx.config.is_witness(from);
-        self.count_misdirected(from, &message, cx.config);
-        self.hear_witness(from, &message, cx);
-        self.hear(from, &message, cx);
-        self.see_times(&message, cx);
-        match message {
-            Message::Heard(_)
-            | Message::Announce(_)
-            | Message::Award(_)
-            | Message::Noted { .. }
-            | Message::Cancel { .. }
-            | Message::Return { .. } => {
-                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
-                    robot.handle_message(from, message, cx);
-                }
-            }
-            Message::Hello { .. }
-            | Message::Heartbeat(_)
-            | Message::Bids(_)
-            | Message::Accept { .. }
-            | Message::Refuse { .. }
-            | Message::Report { .. }
-            | Message::Recall { .. }
-            | Message::Release(_) => {
-                if let Some(coordinator) = self.coordinator {
-                    coordinator.handle_message(from.robot(), message, cx);
-                }
-            }
-            Message::Compare(question) if question == Compare::shortlist() => {
-                if let Some(coordinator) = self.coordinator {
-                    coordinator.repeat_shortlist(from, cx);
-                }
-            }
-            Message::Sign(_)
-            | Message::Bundles(_)
-            | Message::Tasks { .. }
-            | Message::Compare(_)
-            | Message::Cells(_) => {
-                if let (Some(coordinator), Message::Tasks { tasks, .. }) = (&mut *self.coordinator, &message)
-                {
-                    let live = tasks.iter().filter(|posting| !posting.state.phase.is_terminal());
-                    let live = live.take(cx.config.limits.batch);
-                    coordinator.post_ended(live.map(|posting| posting.task));
-                }
-                if let Some(distributed) = self.distributed {
-                    distributed.handle_message(from, message, cx);
-                }
-            }
-            Message::Advice { ref tasks, .. } => {
-                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
-                    robot.take_advice(tasks, cx.config);
-                }
-                if let Some(distributed) = self.distributed.as_mut().filter(|_| from_witness) {
-                    distributed.handle_message(from, message, cx);
-                }
-            }
-            Message::Regime(regime) => self.adopt(regime, cx),
-            Message::Introduction(_) => {} // the gate's
-            Message::Halts(halts) => {
-                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
-                    robot.obey_halts(from, &halts, cx);
-                }
-                if let Some(coordinator) = self.coordinator {
-                    coordinator.learn_halts(from, halts, cx);
-                }
-            }
-            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between) => {}
-            Message::Witness(edition, between) => {
-                if let Some(coordinator) = self.coordinator {
-                    coordinator.handle_witness(from, edition, between, cx);
-                }
-            }
-        }
-    }
 }

@@ -5,6 +5,8 @@ use super::{Node, calendar};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::message::Drain;
+use crate::record::Order;
+use crate::regime::{Regime, Strategy};
 use crate::strategy::{Coordinator, SubmitError};
 use crate::task::Task;
 use crate::time::Time;
@@ -105,5 +107,23 @@ impl Node {
             Some(coordinator) => order(coordinator, cx),
             None => Err(SubmitError::NotCoordinator),
         })
+    }
+
+    /// Changes the strategy of the whole fleet. Any node takes this command, and the nodes tell each other. Of two
+    /// orders the later one holds.
+    ///
+    /// Robots keep the tasks that they own. Tasks that are offered or chosen, and not owned yet, are allocated again.
+    pub fn set_strategy(&mut self, now: Time, strategy: Strategy, travel: &mut dyn Travel) {
+        self.note(|| Input::Strategy(now, strategy));
+        let utc = self.calendar.at(now).utc;
+        let number = Order::number_after(self.regime.number, utc);
+        self.with(now, travel, |parts, cx| {
+            parts.adopt(Regime { number, strategy }, cx);
+        });
+    }
+
+    /// Returns the strategy that this node uses, and the number of the order that chose it.
+    pub const fn regime(&self) -> Regime {
+        self.regime
     }
 }

@@ -11,7 +11,6 @@ use super::Node;
 use crate::allocate::PlanReply;
 use crate::config::Config;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::invalid::Invalid;
 use crate::message::Drain;
 use crate::output::Output;
 use crate::pattern::LinkBudget;
@@ -142,21 +141,16 @@ pub(super) struct Recorder {
     pub(super) map: Option<u64>,
 }
 
-impl Node {
-    /// Creates a [`coordinator`](Self::coordinator) that records all its inputs. Fetch them regularly with
-    /// [`take_recording`](Self::take_recording). [`Replay`](super::Replay) has an example.
-    ///
-    /// A [custom scheme](Self::with_scheme) is code and is not recorded, so a replay of such a node diverges.
-    ///
-    /// # Errors
-    /// As for [`coordinator`](Self::coordinator).
-    pub fn recording_coordinator(config: Config, id: NodeId, boot: u32) -> Result<Self, Invalid> {
-        let mut node = Node::coordinator(config.clone(), id, boot)?;
-        node.recorder.insert(Recorder::default()).untaken.config = Some(Box::new(config));
-        node.note(|| Input::Create(id, boot));
-        Ok(node)
+impl Recorder {
+    /// Of a node that begins with these settings.
+    pub(super) fn new(config: Config) -> Self {
+        let mut recorder = Recorder::default();
+        recorder.untaken.config = Some(Box::new(config));
+        recorder
     }
+}
 
+impl Node {
     /// Returns what the node has recorded since the last call. `None` if the node does not record, or has stopped
     /// recording because 256 MiB were left untaken.
     pub fn take_recording(&mut self) -> Option<Recording> {

@@ -1,35 +1,12 @@
 //! Changing the strategy of a fleet at work.
 
-use super::recording::Input;
-use super::{Node, Parts};
+use super::Parts;
 use crate::context::Context;
 use crate::message::Message;
 use crate::output::Event;
-use crate::record::Order;
-use crate::regime::{Regime, Strategy};
+use crate::regime::Regime;
 use crate::time::Time;
 use crate::transport::Class;
-use crate::travel::Travel;
-
-impl Node {
-    /// Changes the strategy of the whole fleet. Any node takes this command, and the nodes tell each other. Of two
-    /// orders the later one holds.
-    ///
-    /// Robots keep the tasks that they own. Tasks that are offered or chosen, and not owned yet, are allocated again.
-    pub fn set_strategy(&mut self, now: Time, strategy: Strategy, travel: &mut dyn Travel) {
-        self.note(|| Input::Strategy(now, strategy));
-        let utc = self.calendar.at(now).utc;
-        let number = Order::number_after(self.regime.number, utc);
-        self.with(now, travel, |parts, cx| {
-            parts.adopt(Regime { number, strategy }, cx);
-        });
-    }
-
-    /// Returns the strategy that this node uses, and the number of the order that chose it.
-    pub const fn regime(&self) -> Regime {
-        self.regime
-    }
-}
 
 impl Parts<'_> {
     /// Takes over a later order.

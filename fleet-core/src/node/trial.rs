@@ -97,7 +97,8 @@ impl Evidence {
 }
 
 impl Parts<'_> {
-    pub(super) fn step_trial(&mut self, cx: &mut Context<'_>) {
+    /// `checks_pass`: whether all health checks pass that the robot's program reports.
+    pub(super) fn step_trial(&mut self, checks_pass: bool, cx: &mut Context<'_>) {
         let Some(evidence) = &mut self.extensions.settings.evidence else {
             return;
         };
@@ -106,8 +107,7 @@ impl Parts<'_> {
             .robot
             .as_ref()
             .filter(|_| evidence.trial.robots.contains(&self.id.robot()));
-        let is_healthy =
-            robot.map(|robot| robot.restriction().is_none() && self.extensions.updates.is_healthy());
+        let is_healthy = robot.map(|robot| robot.restriction().is_none() && checks_pass);
         let has_passed = is_healthy.and_then(|is_healthy| evidence.follow_health(is_healthy, cx));
         let leader = self.coordinator.as_ref();
         let leader = leader.filter(|coordinator| coordinator.leads(now) && !self.hearing.lacks_majority);

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::claim::{Claim, Outcome};
-use super::send;
+use super::send::send;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::output::{Event, Outbox};

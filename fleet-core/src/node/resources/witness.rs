@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use super::send;
+use super::send::send;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;

@@ -1,0 +1,158 @@
+//! Lends a node's parts to one input, and lets each of them do what follows from it.
+
+use super::{Node, Parts};
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::message::{Compare, Message};
+use crate::time::Time;
+use crate::travel::Travel;
+use crate::urgency::PriorityScheme;
+
+impl Node {
+    pub(super) fn with<R>(
+        &mut self,
+        now: Time,
+        travel: &mut dyn Travel,
+        act: impl FnOnce(&mut Parts<'_>, &mut Context<'_>) -> R,
+    ) -> R {
+        self.refill_budget(now);
+        let scheme: &dyn PriorityScheme = match &self.scheme {
+            Some(custom) => &*custom.0,
+            None => &self.config.scheme,
+        };
+        let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
+        // A robot that is still joining sends no heartbeats, so the silence of the witnesses means nothing.
+        let expects_answers = self.takes_part() || self.coordinator.is_some();
+        let changed = self.extensions.settings.config(&self.config);
+        let mut cx = Context {
+            now,
+            config: changed.as_deref().unwrap_or(&self.config),
+            scheme,
+            travel,
+            out: &mut self.out,
+        };
+        let mut parts = Parts {
+            robot: &mut self.robot,
+            coordinator: &mut self.coordinator,
+            distributed: &mut self.distributed,
+            id: self.id,
+            boot: self.boot,
+            regime: &mut self.regime,
+            next_regime: &mut self.next_regime,
+            ladder: &mut self.ladder,
+            calendar: &mut self.calendar,
+            hearing: &mut self.hearing,
+            drops: &mut self.drops,
+            extensions: &mut self.extensions,
+        };
+        let result = act(&mut parts, &mut cx);
+        loop {
+            while let Some(message) = cx.out.next_own() {
+                parts.handle_message(self.id, message, &mut cx);
+            }
+            parts.choose(&mut cx);
+            parts.tell_regime(&mut cx);
+            if expects_answers {
+                parts.look_at_witnesses(&mut cx);
+            }
+            parts.step_extensions(is_admitted, &mut cx);
+            if cx.out.has_no_own() {
+                return result;
+            }
+        }
+    }
+}
+
+impl Parts<'_> {
+    pub(super) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
+        let from_witness = cx.config.is_witness(from);
+        self.count_misdirected(from, &message, cx.config);
+        self.hear_witness(from, &message, cx);
+        self.hear(from, &message, cx);
+        self.see_times(&message, cx);
+        match message {
+            Message::Heard(_)
+            | Message::Announce(_)
+            | Message::Award(_)
+            | Message::Noted { .. }
+            | Message::Cancel { .. }
+            | Message::Return { .. } => {
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.handle_message(from, message, cx);
+                }
+            }
+            Message::Hello { .. }
+            | Message::Heartbeat(_)
+            | Message::Bids(_)
+            | Message::Accept { .. }
+            | Message::Refuse { .. }
+            | Message::Report { .. }
+            | Message::Recall { .. }
+            | Message::Release(_) => {
+                if let Some(coordinator) = self.coordinator {
+                    coordinator.handle_message(from.robot(), message, cx);
+                }
+            }
+            Message::Compare(question) if question == Compare::shortlist() => {
+                if let Some(coordinator) = self.coordinator {
+                    coordinator.repeat_shortlist(from, cx);
+                }
+            }
+            Message::Sign(_)
+            | Message::Bundles(_)
+            | Message::Tasks { .. }
+            | Message::Compare(_)
+            | Message::Cells(_) => {
+                if let (Some(coordinator), Message::Tasks { tasks, .. }) = (&mut *self.coordinator, &message)
+                {
+                    let live = tasks.iter().filter(|posting| !posting.state.phase.is_terminal());
+                    let live = live.take(cx.config.limits.batch);
+                    coordinator.post_ended(live.map(|posting| posting.task));
+                }
+                if let Some(distributed) = self.distributed {
+                    distributed.handle_message(from, message, cx);
+                }
+            }
+            Message::Advice { ref tasks, .. } => {
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.take_advice(tasks, cx.config);
+                }
+                if let Some(distributed) = self.distributed.as_mut().filter(|_| from_witness) {
+                    distributed.handle_message(from, message, cx);
+                }
+            }
+            Message::Regime(regime) => self.adopt(regime, cx),
+            Message::Introduction(_) => {} // the gate's
+            Message::Halts(halts) => {
+                if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
+                    robot.obey_halts(from, &halts, cx);
+                }
+                if let Some(coordinator) = self.coordinator {
+                    coordinator.learn_halts(from, halts, cx);
+                }
+            }
+            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between) => {}
+            Message::Witness(edition, between) => {
+                if let Some(coordinator) = self.coordinator {
+                    coordinator.handle_witness(from, edition, between, cx);
+                }
+            }
+        }
+    }
+
+    /// What a robot may not do any longer ends, whatever else waits.
+    pub(super) fn expire(&mut self, cx: &mut Context<'_>) {
+        if let Some(robot) = &mut self.robot {
+            robot.handle_timeout(cx);
+        }
+    }
+
+    pub(super) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        if let Some(robot) = &mut self.robot {
+            robot.handle_timeout(cx);
+        }
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.handle_timeout(cx);
+        }
+    }
+}
