@@ -3,6 +3,7 @@
 mod auction;
 mod groups;
 mod room;
+mod seats;
 mod snapshot;
 mod team;
 
@@ -13,6 +14,7 @@ use core::hash::{Hash, Hasher};
 use ordered_float::OrderedFloat;
 
 pub(crate) use self::groups::Effort;
+use self::seats::unable;
 pub(crate) use self::snapshot::{RobotInPlan, Routes, Snapshot, TaskInPlan};
 use super::search::Budget;
 use crate::bid::Decline;
@@ -165,17 +167,6 @@ impl Replanner {
             turn: 0,
             is_new: false,
         }
-    }
-
-    fn seat(&mut self, robot: RobotId) -> Option<&mut Seat> {
-        self.seats.get_mut(*self.places.get(&robot)?)
-    }
-
-    /// To change its schedule.
-    fn seat_to_change(&mut self, robot: RobotId) -> Option<&mut Seat> {
-        let seat = self.seat(robot)?;
-        seat.changed = true;
-        Some(seat)
     }
 
     /// Adds a robot, which is free at its place from `now` on.
@@ -509,19 +500,4 @@ impl Replanner {
             }
         }
     }
-
-    /// What waits for nothing and nobody else.
-    fn open(&self) -> Vec<u32> {
-        let open = |key: &u32| {
-            let known = self.tasks.get(key);
-            known.is_some_and(|known| known.after.is_empty() && !known.bound)
-        };
-        self.waiting.iter().copied().filter(open).collect()
-    }
-}
-
-fn unable(seat: &Seat, known: &KnownTask) -> Option<Decline> {
-    let need = seat.robot.lacks(known.task.needs());
-    let failed = || known.barred.contains(&seat.robot.id()).then_some(Decline::Failed);
-    need.cloned().map(Decline::Needs).or_else(failed)
 }

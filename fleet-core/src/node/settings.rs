@@ -132,7 +132,10 @@ impl Parts<'_> {
     }
 
     fn follow_strategy(&mut self, of_fleet: &Parameters, cx: &mut Context<'_>) {
-        let (live, strategy) = (&mut self.extensions.settings, built_in::strategy(of_fleet));
+        let (live, strategy) = (
+            &mut self.extensions.settings,
+            of_fleet.get("strategy").and_then(built_in::strategy),
+        );
         let has_changed = core::mem::replace(&mut live.strategy, strategy) != strategy;
         let history = live.settings.history();
         let revision = live.settings.revision(of_fleet.version()).or(history.first());

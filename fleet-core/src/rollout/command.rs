@@ -10,8 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::ROBOTS;
 use super::plan::{Artefact, Plan, require};
-use super::rules::{Seen, View, Wait};
+use super::rules::Wait;
 use super::state::{Rollout, Stage, Step};
+use super::view::{Seen, View};
 use crate::config::Config;
 use crate::invalid::{Invalid, Problem, at_most};
 

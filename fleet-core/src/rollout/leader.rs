@@ -3,8 +3,8 @@
 use alloc::collections::BTreeMap;
 
 use super::message::{Order, Status};
-use super::rules::{Seen, View};
 use super::state::Rollout;
+use super::view::{Seen, View};
 use crate::config::Config;
 use crate::context::Moment;
 use crate::ids::RobotId;

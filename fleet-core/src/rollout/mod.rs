@@ -20,16 +20,17 @@ mod state;
 mod tests;
 mod updater;
 mod verdict;
+mod view;
 
 pub use command::{Command, CommandError, Resume};
 pub(crate) use leader::Leader;
 pub(crate) use message::Message;
 pub use plan::{Artefact, Group, OnFailure, Plan, Threshold, check_version};
-pub(crate) use rules::View;
 pub use rules::Wait;
 pub use state::{Fault, Outcome, Progress, Rollout, Stage, Step};
 pub(crate) use updater::{Condition, Updater};
 pub use updater::{Job, Software};
+pub(crate) use view::View;
 
 /// The kind of the frames.
 pub(crate) const KIND: u8 = 66;

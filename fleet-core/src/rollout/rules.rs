@@ -5,52 +5,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::cmp::Reverse;
-use core::time::Duration;
 
 use super::ROBOTS;
 use super::message::{Activity, Status};
-use super::plan::{OnFailure, Plan};
+use super::plan::OnFailure;
 use super::state::{Outcome, Progress, Rollout, Stage, Step};
 use super::verdict::{Verdict, judge};
-use crate::ability::{Abilities, Ability};
+use super::view::{Seen, View};
+use crate::ability::Ability;
 use crate::ids::RobotId;
 use crate::planted::{self, Bug};
-
-/// What a witness sees of the fleet. It has every robot of the rollout.
-pub(crate) struct View<'a> {
-    pub(super) robots: BTreeMap<RobotId, Seen<'a>>,
-    /// Seconds since 1970.
-    pub(super) utc: i64,
-}
-
-/// What a witness sees of one robot. Spans count only the time in which the witness has led.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Seen<'a> {
-    pub(super) status: Option<&'a Status>,
-    pub(super) abilities: Option<&'a Abilities>,
-    /// Whether the robot was heard just now.
-    pub(super) is_fresh: bool,
-    /// Whether the robot would take tasks, if there were no update.
-    pub(super) serves: bool,
-    pub(super) is_witness: bool,
-    pub(super) silence: Duration,
-    pub(super) in_step: Duration,
-}
-
-impl Seen<'_> {
-    pub(super) fn is_silent(&self, plan: &Plan) -> bool {
-        !self.is_fresh && self.silence.as_secs() >= plan.silence.into()
-    }
-
-    /// Whether the rollout goes on without this robot.
-    pub(super) fn is_away(&self, plan: &Plan) -> bool {
-        self.is_silent(plan) || self.status.is_some_and(|status| status.halted)
-    }
-
-    pub(super) fn has(&self, ability: &Ability) -> bool {
-        self.abilities.is_some_and(|all| all.contains(ability))
-    }
-}
 
 /// Why a robot whose turn has come is not updated yet.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::message::Status;
-use super::rules::Seen;
+use super::view::Seen;
 use super::*;
 use crate::{Config, NodeId, RobotId, Time};
 

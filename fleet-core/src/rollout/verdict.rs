@@ -2,8 +2,8 @@
 
 use super::message::{Activity, Status};
 use super::plan::Plan;
-use super::rules::Seen;
 use super::state::{Fault, Outcome, Progress, Step};
+use super::view::Seen;
 use crate::planted::{self, Bug};
 
 pub(super) enum Verdict {

@@ -380,17 +380,6 @@ impl Schedule {
         Some(first..first + count)
     }
 
-    #[inline(always)]
-    fn place_before(&self, gap: usize) -> Place {
-        gap.checked_sub(1)
-            .map_or(self.start.place, |k| self.visits[k].place)
-    }
-
-    fn end_before(&self, gap: usize) -> Micros {
-        gap.checked_sub(1)
-            .map_or(self.start.at.as_micros(), |k| self.visits[k].end)
-    }
-
     fn load_before(&self, gap: usize) -> Load {
         gap.checked_sub(1)
             .map_or(self.start.load, |k| self.visits[k].load_after)

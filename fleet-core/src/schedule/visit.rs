@@ -2,6 +2,7 @@
 
 use ordered_float::OrderedFloat;
 
+use super::Schedule;
 use super::job::{Job, JobStop, Micros, NEVER};
 use crate::load::Load;
 use crate::place::Place;
@@ -117,4 +118,17 @@ pub(crate) fn job(visits: &[Visit]) -> Option<Job> {
         finish,
         first.urgency,
     ))
+}
+
+impl Schedule {
+    #[inline(always)]
+    pub(super) fn place_before(&self, gap: usize) -> Place {
+        gap.checked_sub(1)
+            .map_or(self.start.place, |k| self.visits[k].place)
+    }
+
+    pub(super) fn end_before(&self, gap: usize) -> Micros {
+        gap.checked_sub(1)
+            .map_or(self.start.at.as_micros(), |k| self.visits[k].end)
+    }
 }

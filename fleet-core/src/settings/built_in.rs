@@ -5,7 +5,7 @@
 use alloc::string::String;
 use core::time::Duration;
 
-use super::{Parameter, Parameters, Value};
+use super::{Parameter, Value};
 use crate::config::Config;
 use crate::regime::Strategy;
 
@@ -52,8 +52,9 @@ pub(crate) fn apply(config: &mut Config, name: &str, value: &Value) {
     }
 }
 
-pub(crate) fn strategy(parameters: &Parameters) -> Option<Strategy> {
-    let Value::Text(text) = parameters.get("strategy")? else {
+/// The strategy that a value of the parameter `strategy` names.
+pub(crate) fn strategy(value: &Value) -> Option<Strategy> {
+    let Value::Text(text) = value else {
         return None;
     };
     STRATEGIES

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::layers::{self, Item, Key, Parameters, Values};
-use super::{SettingsError, built_in, invalid, trial};
+use super::{SettingsError, built_in, invalid, stages};
 use crate::config::Config;
 use crate::ids::RobotId;
 use crate::store::{MAX_VALUE, WriteError};
@@ -226,7 +226,7 @@ impl FleetSettings {
             layers::members(&self.values, group).map_err(|problem| invalid("stage", problem))?;
         }
         layers::check(&self.values)?;
-        trial::check(&self.values, change.stage.as_deref())
+        stages::check(&self.values, change.stage.as_deref())
     }
 
     /// Checks that each built-in value fits the other fields of `config`.

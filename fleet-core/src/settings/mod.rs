@@ -29,6 +29,7 @@
 pub(crate) mod built_in;
 mod history;
 mod layers;
+mod stages;
 mod trial;
 mod value;
 

@@ -5,7 +5,8 @@ use core::cmp::Reverse;
 
 use ordered_float::OrderedFloat;
 
-use super::{Replanner, Seat, unable};
+use super::seats::unable;
+use super::{Replanner, Seat};
 use crate::allocate::auction::{Auction, Rule};
 use crate::allocate::sale::{Bidders, Effects, Lot, sell};
 use crate::objective::Cost;

@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Replanner, unable};
+use super::Replanner;
+use super::seats::unable;
 use crate::allocate::improve::Cluster;
 use crate::allocate::search::Budget;
 use crate::ids::RobotId;

@@ -4,7 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::{Replanner, unable};
+use super::Replanner;
+use super::seats::unable;
 use crate::allocate::assignment;
 use crate::ids::{RobotId, TaskId};
 use crate::travel::Travel;

@@ -9,6 +9,7 @@
 
 use alloc::vec::Vec;
 
+use super::model::{Flat, Model};
 use super::route::{Route, TOLERANCE, View};
 
 /// How often a charge is made longer for what is drawn while it waits for a dock.
@@ -110,9 +111,9 @@ pub(super) struct Level {
 }
 
 /// A walk along a route for which the charge does not last.
-pub(super) struct Walk<'a> {
-    pub(super) view: View<'a>,
-    pub(super) docks: &'a Docks,
+struct Walk<'a> {
+    view: View<'a>,
+    docks: &'a Docks,
 }
 
 impl Walk<'_> {
@@ -120,7 +121,7 @@ impl Walk<'_> {
     /// where it costs least of all gaps since the last one, and only for as much as the rest of the route draws.
     ///
     /// O(stops x chargers) for each charge, and the bookings there.
-    pub(super) fn plan(&self, route: &mut Route, levels: &mut Vec<Level>) {
+    fn plan(&self, route: &mut Route, levels: &mut Vec<Level>) {
         let mut level = self.begin();
         let (mut gap, mut since) = (0, 0);
         levels.clear();
@@ -145,7 +146,7 @@ impl Walk<'_> {
 
     /// Adds these charges to `route`, which is timed without charges, as they are; none if the charge does not last
     /// with them, or no dock is free then.
-    pub(super) fn follow(&self, route: &mut Route, charges: &[Charge]) {
+    fn follow(&self, route: &mut Route, charges: &[Charge]) {
         let mut level = self.begin();
         let mut charges = charges.iter().peekable();
         for gap in 0..=route.stops.len() {
@@ -309,5 +310,42 @@ impl Walk<'_> {
             pause: end + way_out / speed - begun.free - leg / speed,
         };
         Some((detour, next))
+    }
+}
+
+impl Route {
+    /// Goes by `stops` from now on, as far as times, loads and charges are concerned. O(stops), and what the charges
+    /// take. If it has to charge, the charges `given` are made as long as they do, and others if not.
+    pub(super) fn retime(
+        &mut self,
+        model: &Model,
+        stops: &[Flat],
+        robot: usize,
+        docks: &Docks,
+        given: &[Charge],
+    ) {
+        self.charges.clear();
+        self.time(model, stops, robot);
+        if !model.has_chargers() || self.stops.is_empty() || self.lasts(model, robot, 0.0, self.finish) {
+            return;
+        }
+        let view = View {
+            model,
+            stops,
+            robot,
+            level: 0.0,
+        };
+        let walk = Walk { view, docks };
+        if !given.is_empty() {
+            walk.follow(self, given);
+        }
+        if self.charges.is_empty() {
+            let mut levels = core::mem::take(&mut self.levels);
+            walk.plan(self, &mut levels);
+            self.levels = levels;
+        }
+        if !self.charges.is_empty() {
+            self.time(model, stops, robot);
+        }
     }
 }

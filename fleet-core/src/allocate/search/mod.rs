@@ -48,9 +48,11 @@
 //! ```
 
 mod allocators;
+mod appointments;
 mod charge;
 mod fewer;
 mod gaps;
+mod insert;
 mod lenience;
 mod links;
 mod model;
@@ -61,6 +63,7 @@ mod partwise;
 mod random;
 mod reasons;
 mod recreate;
+mod resume;
 mod route;
 mod ruin;
 mod spec;
@@ -86,9 +89,10 @@ use alloc::vec::Vec;
 
 use crate::invalid::Invalid;
 
+use insert::Orders;
 use lenience::Lenience;
 use random::Random;
-use recreate::{Orders, recreate};
+use recreate::recreate;
 use ruin::ruin;
 use state::{State, visits};
 

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use super::charge::Charger;
 use super::links::Links;
 use super::route::TOLERANCE;
-use super::spec::{Rate, Robot, Stop, Task, Weights, check_charger, check_robot, check_task};
+use super::spec::{Rate, Robot, Stop, Task, Weights, check_charger, check_robot, check_task, wrong};
 use super::ways::Ways;
-use crate::invalid::{Invalid, Problem};
+use crate::invalid::Invalid;
 use crate::load::Load;
 
 /// No place, no stop.
@@ -82,10 +82,6 @@ pub struct Model {
     pub(super) mixed: bool,
     /// Whether anything is put down that its task did not pick up.
     pub(super) draws: bool,
-}
-
-pub(super) fn wrong(field: impl Into<String>, what: &'static str) -> Invalid {
-    Invalid::new(field, Problem::Other(what))
 }
 
 fn named(list: &str, k: usize, field: &str) -> String {

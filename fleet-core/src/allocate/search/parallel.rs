@@ -9,7 +9,7 @@ use core::sync::atomic::{AtomicUsize, Ordering};
 use std::{panic, thread};
 
 #[cfg(feature = "parallel")]
-use super::model::wrong;
+use super::spec::wrong;
 #[cfg(feature = "parallel")]
 use crate::invalid::Invalid;
 

@@ -5,8 +5,8 @@ use core::fmt;
 
 use super::Solution;
 use super::gaps::Gap;
+use super::insert::{offer, price};
 use super::model::Model;
-use super::recreate::{offer, price};
 use super::route::{Broken, Route};
 use super::state::State;
 use crate::invalid::Invalid;

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::charge::{Charge, Detour, Docks, Level, Walk};
+use super::charge::{Charge, Detour, Level};
 use super::gaps::Gap;
 use super::model::{Flat, Model, NONE, begin, last_arrival};
 use crate::load::Load;
@@ -62,7 +62,7 @@ pub(super) struct Route {
     pub(super) cost: f64,
     /// Charges on the way.
     pub(super) charges: Vec<Detour>,
-    levels: Vec<Level>,
+    pub(super) levels: Vec<Level>,
     /// It may not be used.
     pub(super) closed: bool,
 }
@@ -96,43 +96,8 @@ pub(super) fn pause(charges: &[Detour], gap: usize) -> f64 {
 }
 
 impl Route {
-    /// Goes by `stops` from now on, as far as times, loads and charges are concerned. O(stops), and what the charges
-    /// take. If it has to charge, the charges `given` are made as long as they do, and others if not.
-    pub(super) fn retime(
-        &mut self,
-        model: &Model,
-        stops: &[Flat],
-        robot: usize,
-        docks: &Docks,
-        given: &[Charge],
-    ) {
-        self.charges.clear();
-        self.time(model, stops, robot);
-        if !model.has_chargers() || self.stops.is_empty() || self.lasts(model, robot, 0.0, self.finish) {
-            return;
-        }
-        let view = View {
-            model,
-            stops,
-            robot,
-            level: 0.0,
-        };
-        let walk = Walk { view, docks };
-        if !given.is_empty() {
-            walk.follow(self, given);
-        }
-        if self.charges.is_empty() {
-            let mut levels = core::mem::take(&mut self.levels);
-            walk.plan(self, &mut levels);
-            self.levels = levels;
-        }
-        if !self.charges.is_empty() {
-            self.time(model, stops, robot);
-        }
-    }
-
     /// Times, metres and loads with the charges that there are.
-    fn time(&mut self, model: &Model, stops: &[Flat], robot: usize) {
+    pub(super) fn time(&mut self, model: &Model, stops: &[Flat], robot: usize) {
         let spec = &model.robots[robot];
         let services = model.services(robot);
         let pace = 1.0 / spec.speed;

@@ -3,11 +3,14 @@
 //! Adjacent string removal (Christiaens & Vanden Berghe 2020, "Slack induction by string removals for vehicle routing
 //! problems").
 
+use alloc::vec::Vec;
+
 use super::model::{Model, NONE};
 use super::near::Near;
 use super::random::Random;
 use super::state::State;
 use super::tails::{self, Hole};
+use crate::load::Load;
 
 /// Stops that are taken out on average.
 const REMOVED: f64 = 10.0;
@@ -85,4 +88,65 @@ fn cut(state: &mut State, model: &Model, random: &mut Random, route: u32, stop: 
     let hole = begin + 1 + random.below(length.max(2) - 1);
     state.take(model, route, begin..begin + whole, hole..hole + kept);
     begin
+}
+
+impl State {
+    /// Takes the tasks of these stops of a route out.
+    pub(super) fn take(
+        &mut self,
+        model: &Model,
+        route: u32,
+        stops: core::ops::Range<usize>,
+        keep: core::ops::Range<usize>,
+    ) {
+        self.save(route);
+        let len = self.absent.len();
+        let from = &self.routes[route as usize].stops;
+        for (k, stop) in from.iter().enumerate().take(stops.end).skip(stops.start) {
+            let task = model.stops[*stop as usize].task;
+            let fixed = model.tasks[task as usize].fixed;
+            if !fixed && !keep.contains(&k) && !self.absent[len..].contains(&task) {
+                self.absent.push(task);
+            }
+        }
+        self.removed += self.absent.len() - len;
+        for k in len..self.absent.len() {
+            let terms = &model.tasks[self.absent[k] as usize];
+            self.route_of[terms.first as usize] = NONE;
+            if terms.second != NONE {
+                self.route_of[terms.second as usize] = NONE;
+            }
+        }
+        let route_of = &self.route_of;
+        self.routes[route as usize]
+            .stops
+            .retain(|stop| route_of[*stop as usize] != NONE);
+        self.changed(model, route);
+        if model.draws {
+            self.take_what_draws(model, route);
+        }
+        if !model.links.is_empty() {
+            self.take_dependants(model, len, self.along);
+        }
+    }
+
+    /// If what is put down in a route is not picked up there any more, takes out what puts it down.
+    fn take_what_draws(&mut self, model: &Model, route: u32) {
+        if self.routes[route as usize].is_kept(model, route as usize) {
+            return;
+        }
+        let stops = self.routes[route as usize].stops.iter();
+        let tasks = stops.map(|stop| (model.stops[*stop as usize].task, *stop));
+        let draws = |(task, stop): &(u32, u32)| {
+            let terms = &model.tasks[*task as usize];
+            let single = terms.second == NONE && !terms.fixed;
+            single && !Load::ZERO.fits(&model.stops[*stop as usize].dip)
+        };
+        let drawing: Vec<u32> = tasks.filter(draws).map(|(task, _)| task).collect();
+        for task in drawing {
+            self.pull(model, task);
+            self.absent.push(task);
+            self.removed += 1;
+        }
+    }
 }

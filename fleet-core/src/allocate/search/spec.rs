@@ -1,10 +1,12 @@
 //! Robots and tasks by number, and what is wrong with them.
 
+use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
 use super::charge::Charger;
 use super::ways::Ways;
+use crate::invalid::{Invalid, Problem};
 use crate::load::Load;
 
 /// An amount for each metre and for each second of a route: a cost, or a draw from the battery.
@@ -351,4 +353,8 @@ fn are_apart(windows: &[(f64, f64)]) -> bool {
 fn first_wrong(rules: &[(bool, &'static str, &'static str)]) -> Result<(), Wrong> {
     let wrong = rules.iter().find(|(holds, ..)| !holds);
     wrong.map_or(Ok(()), |(_, field, what)| Err((field, what)))
+}
+
+pub(super) fn wrong(field: impl Into<String>, what: &'static str) -> Invalid {
+    Invalid::new(field, Problem::Other(what))
 }

@@ -1,15 +1,12 @@
 //! Routes and what is left out, and how to go back to what they were.
 
-use alloc::format;
 use alloc::vec::Vec;
 
 use super::Solution;
 use super::charge::{Charge, Docks};
 use super::gaps::Gap;
-use super::model::{Flat, Model, NONE, Terms, wrong};
+use super::model::{Flat, Model, NONE};
 use super::route::{Longest, Route};
-use crate::invalid::Invalid;
-use crate::load::Load;
 
 /// A solution that is being changed.
 #[derive(Clone, Debug)]
@@ -19,7 +16,7 @@ pub(super) struct State {
     pub(super) routes: Vec<Route>,
     pub(super) docks: Docks,
     /// The charges of the plan that is being taken over.
-    given: Vec<Vec<Charge>>,
+    pub(super) given: Vec<Vec<Charge>>,
     /// If the makespan has a cost: a route that ends before this time counts as if it ended then.
     pub(super) level: f64,
     /// No leg of any route is longer.
@@ -99,75 +96,6 @@ impl State {
                 ..Undo::default()
             },
         }
-    }
-
-    /// The routes of a plan, and all else absent.
-    pub(super) fn of(model: &Model, plan: &Solution) -> Result<Self, Invalid> {
-        let mut state = State::new(model);
-        let routes = &plan.routes;
-        let named = |robot: usize| format!("routes[{robot}]");
-        if routes.len() != model.robots.len() {
-            return Err(wrong("routes", "must be one for each robot"));
-        }
-        // Nobody takes a dock that another one has in the plan.
-        for (robot, charges) in plan.charges.iter().enumerate() {
-            let known = |charge: &Charge| (charge.charger as usize) < model.chargers.len();
-            if robot >= routes.len() || !charges.iter().all(known) {
-                return Err(wrong("charges", "must be at chargers that there are"));
-            }
-            state.docks.book(robot as u32, charges.iter().copied());
-        }
-        if model.has_chargers() {
-            state.given.clone_from(&plan.charges);
-        }
-        for (robot, route) in routes.iter().enumerate() {
-            for (task, which) in route {
-                let known = model.tasks.get(*task as usize).filter(|terms| {
-                    let stops = if terms.second == NONE { 1 } else { 2 };
-                    *which < stops
-                });
-                let Some(terms) = known else {
-                    return Err(wrong(named(robot), "must visit stops of tasks that there are"));
-                };
-                let stop = terms.first + which;
-                let before = *which == 0 || state.route_of[terms.first as usize] == robot as u32;
-                if state.route_of[stop as usize] != NONE || !before {
-                    return Err(wrong(named(robot), "must visit each stop once, the pickup first"));
-                }
-                if !model.is_able(robot, *task) {
-                    return Err(wrong(
-                        named(robot),
-                        "must not have tasks that the robot is not able to do",
-                    ));
-                }
-                state.route_of[stop as usize] = robot as u32;
-                state.routes[robot].stops.push(stop);
-            }
-            state.changed(model, robot as u32);
-        }
-        let visited = |stop: u32| state.route_of[stop as usize] != NONE;
-        let half = |terms: &Terms| terms.second != NONE && visited(terms.first) && !visited(terms.second);
-        if model.tasks.iter().any(half) {
-            return Err(wrong("routes", "must visit the delivery of each pickup"));
-        }
-        let absent = (0..model.tasks.len() as u32).filter(|task| !visited(model.tasks[*task as usize].first));
-        state.absent = absent.collect();
-        if !state.is_linked_well(model) {
-            return Err(wrong(
-                "routes",
-                "must have all that a task waits for and begins with",
-            ));
-        }
-        if !model.links.is_empty() && !state.settle(model) {
-            return Err(wrong("routes", "must not wait for each other"));
-        }
-        let kept = |robot: &usize| state.routes[*robot].is_kept(model, *robot);
-        if let Some(robot) = (0..routes.len()).find(|robot| !kept(robot)) {
-            let rules = "must keep stops, windows, shift, capacity and charge";
-            return Err(wrong(named(robot), rules));
-        }
-        state.given.clear();
-        Ok(state)
     }
 
     /// From now on everything can be undone.
@@ -283,65 +211,6 @@ impl State {
         }
     }
 
-    /// Takes the tasks of these stops of a route out.
-    pub(super) fn take(
-        &mut self,
-        model: &Model,
-        route: u32,
-        stops: core::ops::Range<usize>,
-        keep: core::ops::Range<usize>,
-    ) {
-        self.save(route);
-        let len = self.absent.len();
-        let from = &self.routes[route as usize].stops;
-        for (k, stop) in from.iter().enumerate().take(stops.end).skip(stops.start) {
-            let task = model.stops[*stop as usize].task;
-            let fixed = model.tasks[task as usize].fixed;
-            if !fixed && !keep.contains(&k) && !self.absent[len..].contains(&task) {
-                self.absent.push(task);
-            }
-        }
-        self.removed += self.absent.len() - len;
-        for k in len..self.absent.len() {
-            let terms = &model.tasks[self.absent[k] as usize];
-            self.route_of[terms.first as usize] = NONE;
-            if terms.second != NONE {
-                self.route_of[terms.second as usize] = NONE;
-            }
-        }
-        let route_of = &self.route_of;
-        self.routes[route as usize]
-            .stops
-            .retain(|stop| route_of[*stop as usize] != NONE);
-        self.changed(model, route);
-        if model.draws {
-            self.take_what_draws(model, route);
-        }
-        if !model.links.is_empty() {
-            self.take_dependants(model, len, self.along);
-        }
-    }
-
-    /// If what is put down in a route is not picked up there any more, takes out what puts it down.
-    fn take_what_draws(&mut self, model: &Model, route: u32) {
-        if self.routes[route as usize].is_kept(model, route as usize) {
-            return;
-        }
-        let stops = self.routes[route as usize].stops.iter();
-        let tasks = stops.map(|stop| (model.stops[*stop as usize].task, *stop));
-        let draws = |(task, stop): &(u32, u32)| {
-            let terms = &model.tasks[*task as usize];
-            let single = terms.second == NONE && !terms.fixed;
-            single && !Load::ZERO.fits(&model.stops[*stop as usize].dip)
-        };
-        let drawing: Vec<u32> = tasks.filter(draws).map(|(task, _)| task).collect();
-        for task in drawing {
-            self.pull(model, task);
-            self.absent.push(task);
-            self.removed += 1;
-        }
-    }
-
     /// Takes one task out of its route.
     pub(super) fn pull(&mut self, model: &Model, task: u32) {
         let terms = &model.tasks[task as usize];
@@ -374,15 +243,6 @@ impl State {
     pub(super) fn is_kept(&self, model: &Model) -> bool {
         self.touched()
             .all(|route| self.routes[route as usize].is_kept(model, route as usize))
-    }
-
-    /// Makes all appointments anew, and tells whether what was changed since the last mark keeps all rules: insertions
-    /// keep them one by one, but not in what is put down without being picked up any more, nor where no dock is free in
-    /// time.
-    pub(super) fn holds(&mut self, model: &Model) -> bool {
-        let settled = model.links.is_empty() || self.settle(model);
-        let judged = model.draws || model.has_chargers();
-        settled && (!judged || self.is_kept(model))
     }
 
     /// The state as a [`Solution`].

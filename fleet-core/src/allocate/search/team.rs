@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
+use super::insert::{Blink, Orders, best, price};
 use super::model::Model;
-use super::recreate::{Blink, Orders, best, price};
 use super::route::TOLERANCE;
 use super::state::State;
 

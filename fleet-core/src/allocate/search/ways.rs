@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::model::wrong;
+use super::spec::wrong;
 use crate::invalid::Invalid;
 use crate::place::Point;
 

@@ -5,17 +5,8 @@ use std::time::Duration;
 use super::{TICK, Updates};
 use crate::ability::Ability;
 use crate::robot::Robot;
-use crate::rollout::{Outcome, Plan, Rollout, Stage, Step};
-use crate::sim::slot::Slot;
-use crate::sim::{Doing, Sim};
-
-/// Describes a robot that must not install now.
-pub(super) fn unready(slot: &Slot, plan: &Plan) -> Option<String> {
-    let body = slot.body.as_ref()?;
-    let (doing, level) = (body.doing(), body.level().unwrap_or(1.0));
-    let is_still = matches!(doing, Doing::Idle | Doing::Charging) && slot.node.is_clear();
-    (!is_still || level * 100.0 < plan.charge.into()).then(|| format!("{doing:?}, battery {level:.2}"))
-}
+use crate::rollout::{Outcome, Rollout, Stage, Step};
+use crate::sim::Sim;
 
 impl Updates {
     /// The first broken promise, and what happened.

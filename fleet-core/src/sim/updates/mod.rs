@@ -10,6 +10,7 @@ pub use storm::{COVERED, storm};
 
 use super::happening::{Doing, Observer};
 use super::mishap::Trouble;
+use super::slot::Slot;
 use super::world::Sim;
 use crate::health::{Effect, Restriction};
 use crate::ids::RobotId;
@@ -262,8 +263,7 @@ impl Updates {
             (Job::Install(_), Some(Defect::InstallerFails)) => Err("the disk is full"),
             _ => {
                 let machine = self.machines.entry(robot).or_default();
-                machine.unready =
-                    check::unready(&sim.slots[slot], &self.setup.plan).or(machine.unready.take());
+                machine.unready = unready(&sim.slots[slot], &self.setup.plan).or(machine.unready.take());
                 machine.has_new = matches!(job, Job::Install(_)) && defect != Some(Defect::FallsBack);
                 let restart = (defect != Some(Defect::Dies)).then_some(self.setup.install);
                 return sim.befall(
@@ -280,4 +280,12 @@ impl Updates {
             node.turn(now, travel).finish_update_job(result)
         });
     }
+}
+
+/// Describes a robot that must not install now.
+fn unready(slot: &Slot, plan: &Plan) -> Option<String> {
+    let body = slot.body.as_ref()?;
+    let (doing, level) = (body.doing(), body.level().unwrap_or(1.0));
+    let is_still = matches!(doing, Doing::Idle | Doing::Charging) && slot.node.is_clear();
+    (!is_still || level * 100.0 < plan.charge.into()).then(|| format!("{doing:?}, battery {level:.2}"))
 }

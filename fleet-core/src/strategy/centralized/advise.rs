@@ -312,14 +312,6 @@ impl Fleet {
         }
     }
 
-    /// What robots say that they have, owned by the ledger or not yet.
-    pub(super) fn claimed(&self) -> BTreeMap<TaskId, RobotId> {
-        let alive = self.members.iter().filter(|(_, member)| member.is_alive());
-        alive
-            .flat_map(|(robot, member)| member.holds.iter().map(move |task| (*task, robot)))
-            .collect()
-    }
-
     /// By the plan another robot is to do a task: the one that owns it under this epoch is to give it back.
     pub(super) fn call_back(&mut self, task: TaskId, robot: RobotId, epoch: Epoch, cx: &mut Context<'_>) {
         if let Some(row) = self.tasks.get_mut(task) {

@@ -2,7 +2,7 @@
 //!
 //! Every stage asks here. What is decided here is only that a task can never be done, or is too late.
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
@@ -297,5 +297,13 @@ impl Fleet {
         if let Some(member) = self.members.get_mut(robot) {
             member.holds.extend(owned);
         }
+    }
+
+    /// What robots say that they have, owned by the ledger or not yet.
+    pub(super) fn claimed(&self) -> BTreeMap<TaskId, RobotId> {
+        let alive = self.members.iter().filter(|(_, member)| member.is_alive());
+        alive
+            .flat_map(|(robot, member)| member.holds.iter().map(move |task| (*task, robot)))
+            .collect()
     }
 }

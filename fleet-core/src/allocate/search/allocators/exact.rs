@@ -4,7 +4,8 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{Allocator, Budget};
-use crate::allocate::search::model::{Model, NONE, begin, wrong};
+use crate::allocate::search::model::{Model, NONE, begin};
+use crate::allocate::search::spec::wrong;
 use crate::allocate::search::state::State;
 use crate::allocate::search::{Solution, route};
 use crate::invalid::Invalid;

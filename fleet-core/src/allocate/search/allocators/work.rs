@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use crate::allocate::search::Solution;
 use crate::allocate::search::gaps::Gap;
+use crate::allocate::search::insert::{Blink, Orders, offer, price};
 use crate::allocate::search::model::{Model, NONE};
-use crate::allocate::search::recreate::{Blink, Orders, offer, price};
 use crate::allocate::search::state::State;
 use crate::allocate::search::team::place_team;
 use crate::invalid::Invalid;
