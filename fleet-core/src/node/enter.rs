@@ -37,7 +37,8 @@ impl Node {
     /// - **A witness without its memory** learns the tasks from the other witnesses and the robots.
     ///
     /// [`Event::Joined`] tells when the node takes part. If no node answers, that takes
-    /// [`suspicion`](crate::Config::suspicion) plus twice [`retry`](crate::Config::retry).
+    /// [`suspicion`](crate::Config::suspicion) plus twice [`retry`](crate::Config::retry). A witness that was told
+    /// that its id is in use stays out while it hears nobody.
     #[must_use]
     pub fn joining(mut self, process: u64) -> Self {
         self.note(|| Input::Joining(process));
@@ -116,6 +117,12 @@ impl Node {
     #[cfg(feature = "sim")]
     pub(crate) fn has_memory(&self) -> bool {
         self.takes_part() && self.coordinator.is_some() && !self.is_copy() && !self.lacks_memory()
+    }
+
+    /// Whether this witness works although no node has said that its name is free.
+    #[cfg(feature = "sim")]
+    pub(crate) fn works_unanswered(&self) -> bool {
+        self.takes_part() && !self.gate.is_unsure() && !self.gate.is_answered()
     }
 
     /// Whether this node would tell the process of `other` that another one has worked under its name since: it knows

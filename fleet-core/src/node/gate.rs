@@ -3,7 +3,8 @@
 //! A process [introduces](Introduction) itself to the witnesses, and a witness to the robots too. Each of them answers
 //! whether it hears another process under the same name, which restart count is free, and how it is set up. The process
 //! stays outside while somebody hears a rival, and a witness while most of the others are set up in another way. Nobody
-//! can object for long without being heard: who hears no objection for a [while](Gate::patience) enters.
+//! can object for long without being heard: who hears no objection for a [while](Gate::patience) enters. But a
+//! witness that knows of a rival does not count the time in which it hears nobody.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -63,6 +64,8 @@ pub(super) struct Gate {
     calm: Option<Time>,
     /// Since when somebody objects.
     pub(super) objected: Option<Time>,
+    /// Whether a node has said that another process works under this name, since this one last entered.
+    has_rival: bool,
     /// When it last left.
     left: Option<Time>,
     /// When to introduce itself next.
@@ -89,6 +92,7 @@ impl Gate {
             begun: None,
             calm: None,
             objected: None,
+            has_rival: false,
             left: None,
             next: Time::ZERO,
             next_round: Time::ZERO,
@@ -283,6 +287,18 @@ impl Gate {
         })
     }
 
+    /// Whether it was told that its name is in use, and hears nobody who could still say so.
+    fn is_cut_off_from_rival(&self, now: Time, config: &Config) -> bool {
+        let is_recent = |heard: Time| now.since(heard) < config.suspicion;
+        self.has_rival && !self.heard.is_some_and(is_recent)
+    }
+
+    /// Whether any node has answered since this process last began to ask.
+    #[cfg(feature = "sim")]
+    pub(super) fn is_answered(&self) -> bool {
+        !self.answers.is_empty()
+    }
+
     /// What to do now.
     pub(super) fn look(&mut self, me: NodeId, boot: u32, now: Time, config: &Config) -> Step {
         let patience = patience(config);
@@ -299,10 +315,15 @@ impl Gate {
         if doubted {
             self.calm = Some(now); // somebody is not sure whether a former process is gone
         }
+        if is_witness && self.is_cut_off_from_rival(now, config) {
+            // It would enter with the higher restart count, and later put out the process that has the memory.
+            self.calm = Some(now);
+        }
         let calm = *self.calm.get_or_insert(now);
         if let Some(outside) = self.objection(me, config) {
             self.calm = Some(now);
             self.objected.get_or_insert(now);
+            self.has_rival |= matches!(outside, Outside::NameInUse { .. });
             return Step::Stay(outside);
         }
         self.objected = None;
@@ -348,7 +369,10 @@ impl Gate {
                 self.unsure = None;
                 Step::Wait
             }
-            (true, false) => Step::Enter,
+            (true, false) => {
+                self.has_rival = false;
+                Step::Enter
+            }
             (false, _) => Step::Wait,
         }
     }

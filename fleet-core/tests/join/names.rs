@@ -99,6 +99,26 @@ fn a_copied_orchestrator_is_kept_out_by_robots_and_by_the_others() {
 }
 
 #[test]
+fn a_copied_orchestrator_that_knows_of_the_first_one_stays_out_while_it_hears_nobody() {
+    // After one second the copy has had objections, but has not reported yet that it is kept out.
+    for (witnesses, heard_for) in [(1, 1.0), (1, 10.0), (3, 1.0), (3, 10.0)] {
+        let config = config(witnesses);
+        let mut site = Site::of(&config, 2);
+        let copy = Node::coordinator(config.clone(), CHIEF, 1).unwrap();
+        let copy = site.start(copy.joining(77));
+        site.run(heard_for);
+        site.cut(copy, true);
+        site.run(60.0);
+        assert!(!site.is_inside(copy), "{witnesses}, {heard_for} s");
+        site.cut(copy, false);
+        site.run(20.0);
+        assert!(site.is_inside(0) && !site.is_inside(copy), "{witnesses}");
+        site.kill(0);
+        site.wait(15.0, |site| site.is_inside(copy));
+    }
+}
+
+#[test]
 fn a_process_that_restarts_waits_until_the_former_one_is_thought_to_be_gone() {
     let config = config(1);
     let mut site = Site::of(&config, 1);

@@ -66,6 +66,13 @@ pub struct Incident {
     pub what: Slip,
 }
 
+impl Incident {
+    /// Creates the mistake `what` with `node` at the simulated time `at`.
+    pub const fn new(node: NodeId, at: Time, what: Slip) -> Self {
+        Incident { node, at, what }
+    }
+}
+
 /// A mistake that people can make with a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]

@@ -37,6 +37,8 @@ struct Twin {
     begun: bool,
     /// Until when words of the one that was stopped may be under way.
     heard_until: Time,
+    /// Whether the second one took part when no node could tell it of the first one. That breaks A9.
+    unanswered: bool,
 }
 
 impl Twin {
@@ -121,6 +123,7 @@ impl Sim {
             second,
             begun: false,
             heard_until: Time::ZERO,
+            unanswered: false,
         };
         self.plight.twins.insert(number, twin);
     }
@@ -229,6 +232,7 @@ impl Sim {
             true => (twin.first, twin.second),
             false => (twin.second, twin.first),
         };
+        let worked_apart = second_stays && twin.unanswered;
         if self.slots[gone].up {
             let what = Trouble::Crash {
                 restart: None,
@@ -242,6 +246,10 @@ impl Sim {
         witnesses
             .filter(|witness| **witness == gone)
             .for_each(|witness| *witness = stays);
+        // What the first process accepted meanwhile is lost with its journal, and the second one has ended its recall.
+        if worked_apart && self.slots[stays].node.has_memory() {
+            self.submit_lost(stays);
+        }
     }
 
     /// Whether this node may lose its memory now: of the witnesses fewer than a majority may be without it at a time. Of a
@@ -279,6 +287,9 @@ impl Sim {
     pub(in crate::sim) fn see_memory(&mut self, slot: usize) {
         if !self.plight.asks {
             return;
+        }
+        for twin in self.plight.twins.values_mut().filter(|twin| twin.second == slot) {
+            twin.unanswered |= self.slots[slot].node.works_unanswered();
         }
         let node = self.slots[slot].node.id();
         if self.slots[slot].node.lacks_memory() {
