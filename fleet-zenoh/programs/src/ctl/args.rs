@@ -15,27 +15,27 @@ use crate::tasks::Format;
 /// done in time, or not known to be: ask again.
 #[derive(Parser)]
 #[command(name = "fleetctl", version)]
-pub struct Args {
+pub(crate) struct CommandLine {
     /// The fleet, and how to reach it.
     #[command(flatten)]
-    pub common: Common,
+    pub(crate) common: Common,
     /// Print JSON instead of tables
     #[arg(long, global = true)]
-    pub json: bool,
+    pub(crate) json: bool,
     /// Seconds that the command may take in all; by default 5 for each answer, and no end for what waits for robots
     #[arg(long, global = true, value_parser = seconds, value_name = "SECONDS")]
-    pub timeout: Option<Duration>,
+    pub(crate) timeout: Option<Duration>,
     /// Your name in the audit; by default the name in the certificate, or fleetctl
     #[arg(long = "as", global = true, env = "FLEET_CALLER", value_name = "NAME")]
-    pub caller: Option<String>,
+    pub(crate) caller: Option<String>,
     /// The command to run.
     #[command(subcommand)]
-    pub verb: Verb,
+    pub(crate) verb: Command,
 }
 
 /// The commands of `fleetctl`.
 #[derive(Subcommand)]
-pub enum Verb {
+pub(crate) enum Command {
     /// Submit tasks from a file, or from the standard input
     Submit(Submit),
     /// List tasks
@@ -124,7 +124,7 @@ pub enum Verb {
 }
 
 /// The arguments of `fleetctl submit`.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Submit {
     /// The file, or - for the standard input
     #[arg(value_name = "FILE", default_value = "-")]
@@ -144,7 +144,7 @@ pub struct Submit {
 }
 
 /// The arguments of `fleetctl pause` and `resume`.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 #[group(id = "whom", required = true, multiple = true)]
 pub struct Pause {
     /// The tasks to pause or resume
@@ -159,7 +159,7 @@ pub struct Pause {
 }
 
 /// The arguments of `fleetctl halt`.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 #[group(id = "whom", required = true, multiple = true)]
 pub struct Halt {
     /// The robots to halt
@@ -171,7 +171,7 @@ pub struct Halt {
 }
 
 /// Several robots at once.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Group {
     /// All robots that have these abilities
     #[arg(
@@ -213,7 +213,7 @@ impl FromStr for Region {
 }
 
 /// The arguments of `fleetctl drain`.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Drain {
     /// The robots to take out of service
     #[arg(value_name = "ROBOT", required_unless_present = "all", conflicts_with = "all")]
@@ -253,7 +253,7 @@ impl How {
     }
 }
 
-fn seconds(text: &str) -> Result<Duration, String> {
+pub(super) fn seconds(text: &str) -> Result<Duration, String> {
     let seconds: f64 = text
         .parse()
         .map_err(|_| format!("'{text}' is not a number of seconds"))?;
@@ -261,5 +261,5 @@ fn seconds(text: &str) -> Result<Duration, String> {
 }
 
 pub(super) fn completions(shell: Shell) {
-    crate::cli::print_completions(shell, Args::command());
+    crate::cli::print_completions(shell, CommandLine::command());
 }

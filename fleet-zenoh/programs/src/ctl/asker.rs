@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use zenoh::query::{ConsolidationMode, QueryTarget};
 use zenoh::{Session, Wait};
 
-use super::{Args, Failure, pages};
+use super::{CommandLine, Failure, pages};
 use crate::ask::{AskError, Client, Verb};
 use crate::settings::Settings;
 use crate::{answers, names};
@@ -40,7 +40,7 @@ impl Asker {
     ///
     /// # Errors
     /// If the settings are wrong, or there is no link in time.
-    pub(super) fn open(args: &Args) -> Result<Self, Failure> {
+    pub(super) fn open(args: &CommandLine) -> Result<Self, Failure> {
         let end = args.timeout.map(|timeout| Instant::now() + timeout);
         let mut settings = Settings::read(&args.common)?;
         settings.link.listen.clear(); // the file may be an orchestrator's, and nobody connects to this program
@@ -230,7 +230,7 @@ fn open(link: ZenohSettings, within: Duration) -> Result<Session, Failure> {
 }
 
 /// Who asks. With a certificate nobody can ask as somebody else.
-fn caller(args: &Args, tls: Option<&Tls>) -> Result<String, Failure> {
+fn caller(args: &CommandLine, tls: Option<&Tls>) -> Result<String, Failure> {
     let holder = tls.map(|tls| tls.identity().id());
     let caller = args.caller.as_deref().or(holder).unwrap_or("fleetctl");
     names::id(caller).map_err(|error| Failure::Input(format!("--as: {error}")))?;

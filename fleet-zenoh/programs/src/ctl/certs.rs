@@ -8,7 +8,7 @@ use fleet_core::UtcTime;
 use fleet_zenoh::certs::{Authority, CertsError, Identity, Issued, Request, Role};
 use serde_json::{Value, json};
 
-use super::{Args, Asker, Failure, settings, show};
+use super::{Asker, CommandLine, Failure, settings, show};
 use crate::fleet_settings::Order;
 use crate::out::outln;
 use crate::settings::{Common, Settings};
@@ -18,7 +18,7 @@ const DAY: u64 = 86_400;
 const ADMIT: &str = "to admit it, copy the new access.json to the other programs, and restart them";
 
 /// The arguments of `fleetctl certs`.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Certs {
     /// The folder of the authority; its key must not leave it
     #[arg(
@@ -35,7 +35,7 @@ pub struct Certs {
 }
 
 /// The commands of `fleetctl certs`.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 pub enum Verb {
     /// Create an authority for the fleet
     Init,
@@ -90,7 +90,7 @@ pub enum Verb {
 }
 
 /// The holder of a certificate.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Whose {
     /// robot, orchestrator, router, operator or observer
     #[arg(value_name = "ROLE")]
@@ -122,7 +122,7 @@ impl From<CertsError> for Failure {
 ///
 /// # Errors
 /// 1 if the authority refuses, 2 if the input or the folder is wrong.
-pub(super) fn run(certs: &Certs, args: &Args) -> Result<(), Failure> {
+pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
     let (common, json, now) = (&args.common, args.json, node::utc());
     if matches!(certs.verb, Verb::Init) {
         return init(&certs.authority, common, now, json);
@@ -175,7 +175,7 @@ pub(super) fn run(certs: &Certs, args: &Args) -> Result<(), Failure> {
     Ok(())
 }
 
-fn publish(signed: String, args: &Args) -> Result<(), Failure> {
+fn publish(signed: String, args: &CommandLine) -> Result<(), Failure> {
     let answer = settings::order(&Asker::open(args)?, &Order::Access(signed))?;
     show::answer(&answer, args.json, |_| {
         outln!("stored: orchestrators and robots ignore revoked holders from now on");

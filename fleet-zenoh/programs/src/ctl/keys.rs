@@ -15,7 +15,7 @@ use crate::out::outln;
 use crate::settings::{Common, Settings};
 
 /// What to do with keys.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 #[non_exhaustive]
 pub enum Keys {
     /// Create a key file that only its owner can read

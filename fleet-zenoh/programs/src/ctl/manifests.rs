@@ -16,7 +16,7 @@ use crate::settings::Common;
 const LIST: &str = ".written";
 
 /// Which site, and where its files go.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Manifests")]
 pub struct Manifests {
     /// A site file, or a pattern: single-robot, robot-edge, robot-cloud, fleet

@@ -17,14 +17,14 @@ use crate::{Wrong, answers};
 const SHOWN: usize = 20;
 
 /// What can be done with a map.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 pub enum Map {
     /// Show what is read from a map, in numbers and as a picture
     Check(Check),
 }
 
 /// The flags of `map check`.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub struct Check {
     /// A Nav2 map or route graph, LIF, an Open-RMF building or graph, a MovingAI map, a road map, or a site file; by default
     /// the map of the settings

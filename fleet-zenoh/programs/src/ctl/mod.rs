@@ -3,6 +3,7 @@
 mod args;
 mod asker;
 mod certs;
+mod deprecated;
 mod drain;
 mod events;
 mod health;
@@ -20,10 +21,14 @@ mod submit;
 mod token;
 mod watch;
 
+use std::process::ExitCode;
+
 use serde_json::{Value, json};
 
-pub use args::{Args, Verb as Command};
+use args::CommandLine;
 use asker::Asker;
+#[allow(deprecated)]
+pub use deprecated::{Args, Verb as Command};
 
 use crate::ask::{AskError, Client, Verb};
 use crate::out::outln;
@@ -75,11 +80,30 @@ impl From<Wrong> for Failure {
     }
 }
 
+/// The program `fleetctl`: does what the arguments of this process say.
+pub fn main() -> ExitCode {
+    match obey(&crate::cli::parse("fleetctl")) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => {
+            eprintln!("error: {failure}");
+            ExitCode::from(failure.code())
+        }
+    }
+}
+
 /// Does what the command line says.
 ///
 /// # Errors
 /// As [`Failure`] has it.
+#[deprecated(note = "call `main`, or run the program")]
+#[allow(deprecated)]
 pub fn run(args: &Args) -> Result<(), Failure> {
+    obey(&args.into())
+}
+
+fn obey(args: &CommandLine) -> Result<(), Failure> {
+    use args::Command;
+
     let (common, json) = (&args.common, args.json);
     let asker = || Asker::open(args);
     match &args.verb {

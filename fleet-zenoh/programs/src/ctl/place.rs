@@ -13,7 +13,7 @@ use crate::out::outln;
 use crate::placement::{PlacedSite, source};
 
 /// Which site, and what to show of it.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Placement")]
 pub struct Place {
     /// A site file, or a pattern: single-robot, robot-edge, robot-cloud, fleet

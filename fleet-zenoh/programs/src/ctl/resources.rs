@@ -10,13 +10,13 @@ use crate::ask::HOLD;
 use crate::out::outln;
 
 /// What to do with resources. Without a command they are listed.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Resources {
     #[command(subcommand)]
     command: Option<Command>,
 }
 
-#[derive(clap::Subcommand)]
+#[derive(clap::Subcommand, Clone)]
 enum Command {
     /// Hold a resource for a robot of another fleet, or for a person
     ///
@@ -33,7 +33,7 @@ enum Command {
     Release(Target),
 }
 
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 struct Target {
     /// The name of the resource
     resource: String,

@@ -8,7 +8,7 @@ use fleet_core::rollout::{Command, Plan, Resume};
 use fleet_files::moment::Calendar;
 use serde_json::{Value, json};
 
-use super::{Args, Asker, Failure, show};
+use super::{Asker, CommandLine, Failure, show};
 use crate::out::outln;
 use crate::settings::Settings;
 use crate::update::{READ, WRITE, at, signature};
@@ -18,7 +18,7 @@ use crate::{answers, node};
 const DAYS: i32 = 90;
 
 /// What can be done about updates.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 pub enum Rollout {
     /// Print the public half of a signing key, and make the key if the file does not exist; asks nobody
     Key {
@@ -72,7 +72,7 @@ pub enum Rollout {
     },
 }
 
-pub(super) fn run(rollout: &Rollout, args: &Args) -> Result<(), Failure> {
+pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> {
     let command = match rollout {
         Rollout::Key { file } if file.exists() => return print("key", signature::public_key(file), args),
         Rollout::Key { file } => return print("key", signature::generate(file), args),
@@ -95,7 +95,7 @@ pub(super) fn run(rollout: &Rollout, args: &Args) -> Result<(), Failure> {
     Ok(())
 }
 
-fn print(name: &str, text: Result<String, String>, args: &Args) -> Result<(), Failure> {
+fn print(name: &str, text: Result<String, String>, args: &CommandLine) -> Result<(), Failure> {
     let text = text.map_err(Failure::Input)?;
     show::answer(&json!({ name: text }), args.json, |_| outln!("{text}"));
     Ok(())
@@ -108,7 +108,12 @@ fn sign(file: &Path, version: &str, key: &Path) -> Result<String, String> {
     Ok(manifest.display().to_string())
 }
 
-fn start(manifest: &Path, plan: Option<&Path>, windows: &[String], args: &Args) -> Result<Command, String> {
+fn start(
+    manifest: &Path,
+    plan: Option<&Path>,
+    windows: &[String],
+    args: &CommandLine,
+) -> Result<Command, String> {
     let artefact = signature::read_manifest(manifest)?;
     let mut plan: Plan = match plan {
         Some(path) => toml::from_str(&signature::read_text(path)?).map_err(at(path))?,

@@ -6,7 +6,7 @@ use fleet_core::{Task, UtcTime};
 use fleet_files::moment::Calendar;
 use serde_json::{Value, json};
 
-use super::args::{Args, Submit};
+use super::args::{CommandLine, Submit};
 use super::asker::Asker;
 use super::{Failure, nothing_refused, refusals, show};
 use crate::answers;
@@ -23,7 +23,7 @@ const FILE: u64 = 256 << 20;
 const PART: usize = crate::ask::QUESTION - 64;
 
 /// Reads and checks the whole file, and only then connects to the fleet.
-pub(super) fn run(command: &Submit, args: &Args) -> Result<(), Failure> {
+pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
     match crate::map::open(&settings) {
         Ok(map) => places.map = map,

@@ -13,7 +13,7 @@ use crate::settings::{Common, Settings};
 use crate::{Wrong, node};
 
 /// How long a token is valid.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Token {
     /// Hours until the token expires. It also ends with your certificate
     #[arg(long, default_value = "12", value_parser = hours)]

@@ -2,6 +2,7 @@
 
 mod certs;
 mod children;
+mod deprecated;
 mod kills;
 mod news;
 mod overlap;
@@ -10,6 +11,7 @@ mod update;
 mod work;
 
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
@@ -25,6 +27,8 @@ use crate::page::token;
 use crate::settings::Common;
 use crate::{answers, names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
+#[allow(deprecated)]
+pub use deprecated::Args;
 use news::News;
 use report::Report;
 
@@ -40,49 +44,49 @@ const CALLER: &str = "demo";
 /// Three orchestrators and robots as processes on this machine, and tasks for them
 #[derive(Parser, Clone, Debug)]
 #[command(name = "demo", version)]
-pub struct Args {
+struct DemoFlags {
     /// The fleet's settings. `size` is the number of robots to start.
     #[command(flatten)]
-    pub common: Common,
+    common: Common,
     /// Tasks that are submitted at once
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    pub tasks: u32,
+    tasks: u32,
     /// Seconds of work at each stop
     #[arg(long, default_value_t = 0.2)]
-    pub service: f64,
+    service: f64,
     /// Metres of a side of the square on which robots and tasks are
     #[arg(long, default_value_t = 30.0)]
-    pub side: f64,
+    side: f64,
     /// Kill the orchestrator that leads so many times, and start it again
     #[arg(long, default_value_t = 0, value_name = "TIMES")]
-    pub kill_leader: u32,
+    kill_leader: u32,
     /// Meanwhile roll out a bad version, then a good one, and kill the leader during each; 20 robots by default
     ///
     /// More tasks keep coming. The demo fails unless work goes on through both rollouts, and robots finish at least
     /// --tasks tasks during them.
     #[arg(long)]
-    pub update: bool,
+    update: bool,
     /// Seconds after which the demo gives up
     #[arg(long, default_value_t = 300, value_name = "SECONDS")]
-    pub limit: u64,
+    limit: u64,
     /// Keep the folder with settings, journals and logs here
     #[arg(long, value_name = "FOLDER")]
-    pub keep: Option<PathBuf>,
+    keep: Option<PathBuf>,
     /// Print the result as JSON
     #[arg(long)]
-    pub json: bool,
+    json: bool,
     /// Leave the fleet running when the tasks are done, until it is interrupted
     #[arg(long)]
-    pub stay: bool,
+    stay: bool,
     /// Over TLS, with certificates of an authority that is made for it, and rules of access
     #[arg(long)]
-    pub tls: bool,
+    tls: bool,
     /// All go by a router; with certificates robots that choose for themselves need one, and have it
     #[arg(long)]
-    pub router: bool,
+    router: bool,
 }
 
-impl Args {
+impl DemoFlags {
     /// Whether there is a router. Without certificates orchestrators pass on what robots say to each other; with them nobody is
     /// heard through another's link, but through a router's.
     fn has_router(&self) -> bool {
@@ -90,11 +94,34 @@ impl Args {
     }
 }
 
+/// Three orchestrators and robots as processes on this machine, and tasks for them
+#[derive(Parser)]
+#[command(name = "demo", version)]
+struct Program {
+    #[command(flatten)]
+    demo: DemoFlags,
+    #[command(flatten)]
+    say: say::Options,
+}
+
+/// The program `demo`, with the arguments of this process.
+pub fn main() -> ExitCode {
+    let args: Program = crate::cli::parse("demo");
+    say::choose(&args.say);
+    crate::exit(play(&args.demo))
+}
+
 /// Starts the demo's fleet, submits its tasks, and checks the result.
 ///
 /// # Errors
 /// If it cannot begin, takes too long, or a promise did not hold.
+#[deprecated(note = "call `main`, or run the program")]
+#[allow(deprecated)]
 pub fn run(args: &Args) -> Result<(), String> {
+    play(&args.into())
+}
+
+fn play(args: &DemoFlags) -> Result<(), String> {
     say::begin();
     let stop = stop::when_told(false)?;
     let robots = args.common.size.unwrap_or(if args.update { 20 } else { 50 });
@@ -129,7 +156,7 @@ pub fn run(args: &Args) -> Result<(), String> {
     result
 }
 
-fn within(args: &Args, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> Result<(), String> {
+fn within(args: &DemoFlags, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> Result<(), String> {
     let fleet = args
         .common
         .fleet
@@ -181,7 +208,7 @@ fn announce_page(address: &str, tls: Option<&Tls>) -> Result<(), String> {
 }
 
 struct Demo {
-    args: Args,
+    args: DemoFlags,
     robots: usize,
     client: Client,
     end: Instant,
@@ -296,7 +323,7 @@ impl Demo {
 }
 
 fn client(
-    args: &Args,
+    args: &DemoFlags,
     fleet: FleetId,
     endpoints: &[String],
     tls: Option<Tls>,
@@ -320,7 +347,7 @@ fn client(
 }
 
 /// The settings that all of them share, and where the orchestrators listen.
-fn settings(args: &Args, robots: usize, fleet: &str) -> Result<(String, Vec<String>), String> {
+fn settings(args: &DemoFlags, robots: usize, fleet: &str) -> Result<(String, Vec<String>), String> {
     let listening = if args.has_router() { 1 } else { ORCHESTRATORS };
     let endpoints = children::endpoints(if args.tls { "tls" } else { "tcp" }, listening)?;
     let common = &args.common;

@@ -19,7 +19,7 @@ use crate::out::outln;
 use crate::settings::{Common, Settings};
 
 /// What to do with event logs.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 #[non_exhaustive]
 pub enum Command {
     /// Check event logs and print them as JSON lines, or write them as MCAP
@@ -45,7 +45,7 @@ pub enum Command {
 }
 
 /// Logs, and a period in them.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub struct Selection {
     /// Data folders, their NAME.events folders, or files from those; by default the data folder
     #[arg(value_name = "LOG")]

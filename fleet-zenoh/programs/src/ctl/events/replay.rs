@@ -14,7 +14,7 @@ use crate::out::outln;
 use crate::settings::Settings;
 
 /// Which recordings to replay.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct Replay {
     /// Data folders, or their NAME.events folders; by default the data folder
     #[arg(value_name = "LOG")]

@@ -18,7 +18,7 @@ use crate::out::outln;
 use crate::{names, node};
 
 /// What to do with the settings.
-#[derive(Subcommand)]
+#[derive(Subcommand, Clone)]
 #[non_exhaustive]
 pub enum Command {
     /// Print the settings, as `apply` reads them
@@ -82,7 +82,7 @@ pub enum Command {
 }
 
 /// The options of every change.
-#[derive(clap::Args)]
+#[derive(clap::Args, Clone)]
 pub struct How {
     /// The reason, for the history
     #[arg(long, value_name = "TEXT", required_unless_present = "dry_run")]
