@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use proptest::prelude::*;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{Rng, RngExt, SeedableRng};
 
 use crate::readers::common::{data, folder, open, write};
 
@@ -42,16 +43,28 @@ const TOKENS: [&str; 24] = [
     "true",
 ];
 
-fn change() -> impl Strategy<Value = Change> {
-    let at = 0..4000_usize;
-    let token = prop::sample::select(&TOKENS[..]).prop_map(|token| token.as_bytes().to_vec());
-    let bytes = prop_oneof![4 => token, 1 => prop::collection::vec(any::<u8>(), 1..4)];
-    prop_oneof![
-        1 => at.clone().prop_map(Change::Cut),
-        6 => (at.clone(), bytes).prop_map(|(at, bytes)| Change::Put(at, bytes)),
-        4 => (at.clone(), 1..20_usize).prop_map(|(at, count)| Change::Drop(at, count)),
-        1 => (at, 1..60_usize).prop_map(|(at, count)| Change::Repeat(at, count)),
-    ]
+fn change(random: &mut impl Rng) -> Change {
+    let at = random.random_range(0..4000);
+    match random.random_range(0..12) {
+        0 => Change::Cut(at),
+        1 => Change::Repeat(at, random.random_range(1..60)),
+        2 => Change::Put(
+            at,
+            (0..random.random_range(1..4)).map(|_| random.random()).collect(),
+        ),
+        3..8 => Change::Put(at, TOKENS[random.random_range(0..TOKENS.len())].into()),
+        _ => Change::Drop(at, random.random_range(1..20)),
+    }
+}
+
+/// 500 lists of one to three changes.
+fn cases() -> impl Iterator<Item = Vec<Change>> {
+    let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+    (0..500).map(move |_| {
+        (0..random.random_range(1..4))
+            .map(|_| change(&mut random))
+            .collect()
+    })
 }
 
 fn apply(bytes: &mut Vec<u8>, change: &Change) {
@@ -69,7 +82,8 @@ fn apply(bytes: &mut Vec<u8>, change: &Change) {
 }
 
 /// A file changed so; an error must name a file and say something.
-fn check(original: PathBuf, path: PathBuf, changes: &[Change]) -> Result<(), TestCaseError> {
+fn check(original: PathBuf, path: PathBuf, changes: &[Change]) {
+    println!("{changes:?}"); // the last line names the case that failed
     let mut bytes = std::fs::read(original).unwrap();
     for change in changes {
         if !bytes.is_empty() {
@@ -78,9 +92,8 @@ fn check(original: PathBuf, path: PathBuf, changes: &[Change]) -> Result<(), Tes
     }
     std::fs::write(&path, bytes).unwrap();
     if let Err(error) = open(path.parent().unwrap().join(entry(&path))) {
-        prop_assert!(!error.file.is_empty() && !error.message.is_empty());
+        assert!(!error.file.is_empty() && !error.message.is_empty());
     }
-    Ok(())
 }
 
 /// The file to open: for a part of a problem, the problem.
@@ -104,27 +117,28 @@ fn copy_yard(test: &str) -> PathBuf {
     folder
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
-
-    #[test]
-    fn of_a_scenario(changes in prop::collection::vec(change(), 1..4)) {
-        let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("readers/mutated");
-        write(&folder, "island.map", std::fs::read(data("island.map")).unwrap());
-        check(data("small.toml"), folder.join("small.toml"), &changes)?;
+#[test]
+fn of_a_scenario() {
+    let folder = folder("mutated-scenario");
+    write(&folder, "island.map", std::fs::read(data("island.map")).unwrap());
+    for changes in cases() {
+        check(data("small.toml"), folder.join("small.toml"), &changes);
     }
+}
 
-    #[test]
-    fn of_a_map(changes in prop::collection::vec(change(), 1..4)) {
-        let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("readers/mutated");
-        std::fs::create_dir_all(&folder).unwrap();
-        check(data("island.map"), folder.join("mutated.map"), &changes)?;
+#[test]
+fn of_a_map() {
+    let folder = folder("mutated-map");
+    for changes in cases() {
+        check(data("island.map"), folder.join("mutated.map"), &changes);
     }
+}
 
-    #[test]
-    fn of_a_problem(part in 0..3_usize, changes in prop::collection::vec(change(), 1..4)) {
-        let names = ["agents/yard.agents", "tasks/yard.tasks", "yard_3.json"];
+#[test]
+fn of_a_problem() {
+    let names = ["agents/yard.agents", "tasks/yard.tasks", "yard_3.json"];
+    for (changes, name) in cases().zip(names.iter().cycle()) {
         let folder = copy_yard("mutated-yard");
-        check(data("lorr").join(names[part]), folder.join(names[part]), &changes)?;
+        check(data("lorr").join(name), folder.join(name), &changes);
     }
 }
