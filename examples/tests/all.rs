@@ -2,6 +2,8 @@
 
 mod compare;
 mod embedding;
+#[cfg(unix)]
+mod old_folders;
 mod program;
 mod readers;
 mod report;
