@@ -39,7 +39,7 @@ LONG_SENTENCE = 35  # words
 
 # Why a command is not run here.
 ELSEWHERE = {
-    r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run",
+    r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run or .ci/release",
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
     r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by fleet-zenoh/programs/tests/fleet/astray.rs",

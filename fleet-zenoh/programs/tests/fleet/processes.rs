@@ -378,7 +378,8 @@ pub(crate) fn fed(command: &mut Command, input: &str) -> Output {
 pub(crate) fn leave_out(required: &str, why: &str) {
     let is_required = std::env::var(required).is_ok_and(|value| value == "1");
     assert!(!is_required, "{why}");
-    eprintln!("left out: {why}");
+    // Not `eprintln!`: the harness shows that only for tests that fail.
+    let _ = writeln!(std::io::stderr(), "left out: {why}");
 }
 
 pub(crate) fn out(output: &Output) -> String {

@@ -1,7 +1,7 @@
 //! Real ROS 2 at the other end: `rclpy` from PyPI, and Zenoh's DDS bridge.
 //!
 //! `FLEET_PYTHON` names the interpreter, and `FLEET_DDS_BRIDGE` the program of `.ci/dds-bridge`. With
-//! `FLEET_REQUIRE_ROS=1` it is a failure that one is missing.
+//! `FLEET_REQUIRE_ROS=1` or `FLEET_REQUIRE_DDS_BRIDGE=1` it is a failure that the one or the other is missing.
 
 use std::env;
 use std::path::Path;
@@ -50,7 +50,7 @@ fn real_nodes_read_the_topics_and_submit_tasks_that_a_robot_does() {
     };
     let Some(bridge) = env::var_os("FLEET_DDS_BRIDGE") else {
         return leave_out(
-            "FLEET_REQUIRE_ROS",
+            "FLEET_REQUIRE_DDS_BRIDGE",
             "FLEET_DDS_BRIDGE does not name the program of .ci/dds-bridge",
         );
     };

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""Holds the API to that of earlier commits, the oldest first: check.py COMMIT...
+
+- cargo-semver-checks finds no break, but those against the oldest commit that semver-breaks.txt lists.
+- That list has no line that the newest commit's list lacks.
+- The libraries, programs, examples and benches of the newest commit compile against today's libraries.
+- Each public type that the newest commit lacks can grow: it has a private field, or is `non_exhaustive`.
+"""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from crates import ROOT, Compiled, Json, Workspace, library_target, output
+from rustdoc import is_frozen, public_items, with_reexports
+
+KNOWN = ".ci/semver-breaks.txt"
+CHECK = ["rustc", "--emit=metadata"]
+DOCUMENT = ["rustdoc", "-Zunstable-options", "--output-format=json", "--document-private-items", "--document-hidden-items"]
+
+
+def describe(workspace: Workspace, out: Path) -> dict[str, Json]:
+    """The API of each published package, by the package's name."""
+    crates = {}
+    for name, package in workspace.published().items():
+        library = library_target(package)
+        # An earlier library needs the other libraries of its own commit.
+        for tool in [DOCUMENT] if workspace.root == ROOT else [DOCUMENT, CHECK]:
+            if not workspace.compile(tool, package, library, out):
+                sys.exit(f"error: {name} in {workspace.root} does not compile")
+        crates[name] = json.loads((out / f"{library['name']}.json").read_bytes())
+    return {name: with_reexports(name, crates) for name in crates}
+
+
+def breaks(name: str, old: Json, new: Json, scratch: Path) -> set[str]:
+    """What cargo-semver-checks finds, as lines of crate, rule and item."""
+    command = ["cargo", "semver-checks", "--color=never", "--release-type=minor"]
+    for side, crate in (("baseline", old), ("current", new)):
+        (file := scratch / f"{side}.json").write_text(json.dumps(crate), encoding="utf-8")
+        command.append(f"--{side}-rustdoc={file}")
+    ended = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
+    found = set()
+    for rule, items in re.findall(r"^--- failure (\w+).*?^Failed in:\n((?:  [^\n]*\n)+)", ended.stdout, re.MULTILINE | re.DOTALL):
+        for item in items.splitlines():
+            found.add(
+                f"{name.replace('-', '_')} {rule}: " + re.sub(r",? (previously )?(in|at) (file )?\S+:\d+", "", item.strip())
+            )
+    if not found:
+        ended.check_returncode()
+    return found
+
+
+def listed(text: str) -> set[str]:
+    """The lines of a list of known breaks."""
+    return {line for line in text.splitlines() if line and not line.startswith("#")}
+
+
+def new_frozen_types(old: dict[str, Json], new: dict[str, Json]) -> Iterator[str]:
+    """The types that cannot grow, unless they were so already under one of their paths."""
+    frozen = {path for crate in old.values() for path, item in public_items(crate) if is_frozen(crate, item)}
+    paths: dict[str, set[str]] = {}
+    for crate in new.values():
+        for path, item in public_items(crate):
+            if is_frozen(crate, item):
+                paths.setdefault("::".join(crate["paths"][str(item["id"])]["path"]), set()).add(path)
+    return (name for name, all_paths in paths.items() if not all_paths & frozen)
+
+
+def not_compiling(earlier: Workspace, scratch: Path) -> list[str]:
+    """The targets of an earlier commit, but for its tests, that do not compile against today's libraries."""
+    targets = [(package, target) for package in earlier.members for target in package["targets"] if target["kind"] != ["test"]]
+
+    def compiles(package: Json, target: Json) -> bool:
+        return earlier.compile(CHECK, package, target, Path(tempfile.mkdtemp(dir=scratch)))
+
+    with ThreadPoolExecutor(max_workers=2) as pool:
+        results = list(pool.map(compiles, *zip(*targets)))
+    print(f"{sum(results)} of {len(targets)} earlier libraries, programs, examples and benches compile")
+    return [
+        f"{target['kind'][0]} {target['name']} of {package['name']}" for (package, target), ok in zip(targets, results) if not ok
+    ]
+
+
+def faults(commits: list[str], scratch: Path) -> Iterator[str]:
+    """All that is wrong with the API."""
+    compiled = Compiled()
+    today = describe(Workspace(ROOT, compiled), scratch / "today")
+    known = listed((ROOT / KNOWN).read_text(encoding="utf-8"))
+    grown = known - listed(output("git", "show", f"{commits[-1]}:{KNOWN}").decode())
+    yield from (f"{KNOWN} never grows, but has: {line}" for line in grown)
+    for commit in commits:
+        (root := scratch / commit).mkdir()
+        subprocess.run(["tar", "-x", "-C", root], input=output("git", "archive", commit), check=True)
+        earlier = Workspace(root, compiled)
+        if gone := set(earlier.published()) - set(today):
+            yield from (f"the package {name} of {commit:.7} is gone" for name in gone)
+            continue
+        then = describe(earlier, root / "out")
+        found = {line for name in then for line in breaks(name, then[name], today[name], scratch)}
+        accepted = known if commit == commits[0] else set()
+        print(f"against {commit:.7}: {len(then)} packages, {len(found & accepted)} known breaks, {len(found - accepted)} others")
+        yield from (f"break against {commit:.7}: {line}" for line in found - accepted)
+        yield from (f"mended, so remove it from {KNOWN}: {line}" for line in accepted - found)
+        if commit == commits[-1]:
+            yield from (f"{target} at {commit:.7} does not compile" for target in not_compiling(earlier, scratch))
+            yield from (
+                f"{name} cannot grow: give it a private field, or non_exhaustive" for name in new_frozen_types(then, today)
+            )
+
+
+def main(commits: list[str]) -> int:
+    """Prints what is wrong. The exit code is 1 if anything is."""
+    with tempfile.TemporaryDirectory() as scratch:
+        found = sorted(faults(commits, Path(scratch)))
+    for fault in found:
+        print(f"error: {fault}")
+    return int(bool(found))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]) if sys.argv[1:] else __doc__)
