@@ -7,7 +7,7 @@ use std::any::type_name;
 ///
 /// ```toml
 /// [patch.crates-io]
-/// zenoh-link-tls = { git = "https://github.com/fleet-core/fleet-core" }
+/// zenoh-link-tls = { path = "../fleet-core/fleet-zenoh/link-tls" } # in your checkout
 /// ```
 pub fn has_tls_fix() -> bool {
     // This must compile with both crates, which have the same interface. Zenoh's crate defines the type in `utils`.
@@ -17,9 +17,8 @@ pub fn has_tls_fix() -> bool {
 pub(crate) fn report_if_missing() {
     if !has_tls_fix() {
         tracing::error!(
-            "this build lacks the fix for TLS links, and can crash: install from {}, or take zenoh-link-tls from there with \
-             [patch.crates-io]",
-            env!("CARGO_PKG_REPOSITORY")
+            "this build lacks the fix for TLS links, and can crash: install from a checkout, or take its \
+             fleet-zenoh/link-tls as zenoh-link-tls with [patch.crates-io]"
         );
     }
 }
