@@ -11,6 +11,7 @@ mod drains;
 mod encryption;
 mod events;
 mod fleet_settings;
+mod golden;
 mod health;
 mod majority;
 mod manifests;
