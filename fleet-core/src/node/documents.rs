@@ -41,7 +41,7 @@ impl Node {
     }
 
     /// Returns how a write has ended. `None` while it runs: a node that takes part in the fleet gives up after three
-    /// times [`Config::suspicion`]. The node keeps the latest 256 outcomes.
+    /// times [`Config::suspicion`](crate::Config::suspicion). The node keeps the latest 256 outcomes.
     pub fn write_outcome(&self, write: WriteId) -> Option<Outcome> {
         self.extensions.store.outcome(write)
     }

@@ -10,7 +10,7 @@ use crate::health::Restriction;
 use crate::ids::TaskId;
 use crate::time::Time;
 
-/// So many times [`Config::commit`] a task has to be open to be anybody's, whatever cell it is left to, and to be claimed
+/// So many times [`Config::commit`](crate::Config::commit) a task has to be open to be anybody's, whatever cell it is left to, and to be claimed
 /// by whose choice it is, however short a time it has been that.
 pub(super) const STRAY: u32 = 4;
 
