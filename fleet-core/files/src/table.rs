@@ -1,14 +1,14 @@
 //! Tables as spreadsheets save them: with any separator, with titles above them, with empty rows and columns.
 
+mod bad_row;
 mod cells;
 mod head;
 mod number;
 mod sheet;
 
-use std::fmt;
-
 use crate::text::Text;
 
+pub use bad_row::BadRow;
 pub use number::Decimal;
 pub use sheet::is_one as is_spreadsheet;
 
@@ -19,27 +19,6 @@ pub struct Row {
     pub line: usize,
     /// The cells of the row, one for each column.
     pub cells: Vec<String>,
-}
-
-/// What is wrong with a table, and where.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct BadRow {
-    /// The number of the bad line, from 1.
-    pub line: usize,
-    /// The name of the column, if the error is in one.
-    pub column: String,
-    /// What is wrong, and what to do.
-    pub message: String,
-}
-
-impl BadRow {
-    fn new(line: usize, column: &str, message: impl fmt::Display) -> Self {
-        BadRow {
-            line,
-            column: column.chars().take(64).collect(),
-            message: message.to_string(),
-        }
-    }
 }
 
 /// A table whose columns have known names.

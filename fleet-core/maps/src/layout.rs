@@ -232,3 +232,17 @@ pub(crate) fn at_most(what: &str, count: usize, most: usize) -> Result<(), Strin
         false => Err(format!("has more than the {most} {what} that can be read")),
     }
 }
+
+/// The number of the level with this name, in any letter case.
+pub(crate) fn level_named(layout: &Layout, name: &str) -> Result<usize, String> {
+    let names = || layout.levels.iter().map(|level| level.name.as_str());
+    let found = names().position(|other| other == name);
+    found
+        .or_else(|| names().position(|other| other.eq_ignore_ascii_case(name)))
+        .ok_or_else(|| {
+            format!(
+                "the map has no level '{name}'; it has {}",
+                some_of(names().filter(|name| !name.is_empty()))
+            )
+        })
+}

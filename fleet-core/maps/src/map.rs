@@ -13,9 +13,9 @@ use fleet_core::{Place, Point};
 use sha3::{Digest, Sha3_256};
 
 use crate::error::some_of;
-use crate::layout::{Layout, Spot};
+use crate::layout::{Layout, Spot, level_named};
 use crate::ways::Network;
-use crate::{Files, Format, MapError, MapTravel, Survey, formats};
+use crate::{Files, Format, MapError, formats};
 
 /// The most bytes of an unpacked map.
 const UNPACKED: u64 = 160 << 20;
@@ -125,11 +125,6 @@ impl SiteMap {
         &self.0.remarks
     }
 
-    /// Returns a new [`Travel`](fleet_core::Travel) that plans by this map.
-    pub fn travel(&self) -> MapTravel {
-        MapTravel::new(self.clone())
-    }
-
     /// Returns the map for a robot that cannot ride lifts. If there are lifts, this takes as long as reading the map.
     #[must_use]
     pub fn without_lifts(&self) -> Self {
@@ -140,11 +135,6 @@ impl SiteMap {
         let mut layout = whole.clone();
         layout.lanes.retain(|lane| whole.level_of(lane).is_some());
         Self::new(layout, self.format(), Vec::new()).expect("a map stays valid with fewer lanes")
-    }
-
-    /// Finds the connected parts of the map. O(cells + lanes).
-    pub fn survey(&self) -> Survey {
-        Survey::of(self.clone())
     }
 
     /// Returns all named places, with their points in the fleet's plane.
@@ -213,7 +203,7 @@ impl SiteMap {
     /// If the map has no such level, or the position is so far outside that it would be on another level.
     pub fn point(&self, level: Option<&str>, point: Point) -> Result<Point, String> {
         let Network { layout, plane, .. } = self.network();
-        let level = level.map_or(Ok(0), |name| formats::level_named(layout, name))?;
+        let level = level.map_or(Ok(0), |name| level_named(layout, name))?;
         let shifted = plane.point(Spot { level, point });
         match plane.spot(shifted).level == level {
             true => Ok(shifted),

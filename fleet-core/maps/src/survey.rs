@@ -55,7 +55,7 @@ pub struct LevelFacts {
 }
 
 impl Survey {
-    pub(crate) fn of(map: SiteMap) -> Self {
+    fn of(map: SiteMap) -> Self {
         let layout = &map.network().layout;
         let mut graph = DiGraph::<Part, ()>::new();
         for _ in &layout.vertices {
@@ -215,5 +215,12 @@ impl Survey {
             }
         });
         levels.collect()
+    }
+}
+
+impl SiteMap {
+    /// Finds the connected parts of the map. O(cells + lanes).
+    pub fn survey(&self) -> Survey {
+        Survey::of(self.clone())
     }
 }

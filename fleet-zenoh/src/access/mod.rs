@@ -125,7 +125,7 @@ impl Access {
     /// Returns Zenoh's access rules as JSON, for routers that this crate does not start. They belong under
     /// `access_control` in Zenoh's configuration.
     pub fn rules(&self) -> String {
-        rules::of(self).to_string()
+        rules::of(&self.fleet.to_string(), &self.live().collect::<Vec<_>>()).to_string()
     }
 }
 

@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use super::Access;
 use crate::certs::{Identity, Role};
 
 /// What passes on the link to somebody of a role.
@@ -193,18 +192,21 @@ impl Grant {
 }
 
 /// The `access_control` of Zenoh's configuration. Rules in which nobody is named are shared by all of a role.
-pub(super) fn of(access: &Access) -> Value {
-    let fleet = access.fleet().to_string();
+pub(super) fn of(fleet: &str, live: &[&Identity]) -> Value {
     let (mut rules, mut subjects, mut policies) = (Vec::new(), Vec::new(), Vec::new());
     for role in Role::ALL {
-        let of_role: Vec<&Identity> = access.live().filter(|identity| identity.role() == role).collect();
+        let of_role: Vec<&Identity> = live
+            .iter()
+            .copied()
+            .filter(|identity| identity.role() == role)
+            .collect();
         if of_role.is_empty() {
             continue;
         }
         let (personal, shared): (Vec<_>, Vec<_>) = grants(role).partition(|grant| grant.is_personal());
         let mut add = |grants: &[&Grant], name: &str, id: &str| -> Vec<String> {
             let named = grants.iter().enumerate();
-            let added = named.map(|(k, grant)| grant.rule(format!("{name}/{k}"), &fleet, id));
+            let added = named.map(|(k, grant)| grant.rule(format!("{name}/{k}"), fleet, id));
             let added: Vec<Value> = added.collect();
             let names = (0..added.len()).map(|k| format!("{name}/{k}")).collect();
             rules.extend(added);

@@ -17,7 +17,8 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt};
 use tracing_subscriber::registry::LookupSpan;
 
-use super::{Audit, AuditRecord, beginning};
+use super::record::beginning;
+use super::{Audit, AuditRecord};
 use crate::access::Access;
 
 const ACCEPTING: &str = "zenoh_link_tls::unicast";

@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Sender, channel};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
 use fleet_core::placement::{Assignment, Follower};
-use zenoh::qos::{CongestionControl, Priority};
-use zenoh::query::ConsolidationMode;
-use zenoh::{Session, Wait};
+use zenoh::Session;
+use zenoh::qos::Priority;
 
+use super::shared::Shared;
 use super::watch::Watch;
-use super::{Answer, MAX_REQUEST, OffloadError, check_name, key};
+use super::{Answer, MAX_REQUEST, OffloadError, check_name};
 use crate::key::FleetId;
 
 /// Most requests that are under way at a time.
@@ -76,16 +76,6 @@ pub enum WhyLocal {
 pub struct Client {
     pub(super) shared: Arc<Shared>,
     _keeps_watch: Sender<()>,
-}
-
-#[derive(Debug)]
-pub(super) struct Shared {
-    pub session: Session,
-    pub nodes: BTreeMap<String, NodeId>,
-    fleet: FleetId,
-    robot: NodeId,
-    pub watch: Arc<Mutex<Watch>>,
-    under_way: AtomicUsize,
 }
 
 impl Client {
@@ -177,52 +167,6 @@ impl Client {
         thread.spawn(ask).map_err(|_| WhyLocal::Busy)?;
         let answer = told.recv_timeout(within.saturating_sub(began.elapsed()));
         Ok((answer.unwrap_or(Err(WhyLocal::NoAnswer))?, server.to_owned()))
-    }
-}
-
-impl Shared {
-    pub(super) fn watch(&self) -> MutexGuard<'_, Watch> {
-        self.watch.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(super) fn key(&self, server: NodeId, kind: &str, name: &str) -> String {
-        key(&self.fleet, server, kind, name, self.robot)
-    }
-
-    /// Sends a query, and blocks until its reply.
-    pub(super) fn query(
-        &self,
-        key: &str,
-        payload: Vec<u8>,
-        priority: Priority,
-        within: Duration,
-    ) -> Result<Vec<u8>, WhyLocal> {
-        let began = Instant::now();
-        let query = self.session.get(format!("{key}?ms={}", within.as_millis()));
-        // With `Drop`, a long payload would never pass a slow link.
-        let query = query
-            .payload(payload)
-            .priority(priority)
-            .congestion_control(CongestionControl::Block);
-        let replies = query
-            .timeout(within)
-            .consolidation(ConsolidationMode::None)
-            .wait();
-        let reply = replies
-            .and_then(|replies| replies.recv())
-            .map_err(|_| WhyLocal::NoAnswer)?;
-        match reply.result() {
-            Ok(sample) => Ok(sample.payload().to_bytes().into_owned()),
-            // Zenoh reports its own timeout as an error reply.
-            Err(_) if began.elapsed() >= within => Err(WhyLocal::NoAnswer),
-            Err(error) => {
-                let bytes = error.payload().to_bytes();
-                let text = String::from_utf8_lossy(&bytes);
-                Err(WhyLocal::Refused(
-                    text.chars().filter(|c| !c.is_control()).take(512).collect(),
-                ))
-            }
-        }
     }
 }
 

@@ -34,6 +34,7 @@
 
 mod client;
 mod server;
+mod shared;
 #[cfg(feature = "spool")]
 mod upload;
 mod watch;

@@ -14,7 +14,7 @@ use zenoh::qos::CongestionControl;
 use zenoh::query::{ConsolidationMode, Reply};
 
 use super::OffloadError;
-use super::client::Shared;
+use super::shared::Shared;
 use crate::link::{LinkMonitor, LinkReport, LinkSettings};
 use crate::quality;
 

@@ -1,5 +1,6 @@
 //! What a node knows of its fleet, as messages of ROS.
 
+mod fields;
 mod tasks;
 
 use std::collections::BTreeMap;
@@ -9,8 +10,9 @@ use fleet_core::membership::Member;
 use fleet_core::{Battery, Mode, Node, Pose, Robot, RobotId, Time, UtcTime};
 
 use super::message::{self, BatteryState, DiagnosticStatus, GoalStatusArray};
-use super::message::{Header, KeyValue, Level, PoseStamped};
+use super::message::{KeyValue, Level, PoseStamped};
 use super::node::Ros2Settings;
+pub(super) use fields::{header, value};
 pub use tasks::CurrentTasks;
 
 /// Robots in one report, at most.
@@ -257,32 +259,6 @@ fn pose(pose: Pose, utc: UtcTime, frame: &str) -> Option<PoseStamped> {
         header: header(utc, frame),
         pose: message::Pose::on_floor(point.x(), point.y(), pose.heading()),
     })
-}
-
-pub(super) fn header(utc: UtcTime, frame: &str) -> Header {
-    Header {
-        stamp: stamp(utc),
-        frame_id: frame.to_owned(),
-    }
-}
-
-/// Rounded down; what is beyond 1901 or 2038 is brought to the nearer end.
-fn stamp(utc: UtcTime) -> message::Time {
-    let (secs, micros) = (
-        utc.as_micros().div_euclid(1_000_000),
-        utc.as_micros().rem_euclid(1_000_000),
-    );
-    message::Time {
-        sec: secs.clamp(i32::MIN.into(), i32::MAX.into()) as i32,
-        nanosec: micros as u32 * 1_000,
-    }
-}
-
-pub(super) fn value(key: &str, value: impl ToString) -> KeyValue {
-    KeyValue {
-        key: key.to_owned(),
-        value: value.to_string(),
-    }
 }
 
 #[cfg(test)]

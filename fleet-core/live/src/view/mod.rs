@@ -1,6 +1,7 @@
 //! What a witness knows of its fleet, as JSON for the page.
 
 mod alerts;
+mod numbers;
 pub(crate) mod resources;
 mod robots;
 mod rollout;
@@ -9,10 +10,12 @@ mod tasks;
 use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{Node, NodeId, Place, Time, UtcTime};
+use fleet_core::{Node, NodeId, Time, UtcTime};
 use serde_json::{Value, json};
 
 use crate::{History, Names, Query};
+pub(crate) use numbers::position;
+use numbers::rounded;
 
 /// Answers the page's queries from one witness. An answer takes one pass over the tasks and robots, and changes nothing.
 pub struct View<'a> {
@@ -79,13 +82,4 @@ impl<'a> View<'a> {
             .then(|| self.node.id())
             .or(self.node.leader())
     }
-}
-
-/// A place to the centimetre. A numbered place has no position.
-pub(crate) fn position(place: Place) -> Option<[f64; 2]> {
-    place.point().map(|point| [point.x(), point.y()].map(rounded))
-}
-
-fn rounded(number: f64) -> f64 {
-    (number * 100.0).round() / 100.0
 }

@@ -4,8 +4,8 @@ use fleet_core::limits;
 use ordered_float::OrderedFloat;
 
 use super::tree::Node;
-use super::{Format, Options, Source, level_named, occupancy};
-use crate::layout::{Draft, Lane, Named, Spot, at_most, cell_size};
+use super::{Format, Options, Source, occupancy};
+use crate::layout::{Draft, Lane, Named, Spot, at_most, cell_size, level_named};
 
 /// Options, and the formats that each applies to.
 const OPTIONS: [(&str, &[Format]); 4] = [

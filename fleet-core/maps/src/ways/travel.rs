@@ -50,7 +50,7 @@ pub struct Leg {
 }
 
 impl MapTravel {
-    pub(crate) fn new(map: SiteMap) -> Self {
+    fn new(map: SiteMap) -> Self {
         MapTravel {
             map,
             known: Known::new(),
@@ -160,6 +160,11 @@ impl SiteMap {
     /// Returns the legs of a shortest way, or `None` if there is no way. Each call takes one search.
     pub fn route(&self, from: Place, to: Place) -> Option<Vec<Leg>> {
         self.network().route(self.point_of(from)?, self.point_of(to)?)
+    }
+
+    /// Returns a new [`Travel`] that plans by this map.
+    pub fn travel(&self) -> MapTravel {
+        MapTravel::new(self.clone())
     }
 }
 

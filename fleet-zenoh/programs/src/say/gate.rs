@@ -4,7 +4,7 @@ use fleet_core::output::{Difference, Outside};
 use fleet_core::{Event, Node, NodeId};
 use tracing::Level;
 
-use super::news::{Line, line};
+use super::line::{Line, line};
 use crate::names;
 
 /// What is to be said of `event` at `node`.

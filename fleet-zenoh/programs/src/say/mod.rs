@@ -5,6 +5,7 @@
 mod frames;
 mod gate;
 mod limit;
+mod line;
 mod news;
 mod pen;
 

@@ -14,6 +14,7 @@ use tracing::{Level, debug, error, info, warn};
 use super::frames::Frames;
 use super::gate::about_gate;
 use super::limit::{Limit, WINDOW};
+use super::line::{Line, line};
 use crate::names;
 
 /// Sentences that wait to be said; more are dropped.
@@ -22,19 +23,6 @@ const ROOM: usize = 1_024;
 const IMPOSSIBLE: usize = 10_000;
 /// Robots that are named in one sentence.
 const NAMED: usize = 3;
-
-/// A sentence, how bad it is, and what its kind is called when it is counted.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Line {
-    level: Level,
-    kind: &'static str,
-    text: String,
-}
-
-pub(super) fn line(level: Level, kind: &'static str, text: impl Into<String>) -> Option<Line> {
-    let text = text.into();
-    Some(Line { level, kind, text })
-}
 
 /// How many tasks have come how far since that was last said.
 #[derive(Debug, Default)]

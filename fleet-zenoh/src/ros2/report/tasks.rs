@@ -7,7 +7,7 @@ use fleet_core::ledger::{Phase, TaskRecord};
 use fleet_core::message::Activity;
 use fleet_core::{Node, RobotId, TaskId, Time, UtcTime};
 
-use super::{stamp, value};
+use super::fields::{stamp, value};
 use crate::ros2::Ros2Settings;
 use crate::ros2::message::{GoalInfo, GoalState, GoalStatus, GoalStatusArray, KeyValue, Uuid};
 

@@ -7,6 +7,7 @@ use fleet_core::transport::MemoryNetwork;
 use fleet_core::travel::Euclidean;
 use fleet_core::{BatterySpec, Config, Place, RobotSpec, Stop, Task, TaskId, TaskSpec};
 
+use super::fields::stamp;
 use super::*;
 use crate::ros2::message::GoalState;
 

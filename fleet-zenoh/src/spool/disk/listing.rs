@@ -2,7 +2,6 @@
 
 use std::fs::{self, DirEntry};
 use std::io;
-use std::path::Path;
 
 use super::Spool;
 use super::files::NEW;
@@ -48,18 +47,4 @@ impl Spool {
             self.last = Some(item.clone());
         }
     }
-}
-
-/// Deletes the oldest items of a folder until there are no more than so many; returns how many those were.
-pub(super) fn trim(folder: &Path, most: usize) -> u64 {
-    let files = fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut items: Vec<Item> = files
-        .filter_map(|entry| Item::of_file(entry.file_name().to_str()?))
-        .collect();
-    items.sort_unstable();
-    let over = items.len().saturating_sub(most);
-    let gone = items[..over]
-        .iter()
-        .filter(|item| fs::remove_file(folder.join(item.file())).is_ok());
-    gone.count() as u64
 }

@@ -5,6 +5,7 @@ mod error;
 mod files;
 mod item;
 mod listing;
+mod room;
 
 use std::collections::BTreeMap;
 use std::fs::{self, OpenOptions, TryLockError};
@@ -24,8 +25,6 @@ use super::pack::{self, PACKED, PART};
 
 /// Parts that one content is made into at most.
 const PARTS: usize = 64;
-/// Items that are kept in each of the folders for those that are put aside.
-const ASIDE: usize = 16;
 /// Times that the disk is asked for an item.
 const TRIES: u32 = 5;
 const DAMAGED: &str = "damaged";
@@ -253,62 +252,6 @@ impl Spool {
             true => Ok(number),
             false => Err(SpoolError::Full(self.folder.clone())),
         }
-    }
-
-    /// Drops the oldest until so much more fits.
-    fn make_room(&mut self, items: usize, bytes: u64) {
-        let held = self.in_hand.as_ref().and_then(|item| self.waiting.get(item));
-        let (mut count, mut sum) = (self.waiting.len(), self.waiting.values().sum::<u64>());
-        (count, sum) = (count - usize::from(held.is_some()), sum - held.unwrap_or(&0));
-        while count + items > self.keep.items || sum + bytes > self.keep.bytes {
-            let mut droppable = self
-                .waiting
-                .iter()
-                .filter(|(item, _)| Some(*item) != self.in_hand.as_ref());
-            let Some((oldest, freed)) = droppable.next().map(|(item, bytes)| (item.clone(), *bytes)) else {
-                break;
-            };
-            (count, sum) = (count - 1, sum - freed);
-            self.counts.dropped += 1;
-            self.remove(&oldest);
-        }
-    }
-
-    fn remove(&mut self, item: &Item) {
-        self.let_go(item, |path| fs::remove_file(path));
-    }
-
-    fn put_aside(&mut self, item: &Item, folder: &str) {
-        let folder = self.folder.join(folder);
-        self.let_go(item, |path| {
-            fs::create_dir_all(&folder)?;
-            fs::rename(path, folder.join(item.file()))
-        });
-        let dropped = listing::trim(&folder, ASIDE);
-        self.counts.dropped += dropped;
-    }
-
-    /// It waits no longer, and its file goes. One that cannot go stays, and is looked at when the folder is opened again.
-    fn let_go(&mut self, item: &Item, go: impl FnOnce(&Path) -> io::Result<()>) {
-        self.waiting.remove(item);
-        self.in_hand.take_if(|held| held == item);
-        // Where its number could not be remembered otherwise, its file has to.
-        if self.last.as_ref() != Some(item) || self.mark(item).is_ok() {
-            let _ = go(&self.folder.join(item.file()));
-        }
-    }
-
-    /// Has a file remember the last item.
-    fn mark(&mut self, item: &Item) -> io::Result<()> {
-        if self.marked.as_ref() == Some(item) {
-            return Ok(());
-        }
-        files::create(&self.folder.join(item.mark()), &[])?;
-        if let Some(old) = self.marked.replace(item.clone()) {
-            // If it stays it does no harm: the highest counts.
-            let _ = fs::remove_file(self.folder.join(old.mark()));
-        }
-        Ok(())
     }
 }
 

@@ -6,7 +6,7 @@ use nvml_wrapper::error::NvmlError;
 use nvml_wrapper::{Device, Nvml};
 use tracing::debug;
 
-use super::percent;
+use super::readings::percent;
 
 type Sensor = fn(&Device<'_>) -> Result<f64, NvmlError>;
 

@@ -7,7 +7,8 @@ use fleet_core::health::Status;
 use fleet_zenoh::Tls;
 use sysinfo::{Components, MemoryRefreshKind, System};
 
-use super::{MEGABYTE, Window, percent};
+use super::MEGABYTE;
+use super::readings::{Window, percent};
 use crate::node::utc;
 
 const DAY: f64 = 86_400.0;

@@ -6,8 +6,8 @@ mod external;
 mod gpu;
 mod host;
 mod node;
+mod readings;
 
-use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -80,23 +80,4 @@ fn poll<C: FnMut() -> Vec<Status>>(
             });
         }
     })
-}
-
-fn percent(part: u64, whole: u64) -> f64 {
-    100.0 * part as f64 / whole.max(1) as f64
-}
-
-/// The readings of the last five minutes.
-#[derive(Default)]
-struct Window(VecDeque<f64>);
-
-impl Window {
-    const READINGS: usize = 300;
-
-    /// Adds a reading, and returns its distance from the oldest.
-    fn change(&mut self, value: f64) -> f64 {
-        self.0.push_front(value);
-        self.0.truncate(Self::READINGS);
-        self.0.back().map_or(0.0, |oldest| (value - oldest).abs())
-    }
 }

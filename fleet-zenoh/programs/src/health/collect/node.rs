@@ -10,7 +10,8 @@ use fleet_core::output::Outside;
 use fleet_zenoh::audit::Audit;
 use fleet_zenoh::link::LinkReport;
 
-use super::{EVERY, Window};
+use super::EVERY;
+use super::readings::Window;
 use crate::health::threads::lock;
 use crate::health::{Program, State};
 use crate::{names, say};
