@@ -34,7 +34,7 @@ pub(super) fn read(path: &Path, source: &Source, options: &Options) -> Result<Sc
     )
     .map_err(|(k, wrong)| {
         let origin = task_file.origin().line(lines[k]);
-        origin.key(wrong.key).wrong(wrong.message)
+        origin.key(wrong.field).wrong(wrong.message)
     })?;
     let reveal = Reveal::Pool {
         size: problem.pool(robots.len())?,

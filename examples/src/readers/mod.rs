@@ -12,7 +12,6 @@ mod error;
 mod lorr;
 pub(crate) mod movingai;
 mod routes;
-pub mod settings;
 mod source;
 
 use std::path::Path;
@@ -20,6 +19,7 @@ use std::path::Path;
 use fleet_maps::{Format as MapFormat, SiteMap};
 
 pub use error::{Origin, ReadError};
+pub use fleet_site::fleet_settings as settings;
 
 pub(crate) use source::{Source, position, stem};
 

@@ -49,7 +49,7 @@ pub(super) fn read(
         tasks.iter().map(|timed| &timed.task),
     )
     .map_err(|(k, wrong)| {
-        let key = format!("tasks[{k}].{}", wrong.key);
+        let key = format!("tasks[{k}].{}", wrong.field);
         source.origin().key(key).wrong(wrong.message)
     })?;
     let paces = instance.robots.iter().any(|robot| robot.pace > 0);

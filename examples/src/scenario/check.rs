@@ -42,7 +42,7 @@ pub(crate) fn check_tasks<'t>(
                 check_task(regions, &classes(regions, std::slice::from_ref(named)), task).map_err(|wrong| {
                     Wrong::new(
                         "robot",
-                        format_args!("{} cannot do this task: see its `{}`", named.name, wrong.key),
+                        format_args!("{} cannot do this task: see its `{}`", named.name, wrong.field),
                     )
                 })
             }

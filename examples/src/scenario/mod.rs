@@ -14,7 +14,6 @@ mod links;
 mod regions;
 mod site;
 mod toml;
-mod wrong;
 
 use std::time::Duration;
 
@@ -32,10 +31,10 @@ pub use site::Site;
 
 pub(crate) use check::check_tasks;
 pub(crate) use draw::{Area, generator};
+pub(crate) use fleet_site::Wrong;
 pub(crate) use regions::Regions;
 pub(crate) use toml::operations::Operations;
 pub(crate) use toml::read as read_toml;
-pub(crate) use wrong::Wrong;
 
 /// All that a run needs to know. The same scenario and seed give the same run.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,6 +5,6 @@
 pub mod moment;
 #[cfg(feature = "calendar")]
 pub mod recurrence;
-#[cfg(feature = "tables")]
+#[cfg(feature = "csv")]
 pub mod table;
 pub mod text;

@@ -4,13 +4,13 @@ mod bad_row;
 mod cells;
 mod head;
 mod number;
+#[cfg(feature = "tables")]
 mod sheet;
 
 use crate::text::Text;
 
 pub use bad_row::BadRow;
 pub use number::Decimal;
-pub use sheet::is_one as is_spreadsheet;
 
 /// A row and its cells, without the spaces around them.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -43,10 +43,16 @@ pub struct Columns<'a> {
     pub is_number: fn(&str) -> bool,
 }
 
+/// Whether `bytes` are a spreadsheet: a zip archive, or a file of the older Excel.
+pub fn is_spreadsheet(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
+}
+
 /// Reads the table in a [spreadsheet](is_spreadsheet): `.xlsx`, `.xls` or `.ods`.
 ///
 /// # Errors
 /// If it cannot be read, or no row names columns.
+#[cfg(feature = "tables")]
 pub fn of_spreadsheet(bytes: &[u8], columns: Columns<'_>) -> Result<Table, BadRow> {
     let (rows, remark) = sheet::rows(bytes, |row| head::known(row, columns.known))?;
     head::table(rows, columns, |_| Decimal::Point, remark)

@@ -1,6 +1,8 @@
 //! What people write and read at a site. This crate needs neither Zenoh nor the simulator.
 
+pub mod fleet_settings;
 pub mod names;
+pub mod tasks;
 mod wrong;
 
 pub use wrong::Wrong;

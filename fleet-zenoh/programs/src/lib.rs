@@ -50,11 +50,10 @@ pub mod say;
 pub mod scheduler;
 pub mod settings;
 pub mod stop;
-pub mod tasks;
 mod traces;
 pub mod update;
 
-pub use fleet_site::Wrong;
+pub use fleet_site::{Wrong, tasks};
 
 #[doc(hidden)]
 #[deprecated(note = "use `requests`")]

@@ -42,7 +42,7 @@ impl<'t> Document<'t> {
     }
 
     pub(super) fn wrong(&self, wrong: Wrong) -> ReadError {
-        self.origin(&wrong.key).wrong(wrong.message)
+        self.origin(&wrong.field).wrong(wrong.message)
     }
 
     fn refused(&self, error: &Error) -> ReadError {

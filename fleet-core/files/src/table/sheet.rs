@@ -7,11 +7,6 @@ use calamine::{Data, ExcelDateTime, Reader, open_workbook_auto_from_rs};
 use super::cells::ABOVE;
 use super::{BadRow, Row};
 
-/// Whether `bytes` are a spreadsheet: a zip archive, or a file of the older Excel.
-pub fn is_one(bytes: &[u8]) -> bool {
-    bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
-}
-
 /// The rows of the sheet in which one row makes most names of columns known, and what a person should know of how it was
 /// read.
 pub(super) fn rows(

@@ -26,7 +26,7 @@ const PART: usize = crate::ask::QUESTION - 64;
 pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
     match crate::map::open(&settings) {
-        Ok(map) => places.map = map,
+        Ok(map) => places.check_on(map),
         Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
         // The settings may be those of an orchestrator on another machine.
         Err(wrong) => eprintln!("places are not checked here: {wrong}"),

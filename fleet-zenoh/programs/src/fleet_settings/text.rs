@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use fleet_core::RobotId;
 use fleet_core::settings::{Item, Key, Layer, Value, Values};
-use fleet_examples::readers::settings::{Tables, item};
+use fleet_site::fleet_settings::{Tables, item};
 use toml::Value as Toml;
 
 use crate::{Wrong, names};

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use fleet_core::recurring::{Missed, Timetable};
 use fleet_core::{Task, TaskId, TaskSpec, UtcTime};
-use fleet_examples::readers::settings::date_text;
 use fleet_files::moment;
 use fleet_files::recurrence::{Recurrence, Timestamp};
 use fleet_maps::SiteMap;
+use fleet_site::fleet_settings::date_text;
 use serde::Deserialize;
 
 use crate::ask::TASKS;

@@ -70,7 +70,10 @@ fn named(map: &SiteMap, site: &str, level: Option<&str>) -> Result<Point, String
 }
 
 /// Replaces the names and levels in a task by points.
-pub(crate) fn resolve(task: &mut Value, map: Option<&SiteMap>) -> Result<(), Wrong> {
+///
+/// # Errors
+/// If the map has no such place, or there is no map.
+pub fn resolve(task: &mut Value, map: Option<&SiteMap>) -> Result<(), Wrong> {
     const NO_MAP: &str = "needs a map: start the orchestrators with --map";
     each_stop(task, |stop| match point(stop, map)? {
         Some(point) => {
@@ -85,7 +88,7 @@ pub(crate) fn resolve(task: &mut Value, map: Option<&SiteMap>) -> Result<(), Wro
 }
 
 /// Rewrites the position of a robot, or those of the stops of a task, for people: on its level, and with its name.
-pub(crate) fn describe(value: &mut Value, map: Option<&SiteMap>) {
+pub fn describe(value: &mut Value, map: Option<&SiteMap>) {
     let stops = value.get_mut("stops").and_then(Value::as_array_mut);
     stops.into_iter().flatten().for_each(|stop| describe(stop, map));
     if let (Some(map), Some(x), Some(y)) = (map, value["x"].as_f64(), value["y"].as_f64()) {
@@ -102,15 +105,23 @@ pub(crate) fn describe(value: &mut Value, map: Option<&SiteMap>) {
 /// The places of a task list as they were written. Only the orchestrators are sure to have the map, so they get the names.
 /// Meanwhile the tasks hold numbers in their place.
 #[derive(Default)]
-pub(crate) struct Written {
+pub struct Written {
     /// If there is one, mistakes are found before anybody is asked.
-    pub(crate) map: Option<SiteMap>,
+    map: Option<SiteMap>,
     places: Vec<Map<String, Value>>,
 }
 
 impl Written {
+    /// Checks all places against `map` from now on.
+    pub fn check_on(&mut self, map: Option<SiteMap>) {
+        self.map = map;
+    }
+
     /// Replaces the places that need a map by numbers.
-    pub(crate) fn set_aside(&mut self, task: &mut Value) -> Result<(), Wrong> {
+    ///
+    /// # Errors
+    /// If a place is incomplete, or no robot can stand there.
+    pub fn set_aside(&mut self, task: &mut Value) -> Result<(), Wrong> {
         each_stop(task, |stop| {
             let has_site = !stop["site"].is_null();
             if let (Some(point), Some(map)) = (point(stop, self.map.as_ref())?, &self.map) {
@@ -131,7 +142,7 @@ impl Written {
     }
 
     /// The task as JSON, with its places as they were written.
-    pub(crate) fn json(&self, task: &Task) -> Value {
+    pub fn json(&self, task: &Task) -> Value {
         let mut value = super::json(task);
         for stop in value["stops"]
             .as_array_mut()

@@ -5,7 +5,7 @@ mod ids;
 mod json;
 mod lines;
 mod listed;
-pub(crate) mod places;
+pub mod places;
 mod read;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +20,7 @@ use crate::{Wrong, names};
 
 pub use ids::NewIds;
 pub use json::json;
-pub(crate) use listed::submittable;
+pub use listed::submittable;
 pub use read::{Fields, task, task_in};
 
 /// What a line of a file says of a task.
@@ -48,7 +48,8 @@ impl fmt::Display for BadLine {
 }
 
 /// The format of a task file.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
 pub enum Format {
     /// One object, a list of objects, or objects one after the other.
     Json,
@@ -95,8 +96,8 @@ pub fn read(bytes: &[u8], format: Option<Format>, ids: &mut NewIds, calendar: &C
 /// Changes the names and levels in a task to what a [`Task`] can hold.
 type Placer<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), Wrong>;
 
-/// Like [`read`], for tasks whose places need a map.
-pub(crate) fn read_placed(
+/// Like [`read`], for tasks whose places need a map. `place` rewrites the places of each task, as [`places::resolve`] does.
+pub fn read_placed(
     bytes: &[u8],
     format: Option<Format>,
     ids: &mut NewIds,

@@ -19,7 +19,7 @@ const ADDED: [&str; 12] = [
 ];
 
 /// Leaves of a listed task what can be submitted. Other objects stay as they are.
-pub(crate) fn submittable(task: &mut Map<String, Value>) {
+pub fn submittable(task: &mut Map<String, Value>) {
     if !["phase", "epoch", "submitted"]
         .iter()
         .all(|field| task.contains_key(*field))

@@ -47,8 +47,18 @@ fn is_number(column: &str) -> bool {
     [LOAD, "x", "y", "service"].contains(&column.strip_prefix("to_").unwrap_or(column))
 }
 
+#[cfg(feature = "spreadsheets")]
 pub(super) fn of_spreadsheet(bytes: &[u8]) -> Result<Rows, BadLine> {
     Ok(rows(table::of_spreadsheet(bytes, COLUMNS)?))
+}
+
+#[cfg(not(feature = "spreadsheets"))]
+pub(super) fn of_spreadsheet(_: &[u8]) -> Result<Rows, BadLine> {
+    let message = "is a spreadsheet: save it as CSV, or build this program with `--features spreadsheets`";
+    Err(BadLine {
+        line: 1,
+        wrong: Wrong::new("", message),
+    })
 }
 
 pub(super) fn of_text(text: &Text) -> Result<Rows, BadLine> {
