@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use fleet_core::sim::{Happening, Observer, Sim};
 use fleet_core::{Event, NodeId, TaskId, Time, UtcTime};
+use fleet_site::events::{EventLog, Map, Names, Observation, Options};
 
-use super::{EventLog, Map, Names, Observation, Options};
 use crate::scenario::{Scenario, Site};
 
 /// Writes the log of the first witness, as an orchestrator would. A witness that is a robot makes no recording.

@@ -2,7 +2,7 @@
 
 use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
-use fleet_maps::{MapTravel, SiteMap, Survey};
+use fleet_maps::{SiteMap, Survey};
 
 use super::Floor;
 
@@ -31,10 +31,12 @@ impl Site {
     /// The ways between the points of the scenario, with a cache of so many bytes or of the usual size.
     pub fn travel(&self, cache_bytes: Option<usize>) -> Box<dyn Travel> {
         let bytes = cache_bytes.unwrap_or(fleet_core::travel::DEFAULT_CACHE_BYTES);
-        Box::new(Shifted {
-            travel: self.map.travel().with_cache_bytes(bytes),
-            corner: self.corner,
-        })
+        Box::new(
+            self.map
+                .travel()
+                .with_cache_bytes(bytes)
+                .counting_from(self.corner),
+        )
     }
 
     /// What people should know of how the map was read.
@@ -79,42 +81,4 @@ fn on_map(corner: Point, place: Place) -> Place {
     place.point().map_or(place, |point| {
         Place::at(point.x() + corner.x(), point.y() + corner.y())
     })
-}
-
-struct Shifted {
-    travel: MapTravel,
-    corner: Point,
-}
-
-impl Travel for Shifted {
-    fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
-        self.travel
-            .distance(on_map(self.corner, from), on_map(self.corner, to))
-    }
-
-    fn check(&self, place: Place) -> Result<(), PlaceError> {
-        self.travel.check(on_map(self.corner, place))
-    }
-
-    fn path(&mut self, from: Place, to: Place) -> Option<Vec<Point>> {
-        let path = self
-            .travel
-            .path(on_map(self.corner, from), on_map(self.corner, to))?;
-        Some(
-            path.into_iter()
-                .map(|point| on_floor(self.corner, point))
-                .collect(),
-        )
-    }
-
-    fn paths(&mut self, from: Place, to: Place) -> Option<Vec<Vec<Point>>> {
-        let mut paths = self
-            .travel
-            .paths(on_map(self.corner, from), on_map(self.corner, to))?;
-        paths
-            .iter_mut()
-            .flatten()
-            .for_each(|point| *point = on_floor(self.corner, *point));
-        Some(paths)
-    }
 }

@@ -1,5 +1,7 @@
 //! What people write and read at a site. This crate needs neither Zenoh nor the simulator.
 
+#[cfg(feature = "events")]
+pub mod events;
 pub mod fleet_settings;
 pub mod names;
 pub mod tasks;

@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::{Config, Event, Invalid, Node, NodeId, TaskId, Turn};
-use fleet_examples::events::{EventLog, Health, Map, Names, Observation};
+use fleet_site::events::{EventLog, Health, Map, Names, Observation};
 use fleet_zenoh::Handle;
 use tracing::warn;
 

@@ -5,6 +5,7 @@ mod graph;
 mod known;
 mod lanes;
 mod network;
+mod shifted;
 mod travel;
 
 pub(crate) use network::{Foot, Network};

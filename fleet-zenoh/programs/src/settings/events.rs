@@ -3,7 +3,7 @@
 use clap::Args;
 use clap::builder::BoolishValueParser;
 use fleet_encryption::Keys;
-use fleet_examples::events::Options;
+use fleet_site::events::Options;
 use serde::Deserialize;
 
 use super::Settings;

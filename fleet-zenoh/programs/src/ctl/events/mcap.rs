@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-use fleet_examples::events::{History, Line, LogEvent};
+use fleet_site::events::{History, Line, LogEvent};
 use mcap::records::MessageHeader;
 use mcap::{McapResult, Writer};
 use serde_json::{Value, json};

@@ -7,10 +7,10 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use fleet_examples::events::{self, History, ReadError};
 use fleet_examples::report::{self, Fact};
 use fleet_examples::run::tell_history;
 use fleet_files::moment::Calendar;
+use fleet_site::events::{self, History, ReadError};
 use serde_json::json;
 
 use super::Failure;

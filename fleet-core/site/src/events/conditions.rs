@@ -121,7 +121,8 @@ impl Health {
 }
 
 impl ResourceDetails {
-    pub(crate) fn of(resource: &Resource) -> Self {
+    /// Describes `resource` for a log or a report.
+    pub fn of(resource: &Resource) -> Self {
         let areas = resource
             .areas()
             .map(|area| [area.min.x(), area.min.y(), area.max.x(), area.max.y()]);

@@ -5,8 +5,6 @@ use fleet_core::{Euclidean, Place, Point, Travel};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
-use crate::scenario::Site;
-
 /// The map that a coordinator plans with.
 #[derive(Clone)]
 #[non_exhaustive]
@@ -82,7 +80,10 @@ impl PackedMap {
                 GridMap::parse(text).ok()?.with_cell_size(*cell).ok()?,
             )),
             PackedMap::Site(bytes) => Box::new(SiteMap::unpack(bytes).ok()?.travel()),
-            PackedMap::SimulatedSite(bytes) => Site::new(SiteMap::unpack(bytes).ok()?).1.travel(None),
+            PackedMap::SimulatedSite(bytes) => {
+                let map = SiteMap::unpack(bytes).ok()?;
+                Box::new(map.travel().counting_from(map.sketch().1))
+            }
         })
     }
 }
