@@ -5,9 +5,10 @@ pub mod events;
 pub mod instances;
 pub mod program;
 pub mod readers;
-pub mod report;
 pub mod run;
 pub mod scenario;
 pub mod simulate;
 pub mod solve;
 pub mod warehouse;
+
+pub use fleet_live::report;

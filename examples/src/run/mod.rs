@@ -4,19 +4,12 @@
 //! simulation, a [`Summary`] counts what it saw, and [`report`] tells it as a [`Report`](crate::report::Report).
 
 mod choices;
-mod logged;
 mod recorder;
-mod resources;
-mod rows;
-mod story;
 mod summary;
 mod trace;
 
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
-pub use logged::{report_of_history, tell_history};
+pub use fleet_live::run::{Class, Compute, Messages, Spread, Tasks, clock, report_of_history, tell_history};
 pub use recorder::Recorder;
-pub(crate) use resources::Figures;
-pub use rows::{clock, facts, rows};
-pub use story::report;
-pub use summary::{Class, Compute, Messages, Spread, Summary, Tasks};
+pub use summary::{Summary, facts, report, rows};
 pub use trace::Trace;

@@ -205,7 +205,7 @@ impl Run {
         output::print(
             args,
             &summary,
-            &recorder.resources.figures(summary.duration),
+            &recorder.log.resource_figures(summary.duration),
             rollout.as_ref(),
         )?;
         if self.interrupted {
@@ -235,7 +235,7 @@ impl Run {
 
     fn write_report(&self, path: &Path, scenario: &Scenario, summary: &Summary) -> Result<(), Failure> {
         let report = run::report(scenario, &self.watcher.recorder, &self.sim, summary);
-        report::write_with(path, &report, self.watcher.recorder.resources.story())
+        report::write_with(path, &report, self.watcher.recorder.log.resource_story())
             .map_err(|error| format!("--report {}: {error}", path.display()).into())
     }
 }

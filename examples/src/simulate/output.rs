@@ -3,9 +3,10 @@
 use std::io::{self, Write};
 
 use crate::report::{Fact, SummaryGroup};
-use crate::run::{Figures, Summary, clock, rows};
+use crate::run::{Summary, clock, rows};
 use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
+use fleet_live::run::ResourceFigures;
 
 use super::args::Args;
 use super::rollout::RolloutSummary;
@@ -13,7 +14,7 @@ use super::rollout::RolloutSummary;
 pub(crate) fn print(
     args: &Args,
     summary: &Summary,
-    resources: &[Figures],
+    resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
 ) -> io::Result<()> {
     #[derive(serde::Serialize)]
@@ -21,7 +22,7 @@ pub(crate) fn print(
         #[serde(flatten)]
         summary: &'a Summary,
         #[serde(skip_serializing_if = "<[_]>::is_empty")]
-        resources: &'a [Figures],
+        resources: &'a [ResourceFigures],
         #[serde(skip_serializing_if = "Option::is_none")]
         rollout: Option<&'a RolloutSummary>,
     }
@@ -50,10 +51,10 @@ pub(crate) fn print(
     }
 }
 
-fn text(summary: &Summary, resources: &[Figures], rollout: Option<&RolloutSummary>) -> String {
+fn text(summary: &Summary, resources: &[ResourceFigures], rollout: Option<&RolloutSummary>) -> String {
     let settings = &summary.settings;
     let mut groups = rows(summary);
-    groups.extend(Figures::groups(resources));
+    groups.extend(ResourceFigures::groups(resources));
     groups.extend(rollout.map(RolloutSummary::group));
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),

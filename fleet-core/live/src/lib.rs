@@ -3,6 +3,8 @@
 //! A program implements [`Backend`], mostly by calling a [`View`] of its node, and gives the [`router`] to an
 //! [`http::Server`]. The page asks twice a second. So nothing queues up for a slow browser, any server can answer the
 //! next request, and no view is made while nobody watches.
+//!
+//! A [`run`] that has ended is told as a [`report`], a page that needs no server.
 
 pub mod assets;
 mod backend;
@@ -10,7 +12,9 @@ mod history;
 pub mod http;
 mod origin;
 mod reasons;
+pub mod report;
 mod routes;
+pub mod run;
 mod schedule;
 mod site;
 mod view;

@@ -5,7 +5,7 @@ use std::process::{Command, Output, Stdio};
 use std::{env, fs};
 
 use fleet_deploy::answers;
-use fleet_examples::report::{Fact, Report, TaskOutcome};
+use fleet_live::report::{Fact, Report, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::processes::{Process, err, fed, folder, leave_out, out, program, three_orchestrators, until};

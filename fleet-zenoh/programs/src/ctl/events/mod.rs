@@ -7,9 +7,9 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use fleet_examples::report::{self, Fact};
-use fleet_examples::run::tell_history;
 use fleet_files::moment::Calendar;
+use fleet_live::report::{self, Fact};
+use fleet_live::run::tell_history;
 use fleet_site::events::{self, History, ReadError};
 use serde_json::json;
 

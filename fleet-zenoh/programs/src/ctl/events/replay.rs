@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use fleet_core::Event;
 use fleet_encryption::Keys;
-use fleet_examples::run::clock;
+use fleet_live::run::clock;
 use fleet_site::events::{self, Award, Ending, ReadError, Replayed};
 use serde_json::json;
 

@@ -1,18 +1,18 @@
-//! The report of a real run. The event log fills the same [`Recorder`] that a simulation fills.
+//! The report of a real run. The event log fills the same [`RunLog`](super::RunLog) that a simulation fills.
 
 mod conditions;
 mod feed;
 mod roster;
 mod timeline;
 
+use std::time::Duration;
+
 use feed::Feed;
+use fleet_site::events::History;
 use roster::Roster;
 use serde_json::Value;
 
-use super::recorder::{BodyLog, Recorder};
-use super::summary::{Summary, Totals};
-use super::{Choices, story};
-use crate::events::History;
+use super::log::BodyLog;
 use crate::report::{Fact, Report};
 
 /// The longest period of one report.
@@ -44,27 +44,27 @@ pub fn tell_history(history: &History) -> Result<(Report, Option<Value>), String
             "the log spans {days:.0} days: choose at most {MAX_DAYS} with --from and --until"
         ));
     }
-    let (roster, mut scenario) =
+    let (roster, log) =
         Roster::of(history, first.at).map_err(|invalid| format!("the log has a wrong value: {invalid}"))?;
-    let mut feed = Feed::new(&roster, &scenario);
+    let mut feed = Feed::new(&roster, log);
     history.lines.iter().for_each(|line| _ = feed.line(line));
-    let mut recorder: Recorder = feed.finish(end, &mut scenario);
-    recorder.resources = conditions::resources(history, &roster);
-    recorder.notes.extend(conditions::notes(history, first.at));
-    recorder.notes.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let totals = Totals {
-        end,
-        complete: recorder.lives.iter().all(|life| life.ended.is_some()),
-        metres: recorder.bodies.iter().map(metres).collect(),
-    };
-    let summary = Summary::of(&scenario, &Choices::default(), &recorder, &totals, 0.0);
-    let mut report = story::report_of(&scenario, &recorder, &totals, &summary);
+    let mut log = feed.finish(end);
+    log.resources = conditions::resources(history, &roster);
+    log.notes.extend(conditions::notes(history, first.at));
+    log.notes.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let complete = log.lives.iter().all(|life| life.ended.is_some());
+    let metres: Vec<f64> = log.bodies.iter().map(metres).collect();
+    let results = log.results(end, complete, &metres, Duration::ZERO);
+    let header = history.header.as_ref();
+    let map = header.and_then(|header| header.map.as_ref()?.grid());
+    let fleet = header.map_or("", |header| &header.fleet);
+    let mut report = log.report(fleet, map.as_ref(), &metres, &results);
     for group in &mut report.summary {
         group
             .rows
             .retain(|row| !SIMULATED_ONLY.contains(&row.label.as_str()));
     }
-    // The ids were made up for the recorder.
+    // The ids were made up by the roster.
     report
         .robots
         .iter_mut()
@@ -75,7 +75,7 @@ pub fn tell_history(history: &History) -> Result<(Report, Option<Value>), String
         .for_each(|task| task.id.clone_from(&task.name));
     report.facts = facts(history, roster.origin);
     report.summary.extend(conditions::rollouts(history));
-    Ok((report, recorder.resources.story()))
+    Ok((report, log.resources.story()))
 }
 
 fn facts(history: &History, [x, y]: [f64; 2]) -> Vec<Fact> {

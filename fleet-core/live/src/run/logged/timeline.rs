@@ -6,8 +6,10 @@
 use std::collections::BTreeMap;
 
 use fleet_core::message::Activity;
-use fleet_core::sim::Doing;
 use fleet_core::{Phase, TaskId};
+
+use crate::report::RobotState;
+use crate::run::log::Doing;
 
 #[derive(Clone, Default)]
 pub(super) struct Timeline {
@@ -68,14 +70,13 @@ impl Timeline {
             self.assign(*task, *since);
         }
         self.tasks.resize(self.moments.len(), None);
-        let mut spans = vec![(0.0, Doing::Idle)];
+        let mut spans = vec![(0.0, Doing::default())];
         for ((at, activity), task) in self.moments.into_iter().zip(self.tasks) {
             let doing = match (activity, task) {
-                (Activity::Charging, _) => Doing::Charging,
-                (Activity::Working, Some(task)) => Doing::Working(task),
-                (Activity::Travelling, Some(task)) => Doing::Travelling(task),
-                (Activity::Travelling, None) => Doing::Retreating,
-                (Activity::Idle | Activity::Working, _) => Doing::Idle,
+                (Activity::Charging, _) => Doing::new(RobotState::Charging, None),
+                (Activity::Working, Some(_)) => Doing::new(RobotState::Work, task),
+                (Activity::Travelling, _) => Doing::new(RobotState::Travel, task),
+                (Activity::Idle | Activity::Working, _) => Doing::default(),
             };
             spans.push((at, doing));
         }

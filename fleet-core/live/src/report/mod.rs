@@ -13,7 +13,7 @@
 //!
 //! # Example
 //! ```
-//! use fleet_examples::report::{Fact, Report, render};
+//! use fleet_live::report::{Fact, Report, render};
 //!
 //! let mut report = Report::new("A quiet night");
 //! report.facts.push(Fact::new("Seed", 7));

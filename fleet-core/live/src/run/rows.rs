@@ -1,55 +1,24 @@
-//! The summary in words: built once, shown on a terminal and in the report.
+//! The results in words: built once, shown on a terminal and in the report.
 
-use super::summary::{Class, Spread, Summary};
+use super::figures::{Class, Spread};
+use super::results::Results;
 use crate::report::{Fact, SummaryGroup, grouped};
 
-/// The summary in groups of label and value, the most important first.
-pub fn rows(summary: &Summary) -> Vec<SummaryGroup> {
-    vec![
-        tasks(summary),
-        time(summary),
-        late(&summary.classes),
-        wait(&summary.classes),
-        robots(summary),
-        effort(summary),
-    ]
+impl Results {
+    /// Returns the results in groups of label and value, the most important first.
+    pub fn rows(&self) -> Vec<SummaryGroup> {
+        vec![
+            tasks(self),
+            time(self),
+            late(&self.classes),
+            wait(&self.classes),
+            robots(self),
+            effort(self),
+        ]
+    }
 }
 
-/// How the run was made.
-pub fn facts(summary: &Summary) -> Vec<Fact> {
-    let settings = &summary.settings;
-    vec![
-        Fact::new("seed", summary.seed),
-        Fact::new("pattern", &settings.pattern),
-        Fact::new("strategy", &settings.strategy),
-        Fact::new("algorithm", &settings.algorithm),
-        Fact::new("priority", &settings.priority),
-        Fact::new("objective", &settings.objective),
-        Fact::new("messages lost", percent(settings.loss)),
-        Fact::new("arriving twice", percent(settings.duplicate)),
-        Fact::new("overtaken", percent(settings.reorder)),
-        Fact::new(
-            "delay",
-            format!(
-                "{} to {} ms",
-                millis(settings.delay_min),
-                millis(settings.delay_max)
-            ),
-        ),
-        Fact::new("version", env!("CARGO_PKG_VERSION")),
-    ]
-}
-
-/// A share as it was chosen, to a thousandth of a per cent.
-fn percent(share: f64) -> String {
-    format!("{} %", (share * 1e5).round() / 1e3)
-}
-
-fn millis(seconds: f64) -> f64 {
-    (seconds * 1e6).round() / 1e3
-}
-
-/// Simulated seconds as hours, minutes and seconds.
+/// Seconds as hours, minutes and seconds.
 pub fn clock(seconds: f64) -> String {
     let whole = seconds.round() as u64;
     format!("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60)
@@ -62,8 +31,8 @@ fn group(title: &str, rows: impl IntoIterator<Item = Fact>) -> SummaryGroup {
     }
 }
 
-fn tasks(summary: &Summary) -> SummaryGroup {
-    let tasks = &summary.tasks;
+fn tasks(results: &Results) -> SummaryGroup {
+    let tasks = &results.tasks;
     let still_to_come = tasks.total - tasks.submitted;
     let mut rows = vec![
         Fact::new("done", format!("{} of {}", tasks.done, tasks.submitted)),
@@ -75,17 +44,17 @@ fn tasks(summary: &Summary) -> SummaryGroup {
     if still_to_come > 0 {
         rows.push(Fact::new("still to come", still_to_come));
     }
-    let broken = summary.broken.as_deref().unwrap_or("none");
+    let broken = results.broken.as_deref().unwrap_or("none");
     rows.push(Fact::new("promises broken", broken));
     group("Tasks", rows)
 }
 
-fn time(summary: &Summary) -> SummaryGroup {
-    let (flowtime, award) = (&summary.flowtime, &summary.time_to_award);
+fn time(results: &Results) -> SummaryGroup {
+    let (flowtime, award) = (&results.flowtime, &results.time_to_award);
     group(
         "Time",
         [
-            Fact::new("makespan", clock(summary.makespan)),
+            Fact::new("makespan", clock(results.makespan)),
             Fact::new("flowtime, mean", format!("{:.1} s", flowtime.mean)),
             Fact::new("flowtime, p95", format!("{:.1} s", flowtime.p95)),
             Fact::new("until award, p50", format!("{:.2} s", award.p50)),
@@ -120,8 +89,8 @@ fn wait(classes: &[Class]) -> SummaryGroup {
     group("Wait, mean", done(classes).map(row))
 }
 
-fn robots(summary: &Summary) -> SummaryGroup {
-    let (used, each) = (&summary.utilization, &summary.tasks_per_robot);
+fn robots(results: &Results) -> SummaryGroup {
+    let (used, each) = (&results.utilization, &results.tasks_per_robot);
     group(
         "Robots",
         [
@@ -129,13 +98,13 @@ fn robots(summary: &Summary) -> SummaryGroup {
             Fact::new("in use, range", between(used)),
             Fact::new("tasks each, mean", format!("{:.1}", each.mean)),
             Fact::new("tasks each, range", format!("{:.0} to {:.0}", each.min, each.max)),
-            Fact::new("travel", format!("{:.2} km", summary.travel / 1e3)),
+            Fact::new("travel", format!("{:.2} km", results.travel / 1e3)),
         ],
     )
 }
 
-fn effort(summary: &Summary) -> SummaryGroup {
-    let (messages, compute) = (&summary.messages, &summary.compute);
+fn effort(results: &Results) -> SummaryGroup {
+    let (messages, compute) = (&results.messages, &results.compute);
     group(
         "Effort",
         [

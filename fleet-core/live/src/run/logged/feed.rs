@@ -1,4 +1,4 @@
-//! Tells a recorder the lines of an event log.
+//! Tells the log of a run the lines of an event log.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,30 +7,25 @@ use fleet_core::message::KINDS;
 use fleet_core::node::FrameCounts;
 use fleet_core::output::Awarded;
 use fleet_core::{Bid, Cost, Decline, Epoch, Event, NodeId, Phase, RobotId};
+use fleet_site::events::{Award, Line, LogEvent, Progress, RobotState};
 
 use super::roster::Roster;
 use super::timeline::Timeline;
-use crate::events::{Award, Line, LogEvent, Progress, RobotState};
 use crate::report::FleetEventKind;
-use crate::run::recorder::{INTERVAL, Note, Recorder};
-use crate::scenario::{Partition, Scenario};
+use crate::run::log::{INTERVAL, Note, RunLog};
 
 pub(super) struct Feed<'a> {
     roster: &'a Roster<'a>,
-    recorder: Recorder,
+    log: RunLog,
     timelines: Vec<Timeline>,
 }
 
 impl<'a> Feed<'a> {
-    pub(super) fn new(roster: &'a Roster<'a>, scenario: &Scenario) -> Self {
-        let mut recorder = Recorder::new(scenario, true);
-        for (life, timed) in recorder.lives.iter_mut().zip(&scenario.tasks) {
-            life.submitted = Some(timed.at.as_secs_f64());
-        }
-        let timelines = vec![Timeline::default(); scenario.robots.len()];
+    pub(super) fn new(roster: &'a Roster<'a>, log: RunLog) -> Self {
+        let timelines = vec![Timeline::default(); log.bodies.len()];
         Feed {
             roster,
-            recorder,
+            log,
             timelines,
         }
     }
@@ -44,13 +39,13 @@ impl<'a> Feed<'a> {
             LogEvent::State(state) => self.state(now, state)?,
             LogEvent::Unsold { task, declined } => {
                 let (task, declined) = (self.roster.task(task)?, self.declined(declined));
-                self.recorder
+                self.log
                     .event(now, NodeId::default(), &Event::Unsold { task, declined });
             }
             LogEvent::Gone { robot } => {
                 let robot = *self.roster.robots.get(robot.as_str())?;
                 self.timelines[robot].lose(now);
-                self.recorder.notes.push((now, Note::Lost(robot)));
+                self.log.notes.push((now, Note::Lost(robot)));
             }
             LogEvent::Messages { kinds } => self.messages(now, kinds),
             LogEvent::Note { text, fault } => {
@@ -59,26 +54,24 @@ impl<'a> Feed<'a> {
                 } else {
                     FleetEventKind::Note
                 };
-                self.recorder.notes.push((now, Note::Text(kind, text.clone())));
+                self.log.notes.push((now, Note::Text(kind, text.clone())));
             }
             _ => {}
         }
         Some(())
     }
 
-    /// Adds the silences of robots to `scenario`, so that the report shows those robots as cut off.
-    pub(super) fn finish(mut self, end: f64, scenario: &mut Scenario) -> Recorder {
+    /// Adds the silences of robots to the log, so that the report shows those robots as cut off.
+    pub(super) fn finish(mut self, end: f64) -> RunLog {
         for (robot, timeline) in self.timelines.into_iter().enumerate() {
-            scenario
-                .partitions
-                .extend(timeline.silences.iter().map(|(from, until)| Partition {
-                    from: Duration::from_secs_f64(*from),
-                    until: Duration::from_secs_f64(until.unwrap_or(end)),
-                    robots: [scenario.robots[robot].robot.id()].into(),
-                }));
-            self.recorder.bodies[robot].spans = timeline.spans();
+            let id = self.log.cast.robots[robot].robot.id();
+            for (from, until) in &timeline.silences {
+                let [from, until] = [*from, until.unwrap_or(end)].map(Duration::from_secs_f64);
+                self.log.add_partition(from, until, [id]);
+            }
+            self.log.bodies[robot].spans = timeline.spans();
         }
-        self.recorder
+        self.log
     }
 
     fn award(&mut self, now: f64, award: &Award) -> Option<()> {
@@ -105,8 +98,8 @@ impl<'a> Feed<'a> {
                 .filter_map(|robot| roster.robot(robot))
                 .collect(),
         };
-        self.recorder.awarded(now, &awarded);
-        self.recorder.life(awarded.task)?.auctions.last_mut()?.left_out += award.more_bids;
+        self.log.awarded(now, &awarded);
+        self.log.life(awarded.task)?.auctions.last_mut()?.left_out += award.more_bids;
         Some(())
     }
 
@@ -124,7 +117,7 @@ impl<'a> Feed<'a> {
             .robot
             .as_deref()
             .and_then(|robot| self.roster.robots.get(robot).copied());
-        let life = self.recorder.life(task)?;
+        let life = self.log.life(task)?;
         if matches!(phase, Phase::Running(_) | Phase::Done) {
             life.started.get_or_insert(now);
         }
@@ -134,7 +127,7 @@ impl<'a> Feed<'a> {
         if let Some(robot) = robot {
             self.timelines[robot].phase(now, task, &phase);
         }
-        self.recorder
+        self.log
             .phase(now, task, &phase, robot, progress.reopened.as_ref());
         Some(())
     }
@@ -142,9 +135,9 @@ impl<'a> Feed<'a> {
     fn state(&mut self, now: f64, state: &RobotState) -> Option<()> {
         let robot = *self.roster.robots.get(state.robot.as_str())?;
         if self.timelines[robot].hear(now, &state.activity) {
-            self.recorder.notes.push((now, Note::Back(robot)));
+            self.log.notes.push((now, Note::Back(robot)));
         }
-        let (body, [left, bottom]) = (&mut self.recorder.bodies[robot], self.roster.origin);
+        let (body, [left, bottom]) = (&mut self.log.bodies[robot], self.roster.origin);
         body.keyframes
             .extend(state.position.map(|[x, y]| [now, x - left, y - bottom]));
         // The page shows whole per cents.
@@ -161,16 +154,14 @@ impl<'a> Feed<'a> {
     fn messages(&mut self, now: f64, kinds: &BTreeMap<String, FrameCounts>) {
         // A line counts the interval that ends at its time.
         let interval = (now / INTERVAL - 0.5) as usize;
-        self.recorder
-            .intervals
-            .resize(interval + 1, ([0; KINDS.len()], 0));
+        self.log.intervals.resize(interval + 1, ([0; KINDS.len()], 0));
         for (kind, name) in KINDS.iter().enumerate() {
             let Some(traffic) = kinds.get(*name) else { continue };
-            let (sum, frames) = (&mut self.recorder.kinds[kind], traffic.sent + traffic.received);
+            let (sum, frames) = (&mut self.log.kinds[kind], traffic.sent + traffic.received);
             sum.sent += u64::from(frames);
             sum.delivered += u64::from(traffic.received);
             sum.bytes += traffic.bytes;
-            self.recorder.intervals[interval].0[kind] += frames;
+            self.log.intervals[interval].0[kind] += frames;
         }
     }
 }

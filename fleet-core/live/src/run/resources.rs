@@ -2,17 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::resource::{Change, Purpose};
-use fleet_core::sim::{Doing, Happening};
-use fleet_core::{Event, NodeId, Time};
+use fleet_core::resource::{Change, Purpose, Resource};
+use fleet_core::{NodeId, RobotId};
+use fleet_site::events::ResourceDetails;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::events::ResourceDetails;
 use crate::report::{Fact, SummaryGroup};
-use crate::scenario::Scenario;
 
-pub(crate) struct ResourceLog {
+pub(super) struct ResourceLog {
     resources: Vec<ResourceDetails>,
     robots: BTreeMap<NodeId, usize>,
     requests: Vec<Request>,
@@ -41,8 +39,8 @@ struct Request {
 }
 
 /// How a resource was used. Waits are in seconds, and include those that ended without a grant.
-#[derive(Serialize)]
-pub(crate) struct Figures {
+#[derive(Debug, Serialize)]
+pub struct ResourceFigures {
     name: String,
     grants: usize,
     /// The share of the capacity that was held.
@@ -52,12 +50,10 @@ pub(crate) struct Figures {
 }
 
 impl ResourceLog {
-    pub(crate) fn new(scenario: &Scenario) -> Self {
-        let ids = scenario.robots.iter().map(|named| named.robot.id().node());
-        let resources = scenario.deployment.config.resources.iter();
+    pub(super) fn new(resources: &[Resource], robots: impl Iterator<Item = RobotId>) -> Self {
         ResourceLog {
-            robots: ids.zip(0..).collect(),
-            ..ResourceLog::of(resources.map(ResourceDetails::of).collect())
+            robots: robots.map(RobotId::node).zip(0..).collect(),
+            ..ResourceLog::of(resources.iter().map(ResourceDetails::of).collect())
         }
     }
 
@@ -70,29 +66,14 @@ impl ResourceLog {
         }
     }
 
-    #[inline]
-    pub(crate) fn observe(&mut self, now: Time, happening: &Happening<'_>) {
-        match happening {
-            Happening::Event {
-                node,
-                event: Event::Resource { purpose, change },
-            } => {
-                self.change(now.as_secs_f64(), (*node, purpose.clone()), change);
-            }
-            Happening::Body {
-                robot,
-                doing: Doing::Broken,
-                ..
-            } => {
-                for purpose in [Purpose::Way, Purpose::Charging] {
-                    self.change(now.as_secs_f64(), (robot.node(), purpose), &Change::Lost);
-                }
-            }
-            _ => {}
+    /// Ends all requests of a robot that broke down.
+    pub(super) fn lose_all(&mut self, now: f64, robot: RobotId) {
+        for purpose in [Purpose::Way, Purpose::Charging] {
+            self.change(now, (robot.node(), purpose), &Change::Lost);
         }
     }
 
-    fn change(&mut self, now: f64, key: (NodeId, Purpose), change: &Change) -> Option<()> {
+    pub(super) fn change(&mut self, now: f64, key: (NodeId, Purpose), change: &Change) -> Option<()> {
         match change {
             Change::Waiting(wanted) => {
                 let request = self.ask(User::Robot(*self.robots.get(&key.0)?), wanted.clone(), now);
@@ -132,7 +113,7 @@ impl ResourceLog {
         self.requests[request].ended = Some(now);
     }
 
-    pub(crate) fn figures(&self, end: f64) -> Vec<Figures> {
+    pub(super) fn figures(&self, end: f64) -> Vec<ResourceFigures> {
         let one = |resource: &ResourceDetails| {
             let concerns = |request: &&Request| {
                 request
@@ -148,7 +129,7 @@ impl ResourceLog {
                 .filter_map(|it| Some(it.ended.unwrap_or(end) - it.granted?))
                 .collect();
             let sum = |values: &[f64]| values.iter().fold(0.0, |sum, value| sum + value);
-            Figures {
+            ResourceFigures {
                 name: resource.name.clone(),
                 grants: holds.len(),
                 utilisation: sum(&holds) / (end.max(1e-6) * f64::from(resource.capacity)),
@@ -160,14 +141,15 @@ impl ResourceLog {
     }
 
     /// What the report's script needs. `None` at a site without resources.
-    pub(crate) fn story(&self) -> Option<Value> {
+    pub(super) fn story(&self) -> Option<Value> {
         (!self.resources.is_empty()).then(|| json!({ "all": self.resources, "requests": self.requests }))
     }
 }
 
-impl Figures {
-    pub(crate) fn groups(all: &[Figures]) -> impl Iterator<Item = SummaryGroup> {
-        let group = |title: &str, value: fn(&Figures) -> String| SummaryGroup {
+impl ResourceFigures {
+    /// Returns the figures of `all` resources in groups of label and value.
+    pub fn groups(all: &[ResourceFigures]) -> impl Iterator<Item = SummaryGroup> {
+        let group = |title: &str, value: fn(&ResourceFigures) -> String| SummaryGroup {
             title: title.into(),
             rows: all.iter().map(|it| Fact::new(&it.name, value(it))).collect(),
         };

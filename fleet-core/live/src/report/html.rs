@@ -5,11 +5,11 @@ use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
-use fleet_live::assets::{SHARED_SCRIPT, SHARED_STYLE};
 use serde::Serialize;
 
 use super::data::{Fact, MessageRow, Report, SummaryGroup};
 use super::json::Embedded;
+use crate::assets::{SHARED_SCRIPT, SHARED_STYLE};
 
 const PAGE: &str = include_str!("page.html");
 const SCRIPT: &[&str] = &[

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::health::Level;
+use fleet_site::events::{Health, History, LogEvent, RolloutState, Update};
 
 use super::roster::Roster;
-use crate::events::{Health, History, LogEvent, RolloutState, Update};
 use crate::report::{Fact, FleetEventKind, SummaryGroup};
-use crate::run::recorder::Note;
+use crate::run::log::Note;
 use crate::run::resources::{ResourceLog, User};
 
 /// The changes of health and of rollouts, as events of the fleet.
@@ -33,6 +33,7 @@ pub(super) fn notes(history: &History, start: f64) -> Vec<(f64, Note)> {
                     version,
                     state,
                     fault,
+                    ..
                 } = &**update;
                 (
                     fault_if(*fault),

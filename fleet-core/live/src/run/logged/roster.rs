@@ -1,12 +1,12 @@
-//! The robots and tasks of a history, as a scenario. The id of each is its index.
+//! The robots and tasks of a history. The id of each is its index.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fleet_core::{Invalid, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
+use fleet_site::events::{History, LogEvent, TaskDetails};
 
-use crate::events::{History, LogEvent, Picture, TaskDetails};
-use crate::scenario::{Floor, NamedRobot, Scenario, TimedTask};
+use crate::run::log::RunLog;
 
 pub(super) struct Roster<'a> {
     pub(super) robots: BTreeMap<&'a str, usize>,
@@ -18,7 +18,8 @@ pub(super) struct Roster<'a> {
 }
 
 impl<'a> Roster<'a> {
-    pub(super) fn of(history: &'a History, start: f64) -> Result<(Self, Scenario), Invalid> {
+    /// Returns the roster, and a log in which its tasks are submitted.
+    pub(super) fn of(history: &'a History, start: f64) -> Result<(Self, RunLog), Invalid> {
         let picture = history.header.as_ref().and_then(|header| header.map.as_ref());
         let (robots, tasks) = (robots(history), tasks(history));
         let roster = Roster {
@@ -34,26 +35,19 @@ impl<'a> Roster<'a> {
         let robots = robots.iter().zip(0..).map(|(name, id)| {
             let mut spec = RobotSpec::new(RobotId::from_u128(id), Place::at(0.0, 0.0));
             spec.abilities = history.robots.get(*name).cloned().unwrap_or_default();
-            Ok(NamedRobot {
-                name: (*name).to_owned(),
-                robot: Robot::new(spec)?,
-            })
+            Ok(((*name).to_owned(), Robot::new(spec)?))
         });
-        let robots = robots.collect::<Result<_, Invalid>>()?;
-        let tasks = tasks
+        let robots: Vec<_> = robots.collect::<Result<_, Invalid>>()?;
+        let named = tasks
             .iter()
             .zip(0..)
-            .map(|(details, id)| roster.timed(details, id));
-        let floor = picture.and_then(Picture::grid).map_or(
-            Floor::Open {
-                width: 0.0,
-                height: 0.0,
-            },
-            Floor::Map,
-        );
-        let fleet = history.header.as_ref().map_or("", |header| &header.fleet);
-        let scenario = Scenario::calm(fleet, floor, robots, tasks.collect::<Result<_, _>>()?);
-        Ok((roster, scenario))
+            .map(|(details, id)| roster.named(details, id));
+        let mut log = RunLog::new(robots, named.collect::<Result<Vec<_>, _>>()?, &[], true);
+        for (life, details) in log.lives.iter_mut().zip(tasks) {
+            let at = Duration::try_from_secs_f64(details.submitted - start).unwrap_or_default();
+            life.submitted = Some(at.as_secs_f64());
+        }
+        Ok((roster, log))
     }
 
     pub(super) fn robot(&self, name: &str) -> Option<RobotId> {
@@ -72,17 +66,13 @@ impl<'a> Roster<'a> {
         UtcTime::from_secs_f64(at - self.start)
     }
 
-    fn timed(&self, details: &TaskDetails, id: u128) -> Result<TimedTask, Invalid> {
+    fn named(&self, details: &TaskDetails, id: u128) -> Result<(String, Task), Invalid> {
         let stop = |[x, y]: &[f64; 2]| Stop::at(Place::at(x - self.origin[0], y - self.origin[1]));
         let mut spec = TaskSpec::new(TaskId::from_u128(id), details.stops.iter().map(stop).collect());
         (spec.priority, spec.needs) = (details.priority, details.needs.clone());
         [spec.release, spec.due, spec.deadline] =
             [details.release, details.due, details.deadline].map(|at| self.time(at?));
-        Ok(TimedTask {
-            at: Duration::try_from_secs_f64(details.submitted - self.start).unwrap_or_default(),
-            task: Task::new(spec)?,
-            name: details.task.clone(),
-        })
+        Ok((details.task.clone(), Task::new(spec)?))
     }
 }
 

@@ -3,108 +3,96 @@
 use fleet_core::ledger::Phase;
 use fleet_core::message::KINDS;
 use fleet_core::output::{Reopened, StopReason};
-use fleet_core::sim::{Doing, Sim};
+use fleet_core::travel::GridMap;
 use fleet_core::{Decline, Mode, Point, RobotId, Stop, Task, TaskId, Terms, UtcTime};
 
-use super::recorder::{BodyLog, INTERVAL, Life, Note, Recorder, Step};
-use super::rows::{clock, facts, rows};
-use super::summary::{Summary, Totals};
+use super::log::{BodyLog, Cast, Doing, INTERVAL, Life, Note, RunLog, Step};
+use super::resources::ResourceFigures;
+use super::results::Results;
+use super::rows::clock;
 use crate::report::{
     Bar, BarKind, BarOutcome, FleetEvent, FleetEventKind, LogLine, MapPicture, MessageCount, MessageRow,
     MessageSeries, Report, RobotState, RobotTrack, StateSpan, TaskOutcome, TaskSeries, TaskStory,
 };
-use crate::scenario::{Floor, Scenario};
 
 /// How far from the way driven the picture of it may be, in metres.
 const TOLERANCE: f64 = 0.05;
 
-/// The report of a run.
-pub fn report(scenario: &Scenario, recorder: &Recorder, sim: &Sim, summary: &Summary) -> Report {
-    report_of(scenario, recorder, &Totals::of(sim), summary)
+impl RunLog {
+    /// Tells the run of the fleet called `name` on `map`, without facts and chargers. `metres` has the way of each robot.
+    pub fn report(&self, name: &str, map: Option<&GridMap>, metres: &[f64], results: &Results) -> Report {
+        let teller = Teller::new(self, map, results.duration);
+        let mut report = Report::new(format!("Fleet run: {name}"));
+        report.subtitle = subtitle(results);
+        report.summary = results.rows();
+        report
+            .summary
+            .extend(ResourceFigures::groups(&self.resource_figures(teller.end)));
+        report.map = map.map(picture);
+        report.duration = teller.end;
+        report.terms = Terms::default()
+            .named()
+            .iter()
+            .map(|(name, _)| (*name).to_owned())
+            .collect();
+        report.robots = teller.robots(metres);
+        report.tasks = (0..self.lives.len()).filter_map(|k| teller.task(k)).collect();
+        report.task_series = teller.task_series();
+        report.message_series = message_series(self);
+        report.message_table = message_table(self);
+        report.events = self
+            .notes
+            .iter()
+            .map(|(t, note)| teller.event(*t, note))
+            .collect();
+        report
+    }
 }
 
-pub(super) fn report_of(
-    scenario: &Scenario,
-    recorder: &Recorder,
-    totals: &Totals,
-    summary: &Summary,
-) -> Report {
-    let teller = Teller::new(scenario, recorder, totals.end);
-    let mut report = Report::new(format!("Fleet run: {}", scenario.name));
-    report.subtitle = subtitle(summary);
-    report.facts = facts(summary);
-    report.summary = rows(summary);
-    report
-        .summary
-        .extend(super::Figures::groups(&recorder.resources.figures(teller.end)));
-    report.map = picture(&scenario.floor);
-    report.chargers = scenario
-        .chargers
-        .iter()
-        .map(|point| [point.x(), point.y()])
-        .collect();
-    report.duration = teller.end;
-    report.terms = Terms::default()
-        .named()
-        .iter()
-        .map(|(name, _)| (*name).to_owned())
-        .collect();
-    report.robots = teller.robots(&totals.metres);
-    report.tasks = (0..scenario.tasks.len()).filter_map(|k| teller.task(k)).collect();
-    report.task_series = teller.task_series();
-    report.message_series = message_series(recorder);
-    report.message_table = message_table(recorder);
-    report.events = recorder
-        .notes
-        .iter()
-        .map(|(t, note)| teller.event(*t, note))
-        .collect();
-    report
-}
-
-fn subtitle(summary: &Summary) -> String {
-    let end = if summary.complete {
+fn subtitle(results: &Results) -> String {
+    let end = if results.complete {
         "all tasks ended"
     } else {
         "stopped before all tasks ended"
     };
     format!(
         "{} robots, {} tasks, {}: {end}",
-        summary.robots,
-        summary.tasks.submitted,
-        clock(summary.duration)
+        results.robots,
+        results.tasks.submitted,
+        clock(results.duration)
     )
 }
 
-fn picture(floor: &Floor) -> Option<MapPicture> {
-    let map = floor.map()?;
+fn picture(map: &GridMap) -> MapPicture {
     let rows = map.to_text().lines().skip(4).map(str::to_owned).collect();
-    Some(MapPicture {
+    MapPicture {
         columns: map.width() as usize,
         rows,
         cell: map.cell_size(),
-    })
+    }
 }
 
 struct Teller<'a> {
-    scenario: &'a Scenario,
-    recorder: &'a Recorder,
+    cast: &'a Cast,
+    map: Option<&'a GridMap>,
+    log: &'a RunLog,
     end: f64,
     /// For each task, the robots that were at it, with when, in order of time.
     efforts: Vec<Vec<(f64, f64, usize)>>,
 }
 
 impl<'a> Teller<'a> {
-    fn new(scenario: &'a Scenario, recorder: &'a Recorder, end: f64) -> Self {
+    fn new(log: &'a RunLog, map: Option<&'a GridMap>, end: f64) -> Self {
         let mut teller = Teller {
-            scenario,
-            recorder,
+            cast: &log.cast,
+            map,
+            log,
             end,
-            efforts: vec![Vec::new(); scenario.tasks.len()],
+            efforts: vec![Vec::new(); log.lives.len()],
         };
-        for (robot, body) in recorder.bodies.iter().enumerate() {
+        for (robot, body) in log.bodies.iter().enumerate() {
             for (from, to, doing) in teller.spans(body).collect::<Vec<_>>() {
-                if let Some(task) = at_task(doing).and_then(|(task, _)| recorder.tasks.get(&task)) {
+                if let Some(task) = at_task(doing).and_then(|(task, _)| log.tasks.get(&task)) {
                     teller.efforts[*task].push((from, to, robot));
                 }
             }
@@ -124,13 +112,13 @@ impl<'a> Teller<'a> {
     }
 
     fn robot_name(&self, robot: usize) -> &str {
-        &self.scenario.robots[robot].name
+        &self.cast.robots[robot].name
     }
 
     fn robots(&self, metres: &[f64]) -> Vec<RobotTrack> {
-        let mut done = vec![0; self.scenario.robots.len()];
+        let mut done = vec![0; self.cast.robots.len()];
         let lives = self
-            .recorder
+            .log
             .lives
             .iter()
             .filter(|life| life.phase == Some(Phase::Done));
@@ -138,13 +126,13 @@ impl<'a> Teller<'a> {
             .filter_map(|life| life.robot)
             .for_each(|robot| done[robot] += 1);
         let tracks = self
-            .scenario
+            .cast
             .robots
             .iter()
             .zip(metres)
             .enumerate()
             .map(|(k, (named, metres))| {
-                let body = &self.recorder.bodies[k];
+                let body = &self.log.bodies[k];
                 let mut track = RobotTrack {
                     id: named.robot.id().to_string(),
                     name: named.name.clone(),
@@ -189,7 +177,7 @@ impl<'a> Teller<'a> {
             times.sort_by(f64::total_cmp);
             for pair in times.windows(2).filter(|pair| pair[0] < pair[1]) {
                 let cut = cuts.iter().any(|(cut, heal)| *cut <= pair[0] && pair[1] <= *heal);
-                let kind = match state(doing) {
+                let kind = match doing.state {
                     RobotState::Broken => RobotState::Broken,
                     _ if cut => RobotState::CutOff,
                     kind => kind,
@@ -208,7 +196,7 @@ impl<'a> Teller<'a> {
 
     /// When a robot was out of reach of the coordinator.
     fn cuts(&self, robot: RobotId) -> Vec<(f64, f64)> {
-        let partitions = self.scenario.partitions.iter();
+        let partitions = self.cast.partitions.iter();
         partitions
             .filter(|cut| cut.robots.contains(&robot))
             .map(|cut| (cut.from.as_secs_f64(), cut.until.as_secs_f64()))
@@ -218,9 +206,9 @@ impl<'a> Teller<'a> {
     fn bars(&self, robot: usize, body: &BodyLog) -> Vec<Bar> {
         let bar = |(from, to, doing): (f64, f64, &Doing)| {
             let (task, kind) = at_task(doing)?;
-            let task = *self.recorder.tasks.get(&task)?;
-            let life = &self.recorder.lives[task];
-            let broke = || body.spans.contains(&(to, Doing::Broken));
+            let task = *self.log.tasks.get(&task)?;
+            let life = &self.log.lives[task];
+            let broke = || body.spans.contains(&(to, Doing::new(RobotState::Broken, None)));
             let outcome = match life.phase {
                 Some(Phase::Done) if life.robot == Some(robot) => BarOutcome::Done,
                 Some(Phase::Failed(_)) => BarOutcome::Failed,
@@ -240,20 +228,20 @@ impl<'a> Teller<'a> {
 
     /// The place of a task among those told: those that were submitted, in order.
     fn told(&self, task: usize) -> Option<usize> {
-        self.recorder.lives[task].submitted?;
+        self.log.lives[task].submitted?;
         Some(task)
     }
 
-    /// Tasks are submitted in the order of the scenario, so those that were not are at its end.
+    /// Tasks are submitted in the order of the log, so those that were not are at its end.
     fn task(&self, k: usize) -> Option<TaskStory> {
-        let (timed, life) = (&self.scenario.tasks[k], &self.recorder.lives[k]);
-        let task = &timed.task;
+        let (named, life) = (&self.cast.tasks[k], &self.log.lives[k]);
+        let task = &named.task;
         let submitted = life.submitted?;
         let seconds = |time: Option<UtcTime>| time.map(UtcTime::as_secs_f64);
         let ended = life.ended.filter(|_| life.phase == Some(Phase::Done));
         Some(TaskStory {
             id: task.id().to_string(),
-            name: timed.name.clone(),
+            name: named.name.clone(),
             priority: task.priority(),
             needs: task.needs().iter().map(ToString::to_string).collect(),
             stops: self.stops(task),
@@ -282,7 +270,7 @@ impl<'a> Teller<'a> {
     }
 
     fn stops(&self, task: &Task) -> Vec<[f64; 2]> {
-        let of = |stop: &Stop| match self.scenario.floor.map() {
+        let of = |stop: &Stop| match self.map {
             Some(map) => map.cell_at(stop.place).ok().map(|cell| map.centre(cell)),
             None => stop.place.point(),
         };
@@ -370,7 +358,7 @@ impl<'a> Teller<'a> {
                 (kind, format!("{} {how}{again}", self.robot_name(*robot)))
             }
             Note::Partition { number, begins } => {
-                let cut = self.scenario.partitions.get(*number);
+                let cut = self.cast.partitions.get(*number);
                 let (robots, are) = match cut.map_or(0, |cut| cut.robots.len()) {
                     1 => ("1 robot".to_owned(), "is"),
                     count => (format!("{count} robots"), "are"),
@@ -395,7 +383,7 @@ impl<'a> Teller<'a> {
             let t = self.end * f64::from(k) / f64::from(moments);
             let before = |time: Option<f64>| time.is_some_and(|time| time <= t);
             let (mut open, mut running, mut done, mut failed) = (0.0, 0.0, 0.0, 0.0);
-            for (life, efforts) in self.recorder.lives.iter().zip(&self.efforts) {
+            for (life, efforts) in self.log.lives.iter().zip(&self.efforts) {
                 let at_it = |(from, to, _): &(f64, f64, usize)| *from <= t && t < *to;
                 match (before(life.ended), &life.phase) {
                     _ if !before(life.submitted) => {}
@@ -415,24 +403,13 @@ impl<'a> Teller<'a> {
     }
 }
 
-fn state(doing: &Doing) -> RobotState {
-    match doing {
-        Doing::Idle => RobotState::Idle,
-        Doing::Travelling(_) | Doing::Retreating => RobotState::Travel,
-        Doing::Waiting(_) | Doing::Working(_) => RobotState::Work,
-        Doing::ToCharger => RobotState::ToCharger,
-        Doing::Charging => RobotState::Charging,
-        Doing::Broken => RobotState::Broken,
-    }
-}
-
 /// The task that a body is at, and what it does for it.
 fn at_task(doing: &Doing) -> Option<(TaskId, BarKind)> {
-    match doing {
-        Doing::Travelling(task) => Some((*task, BarKind::Travel)),
-        Doing::Waiting(task) | Doing::Working(task) => Some((*task, BarKind::Work)),
-        _ => None,
-    }
+    let kind = match doing.state {
+        RobotState::Travel => BarKind::Travel,
+        _ => BarKind::Work,
+    };
+    Some((doing.task?, kind))
 }
 
 fn outcome(life: &Life) -> TaskOutcome {
@@ -458,9 +435,9 @@ fn point(point: Option<Point>) -> Option<[f64; 2]> {
     point.map(|point| [point.x(), point.y()])
 }
 
-fn message_series(recorder: &Recorder) -> MessageSeries {
-    let intervals = &recorder.intervals;
-    let used = (0..KINDS.len()).filter(|kind| recorder.kinds[*kind].sent > 0);
+fn message_series(log: &RunLog) -> MessageSeries {
+    let intervals = &log.intervals;
+    let used = (0..KINDS.len()).filter(|kind| log.kinds[*kind].sent > 0);
     let count = |kind: usize| MessageCount {
         name: KINDS[kind].into(),
         count: intervals
@@ -475,12 +452,12 @@ fn message_series(recorder: &Recorder) -> MessageSeries {
     }
 }
 
-fn message_table(recorder: &Recorder) -> Vec<MessageRow> {
+fn message_table(log: &RunLog) -> Vec<MessageRow> {
     let rows = KINDS
         .iter()
-        .zip(&recorder.kinds)
+        .zip(&log.kinds)
         .filter(|(_, traffic)| traffic.sent > 0);
-    let row = |(kind, traffic): (&&str, &super::recorder::Traffic)| MessageRow {
+    let row = |(kind, traffic): (&&str, &super::log::Traffic)| MessageRow {
         kind: (*kind).into(),
         sent: traffic.sent,
         delivered: traffic.delivered,

@@ -1,0 +1,193 @@
+//! The results of a run, as numbers.
+
+use std::time::Duration;
+
+use fleet_core::Priority;
+use fleet_core::ledger::Phase;
+
+use super::figures::{Class, Compute, Messages, Spread, Tasks};
+use super::log::{BodyLog, Cast, Life, RunLog};
+
+/// The numbers of a run. Times are in seconds of the run, unless they say otherwise.
+#[derive(Clone, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct Results {
+    /// Robots at the start.
+    pub robots: usize,
+    /// Whether all tasks ended.
+    pub complete: bool,
+    /// The first promise that was broken, and how. Only a simulator can see it.
+    pub broken: Option<String>,
+    /// The seconds that the run lasted.
+    pub duration: f64,
+    /// The numbers of tasks, by how they ended.
+    pub tasks: Tasks,
+    /// When the last task was done, in seconds since the run began.
+    pub makespan: f64,
+    /// Time from submission (or release, if later) to the end, of tasks done.
+    pub flowtime: Spread,
+    /// Time from submission to the first award.
+    pub time_to_award: Spread,
+    /// Lateness and waiting times, for each priority.
+    pub classes: Vec<Class>,
+    /// Metres driven by all robots.
+    pub travel: f64,
+    /// Share of the run in which a robot drove or worked, over the robots.
+    pub utilization: Spread,
+    /// Tasks done by each robot.
+    pub tasks_per_robot: Spread,
+    /// The numbers and bytes of the messages that nodes sent.
+    pub messages: Messages,
+    /// Real time that nodes computed.
+    pub compute: Compute,
+}
+
+impl RunLog {
+    /// Sums up the run until `end`. `metres` has the way of each robot, and `computing` the real time of all nodes.
+    pub fn results(&self, end: f64, complete: bool, metres: &[f64], computing: Duration) -> Results {
+        let (cast, lives) = (&self.cast, &self.lives);
+        let tasks = count(lives);
+        Results {
+            robots: cast.robots.len(),
+            complete,
+            broken: None,
+            duration: end,
+            makespan: done(lives).filter_map(|life| life.ended).fold(0.0, f64::max),
+            flowtime: Spread::of(cast.tasks.iter().zip(lives).filter_map(|(named, life)| {
+                let released = named.task.release().map_or(0.0, |release| release.as_secs_f64());
+                let ended = life.ended.filter(|_| life.phase == Some(Phase::Done))?;
+                Some(ended - life.submitted?.max(released))
+            })),
+            time_to_award: Spread::of(
+                lives
+                    .iter()
+                    .filter_map(|life| Some(life.awarded? - life.submitted?)),
+            ),
+            classes: Priority::ALL
+                .into_iter()
+                .rev()
+                .map(|class| by_class(class, cast, lives))
+                .collect(),
+            travel: metres.iter().sum(),
+            utilization: Spread::of(self.bodies.iter().map(|body| busy(body, end))),
+            tasks_per_robot: Spread::of(per_robot(lives, cast.robots.len())),
+            messages: messages(self, tasks.done),
+            compute: compute(self.awards, computing),
+            tasks,
+        }
+    }
+}
+
+fn done(lives: &[Life]) -> impl Iterator<Item = &Life> {
+    lives.iter().filter(|life| life.phase == Some(Phase::Done))
+}
+
+fn count(lives: &[Life]) -> Tasks {
+    let of = |wanted: fn(&Life) -> bool| lives.iter().filter(|life| wanted(life)).count();
+    let mut tasks = Tasks {
+        total: lives.len(),
+        submitted: of(|life| life.submitted.is_some()),
+        done: of(|life| life.phase == Some(Phase::Done)),
+        failed: of(|life| matches!(life.phase, Some(Phase::Failed(_))) || life.rejected.is_some()),
+        cancelled: of(|life| life.phase == Some(Phase::Cancelled)),
+        unserved: 0,
+        reopened: of(|life| {
+            life.log
+                .iter()
+                .any(|(_, step)| matches!(step, super::log::Step::Reopened(_)))
+        }),
+    };
+    tasks.unserved = tasks.submitted - tasks.done - tasks.failed - tasks.cancelled;
+    tasks
+}
+
+fn by_class(priority: Priority, cast: &Cast, lives: &[Life]) -> Class {
+    let members = cast
+        .tasks
+        .iter()
+        .zip(lives)
+        .filter(|(named, _)| named.task.priority() == priority);
+    let (mut done, mut lateness) = (0, Vec::new());
+    let mut waits = Vec::new();
+    for (named, life) in members {
+        waits.extend(
+            life.started
+                .zip(life.submitted)
+                .map(|(started, submitted)| started - submitted),
+        );
+        let Some(ended) = life.ended.filter(|_| life.phase == Some(Phase::Done)) else {
+            continue;
+        };
+        done += 1;
+        lateness.extend(named.task.due().map(|due| (ended - due.as_secs_f64()).max(0.0)));
+    }
+    let spread = Spread::of(lateness.iter().copied());
+    Class {
+        priority,
+        done,
+        with_due: lateness.len(),
+        late: lateness.iter().filter(|late| **late > 0.0).count(),
+        mean_lateness: spread.mean,
+        max_lateness: spread.max,
+        mean_wait: Spread::of(waits).mean,
+    }
+}
+
+/// The share of the run that a robot drove to tasks or worked.
+fn busy(body: &BodyLog, end: f64) -> f64 {
+    let ends = body.spans.iter().skip(1).map(|(from, _)| *from).chain([end]);
+    let spans = body
+        .spans
+        .iter()
+        .zip(ends)
+        .filter(|((_, doing), _)| doing.task.is_some());
+    let total: f64 = spans.map(|((from, _), to)| to - from).sum();
+    // A sum of nothing is minus zero.
+    if end > 0.0 && total > 0.0 {
+        total / end
+    } else {
+        0.0
+    }
+}
+
+fn per_robot(lives: &[Life], robots: usize) -> Vec<f64> {
+    let mut counts = vec![0.0; robots];
+    done(lives)
+        .filter_map(|life| life.robot)
+        .for_each(|robot| counts[robot] += 1.0);
+    counts
+}
+
+fn messages(log: &RunLog, done: usize) -> Messages {
+    let sum = |field: fn(&super::log::Traffic) -> u64| log.kinds.iter().map(field).sum::<u64>();
+    let (sent, bytes) = (sum(|kind| kind.sent), sum(|kind| kind.bytes));
+    let per_task = |amount: u64| {
+        if done > 0 {
+            amount as f64 / done as f64
+        } else {
+            0.0
+        }
+    };
+    Messages {
+        sent,
+        delivered: sum(|kind| kind.delivered),
+        lost: sum(|kind| kind.lost),
+        bytes,
+        per_task: per_task(sent),
+        bytes_per_task: per_task(bytes),
+    }
+}
+
+fn compute(decisions: u64, computing: Duration) -> Compute {
+    let total = computing.as_secs_f64();
+    let micros_per_decision = if decisions > 0 {
+        total * 1e6 / decisions as f64
+    } else {
+        0.0
+    };
+    Compute {
+        decisions,
+        micros_per_decision,
+        total,
+    }
+}
