@@ -14,7 +14,7 @@ use fleet_core::{Place, Point, Stop, Task, TaskId, TaskSpec};
 use self::list::List;
 use self::problem::Problem;
 use super::movingai::{parse_map, robot};
-use super::{NO_ROBOTS, Options, ReadError, Source, beside, source};
+use super::{NO_ROBOTS, Options, ReadError, Source, source};
 use crate::scenario::{Floor, NamedRobot, Regions, Reveal, Scenario, TimedTask, check_tasks};
 
 pub(super) fn read(path: &Path, source: &Source, options: &Options) -> Result<Scenario, ReadError> {
@@ -49,7 +49,7 @@ pub(super) fn read(path: &Path, source: &Source, options: &Options) -> Result<Sc
 
 /// The file that `key` of the problem names.
 fn part(path: &Path, problem: &Problem<'_>, key: &str, name: &str) -> Result<(String, Vec<u8>), ReadError> {
-    let path = beside(path, name);
+    let path = source::beside(path, name);
     let bytes = source::bytes(&path).map_err(|error| problem.wrong(key, error))?;
     Ok((path.display().to_string(), bytes))
 }

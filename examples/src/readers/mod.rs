@@ -137,7 +137,7 @@ fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Op
         return Err(source.origin().wrong(message));
     }
     let fetch = |name: &str| {
-        let path = beside(path, name);
+        let path = source::beside(path, name);
         Ok((path.display().to_string(), source::bytes(&path)?))
     };
     read_toml(&source.name, &source.text, options.seed, &fetch)
@@ -154,9 +154,4 @@ pub(crate) fn open_operations(path: Option<&Path>, scenario: &Scenario) -> Resul
         Some(Kind::Toml) => Operations::read(&source.name, &source.text, scenario),
         _ => Ok(Operations::default()),
     }
-}
-
-/// The path of a file that the one at `path` names.
-fn beside(path: &Path, name: &str) -> std::path::PathBuf {
-    path.parent().unwrap_or(Path::new("")).join(name)
 }

@@ -96,3 +96,8 @@ pub(crate) fn stem(name: &str) -> &str {
     let stem = Path::new(name).file_stem().and_then(|stem| stem.to_str());
     stem.unwrap_or(name)
 }
+
+/// The path of a file that the one at `path` names.
+pub(super) fn beside(path: &Path, name: &str) -> std::path::PathBuf {
+    path.parent().unwrap_or(Path::new("")).join(name)
+}

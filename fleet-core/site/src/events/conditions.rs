@@ -130,7 +130,7 @@ impl ResourceDetails {
             name: resource.name.clone(),
             kind: resource.kind,
             capacity: resource.capacity,
-            areas: areas.map(|area| area.map(super::translate::rounded)).collect(),
+            areas: areas.map(|area| area.map(super::line::rounded)).collect(),
         }
     }
 }

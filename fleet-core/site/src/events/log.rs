@@ -147,7 +147,7 @@ impl Log {
 
     fn robot(&mut self, at: f64, member: &Member) {
         let (at, id, abilities) = (
-            translate::rounded(at),
+            super::line::rounded(at),
             member.robot().id(),
             member.robot().abilities(),
         );

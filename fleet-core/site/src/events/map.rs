@@ -59,7 +59,7 @@ impl Map {
             Map::Site(map) => map.point_of(place),
             Map::None | Map::SimulatedSite(_) => None,
         })?;
-        Some([point.x(), point.y()].map(super::translate::rounded))
+        Some([point.x(), point.y()].map(super::line::rounded))
     }
 
     pub(super) fn pack(&self) -> PackedMap {

@@ -11,6 +11,7 @@ mod history;
 mod line;
 mod log;
 mod map;
+mod names;
 mod read;
 mod recording;
 mod replay;
@@ -22,7 +23,7 @@ use std::sync::Arc;
 
 use fleet_core::membership::Member;
 use fleet_core::node::Recording;
-use fleet_core::{Event, Node, NodeId, RobotId, Task, TaskId, Time, UtcTime, rollout};
+use fleet_core::{Event, Node, Task, Time, UtcTime, rollout};
 use fleet_encryption::Keys;
 
 use conditions::Conditions;
@@ -31,6 +32,7 @@ pub use history::History;
 pub use line::{Award, Header, Line, LogEvent, Progress, RobotState, TaskDetails};
 use log::Log;
 pub use map::{Map, Picture};
+pub use names::Names;
 pub use read::{ReadError, read};
 use recording::RecordingWriter;
 pub use replay::{Ending, Replayed, recorded_runs, replay};
@@ -58,18 +60,6 @@ impl Options {
             keep_recordings: Some(4 << 30),
             keys: Keys::default(),
         }
-    }
-}
-
-/// The names that people use for ids.
-pub trait Names: Send {
-    /// Returns the name of a task.
-    fn task(&self, task: TaskId) -> String;
-    /// Returns the name of a robot or a coordinator.
-    fn node(&self, node: NodeId) -> String;
-    /// Returns the name of a robot.
-    fn robot(&self, robot: RobotId) -> String {
-        self.node(robot.node())
     }
 }
 

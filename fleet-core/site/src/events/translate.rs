@@ -6,6 +6,7 @@ use fleet_core::membership::Member;
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, Phase, RobotId, Task, TaskId, UtcTime};
 
+use super::line::rounded;
 use super::{Award, LogEvent, Map, Names, Progress, RobotState, TaskDetails};
 
 /// Bids that the log keeps of each auction.
@@ -154,9 +155,4 @@ pub(super) fn state(member: &Member, map: &Map, names: &dyn Names) -> RobotState
         heading: rounded(robot.pose().heading()),
         battery: robot.battery().map(|battery| rounded(battery.level())),
     }
-}
-
-/// Three decimals keep the lines short.
-pub(super) fn rounded(value: f64) -> f64 {
-    (value * 1e3).round() / 1e3
 }
