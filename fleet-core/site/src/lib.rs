@@ -4,6 +4,9 @@
 pub mod events;
 pub mod fleet_settings;
 pub mod names;
+pub mod resources;
+pub mod rounds;
+pub mod settings;
 pub mod tasks;
 mod wrong;
 

@@ -9,7 +9,7 @@ use clap::{ArgMatches, Args, Command, FromArgMatches, Parser};
 use clap_complete::Shell;
 
 use crate::out::outln;
-use crate::settings::{Common, MonitorArgs, Settings};
+use crate::setup::{Common, MonitorArgs, Settings};
 use crate::{Wrong, say, stop};
 
 /// The flags of each program that runs until it is stopped: `orchestrator`, `robot`, `router` and `scheduler`.
@@ -36,9 +36,9 @@ impl ServiceArgs {
     ///
     /// # Errors
     /// If the file cannot be read, or a setting is wrong.
-    pub fn settings(&self) -> Result<Settings, Wrong> {
+    pub fn read(&self) -> Result<Settings, Wrong> {
         let mut settings = Settings::read(&self.common)?;
-        self.monitor.apply(&mut settings);
+        self.monitor.over(&mut settings);
         Ok(settings)
     }
 

@@ -13,7 +13,7 @@ use tracing::warn;
 
 use crate::health::Board;
 use crate::map::SiteMap;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::{names, node};
 
 const TICK: Duration = Duration::from_secs(1);

@@ -17,10 +17,10 @@ mod access;
 pub mod answers;
 pub mod ask;
 pub mod body;
-pub mod choices;
 pub mod cli;
 pub mod ctl;
 pub mod demo;
+mod deprecated;
 mod events;
 mod fleet_settings;
 mod folder;
@@ -48,11 +48,12 @@ mod rounds;
 pub mod router;
 pub mod say;
 pub mod scheduler;
-pub mod settings;
+pub mod setup;
 pub mod stop;
 mod traces;
 pub mod update;
 
+pub use deprecated::{choices, settings};
 pub use fleet_site::{Wrong, tasks};
 
 #[doc(hidden)]

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use fleet_zenoh::spool::{ForwardSettings, Forwarder, Name, ObjectSink, Spool, Tail};
 use tracing::{info, warn};
 
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 /// How long one item may take, in either way.
 const PUT: Duration = Duration::from_secs(30);
@@ -41,7 +41,7 @@ impl Reports {
     ///
     /// # Errors
     /// If there can be no spool, no sink or no thread.
-    pub fn start(
+    pub fn open(
         settings: &Settings,
         node: &str,
         label: &str,

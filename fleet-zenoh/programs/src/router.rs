@@ -6,8 +6,10 @@ use std::time::Duration;
 
 use zenoh::Wait;
 
+#[allow(deprecated)]
+pub use crate::deprecated::entry::run_router as run;
 use crate::health::{Monitoring, Program};
-use crate::settings::{Settings, warn_of_missing_address};
+use crate::setup::{Settings, warn_of_missing_address};
 use crate::{links, say};
 
 /// Time between two looks at the flag.
@@ -17,7 +19,7 @@ const LOOK: Duration = Duration::from_millis(50);
 ///
 /// # Errors
 /// If it cannot begin, or its session does not close.
-pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
+pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let session = settings.session_of_router()?;
     let mut monitoring = Monitoring::start(settings, Program::Router, None, session.tls.as_ref())?;

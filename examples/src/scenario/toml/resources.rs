@@ -1,81 +1,61 @@
 //! The `[[resources]]` of a scenario file.
 
-use fleet_core::resource::{self, Kind, Region, Resource};
+use fleet_core::resource::{self, Region, Resource};
 use fleet_core::travel::Cell;
-use fleet_core::{Ability, Point};
-use serde::Deserialize;
+use fleet_core::{Abilities, Point, RobotId};
+use fleet_site::resources::{self, Floor, ResourceTable};
 
 use super::floor;
 use super::names::Names;
 use super::values::{self, Spot};
 use crate::scenario::{Regions, Wrong};
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct ResourceKeys {
-    name: String,
-    kind: Kind,
-    capacity: Option<u32>,
-    level: Option<String>,
-    #[serde(default)]
-    regions: Vec<[f64; 4]>,
-    #[serde(default)]
-    stops: Vec<Spot>,
-    #[serde(default)]
-    abilities: Vec<String>,
-    #[serde(default)]
-    robots: Vec<String>,
-}
+pub(super) type ResourceKeys = ResourceTable<Spot, Vec<String>>;
 
 pub(super) fn read(
     all: &[ResourceKeys],
     floor: &Regions<'_>,
     robots: &Names<'_>,
 ) -> Result<Vec<Resource>, Wrong> {
-    let one = |(k, keys): (usize, &ResourceKeys)| keys.read(&format!("resources[{k}]"), floor, robots);
-    let resources = all.iter().enumerate().map(one).collect::<Result<Vec<_>, _>>()?;
+    let resources = resources::place(all, &Scene { floor, robots })?;
     resource::check(&resources)?;
     Ok(resources)
 }
 
-impl ResourceKeys {
-    fn read(&self, key: &str, floor: &Regions<'_>, robots: &Names<'_>) -> Result<Resource, Wrong> {
-        if self.level.is_some() && floor.site.is_none() {
-            return Err(Wrong::new(
-                format!("{key}.level"),
-                "this floor has no levels: leave it out",
-            ));
+/// The floor and the robots of a scenario.
+struct Scene<'a> {
+    floor: &'a Regions<'a>,
+    robots: &'a Names<'a>,
+}
+
+impl Floor for Scene<'_> {
+    type Spot = Spot;
+    type Abilities = Vec<String>;
+
+    fn check_level(&self, key: &str) -> Result<(), Wrong> {
+        match self.floor.site {
+            Some(_) => Ok(()),
+            None => Err(Wrong::new(key, "this floor has no levels: leave it out")),
         }
-        let mut resource = Resource::new(&self.name, self.kind);
-        resource.capacity = self.capacity.unwrap_or(1);
-        resource.users = values::abilities(&format!("{key}.abilities"), &self.abilities)?;
-        for (k, name) in self.robots.iter().enumerate() {
-            let robot = robots.robot(&format!("{key}.robots[{k}]"), name)?;
-            resource.users.insert(Ability::of_robot(robot));
-        }
-        for (k, corners) in self.regions.iter().enumerate() {
-            resource
-                .regions
-                .push(self.region(&format!("{key}.regions[{k}]"), corners, floor)?);
-        }
-        for (k, spot) in self.stops.iter().enumerate() {
-            let stop = floor::place_on(floor, &format!("{key}.stops[{k}]"), spot, self.level.as_deref())?;
-            resource.stops.push(stop.into());
-        }
-        Ok(resource)
+    }
+
+    fn abilities(&self, key: &str, written: &Vec<String>) -> Result<Abilities, Wrong> {
+        values::abilities(key, written)
+    }
+
+    fn robot(&self, key: &str, name: &str) -> Result<RobotId, Wrong> {
+        self.robots.robot(key, name)
     }
 
     /// A region counts as a zone does: in whole cells on a MovingAI map, otherwise in metres.
-    fn region(&self, key: &str, corners: &[f64; 4], floor: &Regions<'_>) -> Result<Region, Wrong> {
+    fn region(&self, key: &str, corners: &[f64; 4], level: Option<&str>) -> Result<Region, Wrong> {
+        let floor = self.floor;
         let [a, b] = [
             Point::new(corners[0], corners[1]),
             Point::new(corners[2], corners[3]),
         ];
         if let Some(site) = floor.site {
-            let on_level = |point| {
-                site.point(self.level.as_deref(), point)
-                    .map_err(|error| Wrong::new(key, error))
-            };
+            let on_level = |point| site.point(level, point).map_err(|error| Wrong::new(key, error));
             return Ok(Region::between(on_level(a)?, on_level(b)?));
         }
         floor::check_rectangle(floor.floor, key, corners)?;
@@ -89,5 +69,9 @@ impl ResourceKeys {
             })
         };
         Ok(Region::between(centre(a), centre(b)).grown(map.cell_size() / 2.0))
+    }
+
+    fn stop(&self, key: &str, spot: &Spot, level: Option<&str>) -> Result<Point, Wrong> {
+        floor::place_on(self.floor, key, spot, level)
     }
 }

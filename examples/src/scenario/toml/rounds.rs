@@ -1,7 +1,9 @@
 //! The `[[round]]`s of a scenario file: tasks that recur by a calendar.
 
+use fleet_core::UtcTime;
 use fleet_files::moment::{self, Calendar};
-use fleet_files::recurrence::{Recurrence, Timestamp};
+use fleet_files::recurrence::Timestamp;
+use fleet_site::rounds::Moments;
 use serde::Deserialize;
 
 use super::keys::{File, TaskKeys};
@@ -50,15 +52,11 @@ pub(super) fn expand(file: &File, most: usize) -> Result<Vec<Occurrence>, Wrong>
         if keys.task.is_empty() {
             return Err(wrong("task", "must not be empty".into()));
         }
-        let except: Vec<String> = keys.except.iter().map(date_text).collect();
-        let recurrence = Recurrence::new(&keys.when, &except, zone.clone())
-            .map_err(|error| wrong(error.key, error.message))?;
-        let moments = std::iter::successors(Timestamp::from_microsecond(start - 1).ok(), |at| {
-            recurrence.next(*at)
-        });
+        let moments = Moments::new(&keys.when, &keys.except, zone.clone())
+            .map_err(|error| wrong(&error.field, error.message))?;
         let seconds = moments
-            .skip(1)
-            .map(|at| (at.as_microsecond() - start) as f64 / 1e6);
+            .since(UtcTime::from_micros(start))
+            .map(|at| (at.as_micros() - start) as f64 / 1e6);
         for (number, at) in (1..).zip(seconds.take_while(|at| *at < duration)) {
             if all.len() + keys.task.len() > most {
                 return Err(wrong(

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use fleet_deploy::cli::{self, ServiceArgs};
-use fleet_deploy::settings::{EventsArgs, Ros2Args};
+use fleet_deploy::setup::{EventsArgs, Ros2Args};
 use fleet_deploy::{exit, orchestrator};
 
 /// Gives tasks to robots, and records who owns them
@@ -31,13 +31,13 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let mut settings = args.service.settings()?;
-    args.events.apply(&mut settings);
-    args.ros2.apply(&mut settings);
+    let mut settings = args.service.read()?;
+    args.events.over(&mut settings);
+    args.ros2.over(&mut settings);
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);
     }
     settings.page = args.page.clone();
     let stop = args.service.stop_flag()?;
-    orchestrator::run(&settings, &stop)
+    orchestrator::serve(&settings, &stop)
 }

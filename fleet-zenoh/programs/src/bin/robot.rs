@@ -9,7 +9,7 @@ use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
 use fleet_deploy::realtime::{RealTime, doctor};
-use fleet_deploy::settings::{BodyKind, Ros2Args, TracesArgs};
+use fleet_deploy::setup::{BodyKind, Ros2Args, TracesArgs};
 use fleet_deploy::{exit, robot};
 
 /// A robot's node, with a simulated body or a robot of ROS 2
@@ -85,10 +85,10 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let mut settings = args.service.settings()?;
-    args.traces.apply(&mut settings);
-    args.placement.apply(&mut settings);
-    args.ros2.apply(&mut settings);
+    let mut settings = args.service.read()?;
+    args.traces.over(&mut settings);
+    args.placement.over(&mut settings);
+    args.ros2.over(&mut settings);
     let table = &mut settings.robot;
     table.id = args.id.clone().or(table.id.take());
     table.log = args.log.clone().or(table.log.take());
@@ -111,12 +111,12 @@ fn run(args: &Args) -> Result<(), String> {
         ros2.namespace = args.namespace.clone().or(ros2.namespace.take());
     }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
-    let map = RobotMap::open(&settings)?;
+    let map = RobotMap::of(&settings)?;
     let stop = args.service.stop_flag()?;
     match settings.robot.body.unwrap_or_default() {
         BodyKind::Simulated => {
             let body = |now| Simulated::new(&robot, charging, now).with_map(map.clone());
-            robot::run_on(&settings, &map, body, &stop)
+            robot::serve(&settings, &map, body, None, &stop)
         }
         BodyKind::Ros2 => {
             let Some(body) = Ros2::open(settings.ros2.get_or_insert_default(), &robot, &stop)? else {
@@ -124,7 +124,8 @@ fn run(args: &Args) -> Result<(), String> {
             };
             let places = map.clone();
             let body = body.with_places(move |place| places.target(place));
-            robot::run_on(&settings, &map, |_| body, &stop)
+            robot::serve(&settings, &map, |_| body, None, &stop)
         }
+        other => Err(format!("robot.body: this program has no body {other:?}")),
     }
 }

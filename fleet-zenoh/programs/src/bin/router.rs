@@ -21,7 +21,7 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &Args) -> Result<(), String> {
-    let settings = args.service.settings()?;
+    let settings = args.service.read()?;
     let stop = args.service.stop_flag()?;
-    router::run(&settings, &stop)
+    router::serve(&settings, &stop)
 }

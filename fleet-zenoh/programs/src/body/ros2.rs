@@ -14,7 +14,7 @@ use serde_json::json;
 use tracing::warn;
 
 use super::{Body, Doing};
-use crate::settings::Ros2Table;
+use crate::setup::Ros2Table;
 use crate::{Wrong, names, ros2, say, tasks};
 use grants::Grants;
 use sensors::Sensors;

@@ -6,7 +6,7 @@ use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 use fleet_core::TaskId;
 
-use crate::settings::Common;
+use crate::setup::Common;
 use crate::tasks::Format;
 
 /// Speaks to a fleet

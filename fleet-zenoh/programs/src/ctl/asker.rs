@@ -13,7 +13,7 @@ use zenoh::{Session, Wait};
 
 use super::{CommandLine, Failure, pages};
 use crate::ask::{AskError, Client, Verb};
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::{answers, names};
 
 /// How long an answer is waited for, if people do not say how long the command may take.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::{Asker, CommandLine, Failure, settings, show};
 use crate::fleet_settings::Order;
 use crate::out::outln;
-use crate::settings::{Common, Settings};
+use crate::setup::{Common, Settings};
 use crate::{names, node};
 
 const DAY: u64 = 86_400;

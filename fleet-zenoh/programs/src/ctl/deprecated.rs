@@ -130,7 +130,7 @@ pub enum Verb {
 impl From<&Args> for CommandLine {
     fn from(args: &Args) -> Self {
         CommandLine {
-            common: args.common.clone(),
+            common: (&args.common).into(),
             json: args.json,
             timeout: args.timeout,
             caller: args.caller.clone(),

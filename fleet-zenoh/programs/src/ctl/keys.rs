@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::Failure;
 use crate::keys;
 use crate::out::outln;
-use crate::settings::{Common, Settings};
+use crate::setup::{Common, Settings};
 
 /// What to do with keys.
 #[derive(Subcommand, Clone)]

@@ -10,7 +10,7 @@ use super::Failure;
 use crate::manifests::{Files, HEADER, render};
 use crate::out::outln;
 use crate::placement::PlacedSite;
-use crate::settings::Common;
+use crate::setup::Common;
 
 /// The list of the files that the last run wrote.
 const LIST: &str = ".written";

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{Failure, show};
 use crate::out::outln;
-use crate::settings::{Common, Settings};
+use crate::setup::{Common, Settings};
 use crate::{Wrong, answers};
 
 /// Items of a list that people are shown. The JSON has all.
@@ -47,6 +47,7 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
     let file = match &check.file {
         Some(file) => file.clone(),
         None => Settings::read(common)?
+            .site
             .map
             .ok_or_else(|| Wrong::new("map", "is missing: name a file"))?,
     };

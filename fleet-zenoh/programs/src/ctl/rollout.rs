@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{Asker, CommandLine, Failure, show};
 use crate::out::outln;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::update::{READ, WRITE, at, signature};
 use crate::{answers, node};
 
@@ -119,7 +119,7 @@ fn start(
         Some(path) => toml::from_str(&signature::read_text(path)?).map_err(at(path))?,
         None => Plan::default(),
     };
-    let calendar = Calendar::today(Settings::read(&args.common)?.zone);
+    let calendar = Calendar::today(Settings::read(&args.common)?.site.zone);
     for hours in windows {
         plan.windows.extend(
             calendar

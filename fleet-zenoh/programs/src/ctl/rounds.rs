@@ -5,15 +5,15 @@ use fleet_files::moment::Calendar;
 use serde_json::{Value, json};
 
 use super::{Failure, show};
+use crate::node;
 use crate::out::outln;
 use crate::rounds::Round;
-use crate::settings::{Common, Settings};
-use crate::{map, node};
+use crate::setup::{Common, Settings};
 
 /// Shows the `next` times of each round.
 pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure> {
     let settings = Settings::read(common)?;
-    let rounds = Round::all(&settings, map::open(&settings)?.as_ref())?;
+    let rounds = Round::all(&settings, settings.open_map()?.as_ref())?;
     if rounds.is_empty() {
         return Err(Failure::Input(
             "no [[round]] is set: give --config with the file of an orchestrator".into(),
@@ -26,16 +26,16 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
     }
     due.sort_by_key(|(at, _)| *at);
     if json {
-        let one = |(at, round): &(UtcTime, &Round)| json!({ "round": round.name, "at": at.as_secs_f64(), "tasks": round.names(*at) });
+        let one = |(at, round): &(UtcTime, &Round)| json!({ "round": round.name(), "at": at.as_secs_f64(), "tasks": round.names(*at) });
         outln!("{}", due.iter().map(one).collect::<Value>());
         return Ok(());
     }
-    let calendar = Calendar::today(settings.zone);
+    let calendar = Calendar::today(settings.zone.clone());
     let row = |(at, round): &(UtcTime, &Round)| {
         let names = round.names(*at);
         vec![
             calendar.show(at.as_micros()),
-            round.name.clone(),
+            round.name().to_owned(),
             names.len().to_string(),
             names.first().cloned().unwrap_or_default(),
         ]

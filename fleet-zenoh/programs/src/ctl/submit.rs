@@ -12,7 +12,7 @@ use super::{Failure, nothing_refused, refusals, show};
 use crate::answers;
 use crate::ask::{TASKS, Verb};
 use crate::out::outln;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::tasks::places::Written;
 use crate::tasks::{self, NewIds};
 
@@ -25,13 +25,13 @@ const PART: usize = crate::ask::QUESTION - 64;
 /// Reads and checks the whole file, and only then connects to the fleet.
 pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
-    match crate::map::open(&settings) {
+    match settings.open_map() {
         Ok(map) => places.check_on(map),
         Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
         // The settings may be those of an orchestrator on another machine.
         Err(wrong) => eprintln!("places are not checked here: {wrong}"),
     }
-    let calendar = Calendar::today(settings.zone);
+    let calendar = Calendar::today(settings.site.zone);
     let tasks = read(command, &calendar, &mut places)?;
     if command.dry_run {
         show(&tasks, &places, &calendar, args.json);

@@ -9,7 +9,7 @@ use serde_json::json;
 use super::{Failure, show};
 use crate::out::outln;
 use crate::page::token;
-use crate::settings::{Common, Settings};
+use crate::setup::{Common, Settings};
 use crate::{Wrong, node};
 
 /// How long a token is valid.
@@ -38,7 +38,7 @@ pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failu
     };
     let folder = match &common.certs {
         Some(folder) => folder.clone(),
-        None if common.config.is_some() => Settings::read(common)?.tls.ok_or_else(missing)?.folder,
+        None if common.config.is_some() => Settings::read(common)?.site.tls.ok_or_else(missing)?.folder,
         None => return Err(missing().into()),
     };
     let tls = Tls::open(&folder, node::utc()).map_err(|error| Wrong::new("--certs", error))?;

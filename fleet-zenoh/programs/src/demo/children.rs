@@ -14,7 +14,7 @@ use fleet_zenoh::FleetId;
 use super::certs;
 use super::update::Releases;
 use crate::say;
-use crate::settings::Common;
+use crate::setup::Common;
 
 /// Orchestrators of the fleet.
 pub(super) const ORCHESTRATORS: usize = 3;

@@ -58,7 +58,7 @@ pub struct Args {
 impl From<&Args> for DemoFlags {
     fn from(args: &Args) -> Self {
         DemoFlags {
-            common: args.common.clone(),
+            common: (&args.common).into(),
             tasks: args.tasks,
             service: args.service,
             side: args.side,

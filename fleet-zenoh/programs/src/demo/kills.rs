@@ -10,7 +10,7 @@ use super::Demo;
 use super::children::{self, Children, ORCHESTRATORS};
 use super::news::News;
 use crate::ask::Verb;
-use crate::choices::Strategy;
+use crate::setup::Strategy;
 use crate::{answers, node};
 
 /// Tasks that come just after the kill, so that there is something to award.
@@ -38,7 +38,7 @@ pub(super) fn kill(
     // Where robots choose for themselves nobody awards: then it is the next claim that is heard of.
     let what = match demo.args.common.strategy.unwrap_or_default() {
         Strategy::Centralized => "awarded",
-        Strategy::Distributed | Strategy::Hybrid => "held",
+        _ => "held",
     };
     let end = Instant::now() + AWARD;
     let awarded = loop {

@@ -22,9 +22,9 @@ use fleet_zenoh::{FleetId, Tls, ZenohSettings};
 use serde_json::{Value, json};
 
 use crate::ask::{Client, Verb};
-use crate::choices::Strategy;
 use crate::page::token;
-use crate::settings::Common;
+use crate::setup::Common;
+use crate::setup::Strategy;
 use crate::{answers, names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
 #[allow(deprecated)]

@@ -10,7 +10,7 @@ use tracing::warn;
 
 use super::threads::lock;
 use crate::Wrong;
-use crate::settings::{HealthTable, Source};
+use crate::setup::{HealthTable, Source};
 
 /// A [`Monitor`] with a clock. Clones share the monitor.
 #[derive(Clone)]

@@ -29,7 +29,7 @@ use zenoh::Session;
 
 use crate::links::Neighbours;
 use crate::metrics::{self, Counters};
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 /// Health checks and metrics of one program. They end when this is dropped.
 pub(crate) struct Monitoring {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::health::{Level, Monitor, Restriction, Status, Summary};
 use serde::{Deserialize, Serialize};
 
-use crate::settings::Tier;
+use crate::setup::Tier;
 
 /// The version of the format. New optional fields do not change it.
 const VERSION: u32 = 1;

@@ -5,7 +5,7 @@ use fleet_zenoh::ros2::message::{self, DiagnosticArray, DiagnosticStatus, KeyVal
 use fleet_zenoh::ros2::{Ros2Error, Ros2Node, Ros2Subscription};
 
 use super::State;
-use crate::settings::Source;
+use crate::setup::Source;
 
 /// In the order of [`Level::ALL`].
 const LEVELS: [message::Level; 4] = [

@@ -13,7 +13,7 @@ use super::threads::lock;
 use super::{Board, Checks, Report};
 use crate::links::Neighbours;
 use crate::metrics::Counters;
-use crate::settings::{Settings, Source, Tier};
+use crate::setup::{Settings, Source, Tier};
 use crate::{Wrong, names, node};
 
 /// A node that does not answer for this time needs a restart.

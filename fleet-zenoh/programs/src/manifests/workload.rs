@@ -10,7 +10,7 @@ use crate::placement::PlacedSite;
 use crate::placement::service::{
     Bytes, ManifestsTable, Program, Range, Service, Volume, check_name, check_word,
 };
-use crate::settings::{File, Settings};
+use crate::setup::Settings;
 
 pub(super) const DATA: &str = "/var/lib/fleet";
 pub(super) const CONFIG: &str = "/run/fleet/config";
@@ -137,9 +137,7 @@ impl<'a> Deployment<'a> {
         let mut settings = site.file.settings.clone();
         settings.extend(overrides);
         settings.insert("orchestrators".to_owned(), orchestrators.into());
-        let checked = File::parse(&settings.to_string())
-            .and_then(Settings::of)
-            .map_err(|wrong| wrong.within("settings"))?;
+        let checked = Settings::parse(&settings.to_string()).map_err(|wrong| wrong.within("settings"))?;
         let grace = checked.drain_within()?.as_secs().saturating_add(20);
         Ok(Deployment {
             site,

@@ -11,7 +11,7 @@ use tracing::{info, warn};
 use zenoh::Session;
 
 use super::{RobotMap, transfer};
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 /// Time between two tries, and how long the node may take to answer.
 const RETRY: Duration = Duration::from_secs(1);

@@ -10,7 +10,7 @@ use fleet_maps::SiteMap;
 use tracing::warn;
 
 use crate::body::Target;
-use crate::settings::{RobotTable, Settings};
+use crate::setup::{RobotTable, Settings};
 use crate::{Wrong, names};
 
 /// The map of a robot. It changes when the orchestrators have another one. Clones see the same map.
@@ -48,7 +48,7 @@ impl RobotMap {
     ///
     /// # Errors
     /// If the map of the settings cannot be read, or lacks the robot's `site` or `level`.
-    pub fn open(settings: &Settings) -> Result<Self, Wrong> {
+    pub fn of(settings: &Settings) -> Result<Self, Wrong> {
         let table = settings.robot.clone();
         if table.site.is_some() && (table.at.is_some() || table.level.is_some()) {
             return Err(Wrong::new("robot.site", "goes without robot.at and robot.level"));
@@ -64,7 +64,7 @@ impl RobotMap {
             hash,
             rides_lifts,
         }));
-        match super::open(settings)? {
+        match settings.open_map()? {
             Some(own) => map.set(Some(own))?,
             // If the kept one is damaged or outdated, the orchestrators send theirs.
             None => drop(
@@ -133,7 +133,7 @@ impl RobotMap {
         let hash = super::hash(map.as_ref());
         let placed = map
             .map(|map| {
-                start(&map, &self.0.table).map(|start| Placed {
+                self.0.table.start(&map).map(|start| Placed {
                     without_lifts: map.without_lifts(),
                     map,
                     start,
@@ -144,24 +144,4 @@ impl RobotMap {
         self.0.hash.store(hash, Ordering::Release);
         Ok(())
     }
-}
-
-/// Where the settings put the robot. If they name no position: the reachable point of its level that is nearest to the origin.
-fn start(map: &SiteMap, table: &RobotTable) -> Result<Point, Wrong> {
-    if let Some(site) = &table.site {
-        return map.place(site).map_err(|error| Wrong::new("robot.site", error));
-    }
-    let (survey, level) = (map.survey(), table.level.as_deref());
-    let corner = map
-        .point(level, survey.levels()[0].bounds[0])
-        .map_err(|error| Wrong::new("robot.level", error))?;
-    if let Some([x, y]) = table.at {
-        return map
-            .point(level, Point::new(x, y))
-            .map_err(|error| Wrong::new("robot.at", error));
-    }
-    let far = |point: &Point| map.locate(*point).point.distance(Point::default());
-    let points = survey.points(0, 10_000).into_iter();
-    let here = points.filter(|point| map.locate(*point).level == map.locate(corner).level);
-    Ok(here.min_by(|a, b| far(a).total_cmp(&far(b))).unwrap_or(corner))
 }

@@ -7,7 +7,7 @@ mod vision;
 use clap::{Parser, Subcommand};
 
 use crate::placement::PlacementArgs;
-use crate::settings::{Common, MonitorArgs, Settings};
+use crate::setup::{Common, MonitorArgs, Settings};
 use crate::{say, stop};
 
 /// Finds dark objects in a robot's images on an edge server or in a cloud, and carries large files there
@@ -51,12 +51,12 @@ pub fn run(args: &Args) -> Result<(), String> {
     say::choose(&args.say);
     say::begin();
     let mut settings = Settings::read(&args.common)?;
-    args.placement.apply(&mut settings);
+    args.placement.over(&mut settings);
     settings.robot.id = args.id.clone().or(settings.robot.id.take());
     let stop = stop::when_told(args.with_parent)?;
     match &args.command {
         Command::Serve(monitor) => {
-            monitor.apply(&mut settings);
+            monitor.over(&mut settings);
             server::run(&settings, &args.component, &stop)
         }
         Command::Ask(ask) => ask.run(&settings, &args.component, &stop),

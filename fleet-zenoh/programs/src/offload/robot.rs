@@ -14,8 +14,8 @@ use tracing::warn;
 
 use super::vision;
 use crate::out::outln;
-use crate::settings::Settings;
-use crate::settings::file::span;
+use crate::setup::Settings;
+use crate::setup::span;
 use crate::{names, placement};
 
 /// Most bytes of a file.
@@ -136,7 +136,7 @@ fn connect(settings: &Settings, component: &str, stop: &AtomicBool) -> Result<Cl
     let mut link = settings.session_of_robot(settings.as_robot()?.id().node())?;
     // The robot's own program has that port.
     link.listen.clear();
-    let client = placement::client(settings, &crate::links::open(&link, stop)?)?;
+    let client = placement::connect(settings, &crate::links::open(&link, stop)?)?;
     let assignment = client.assignment(component);
     let assignment =
         assignment.ok_or_else(|| format!("--component: the site has no component {component}"))?;

@@ -11,7 +11,7 @@ use fleet_zenoh::spool::{ObjectSink, Target};
 
 use super::vision;
 use crate::health::{Monitoring, Program};
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::{Wrong, names, say};
 
 /// Time between two looks at the flag.

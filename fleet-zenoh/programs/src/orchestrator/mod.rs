@@ -13,6 +13,8 @@ use fleet_core::drive::Driver;
 use fleet_core::{NodeId, Time};
 use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
 
+#[allow(deprecated)]
+pub use crate::deprecated::entry::run_orchestrator as run;
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner, SiteMap};
 use crate::node::{Calendar, Running};
@@ -20,7 +22,7 @@ use crate::page::{Page, Peers, SharedHistory, Views};
 use crate::requests::{self, Identity, RequestServer};
 use crate::ros2::Topics;
 use crate::rounds::{Round, Rounds};
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::traces::OrchestratorSpans;
 use crate::{holds, names, node, say, scheduler};
 use network::Network;
@@ -34,14 +36,14 @@ const LOOK: Duration = Duration::from_millis(50);
 ///
 /// # Errors
 /// If the orchestrator cannot begin, or its node ends by itself.
-pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
+pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     // Settings are checked before any file is written or any port is opened.
     let (at, id) = settings.as_orchestrator()?;
     let topics = Topics::of_orchestrator(settings, id)?;
-    let map = map::open(settings)?;
+    let map = settings.open_map()?;
     let map = map.as_ref();
     let settings = &settings.with_resources(map)?;
-    map.map_or(Ok(()), |map| map::check_config(map, &settings.config))?;
+    map.map_or(Ok(()), |map| settings.check_places(map))?;
     let rounds = Rounds::new(Round::all(settings, map)?);
     let link = settings.session_of_orchestrator(at, id)?;
 

@@ -10,7 +10,7 @@ use zenoh::query::Queryable;
 
 use crate::links::{self, Neighbours};
 use crate::map::{self, SiteMap};
-use crate::settings::{Settings, warn_of_missing_address};
+use crate::setup::{Settings, warn_of_missing_address};
 
 /// An open session. It measures its links and hands out the map until it is dropped.
 pub(super) struct Network {

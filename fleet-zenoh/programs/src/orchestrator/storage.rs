@@ -15,7 +15,7 @@ use crate::map::{self, SiteMap};
 use crate::node::Disk;
 use crate::reports::Reports;
 use crate::requests::Scribe;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::traces::Tracer;
 use crate::{names, node, say};
 
@@ -68,7 +68,7 @@ pub(super) fn open(
         let data = settings.data.display();
         warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
     }
-    let reports = Reports::start(settings, &name, "audit", &path, || true)?;
+    let reports = Reports::open(settings, &name, "audit", &path, || true)?;
     let restored = Restored {
         node,
         journal,

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::{Directory, Login, Views};
 use crate::ask::{Client, Verb};
 use crate::names;
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 const ORDERS: &[&str] = &["submit", "cancel", "pause", "resume", "reopen", "drain", "halt"];
 /// The name in the audit if there are no certificates.

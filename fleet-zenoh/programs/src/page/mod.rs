@@ -29,7 +29,7 @@ use fleet_zenoh::{Blocklist, Tls};
 use tracing::warn;
 
 use crate::say;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use backend::Orchestrator;
 use directory::Directory;
 use login::Login;

@@ -12,8 +12,8 @@ use tracing::{info, warn};
 use zenoh::Session;
 
 use super::PlacedSite;
-use crate::settings::Settings;
-use crate::settings::file::span;
+use crate::setup::Settings;
+use crate::setup::span;
 use crate::{Wrong, names};
 
 /// The table `placement` of the settings.
@@ -53,7 +53,7 @@ pub struct PlacementArgs {
 
 impl PlacementArgs {
     /// Overrides the settings file.
-    pub fn apply(&self, settings: &mut Settings) {
+    pub fn over(&self, settings: &mut Settings) {
         let table = &mut settings.placement;
         table.site = self.placement.clone().or(table.site.take());
         table.machine = self.machine.clone().or(table.machine.take());
@@ -64,7 +64,7 @@ impl PlacementArgs {
 ///
 /// # Errors
 /// If the settings name no site, the site is wrong or lacks this robot, or no thread starts.
-pub fn client(settings: &Settings, session: &Session) -> Result<Client, String> {
+pub fn connect(settings: &Settings, session: &Session) -> Result<Client, String> {
     let following = Following::prepare(settings)?;
     following
         .ok_or("placement.site: is missing: give --placement, or FLEET_PLACEMENT")?

@@ -11,9 +11,11 @@ use fleet_core::placement::{Placement, Site, solve};
 
 pub(crate) use file::SiteFile;
 pub(crate) use follow::Following;
-pub use follow::{PlacementArgs, PlacementTable, client};
+pub use follow::{PlacementArgs, PlacementTable, connect};
 
 use crate::Wrong;
+#[allow(deprecated)]
+pub use crate::deprecated::entry::client;
 
 /// A site with its placement.
 #[derive(Debug)]

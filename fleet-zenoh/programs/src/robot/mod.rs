@@ -15,6 +15,8 @@ use fleet_zenoh::{Runner, Seat, Turn, ZenohTransport, monotonic};
 
 use crate::access::AccessList;
 use crate::body::{Body, OnMap};
+#[allow(deprecated)]
+pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
 use crate::links::{Following, Neighbours};
 use crate::log::Log;
@@ -23,7 +25,7 @@ use crate::node::Calendar;
 use crate::page::{ScheduleServer, SharedReasons};
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
-use crate::settings::{Settings, warn_of_missing_address};
+use crate::setup::{Settings, warn_of_missing_address};
 use crate::traces::Tracer;
 use crate::update::{self, Installer};
 use crate::{links, names, node, say};
@@ -36,34 +38,13 @@ const NOTED: Duration = Duration::from_secs(5);
 /// Runs until `stop`; then the robot takes no more tasks, gives back what it has not begun, finishes what it is at, and
 /// leaves when the witnesses have noted that.
 ///
-/// # Errors
-/// If it cannot begin, its node ends by itself, or it had to leave with something that is not noted.
-pub fn run<B: Body>(
-    settings: &Settings,
-    body: impl FnOnce(Instant) -> B,
-    stop: &AtomicBool,
-) -> Result<(), String> {
-    run_on(settings, &RobotMap::open(settings)?, body, stop)
-}
-
-/// Like [`run`], for a body that looks at the map itself: give it a clone of `map`.
+/// A body that looks at the map itself gets a clone of `map`. An `installer` replaces that of the settings, which must still
+/// name the keys and the source.
 ///
 /// # Errors
-/// As [`run`], and if the orchestrators' map lacks the robot's `site` or `level`.
-pub fn run_on<B: Body>(
-    settings: &Settings,
-    map: &RobotMap,
-    body: impl FnOnce(Instant) -> B,
-    stop: &AtomicBool,
-) -> Result<(), String> {
-    run_with_installer(settings, map, body, None, stop)
-}
-
-/// Like [`run_on`]. An `installer` replaces that of the settings, which must still name the keys and the source.
-///
-/// # Errors
-/// As [`run_on`], and if a new version cannot be started.
-pub fn run_with_installer<B: Body>(
+/// If the robot cannot begin, its node ends by itself, it had to leave with something that is not noted, the orchestrators'
+/// map lacks its `site` or `level`, or a new version cannot be started.
+pub fn serve<B: Body>(
     settings: &Settings,
     map: &RobotMap,
     body: impl FnOnce(Instant) -> B,
@@ -72,14 +53,14 @@ pub fn run_with_installer<B: Body>(
 ) -> Result<(), String> {
     say::begin();
     let mut updates = update::Service::start(settings, &names::robot(settings.as_robot()?.id()), installer)?;
-    let served = serve(settings, map, body, updates.as_mut(), stop);
+    let served = take_part(settings, map, body, updates.as_mut(), stop);
     match updates.and_then(|updates| updates.successor) {
         Some(program) if !stop.load(Ordering::Relaxed) => update::restart(&program),
         _ => served,
     }
 }
 
-fn serve<B: Body>(
+fn take_part<B: Body>(
     settings: &Settings,
     map: &RobotMap,
     body: impl FnOnce(Instant) -> B,
@@ -97,7 +78,7 @@ fn serve<B: Body>(
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
     let clock = monotonic();
     let config = match settings.config.is_witness(id.node()) {
-        true => settings.with_resources(map.get().as_ref())?.config,
+        true => settings.witness_config(map.get().as_ref())?,
         false => settings.config.clone(),
     };
     let machine = Node::robot(config, robot, boot);
@@ -241,7 +222,7 @@ fn reports(settings: &Settings, node: NodeId, links: &Neighbours) -> Result<Opti
     let log = log.ok_or("robot.log: is missing, and reports are of it: give --log, or ROBOT_LOG")?;
     let uplink = Uplink::new(links.clone(), &settings.config);
     let name = names::node(node);
-    Reports::start(settings, &name, "log", log, move || uplink.is_good())
+    Reports::open(settings, &name, "log", log, move || uplink.is_good())
 }
 
 /// Leaving in good order.

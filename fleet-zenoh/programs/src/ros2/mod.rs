@@ -18,7 +18,7 @@ use zenoh::{Session, Wait};
 
 use crate::health::State;
 use crate::names::readable;
-use crate::settings::{BodyKind, Ros2Table, Settings};
+use crate::setup::{BodyKind, Ros2Table, Settings};
 use crate::{Wrong, node};
 pub(crate) use current::Announcer;
 use current::Listener;

@@ -19,10 +19,12 @@ use zenoh::Wait;
 use zenoh::handlers::RingChannel;
 use zenoh::query::Query;
 
+#[allow(deprecated)]
+pub use crate::deprecated::entry::run_scheduler as run;
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner};
 use crate::metrics::Counters;
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::{links, node, say};
 
 /// Time between two looks at the flag.
@@ -36,9 +38,9 @@ const QUEUE: usize = 16;
 ///
 /// # Errors
 /// If the settings or the map are wrong, or the link cannot be opened or closed.
-pub fn run(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
+pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
-    let map = map::open(settings)?;
+    let map = settings.open_map()?;
     map.iter().for_each(map::announce);
     let session = settings.session_of_scheduler()?;
     let mut monitoring = Monitoring::start(settings, Program::Scheduler, None, session.tls.as_ref())?;

@@ -22,7 +22,7 @@ pub(crate) use orchestrator::OrchestratorSpans;
 use ring::digest::{SHA256, digest};
 pub(crate) use robot::RobotSpans;
 
-use crate::settings::Settings;
+use crate::setup::Settings;
 use crate::{Wrong, names};
 
 /// At most this many spans wait for the collector. Further spans are dropped.

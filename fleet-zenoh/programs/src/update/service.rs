@@ -12,7 +12,7 @@ use tracing::{info, warn};
 use super::worker::Done;
 use super::{Installer, at};
 use crate::health::Checks;
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 /// Time between two reports to the node.
 const EVERY: Duration = Duration::from_millis(200);

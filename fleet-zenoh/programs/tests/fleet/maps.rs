@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 use fleet_core::{Place, Pose, Stop, Task};
 use fleet_deploy::body::{Body, Doing, Target};
 use fleet_deploy::map::RobotMap;
-use fleet_deploy::settings::{File, Settings};
 use serde_json::{Value, json};
 
 use crate::processes::{Fleet, Process, err, folder, out, program, three_orchestrators, until, until_ok};
@@ -262,7 +261,10 @@ impl Body for Own {
 }
 
 #[test]
+#[allow(deprecated)] // programs that were written for these types must go on working
 fn a_body_of_ones_own_stays_on_its_level_and_gets_headings() {
+    use fleet_deploy::settings::{File, Settings};
+
     static STOP: AtomicBool = AtomicBool::new(false);
     let fleet = fleet_on("map-own", &sample("floors.toml"));
     let mut file = File::read(&fleet.folder.join("fleet.toml")).unwrap();

@@ -8,7 +8,7 @@ use std::sync::{Mutex, mpsc};
 use std::time::Duration;
 
 use fleet_core::NodeId;
-use fleet_deploy::settings::{File, Settings};
+use fleet_deploy::setup::Settings;
 use fleet_deploy::{names, placement};
 use fleet_zenoh::offload::{Deadline, MAX_REQUEST, Server, Source, WhyLocal};
 use rand::rngs::Xoshiro256PlusPlus;
@@ -197,7 +197,7 @@ fn each_failure_of_a_service_ends_in_the_local_fallback() {
         let text = format!(
             "robot.id = 'robot-2'\nlink = {{ {link} = [{edge:?}], lease = 60.0 }}\nplacement = {{ site = {RECORDED:?}, degrade = 600.0 }}"
         );
-        File::parse(&text).and_then(Settings::of).unwrap()
+        Settings::parse(&text).unwrap()
     };
     let (there, here) = (settings("listen"), settings("connect"));
     let session = there.session_of_service(node("edge-1")).unwrap().open().unwrap();
@@ -212,7 +212,7 @@ fn each_failure_of_a_service_ends_in_the_local_fallback() {
     };
     server.serve("vision", 1, service).unwrap();
     assert!(server.serve("**", 1, |_| Ok(Vec::new())).is_err());
-    let client = placement::client(
+    let client = placement::connect(
         &here,
         &here.session_of_robot(node("robot-2")).unwrap().open().unwrap(),
     )

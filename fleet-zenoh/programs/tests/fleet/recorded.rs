@@ -1,6 +1,8 @@
 //! What the programs of the first build wrote that fleets were run with, in the hands of this build. `record.sh` in the folder
 //! `tests/formats` has recorded it.
 
+#![allow(deprecated)] // the frozen types of settings must go on reading what they read
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;

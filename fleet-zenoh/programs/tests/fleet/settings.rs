@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use fleet_deploy::settings::{File, Settings};
+use fleet_deploy::setup::Settings;
 
 use crate::processes::{err, folder, program};
 
@@ -67,7 +67,7 @@ fn the_files_of_the_manual_are_read() {
             .collect();
         assert!(!files.is_empty(), "{page}");
         for file in files {
-            let settings = File::parse(file).and_then(Settings::of);
+            let settings = Settings::parse(file);
             let settings = settings.unwrap_or_else(|wrong| panic!("{page}: {wrong}\n{file}"));
             assert!(
                 settings.as_orchestrator().is_ok() || settings.as_robot().is_ok(),
@@ -106,8 +106,8 @@ fn cell<'a>(row: &'a [(String, String)], title: &str) -> Option<&'a str> {
 /// The keys of a table of the settings file, as it lists them when it refuses one.
 fn keys(table: &str) -> BTreeSet<String> {
     let refusal = match table {
-        "" => File::parse("unknown = 1"),
-        table => File::parse(&format!("[{table}]\nunknown = 1")),
+        "" => Settings::parse("unknown = 1"),
+        table => Settings::parse(&format!("[{table}]\nunknown = 1")),
     };
     let refusal = refusal.expect_err("an unknown key").to_string();
     let known = refusal.split(", expected ").nth(1).expect(&refusal);
@@ -138,7 +138,7 @@ fn the_defaults_in_the_manual_change_nothing() {
     // What the programs make of a file.
     let read = |more: &str| {
         let text = format!("orchestrator = 'orchestrator-1'\nrobot.id = 'robot-1'\n{more}");
-        let settings = File::parse(&text).and_then(Settings::of).expect(more);
+        let settings = Settings::parse(&text).expect(more);
         let robot = settings.as_robot().expect(more);
         let session = settings.session_of_robot(robot.id().node()).expect(more);
         let rest = (&settings.fleet, &settings.data, settings.drain_within());

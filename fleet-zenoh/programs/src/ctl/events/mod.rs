@@ -16,7 +16,7 @@ use serde_json::json;
 use super::Failure;
 use crate::Wrong;
 use crate::out::outln;
-use crate::settings::{Common, Settings};
+use crate::setup::{Common, Settings};
 
 /// What to do with event logs.
 #[derive(Subcommand, Clone)]
@@ -86,7 +86,7 @@ pub(super) fn run(command: &Command, common: &Common, json: bool) -> Result<(), 
         Command::Report { selection, out } => {
             let history = selection.history(&settings)?;
             let (mut report, resources) = tell_history(&history).map_err(Failure::Input)?;
-            let start = Calendar::today(settings.zone).show((history.lines[0].at * 1e6) as i64);
+            let start = Calendar::today(settings.site.zone).show((history.lines[0].at * 1e6) as i64);
             report.facts.insert(0, Fact::new("start", start));
             report::write_with(out, &report, resources)
                 .map_err(|error| Wrong::new(out.display().to_string(), error))?;

@@ -11,7 +11,7 @@ use serde_json::json;
 use crate::ctl::Failure;
 use crate::events::SiteNames;
 use crate::out::outln;
-use crate::settings::Settings;
+use crate::setup::Settings;
 
 /// Which recordings to replay.
 #[derive(clap::Args, Clone)]

@@ -18,7 +18,7 @@ use fleet_zenoh::audit::Audit;
 
 use super::threads::Threads;
 use super::{Checks, State};
-use crate::settings::Source;
+use crate::setup::Source;
 
 const MEGABYTE: u64 = 1_000_000;
 /// Time between two readings.

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::{Place, Point};
 use fleet_deploy::body::{Body, Doing, Ros2, Target};
-use fleet_deploy::settings::{File, Settings};
+use fleet_deploy::setup::Settings;
 use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped, StringMessage};
 use serde_json::Value;
 use zenoh::Wait;
@@ -252,7 +252,7 @@ fn a_place_has_the_pose_that_the_body_was_told_and_work_is_a_time_by_default() {
         &endpoint,
         "robot.id = 'r'\nros2.namespace = 'robot_7/'\nros2.domain = 0",
     );
-    let settings = File::parse(&text).and_then(Settings::of).unwrap();
+    let settings = Settings::parse(&text).unwrap();
     let body = Ros2::open(
         settings.ros2.as_ref().unwrap(),
         &settings.as_robot().unwrap(),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_zenoh::spool::{Keep, PART, Target};
 use serde::Deserialize;
 
-use super::file::span;
+use super::span;
 use crate::Wrong;
 
 /// More often nothing is looked at.
@@ -14,18 +14,18 @@ const SHORTEST: Duration = Duration::from_millis(100);
 /// What a settings file says of reports.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ReportsTable {
+pub(crate) struct ReportsTable {
     /// A folder, or `s3://bucket/prefix`.
-    pub to: String,
+    pub(crate) to: String,
     /// The highest rate of sending, in bytes a second.
     #[serde(default = "rate")]
-    pub rate: u32,
+    pub(crate) rate: u32,
     /// The most bytes of reports that wait on disk. Beyond that the oldest are dropped.
     #[serde(default = "keep")]
-    pub keep: u64,
+    pub(crate) keep: u64,
     /// Seconds between two reports.
     #[serde(default = "every")]
-    pub every: f64,
+    pub(crate) every: f64,
 }
 
 const fn rate() -> u32 {
@@ -42,15 +42,15 @@ const fn every() -> f64 {
 
 /// The checked settings for reports.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ReportSettings {
+pub(crate) struct ReportSettings {
     /// The folder or bucket that receives the reports.
-    pub to: Target,
+    pub(crate) to: Target,
     /// The highest rate of sending, in bytes a second.
-    pub rate: u32,
+    pub(crate) rate: u32,
     /// The limits for reports that wait on disk.
-    pub keep: Keep,
+    pub(crate) keep: Keep,
     /// Time between two reports.
-    pub every: Duration,
+    pub(crate) every: Duration,
 }
 
 impl ReportsTable {

@@ -1,4 +1,4 @@
-//! One `[[round]]` of the settings file: its calendar and its tasks.
+//! Rounds: tasks that are submitted by a calendar.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,13 +7,12 @@ use std::time::Duration;
 
 use fleet_core::recurring::{Missed, Timetable};
 use fleet_core::{Task, TaskId, TaskSpec, UtcTime};
-use fleet_files::moment;
+use fleet_files::moment::{self, TimeZone};
 use fleet_files::recurrence::{Recurrence, Timestamp};
 use fleet_maps::SiteMap;
-use fleet_site::fleet_settings::date_text;
 use serde::Deserialize;
 
-use crate::ask::TASKS;
+use crate::fleet_settings::date_text;
 use crate::settings::{Settings, span};
 use crate::tasks::{self, NewIds, places};
 use crate::{Wrong, names};
@@ -22,6 +21,42 @@ use crate::{Wrong, names};
 const NAME: usize = 24;
 /// The default of `catch_up`, in seconds: enough for a change of leader.
 const CATCH_UP: f64 = 60.0;
+/// The least `catch_up`: an orchestrator looks at the calendar once a second.
+const LEAST_CATCH_UP: Duration = Duration::from_secs(2);
+/// The most tasks of a round.
+const TASKS: usize = 1_000;
+
+/// When a round is due, in a settings file or a scenario.
+#[derive(Clone, Debug)]
+pub struct Moments(Recurrence);
+
+impl Moments {
+    /// Reads the keys `when` and `except` of a `[[round]]`.
+    ///
+    /// # Errors
+    /// Names the key that is wrong.
+    pub fn new(when: &str, except: &[toml::Value], zone: TimeZone) -> Result<Self, Wrong> {
+        let except: Vec<String> = except.iter().map(date_text).collect();
+        let recurrence = Recurrence::new(when, &except, zone);
+        Ok(Moments(
+            recurrence.map_err(|error| Wrong::new(error.key, error.message))?,
+        ))
+    }
+
+    /// Returns the moments at or after `start`, in order.
+    pub fn since(&self, start: UtcTime) -> impl Iterator<Item = UtcTime> {
+        let before = UtcTime::from_micros(start.as_micros().saturating_sub(1));
+        std::iter::successors(self.next(before), |at| self.next(*at))
+    }
+
+    fn next(&self, at: UtcTime) -> Option<UtcTime> {
+        self.0.next(timestamp(at)?).map(utc)
+    }
+
+    fn latest(&self, at: UtcTime) -> Option<UtcTime> {
+        self.0.latest(timestamp(at)?).map(utc)
+    }
+}
 
 /// A `[[round]]` of the settings file. Times are in seconds.
 #[derive(Clone, Debug, Deserialize)]
@@ -41,11 +76,11 @@ pub struct RoundTable {
 
 /// Tasks that are submitted again and again.
 #[derive(Clone, Debug)]
-pub(crate) struct Round {
-    pub(crate) name: String,
-    pub(super) catch_up: Duration,
-    pub(super) missed: Missed,
-    calendar: Recurrence,
+pub struct Round {
+    name: String,
+    catch_up: Duration,
+    missed: Missed,
+    moments: Moments,
     tasks: Vec<Task>,
     /// What each task is called in the ids of its copies.
     labels: BTreeMap<TaskId, String>,
@@ -55,7 +90,10 @@ pub(crate) struct Round {
 
 impl Round {
     /// Reads and checks all rounds of the settings, with their task files.
-    pub(crate) fn all(settings: &Settings, map: Option<&SiteMap>) -> Result<Vec<Round>, Wrong> {
+    ///
+    /// # Errors
+    /// Names the first field that is wrong.
+    pub fn all(settings: &Settings, map: Option<&SiteMap>) -> Result<Vec<Round>, Wrong> {
         let read = |(k, table): (usize, &RoundTable)| {
             let round = match settings.rounds[..k].iter().any(|other| other.name == table.name) {
                 true => Err(Wrong::new("name", "is that of another round")),
@@ -75,12 +113,11 @@ impl Round {
             ));
         }
         let catch_up = span("catch_up", table.catch_up.unwrap_or(CATCH_UP))?;
-        let (least, most) = (super::LOOK * 2, settings.config.remember / 2);
+        let (least, most) = (LEAST_CATCH_UP, settings.config.remember / 2);
         if !(least..=most).contains(&catch_up) {
             let message = format!("must be from {least:?} to {most:?}, which is half of timing.remember");
             return Err(Wrong::new("catch_up", message));
         }
-        let except: Vec<String> = table.except.iter().map(date_text).collect();
         let within = |key, seconds: Option<f64>| seconds.map(|seconds| span(key, seconds)).transpose();
         let lines = read_tasks(table, settings, map)
             .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
@@ -88,8 +125,7 @@ impl Round {
             name: table.name.clone(),
             catch_up,
             missed: table.missed,
-            calendar: Recurrence::new(&table.when, &except, settings.zone.clone())
-                .map_err(|error| Wrong::new(error.key, error.message))?,
+            moments: Moments::new(&table.when, &table.except, settings.zone.clone())?,
             labels: lines
                 .iter()
                 .map(|(_, task)| (task.id(), label(task.id())))
@@ -99,18 +135,38 @@ impl Round {
             deadline_within: within("deadline_within", table.deadline_within)?,
         };
         for task in &round.tasks {
-            round.copy(task, crate::node::utc())?;
+            round.copy(task, UtcTime::from_micros(0))?;
         }
         Ok(round)
     }
 
+    /// Returns the round's name.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns how late a round is still submitted.
+    pub const fn catch_up(&self) -> Duration {
+        self.catch_up
+    }
+
+    /// Returns what happens to a round that is later than that.
+    pub const fn missed(&self) -> Missed {
+        self.missed
+    }
+
+    /// Returns when the round is due.
+    pub const fn moments(&self) -> &Moments {
+        &self.moments
+    }
+
     /// Returns the first round after `at`.
-    pub(crate) fn next(&self, at: UtcTime) -> Option<UtcTime> {
-        self.calendar.next(timestamp(at)?).map(utc)
+    pub fn next(&self, at: UtcTime) -> Option<UtcTime> {
+        self.moments.next(at)
     }
 
     /// Returns the names of the tasks of the round at `moment`.
-    pub(crate) fn names(&self, moment: UtcTime) -> Vec<String> {
+    pub fn names(&self, moment: UtcTime) -> Vec<String> {
         self.tasks
             .iter()
             .filter_map(|task| self.name_of(task.id(), moment))
@@ -152,7 +208,7 @@ impl Round {
 
 impl Timetable for Round {
     fn latest(&self, at: UtcTime) -> Option<UtcTime> {
-        self.calendar.latest(timestamp(at)?).map(utc)
+        self.moments.latest(at)
     }
 
     fn tasks(&self, moment: UtcTime) -> Vec<Task> {

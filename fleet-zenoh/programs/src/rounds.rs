@@ -1,15 +1,12 @@
 //! Recurring work of a site: the orchestrator that leads submits the rounds of its settings.
 
-mod round;
-
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::recurring::Recurring;
 use fleet_core::{Turn, UtcTime};
+pub(crate) use fleet_site::rounds::Round;
 use fleet_zenoh::Handle;
-pub(crate) use round::Round;
-pub use round::RoundTable;
 use tracing::{info, warn};
 
 use crate::node;
@@ -33,7 +30,7 @@ struct Running {
 impl Rounds {
     pub(crate) fn new(rounds: Vec<Round>) -> Self {
         let start = |round: Round| {
-            let (catch_up, missed) = (round.catch_up, round.missed);
+            let (catch_up, missed) = (round.catch_up(), round.missed());
             Arc::new(Mutex::new(Running {
                 recurring: Recurring::new(round, catch_up, missed),
                 warned: None,
@@ -61,7 +58,7 @@ impl Rounds {
 impl Running {
     fn submit(&mut self, turn: &mut Turn<'_>) {
         for round in self.recurring.submit_due(turn, node::utc()) {
-            let (name, moment) = (&self.recurring.timetable().name, round.moment);
+            let (name, moment) = (self.recurring.timetable().name(), round.moment);
             match round.refused.first() {
                 None => info!("round {name} of {moment} is submitted"),
                 Some((_, error)) if self.warned < Some(moment) => {

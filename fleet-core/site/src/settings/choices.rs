@@ -1,15 +1,42 @@
-//! What can be chosen of a fleet, by the names that its settings use.
+//! The settings that take one of a few words.
 
 use std::time::Duration;
 
-use clap::ValueEnum;
 use fleet_core::allocate::Rule;
 use fleet_core::{Config, Scheduling};
 use serde::Deserialize;
 
-/// Who decides which robot does what.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum, Deserialize)]
+/// The role of a program in Zenoh's network.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Mode {
+    /// Talks to all that it is linked with.
+    Peer,
+    /// Talks to one router or peer at a time.
+    Client,
+    /// Forwards the messages of other programs.
+    Router,
+}
+
+/// What a robot's program moves.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+#[non_exhaustive]
+pub enum BodyKind {
+    /// A body that exists only in the program
+    #[default]
+    Simulated,
+    /// A robot of ROS 2, by its action NavigateToPose
+    Ros2,
+}
+
+/// Who decides which robot does what.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+#[non_exhaustive]
 pub enum Strategy {
     /// The orchestrator that leads auctions tasks to the robots.
     #[default]
@@ -21,8 +48,10 @@ pub enum Strategy {
 }
 
 /// How an orchestrator that decides for all gives tasks to robots.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+#[non_exhaustive]
 pub enum Algorithm {
     /// The lowest bid first.
     #[default]
@@ -34,8 +63,10 @@ pub enum Algorithm {
 }
 
 /// Which task goes first.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, ValueEnum, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
+#[non_exhaustive]
 pub enum Scheme {
     /// The priority class, and one class more for every ten minutes waited: nothing starves.
     #[default]

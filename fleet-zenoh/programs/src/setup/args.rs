@@ -3,9 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-
-use super::file::{File, TlsTable};
-use crate::choices::{Algorithm, Scheme, Strategy};
+use fleet_site::settings::{Algorithm, Scheme, SettingsFile, Strategy, TlsTable};
 
 /// Flags that all programs have. A flag overrides the environment, which overrides the file.
 #[derive(Args, Clone, Debug, Default)]
@@ -13,13 +11,13 @@ use crate::choices::{Algorithm, Scheme, Strategy};
 pub struct Common {
     /// The settings file
     #[arg(long, value_name = "FILE", env = "FLEET_CONFIG", global = true)]
-    pub config: Option<PathBuf>,
+    pub(crate) config: Option<PathBuf>,
     /// The fleet's name
     #[arg(long, value_name = "FLEET_ID", env = "FLEET_ID", global = true)]
-    pub fleet: Option<String>,
+    pub(crate) fleet: Option<String>,
     /// The number of robots in the fleet, for `status`
     #[arg(long, value_name = "FLEET_SIZE", env = "FLEET_SIZE", global = true)]
-    pub size: Option<usize>,
+    pub(crate) size: Option<usize>,
     /// Who decides which robot does what
     #[arg(
         long,
@@ -27,7 +25,7 @@ pub struct Common {
         env = "COORDINATION_STRATEGY",
         global = true
     )]
-    pub strategy: Option<Strategy>,
+    pub(crate) strategy: Option<Strategy>,
     /// How awards are chosen
     #[arg(
         long,
@@ -35,10 +33,10 @@ pub struct Common {
         env = "SCHEDULING_ALGORITHM",
         global = true
     )]
-    pub algorithm: Option<Algorithm>,
+    pub(crate) algorithm: Option<Algorithm>,
     /// Which task goes first
     #[arg(long, value_name = "PRIORITY_SCHEME", env = "PRIORITY_SCHEME", global = true)]
-    pub priority: Option<Scheme>,
+    pub(crate) priority: Option<Scheme>,
     /// The orchestrators, in the order in which they lead
     #[arg(
         long,
@@ -47,7 +45,7 @@ pub struct Common {
         value_delimiter = ',',
         global = true
     )]
-    pub orchestrators: Vec<String>,
+    pub(crate) orchestrators: Vec<String>,
     /// Whom to connect to, as tcp/HOST:PORT, or tls/HOST:PORT with certificates
     #[arg(
         long,
@@ -56,7 +54,7 @@ pub struct Common {
         value_delimiter = ',',
         global = true
     )]
-    pub connect: Vec<String>,
+    pub(crate) connect: Vec<String>,
     /// Where others can connect, as tcp/ADDRESS:PORT, or tls/ADDRESS:PORT with certificates
     #[arg(
         long,
@@ -65,27 +63,27 @@ pub struct Common {
         value_delimiter = ',',
         global = true
     )]
-    pub listen: Vec<String>,
+    pub(crate) listen: Vec<String>,
     /// The folder for journals, the audit and waiting reports
     #[arg(long, value_name = "FOLDER", env = "FLEET_DATA_DIR", global = true)]
-    pub data: Option<PathBuf>,
+    pub(crate) data: Option<PathBuf>,
     /// Encrypt journals, spools and event logs with the keys in this file; or put the keys into FLEET_KEY
     #[arg(long, value_name = "FILE", env = "FLEET_KEY_FILE", global = true)]
-    pub key_file: Option<PathBuf>,
+    pub(crate) key_file: Option<PathBuf>,
     /// The site's map; robots without one get that of the orchestrators
     #[arg(long, value_name = "FILE", env = "FLEET_MAP", global = true)]
-    pub map: Option<PathBuf>,
+    pub(crate) map: Option<PathBuf>,
     /// The site's time zone, as Europe/Berlin, for moments without one; by default that of this machine
     #[arg(long, value_name = "ZONE", env = "FLEET_ZONE", global = true)]
-    pub zone: Option<String>,
+    pub(crate) zone: Option<String>,
     /// The folder with the certificate of this program, as `fleetctl certs issue` fills it
     #[arg(long, value_name = "FOLDER", env = "FLEET_CERTS", global = true)]
-    pub certs: Option<PathBuf>,
+    pub(crate) certs: Option<PathBuf>,
 }
 
 impl Common {
-    /// Over what the file says.
-    pub(super) fn over(&self, file: &mut File) {
+    /// Overrides what the file says.
+    pub(super) fn over(&self, file: &mut SettingsFile) {
         or(&self.fleet, &mut file.fleet);
         or(&self.size, &mut file.size);
         or(&self.strategy, &mut file.strategy);
@@ -96,7 +94,7 @@ impl Common {
         or(&self.map, &mut file.map);
         or(&self.zone, &mut file.zone);
         if let Some(folder) = self.certs.clone() {
-            file.tls = Some(TlsTable { folder });
+            file.tls = Some(TlsTable::new(folder));
         }
         for (said, place) in [
             (&self.orchestrators, &mut file.orchestrators),

@@ -10,8 +10,7 @@ use fleet_core::health::{Effect, Monitor, Rule, Threshold};
 use fleet_core::{Abilities, Ability};
 use serde::{Deserialize, Serialize};
 
-use super::Settings;
-use super::file::span;
+use super::{Settings, span};
 use crate::Wrong;
 
 /// Seconds for which readings must be better before a level falls.
@@ -36,7 +35,7 @@ pub struct MonitorArgs {
 
 impl MonitorArgs {
     /// Overrides what the settings file says.
-    pub fn apply(&self, settings: &mut Settings) {
+    pub fn over(&self, settings: &mut Settings) {
         settings.metrics = self.metrics.or(settings.metrics);
         settings.health.cell = self.cell.clone().or(settings.health.cell.take());
         settings.health.tier = self.tier.or(settings.health.tier);

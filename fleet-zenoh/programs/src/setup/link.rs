@@ -1,54 +1,52 @@
 //! From the settings to a session: the one place where links are set up.
 
 use fleet_core::NodeId;
+use fleet_site::settings::{LinkTable, Mode, span};
 use fleet_zenoh::certs::Role;
 use fleet_zenoh::{Tls, ZenohSettings};
 
 use super::Settings;
-use super::file::{LinkTable, Mode, span};
 use crate::{Wrong, names, node};
 
-impl LinkTable {
-    /// As the adapter takes it, connecting to `connect`.
-    pub(super) fn zenoh(&self, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
-        let mut settings = ZenohSettings::default();
-        settings.mode = match self.mode {
-            None | Some(Mode::Peer) => fleet_zenoh::Mode::Peer,
-            Some(Mode::Client) => fleet_zenoh::Mode::Client,
-            Some(Mode::Router) => fleet_zenoh::Mode::Router,
-        };
-        settings.listen.clone_from(&self.listen);
-        settings.connect = connect.to_vec();
-        if let Some(retry) = self.retry {
-            settings.retry = span("link.retry", retry)?;
-        }
-        if let Some(lease) = self.lease {
-            settings.lease = span("link.lease", lease)?;
-        }
-        (settings.multicast, settings.gossip) = (self.multicast, self.gossip);
-        (settings.send_buffer, settings.batch) = (self.send_buffer, self.batch);
-        settings.receive_buffer = self.receive_buffer;
-        settings.tls = tls;
-        // Says which field no session would take.
-        settings.config().map_err(|error| match error {
-            fleet_zenoh::SettingsError::TooShort { field, least, is } => Wrong::new(
-                format!("link.{field}"),
-                format_args!("is at least {least:?}, not {is:?}"),
-            ),
-            fleet_zenoh::SettingsError::Protocol {
-                field, protocol, is, ..
-            } => {
-                let hint = match protocol {
-                    "tcp" => ", or give a certificate: tls.folder, --certs, FLEET_CERTS",
-                    _ => "",
-                };
-                let message = format!("takes {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
-                Wrong::new(format!("link.{field}"), message)
-            }
-            error => Wrong::new("link", error),
-        })?;
-        Ok(settings)
+/// Returns the settings of a session that connects to `connect`.
+pub(super) fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+    let mut settings = ZenohSettings::default();
+    settings.mode = match table.mode {
+        Some(Mode::Client) => fleet_zenoh::Mode::Client,
+        Some(Mode::Router) => fleet_zenoh::Mode::Router,
+        _ => fleet_zenoh::Mode::Peer,
+    };
+    settings.listen.clone_from(&table.listen);
+    settings.connect = connect.to_vec();
+    if let Some(retry) = table.retry {
+        settings.retry = span("link.retry", retry)?;
     }
+    if let Some(lease) = table.lease {
+        settings.lease = span("link.lease", lease)?;
+    }
+    (settings.multicast, settings.gossip) = (table.multicast, table.gossip);
+    (settings.send_buffer, settings.batch) = (table.send_buffer, table.batch);
+    settings.receive_buffer = table.receive_buffer;
+    settings.tls = tls;
+    // Says which field no session would take.
+    settings.config().map_err(|error| match error {
+        fleet_zenoh::SettingsError::TooShort { field, least, is } => Wrong::new(
+            format!("link.{field}"),
+            format_args!("is at least {least:?}, not {is:?}"),
+        ),
+        fleet_zenoh::SettingsError::Protocol {
+            field, protocol, is, ..
+        } => {
+            let hint = match protocol {
+                "tcp" => ", or give a certificate: tls.folder, --certs, FLEET_CERTS",
+                _ => "",
+            };
+            let message = format!("takes {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
+            Wrong::new(format!("link.{field}"), message)
+        }
+        error => Wrong::new("link", error),
+    })?;
+    Ok(settings)
 }
 
 /// Warns if the programs that find this one by gossip or multicast will refuse its certificate. It is no error, as links by
@@ -75,7 +73,7 @@ impl Settings {
     pub fn session_of_robot(&self, id: NodeId) -> Result<ZenohSettings, Wrong> {
         let tls = self.certificate()?;
         Self::is_of(tls.as_ref(), Role::Robot, id)?;
-        self.link.zenoh(&self.link.connect, tls)
+        zenoh(&self.link, &self.link.connect, tls)
     }
 
     /// Returns the Zenoh settings for the client of an operator or an observer.
@@ -94,7 +92,7 @@ impl Settings {
             );
             return Err(Wrong::new("tls.folder", message));
         }
-        self.link.zenoh(&self.link.connect, tls)
+        zenoh(&self.link, &self.link.connect, tls)
     }
 
     /// The session of the orchestrator `id` that stands at `at` among them. Where each of them listens and has its place in
@@ -112,7 +110,7 @@ impl Settings {
         };
         let tls = self.certificate()?;
         Self::is_of(tls.as_ref(), Role::Orchestrator, id)?;
-        let mut settings = self.link.zenoh(connect, tls)?;
+        let mut settings = zenoh(&self.link, connect, tls)?;
         if self.link.mode.is_none()
             && self.config.strategy != fleet_core::Strategy::Centralized
             && settings.tls.is_none()
@@ -140,7 +138,7 @@ impl Settings {
             let message = format!("has the certificate of {is}: fleetctl certs issue orchestrator scheduler");
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = self.link.zenoh(&self.link.connect, tls)?;
+        let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
         // A scheduler may share the settings file of an orchestrator, but not its port.
         settings.listen.clear();
         Ok(settings)
@@ -159,7 +157,7 @@ impl Settings {
         }
         let tls = self.certificate()?;
         Self::is_of(tls.as_ref(), Role::Orchestrator, id)?;
-        self.link.zenoh(&self.link.connect, tls)
+        zenoh(&self.link, &self.link.connect, tls)
     }
 
     /// Returns the Zenoh settings for a router.
@@ -182,7 +180,7 @@ impl Settings {
             let message = format!("has the certificate of {is}: fleetctl certs issue router NAME");
             return Err(Wrong::new("tls.folder", message));
         }
-        let mut settings = self.link.zenoh(&self.link.connect, tls)?;
+        let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
         settings.mode = fleet_zenoh::Mode::Router;
         Ok(settings)
     }

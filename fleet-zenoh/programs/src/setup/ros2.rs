@@ -65,7 +65,7 @@ pub struct Ros2Args {
 
 impl Ros2Args {
     /// Overrides what the file says.
-    pub fn apply(&self, settings: &mut Settings) {
+    pub fn over(&self, settings: &mut Settings) {
         if !self.ros2.is_empty() {
             settings
                 .ros2

@@ -56,16 +56,16 @@ pub struct TracesArgs {
 
 impl EventsArgs {
     /// Overrides the settings file.
-    pub fn apply(&self, settings: &mut Settings) {
+    pub fn over(&self, settings: &mut Settings) {
         settings.events.log = self.events.unwrap_or(settings.events.log);
         settings.events.record = self.record.unwrap_or(settings.events.record);
-        self.traces.apply(settings);
+        self.traces.over(settings);
     }
 }
 
 impl TracesArgs {
     /// Overrides the settings file.
-    pub fn apply(&self, settings: &mut Settings) {
+    pub fn over(&self, settings: &mut Settings) {
         settings.events.otlp = self.otlp.clone().or(settings.events.otlp.take());
     }
 }

@@ -1,24 +1,22 @@
-//! The settings file.
+//! The settings file and its tables, as types that cannot get new keys.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
-use fleet_core::pattern::LinkBudget;
-use fleet_core::{Abilities, BatterySpec, Config};
-use fleet_files::text;
+use fleet_core::{Abilities, BatterySpec};
+use fleet_site::resources::ResourceTable;
+use fleet_site::rounds::RoundTable;
+use fleet_site::settings::{self as site, Assumed, Mode, SettingsFile, Timing};
 use serde::Deserialize;
 
-use super::events::EventsTable;
-use super::health::HealthTable;
-use super::reports::ReportsTable;
-use super::ros2::Ros2Table;
+use super::choices::{Algorithm, Scheme, Strategy};
 use crate::Wrong;
-use crate::choices::{Algorithm, Scheme, Strategy};
 use crate::placement::PlacementTable;
+use crate::setup::{self, EventsTable, HealthTable, Ros2Table, Tables};
 
 /// What a settings file can say. Times are in seconds, places in metres.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[deprecated(note = "use `setup::Settings::open` or `fleet_site::settings::SettingsFile`")]
 pub struct File {
     /// The fleet's name.
     pub fleet: Option<String>,
@@ -57,7 +55,7 @@ pub struct File {
     /// The bytes that a robot may send each second.
     pub bandwidth: fleet_core::bandwidth::Bandwidth,
     /// The rounds: tasks that are submitted by a calendar.
-    pub round: Vec<super::RoundTable>,
+    pub round: Vec<RoundTable>,
     /// Timings other than the defaults.
     pub timing: Timing,
     /// The robot that this program runs.
@@ -73,12 +71,13 @@ pub struct File {
     /// Where logs are sent. Without this table they stay on the machine.
     pub reports: Option<ReportsTable>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
-    pub resources: Vec<super::ResourceTable>,
+    pub resources: Vec<ResourceTable>,
 }
 
 /// How a program is connected.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[deprecated(note = "use the type of this name in `fleet_site::settings`")]
 pub struct LinkTable {
     /// The program's part in Zenoh's network. By default it is a peer, but an orchestrator is a router if its
     /// robots choose for themselves.
@@ -105,105 +104,19 @@ pub struct LinkTable {
     pub assumed: Option<Assumed>,
 }
 
-/// What is assumed of the worst link between a robot and an orchestrator, as a [`LinkBudget`].
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Assumed {
-    /// Longest time from a question to its answer, in seconds.
-    pub round_trip: f64,
-    /// Share of frames that are lost.
-    pub loss: f64,
-    /// Longest time in which nothing gets through, in seconds.
-    pub outage: f64,
-    /// The accepted chance, at each renewal, of losing a lease because answers are missing.
-    pub risk: Option<f64>,
-}
-
-impl Assumed {
-    /// Sets all timings.
-    pub(super) fn apply(&self, config: &mut Config) -> Result<(), Wrong> {
-        let budget = LinkBudget {
-            round_trip: span("link.assumed.round_trip", self.round_trip)?,
-            loss: self.loss,
-            outage: span("link.assumed.outage", self.outage)?,
-            risk: self.risk.unwrap_or(LinkBudget::SITE.risk),
-        };
-        budget
-            .apply(config)
-            .map_err(|invalid| Wrong::from(invalid).within("link.assumed"))
-    }
-}
-
 /// Where a program finds its certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[deprecated(note = "use the type of this name in `fleet_site::settings`")]
 pub struct TlsTable {
     /// The folder that `fleetctl certs issue` has filled, with `node.pem`, `node.key`, `authority.pem` and `access.json`.
     pub folder: PathBuf,
 }
 
-/// The role of a program in Zenoh's network.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Mode {
-    /// Talks to all that it is linked with.
-    Peer,
-    /// Talks to one router or peer at a time.
-    Client,
-    /// Forwards the messages of other programs.
-    Router,
-}
-
-/// Timings: as the fields of [`Config`], in seconds.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-#[allow(missing_docs)] // they are documented there
-pub struct Timing {
-    pub heartbeat: Option<f64>,
-    pub lease: Option<f64>,
-    pub stopping: Option<f64>,
-    pub suspicion: Option<f64>,
-    pub degrade: Option<f64>,
-    pub restore: Option<f64>,
-    pub gather: Option<f64>,
-    pub auction: Option<f64>,
-    pub retry: Option<f64>,
-    pub reoffer: Option<f64>,
-    pub settle: Option<f64>,
-    pub commit: Option<f64>,
-    pub absence: Option<f64>,
-    pub keep: Option<f64>,
-    pub remember: Option<f64>,
-}
-
-impl Timing {
-    /// What is said, and what it sets; the lease is set elsewhere.
-    pub(super) fn spans<'a>(
-        &self,
-        config: &'a mut Config,
-    ) -> [(&'static str, Option<f64>, &'a mut Duration); 14] {
-        [
-            ("heartbeat", self.heartbeat, &mut config.heartbeat),
-            ("stopping", self.stopping, &mut config.stopping),
-            ("suspicion", self.suspicion, &mut config.suspicion),
-            ("degrade", self.degrade, &mut config.degrade),
-            ("restore", self.restore, &mut config.restore),
-            ("gather", self.gather, &mut config.gather),
-            ("auction", self.auction, &mut config.auction),
-            ("retry", self.retry, &mut config.retry),
-            ("reoffer", self.reoffer, &mut config.reoffer),
-            ("settle", self.settle, &mut config.settle),
-            ("commit", self.commit, &mut config.commit),
-            ("absence", self.absence, &mut config.absence),
-            ("keep", self.keep, &mut config.keep),
-            ("remember", self.remember, &mut config.remember),
-        ]
-    }
-}
-
 /// What a robot's program moves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
+#[deprecated(note = "use the type of this name in `fleet_site::settings`")]
 pub enum BodyKind {
     /// A body that exists only in the program
     #[default]
@@ -215,6 +128,7 @@ pub enum BodyKind {
 /// The table `[robot]` of a settings file.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[deprecated(note = "use the type of this name in `fleet_site::settings`")]
 pub struct RobotTable {
     /// The robot's name or UUID.
     pub id: Option<String>,
@@ -242,25 +156,29 @@ pub struct RobotTable {
     pub drain_within: Option<f64>,
 }
 
+/// What a settings file says of reports.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(from = "setup::ReportsTable")]
+#[deprecated(note = "write `[reports]` into the text for `setup::Settings`")]
+pub struct ReportsTable {
+    /// A folder, or `s3://bucket/prefix`.
+    pub to: String,
+    /// The highest rate of sending, in bytes a second.
+    pub rate: u32,
+    /// The most bytes of reports that wait on disk. Beyond that the oldest are dropped.
+    pub keep: u64,
+    /// Seconds between two reports.
+    pub every: f64,
+}
+
 impl File {
     /// Reads the file at `path`.
     ///
     /// # Errors
     /// Names the file, and the line and field that are wrong.
     pub fn read(path: &Path) -> Result<Self, Wrong> {
-        let wrong = |error: &dyn std::fmt::Display| Wrong::new(path.display().to_string(), error);
-        let bytes = std::fs::read(path).map_err(|error| wrong(&error))?;
-        let text = text::decode(&bytes).map_err(|error| wrong(&error))?;
-        let mut file = File::parse(&text.text).map_err(|error| wrong(&error.message))?;
-        let beside = file
-            .map
-            .as_ref()
-            .zip(path.parent())
-            .map(|(map, folder)| folder.join(map));
-        file.map = beside.filter(|map| map.exists()).or(file.map);
-        for round in &mut file.round {
-            round.tasks = path.with_file_name(&round.tasks);
-        }
+        let (read, mut file) = SettingsFile::read_with::<File>(path)?;
+        (file.map, file.round) = (read.map, read.round);
         file.placement.look_beside(path);
         Ok(file)
     }
@@ -270,19 +188,105 @@ impl File {
     /// # Errors
     /// Names the line and field that are wrong.
     pub fn parse(text: &str) -> Result<Self, Wrong> {
-        // Settings that were copied from a web page have no-break spaces, which nobody can see.
-        toml::from_str(text)
-            .or_else(|_| toml::from_str(&text.replace('\u{a0}', " ")))
-            .map_err(|error| Wrong::new("", error))
+        Ok(SettingsFile::parse_with(text)?.1)
+    }
+
+    pub(super) fn split(self) -> (SettingsFile, Tables) {
+        let (mut file, mut tables) = (SettingsFile::default(), Tables::default());
+        copy!(self => file: fleet size orchestrators orchestrator data key_file zone map chargers refuges);
+        copy!(self => file: link bandwidth round timing robot metrics resources);
+        copy!(self => file, optional: strategy algorithm priority tls);
+        copy!(self => tables: events placement health ros2 update);
+        copy!(self => tables, optional: reports);
+        (file, tables)
     }
 }
 
-/// So many seconds.
-pub(crate) fn span(field: &str, seconds: f64) -> Result<Duration, Wrong> {
-    Duration::try_from_secs_f64(seconds).map_err(|_| {
-        Wrong::new(
-            field,
-            format_args!("must be seconds, 0 or more, but is {seconds}"),
-        )
-    })
+/// Converts a table between its frozen and its working type, in both directions.
+macro_rules! convert {
+    ($frozen:ty, $working:ty: $($field:ident)+ $(, optional: $optional:ident)?) => {
+        convert!($frozen => $working: $($field)+ $(, optional: $optional)?);
+        convert!($working => $frozen: $($field)+ $(, optional: $optional)?);
+    };
+    ($from:ty => $to:ty: $($field:ident)+ $(, optional: $optional:ident)?) => {
+        impl From<$from> for $to {
+            fn from(from: $from) -> Self {
+                let mut to = Self::default();
+                copy!(from => to: $($field)+);
+                $(copy!(from => to, optional: $optional);)?
+                to
+            }
+        }
+    };
+}
+
+convert!(LinkTable, site::LinkTable:
+    mode listen connect retry lease multicast gossip send_buffer receive_buffer batch assumed);
+convert!(RobotTable, site::RobotTable:
+    id speed at level site abilities capacity battery charging_time log drain_within, optional: body);
+
+impl From<TlsTable> for site::TlsTable {
+    fn from(table: TlsTable) -> Self {
+        Self::new(table.folder)
+    }
+}
+
+impl From<site::TlsTable> for TlsTable {
+    fn from(table: site::TlsTable) -> Self {
+        TlsTable { folder: table.folder }
+    }
+}
+
+impl From<BodyKind> for site::BodyKind {
+    fn from(kind: BodyKind) -> Self {
+        match kind {
+            BodyKind::Simulated => Self::Simulated,
+            BodyKind::Ros2 => Self::Ros2,
+        }
+    }
+}
+
+impl From<site::BodyKind> for BodyKind {
+    fn from(kind: site::BodyKind) -> Self {
+        match kind {
+            site::BodyKind::Ros2 => Self::Ros2,
+            _ => Self::Simulated,
+        }
+    }
+}
+
+impl From<ReportsTable> for setup::ReportsTable {
+    fn from(
+        ReportsTable {
+            to,
+            rate,
+            keep,
+            every,
+        }: ReportsTable,
+    ) -> Self {
+        Self {
+            to,
+            rate,
+            keep,
+            every,
+        }
+    }
+}
+
+impl From<setup::ReportsTable> for ReportsTable {
+    fn from(
+        setup::ReportsTable {
+            to,
+            rate,
+            keep,
+            every,
+        }: setup::ReportsTable,
+    ) -> Self {
+        Self {
+            to,
+            rate,
+            keep,
+            every,
+        }
+    }
 }

@@ -1,0 +1,284 @@
+//! The settings file of a site. The programs, embedded robots and the simulator all read it with this module.
+//!
+//! ```
+//! use fleet_site::settings::{Settings, SettingsFile};
+//!
+//! let file = SettingsFile::parse("orchestrators = ['north', 'south', 'west']\ntiming.heartbeat = 0.25")?;
+//! let settings = Settings::of(file)?;
+//! assert_eq!(settings.config.witnesses.len(), 3);
+//! assert_eq!(settings.config.heartbeat.as_millis(), 250);
+//! # Ok::<(), fleet_site::Wrong>(())
+//! ```
+
+mod choices;
+mod file;
+mod robot;
+mod timing;
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+pub use choices::{Algorithm, BodyKind, Mode, Scheme, Strategy};
+pub use file::{LinkTable, SettingsFile, TlsTable};
+use fleet_core::{Config, NodeId, Place, Robot, RobotId};
+use fleet_files::moment::{self, TimeZone};
+use fleet_maps::SiteMap;
+pub use robot::RobotTable;
+pub use timing::{Assumed, Timing, span};
+
+use crate::resources::{self, ResourceTable};
+use crate::rounds::RoundTable;
+use crate::{Wrong, names};
+
+/// The checked content of a settings file, with the defaults filled in.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The fleet's name.
+    pub fleet: String,
+    /// The number of robots in the fleet, if it is known.
+    pub size: Option<usize>,
+    /// The settings for a node: witnesses, strategy, timings and chargers. [`witness_config`](Self::witness_config) adds
+    /// the resources.
+    pub config: Config,
+    /// Whether the orchestrators are named. A robot that does not know them asks who they are.
+    pub names_orchestrators: bool,
+    /// The rounds: tasks that are submitted by a calendar.
+    pub rounds: Vec<RoundTable>,
+    /// The resources, before they are placed on the map.
+    pub resources: Vec<ResourceTable>,
+    /// How this program connects to the others.
+    pub link: LinkTable,
+    /// Certificates, if there are any.
+    pub tls: Option<TlsTable>,
+    /// The folder for journals, the audit and waiting reports.
+    pub data: PathBuf,
+    /// The keys that encrypt the journals, spools and event logs in the data folder.
+    pub key_file: Option<PathBuf>,
+    /// The site's time zone, for moments that are written without one.
+    pub zone: TimeZone,
+    /// The file of the site's map, if there is one.
+    pub map: Option<PathBuf>,
+    /// Which orchestrator this is, if it is one.
+    pub orchestrator: Option<String>,
+    /// The robot, if this is one.
+    pub robot: RobotTable,
+}
+
+impl Settings {
+    /// Reads and checks the settings file at `path`.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn read(path: impl AsRef<Path>) -> Result<Self, Wrong> {
+        Settings::of(SettingsFile::read(path)?)
+    }
+
+    /// Checks the content of a settings file, and fills in the defaults.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn of(file: SettingsFile) -> Result<Self, Wrong> {
+        let config = config(&file)?;
+        if !file.round.is_empty() && file.zone.is_none() {
+            // Machines in different zones would run each round once for each zone.
+            return Err(Wrong::new(
+                "zone",
+                "is missing: rounds need the site's time zone, as Europe/Berlin",
+            ));
+        }
+        if file.size == Some(0) {
+            return Err(Wrong::new("size", "a fleet has one robot at least"));
+        }
+        let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
+        let default = Settings::new(config, zone);
+        Ok(Settings {
+            fleet: file.fleet.unwrap_or(default.fleet),
+            size: file.size,
+            names_orchestrators: !file.orchestrators.is_empty(),
+            rounds: file.round,
+            resources: file.resources,
+            link: file.link,
+            tls: file.tls,
+            data: file.data.unwrap_or(default.data),
+            key_file: file.key_file,
+            map: file.map,
+            orchestrator: file.orchestrator,
+            robot: file.robot,
+            ..default
+        })
+    }
+
+    /// Creates the settings of an empty file, but with this `config` and `zone`.
+    pub fn new(config: Config, zone: TimeZone) -> Self {
+        Settings {
+            fleet: "fleet".into(),
+            size: None,
+            config,
+            names_orchestrators: false,
+            rounds: Vec::new(),
+            resources: Vec::new(),
+            link: LinkTable::default(),
+            tls: None,
+            data: "fleet-data".into(),
+            key_file: None,
+            zone,
+            map: None,
+            orchestrator: None,
+            robot: RobotTable::default(),
+        }
+    }
+
+    /// Reads the map that the settings name, if they name one.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn open_map(&self) -> Result<Option<SiteMap>, Wrong> {
+        let map = self.map.as_ref().map(SiteMap::open);
+        map.transpose().map_err(|error| Wrong::new("map", error))
+    }
+
+    /// Returns `config` with the resources placed on `map`. Only witnesses need this: robots learn the result.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn witness_config(&self, map: Option<&SiteMap>) -> Result<Config, Wrong> {
+        let mut config = self.config.clone();
+        config.resources.extend(resources::place(&self.resources, &map)?);
+        config.check()?;
+        Ok(config)
+    }
+
+    /// Checks that robots can be at the chargers and refuges.
+    ///
+    /// # Errors
+    /// Names the first one that is not on the free floor of `map`.
+    pub fn check_places(&self, map: &SiteMap) -> Result<(), Wrong> {
+        let config = &self.config;
+        for (key, places) in [("chargers", &config.chargers), ("refuges", &config.refuges)] {
+            for (k, point) in places.iter().filter_map(|place| place.point()).enumerate() {
+                let field = format!("{key}[{k}]");
+                map.point(None, point)
+                    .map_err(|error| Wrong::new(&field, error))?;
+                map.check(point.into())
+                    .map_err(|error| Wrong::new(&field, error))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns this orchestrator's position in `orchestrators`, from 0, and its id.
+    ///
+    /// # Errors
+    /// If it is not named, or not among them.
+    pub fn as_orchestrator(&self) -> Result<(usize, NodeId), Wrong> {
+        let name = self.orchestrator.as_deref();
+        let name =
+            name.ok_or_else(|| Wrong::new("orchestrator", "is missing: give --id, or ORCHESTRATOR_ID"))?;
+        let id = NodeId::from_u128(names::id(name).map_err(|error| Wrong::new("orchestrator", error))?);
+        let at = self.config.witnesses.iter().position(|witness| *witness == id);
+        let known: Vec<String> = self.config.witnesses.iter().map(|id| names::node(*id)).collect();
+        let unknown = || {
+            format!(
+                "'{name}' is not among the orchestrators, which are {}",
+                known.join(", ")
+            )
+        };
+        Ok((at.ok_or_else(|| Wrong::new("orchestrator", unknown()))?, id))
+    }
+
+    /// Returns the robot as it starts.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn as_robot(&self) -> Result<Robot, Wrong> {
+        let missing = || Wrong::new("robot.id", "is missing: give --id, or ROBOT_ID");
+        let id = names::id(self.robot.id.as_deref().ok_or_else(missing)?);
+        let id = id.map_err(|error| Wrong::new("robot.id", error))?;
+        self.robot.with_id(RobotId::from_u128(id))
+    }
+
+    /// Returns the time that a robot has to finish its current task when it is told to stop.
+    ///
+    /// # Errors
+    /// If it is no time.
+    pub fn drain_within(&self) -> Result<Duration, Wrong> {
+        span("robot.drain_within", self.robot.drain_within.unwrap_or(30.0))
+    }
+
+    /// Returns the time in which a simulated battery charges from empty to full.
+    ///
+    /// # Errors
+    /// If it is no time.
+    pub fn charging_time(&self) -> Result<Duration, Wrong> {
+        span("robot.charging_time", self.robot.charging_time.unwrap_or(600.0))
+    }
+}
+
+fn config(file: &SettingsFile) -> Result<Config, Wrong> {
+    let orchestrators = match file.orchestrators.is_empty() {
+        true => vec!["orchestrator-1".to_owned()],
+        false => file.orchestrators.clone(),
+    };
+    let mut witnesses = Vec::new();
+    for (k, name) in orchestrators.iter().enumerate() {
+        let id = names::id(name).map_err(|error| Wrong::new(format!("orchestrators[{k}]"), error))?;
+        witnesses.push(NodeId::from_u128(id));
+    }
+    let mut config = Config::new(witnesses[0]);
+    config.witnesses = witnesses;
+    file.timing.apply(file.link.assumed.as_ref(), &mut config)?;
+    file.strategy.unwrap_or_default().apply(&mut config);
+    file.algorithm.unwrap_or_default().apply(&mut config);
+    file.priority.unwrap_or_default().apply(&mut config);
+    config.chargers = places(&file.chargers);
+    config.refuges = places(&file.refuges);
+    config.bandwidth = file.bandwidth;
+    config.check()?;
+    Ok(config)
+}
+
+fn places(points: &[[f64; 2]]) -> Vec<Place> {
+    points.iter().map(|[x, y]| Place::at(*x, *y)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(text: &str) -> Result<Settings, Wrong> {
+        SettingsFile::parse(text).and_then(Settings::of)
+    }
+
+    #[test]
+    fn a_misspelt_key_is_refused_by_its_name() {
+        for text in [
+            "helth = {}",
+            "link.helth = 1",
+            "robot.helth = 1",
+            "timing.helth = 1",
+        ] {
+            let wrong = read(text).unwrap_err().to_string();
+            assert!(wrong.contains("unknown field `helth`"), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn the_tables_of_programs_are_noted_and_left_to_them() {
+        let file = SettingsFile::parse("health.cell = 'north'\nupdate.source = 'usb'\nsize = 3").unwrap();
+        assert_eq!(file.keys_of_programs(), ["health", "update"]);
+        assert_eq!(Settings::of(file).unwrap().size, Some(3));
+    }
+
+    #[test]
+    fn only_the_config_of_a_witness_has_the_resources() {
+        let door = "[[resources]]\nname = 'door'\nkind = 'door'\nregions = [[1, 2, 3, 4]]\n";
+        let settings = read(door).unwrap();
+        assert!(settings.config.resources.is_empty());
+        assert_eq!(settings.witness_config(None).unwrap().resources[0].name, "door");
+        let wrong = read(&format!("{door}level = 'upper'"))
+            .unwrap()
+            .witness_config(None);
+        assert_eq!(wrong.unwrap_err().field, "resources[0].regions[0]");
+    }
+}

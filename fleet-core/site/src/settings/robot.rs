@@ -1,0 +1,81 @@
+//! The table `[robot]`.
+
+use std::path::PathBuf;
+
+use fleet_core::{Abilities, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
+use fleet_maps::SiteMap;
+use serde::Deserialize;
+
+use super::choices::BodyKind;
+use crate::Wrong;
+
+/// The table `[robot]` of a settings file.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct RobotTable {
+    /// The robot's name or UUID.
+    pub id: Option<String>,
+    /// What moves; by default nothing does, and the body is simulated.
+    pub body: Option<BodyKind>,
+    /// The robot's speed for planning, in metres a second.
+    pub speed: Option<f64>,
+    /// Where the robot starts: x and y in metres.
+    pub at: Option<[f64; 2]>,
+    /// The level of the map that it is on at first.
+    pub level: Option<String>,
+    /// The named place where it is at first, in place of `at` and `level`.
+    pub site: Option<String>,
+    /// What the robot can do. Tasks name these abilities in `needs`.
+    pub abilities: Abilities,
+    /// What the robot can carry, in up to four dimensions.
+    pub capacity: Vec<f64>,
+    /// The robot's battery. Without one, the robot never charges.
+    pub battery: Option<BatterySpec>,
+    /// Seconds in which the simulated body charges from empty to full.
+    pub charging_time: Option<f64>,
+    /// The file to which the robot appends its execution log.
+    pub log: Option<PathBuf>,
+    /// Seconds that the robot has to finish its current task when it is told to stop.
+    pub drain_within: Option<f64>,
+}
+
+impl RobotTable {
+    /// Returns a robot as this table describes it, but with this `id`.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn with_id(&self, id: RobotId) -> Result<Robot, Wrong> {
+        let [x, y] = self.at.unwrap_or_default();
+        let mut spec = RobotSpec::new(id, Pose::new(Place::at(x, y), 0.0));
+        spec.speed = self.speed.unwrap_or(1.0);
+        spec.abilities = self.abilities.clone();
+        spec.capacity.clone_from(&self.capacity);
+        spec.battery = self.battery;
+        Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))
+    }
+
+    /// Returns where the robot starts on `map`, in the fleet's plane. If the table names no position, that is the
+    /// reachable point of the robot's level that is nearest to the origin.
+    ///
+    /// # Errors
+    /// If the map lacks the robot's `site` or `level`.
+    pub fn start(&self, map: &SiteMap) -> Result<Point, Wrong> {
+        if let Some(site) = &self.site {
+            return map.place(site).map_err(|error| Wrong::new("robot.site", error));
+        }
+        let (survey, level) = (map.survey(), self.level.as_deref());
+        let corner = map
+            .point(level, survey.levels()[0].bounds[0])
+            .map_err(|error| Wrong::new("robot.level", error))?;
+        if let Some([x, y]) = self.at {
+            return map
+                .point(level, Point::new(x, y))
+                .map_err(|error| Wrong::new("robot.at", error));
+        }
+        let far = |point: &Point| map.locate(*point).point.distance(Point::default());
+        let points = survey.points(0, 10_000).into_iter();
+        let here = points.filter(|point| map.locate(*point).level == map.locate(corner).level);
+        Ok(here.min_by(|a, b| far(a).total_cmp(&far(b))).unwrap_or(corner))
+    }
+}
