@@ -20,7 +20,7 @@ impl Parts<'_> {
             let plan = self.robot.as_ref().map(RobotRole::schedule);
             *self.distributed = Some(Distributed::new(self.id, self.boot, plan, strategy, cx.config));
         }
-        if let Some(robot) = self.robot.as_mut().filter(|_| !chooses) {
+        if let Some(mut robot) = self.robot.as_mut().filter(|_| !chooses).map(RobotRole::chooser) {
             robot.take_refusals();
             robot.take_failures();
         }
@@ -46,11 +46,11 @@ impl Parts<'_> {
         if let Some(coordinator) = self.coordinator {
             coordinator.be_reminded(recalled, cx);
         }
-        let robot = self.robot.as_mut().filter(|_| chooses).map(|robot| robot as _);
-        distributed.act(robot, cx);
+        let Some(robot) = self.robot.as_mut().filter(|_| chooses) else {
+            return distributed.act(None, cx);
+        };
+        distributed.act(Some(&mut robot.chooser()), cx);
         // Only now: of all that the robot took at once, the first of its plan is not always the first that it took.
-        if let Some(robot) = self.robot.as_mut().filter(|_| chooses) {
-            robot.go_on(cx);
-        }
+        robot.go_on(cx);
     }
 }

@@ -1,109 +1,122 @@
-//! What the robot does where it chooses its tasks itself.
+//! The robot as the distributed strategy sees it, where it chooses its tasks itself.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Held, RobotRole};
+use super::price;
+use super::service::Service;
+use super::tasks::Held;
+use super::work::Work;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::TaskId;
-use crate::ledger::Lease;
 use crate::message::{News, Refusal};
 use crate::output::StopReason;
 use crate::place::Place;
-use crate::schedule::Schedule;
+use crate::schedule::{Job, Schedule};
 use crate::standing::Standing;
 use crate::strategy::{Claims, Robot};
 use crate::task::Task;
 use crate::time::UtcTime;
 
-impl RobotRole {
-    /// A task that it chose itself was refused to it.
-    pub(super) fn note_refusal(&mut self, task: TaskId, refusal: Refusal) {
-        let me = self.robot.id().node();
-        if self.held.get(&task).is_some_and(|held| held.from == me) {
-            // Of all that was said against it, the highest epoch tells under which it may be had.
-            let barrier = self.claimant.get(task).and_then(Lease::barrier);
-            let refusal = match (refusal, barrier) {
-                (Refusal::Stale(_) | Refusal::Taken(_), Some(barrier)) => Refusal::Stale(barrier),
-                _ => refusal,
-            };
-            self.refusals.insert(task, refusal);
-        }
+pub(super) struct Chooser<'a> {
+    work: &'a mut Work,
+    service: &'a Service,
+}
+
+impl<'a> Chooser<'a> {
+    pub(super) const fn new(work: &'a mut Work, service: &'a Service) -> Self {
+        Chooser { work, service }
     }
 }
 
-impl Robot for RobotRole {
+impl Robot for Chooser<'_> {
     fn claims(&self) -> Claims {
-        let claim = |(task, held): (&TaskId, &Held)| (*task, (held.epoch, self.owns(*task)));
-        self.held.iter().map(claim).collect()
+        let claims = self.work.tasks().claims();
+        claims
+            .map(|claim| (claim.task, (claim.epoch, claim.leased)))
+            .collect()
     }
 
     fn take_refusals(&mut self) -> BTreeMap<TaskId, Refusal> {
-        core::mem::take(&mut self.refusals)
+        self.work.take_refused()
     }
 
     fn plan(&mut self, cx: &mut Context<'_>) -> Schedule {
-        self.replan(cx);
-        self.schedule.clone()
+        self.work.replan(cx);
+        self.work.plan().schedule().clone()
     }
 
     fn take_failures(&mut self) -> Vec<TaskId> {
-        core::mem::take(&mut self.failed)
+        self.work.take_failed()
     }
 
     fn room(&self, now: UtcTime, config: &Config) -> (usize, bool) {
-        let room = config.limits.plan.saturating_sub(self.held.len());
-        match self.closed() {
+        let tasks = self.work.tasks();
+        let room = config.limits.plan.saturating_sub(tasks.len());
+        match price::why_closed(self.work, self.service) {
             Some(_) => (0, false),
             None if room > 0 => (room, false),
-            None => (self.for_later(now).count(), true),
+            None => (tasks.for_later(now).count(), true),
         }
     }
 
     fn may_do(&self, task: &Task) -> bool {
-        let told = self.news.get(&task.id());
-        let done = told.is_some_and(|told| told.news == News::Done);
-        let is_able =
-            self.robot.lacks(task.needs()).is_none() && !self.restriction.forbids(task.needs(), false);
-        is_able && !done && !self.has_fellow_of(task)
+        let done = matches!(self.work.news().pending_of(task.id()), Some((_, News::Done)));
+        let is_able = self.work.robot().lacks(task.needs()).is_none()
+            && !self.service.restriction().forbids(task.needs(), false);
+        is_able && !done && !self.work.tasks().has_fellow_of(task)
     }
 
     fn restriction(&self) -> &Restriction {
-        &self.restriction
+        self.service.restriction()
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        RobotRole::is_barred_from(self, task, cx)
+        price::is_barred(task, self.work.robot(), cx)
     }
 
     fn new_key(&mut self) -> u32 {
-        RobotRole::new_key(self)
+        self.work.new_key()
     }
 
     fn claim(&mut self, task: Arc<Task>, standing: Standing, epoch: Epoch, cx: &mut Context<'_>) -> bool {
-        !self.is_fenced(task.id(), epoch) && self.take_chosen(task, &standing, epoch, cx)
+        let work = &mut *self.work;
+        if work.fences().bars(task.id(), epoch) {
+            return false;
+        }
+        work.drop_task(task.id(), StopReason::Revoked, cx);
+        let job = Job::new(work.new_key(), &task, &standing, cx.travel);
+        work.replan(cx);
+        let quote = price::of_task(&task, job.as_ref(), work, self.service, cx);
+        let (Ok(quote), Some(job)) = (quote, job) else {
+            return false;
+        };
+        let held = Held::new(task, epoch, work.robot().id().node(), cx.now.time);
+        work.hold(held, &job, quote, cx);
+        true
     }
 
     fn let_go(&mut self, task: TaskId, cx: &mut Context<'_>) {
-        let claim = self.held.get(&task).filter(|held| held.stops_done.is_none());
-        if let Some(epoch) = claim.map(|held| held.epoch) {
-            self.revoke(task, epoch, StopReason::Revoked, cx);
+        let claim = self.work.tasks().get(task).filter(|held| !held.has_begun());
+        if let Some(epoch) = claim.map(Held::epoch) {
+            self.work.revoke(task, epoch, StopReason::Revoked, cx);
         }
     }
 
     fn starve(&mut self) {
-        self.hungry = true;
+        self.work.want_charge();
     }
 
     fn waits_for_team(&self) -> bool {
-        self.has_waiting_team()
+        self.work.tasks().has_waiting_team()
     }
 
     fn whereabouts(&self) -> (Place, f64) {
-        (self.robot.pose().place, self.robot.speed())
+        let robot = self.work.robot();
+        (robot.pose().place, robot.speed())
     }
 }

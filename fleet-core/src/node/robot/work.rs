@@ -1,189 +1,432 @@
-//! The task in hand, and what comes next.
+//! Keeps the robot's leases, its plan and its body in step.
+//!
+//! Each task that the robot claims is in its plan, and the body works only on a task that the robot may act on. Other
+//! parts can read all of this, but change it only through the methods here.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::cmp::Reverse;
+use core::time::Duration;
 
-use ordered_float::OrderedFloat;
-
-use super::{Forfeit, Held, RobotRole};
+use super::charging::Charging;
+use super::fences::Fences;
+use super::motion::Motion;
+use super::news::FinalNews;
+use super::plan::Plan;
+use super::report::{Report, ReportError, shortened};
+use super::service::Service;
+use super::tasks::{Held, Tasks};
+use super::team::Meeting;
+use crate::bid::Decline;
+use crate::config::Config;
 use crate::context::Context;
-use crate::ids::TaskId;
+use crate::epoch::Epoch;
+use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
-use crate::limits;
+use crate::ledger::Claimant;
 use crate::load::Load;
-use crate::message::News;
-use crate::output::{Event, StopReason};
-use crate::place::Place;
-use crate::schedule::{Job, Start};
+use crate::message::{Activity, Forfeit, Heard, Message, News, Refusal};
+use crate::output::StopReason;
+use crate::place::{Place, Pose};
+use crate::quorum::Quorum;
+use crate::record::Order;
+use crate::resource::Bookings;
+use crate::robot::Robot;
+use crate::schedule::{Job, Quote};
 use crate::task::Alone;
-use crate::time::{Time, UtcTime};
+use crate::time::Time;
+use crate::transport::Class;
 
-/// The task that the body is at.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Current {
-    pub(super) task: TaskId,
-    /// At work at a stop, not on the way.
-    pub(super) working: bool,
-    /// When the work at this stop began.
-    begun: UtcTime,
+pub(super) struct Work {
+    robot: Robot,
+    tasks: Tasks,
+    news: FinalNews,
+    fences: Fences,
+    plan: Plan,
+    motion: Motion,
+    charging: Charging,
 }
 
-/// What a robot's program reports about its task.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
-pub enum Report {
-    /// The robot is at the next stop, and its work there begins.
-    Begun,
-    /// The work at this stop is finished. After the last stop the task is done.
-    StopDone,
-    /// The robot cannot do the task, for this reason. Another robot can try, until
-    /// [`Config::attempts`](crate::Config::attempts) attempts have failed. The node keeps the first 1,024 bytes of the
-    /// reason.
-    Failed(String),
-    /// The robot returns the task undone. This does not count as a failed attempt.
-    GiveBack,
+/// What has come of a report that fits the task in hand.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Reported {
+    Accepted,
+    /// The work cannot begin: from now on the robot waits for its team. The witnesses should hear that at once.
+    WaitsForTeam,
 }
 
-/// Why a node refused a report. Nothing has changed.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum ReportError {
-    /// The robot does not own the task, or not any more. It must not continue with the task.
-    #[error("the task is not this robot's: stop it")]
-    NotOwned,
-    /// Another task comes first. Wait for the [`Event::Start`] of this task.
-    #[error("the task was not started: wait for its start event")]
-    NotStarted,
-    /// The release time of the task has not come. Stay at the stop and report [`Begun`](Report::Begun) again later.
-    #[error("the task is not released yet: wait")]
-    NotReleased,
-    /// Not all robots of the task's team are at their first stops. Stay at the stop and report [`Begun`](Report::Begun)
-    /// again after [`Event::Together`].
-    #[error("not all robots of the team are there: wait for the event that tells so")]
-    NotTogether,
-    /// The reports are in the wrong order. Work at a stop must begin before it ends, and can begin only once.
-    #[error("out of order: report that work began at a stop, then that it is done")]
-    OutOfOrder,
-    /// The stop is in a resource that the robot does not hold. Follow [`Node::next_move`](crate::Node::next_move).
-    #[error("the stop is in a resource that the robot does not hold: ask for the next move first")]
-    NoResource,
-}
-
-impl RobotRole {
-    pub(crate) fn charged(&mut self, level: f64, cx: &mut Context<'_>) -> Result<(), Invalid> {
-        self.robot.charged(level)?;
-        self.schedule.set_battery(self.robot.battery().copied());
-        if self.charging && level >= cx.config.charge_to.0 {
-            self.charging = false;
+/// How the robot stands.
+impl Work {
+    pub(super) fn new(robot: Robot, config: &Config) -> Self {
+        Work {
+            tasks: Tasks::new(Claimant::new(config.quorum(), config.lease)),
+            news: FinalNews::default(),
+            fences: Fences::default(),
+            plan: Plan::new(&robot, config),
+            motion: Motion::default(),
+            charging: Charging::default(),
+            robot,
         }
-        self.steer(cx);
+    }
+
+    /// The same robot without a task. Its heartbeats are numbered after `last_ask`.
+    pub(super) fn anew(&self, last_ask: u32, config: &Config) -> Self {
+        Work {
+            tasks: Tasks::new(Claimant::new(config.quorum(), config.lease).asking_after(last_ask)),
+            news: self.news.anew(),
+            ..Work::new(self.robot.clone(), config)
+        }
+    }
+
+    pub(super) const fn robot(&self) -> &Robot {
+        &self.robot
+    }
+
+    pub(super) const fn tasks(&self) -> &Tasks {
+        &self.tasks
+    }
+
+    pub(super) const fn news(&self) -> &FinalNews {
+        &self.news
+    }
+
+    pub(super) const fn fences(&self) -> &Fences {
+        &self.fences
+    }
+
+    pub(super) const fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    pub(super) const fn charging(&self) -> &Charging {
+        &self.charging
+    }
+
+    pub(super) fn in_hand(&self) -> Option<&Held> {
+        self.tasks.get(self.motion.task()?)
+    }
+
+    /// Whether the robot has no task, and the witnesses know how each of its tasks ended.
+    pub(super) fn is_settled(&self) -> bool {
+        self.tasks.is_empty() && self.news.is_all_noted()
+    }
+
+    /// The level of the battery. A robot without one is always full.
+    pub(super) fn charge(&self) -> f64 {
+        self.robot.battery().map_or(1.0, |battery| battery.level())
+    }
+
+    pub(super) fn activity(&self) -> Activity {
+        match self.motion.task() {
+            Some(_) if self.motion.at_work().is_some() => Activity::Working,
+            Some(_) => Activity::Travelling,
+            None if self.charging.is_on() => Activity::Charging,
+            None => Activity::Idle,
+        }
+    }
+
+    /// Where and in how long the robot is free: until then it has work that can begin now, or it charges.
+    pub(super) fn free(&mut self, cx: &mut Context<'_>) -> (Pose, Duration) {
+        if let Some(free) = self.free_after_charging(cx) {
+            return free;
+        }
+        let now = cx.now.utc;
+        let later = |key| {
+            let held = self.plan.task_of(key).and_then(|task| self.tasks.get(task));
+            held.is_some_and(|held| held.is_for_later(now))
+        };
+        match self
+            .plan
+            .schedule()
+            .visits()
+            .take_while(|visit| !later(visit.key))
+            .last()
+        {
+            Some(last) => (last.place.into(), last.end.since(now)),
+            None => (self.robot.pose().place.into(), Duration::ZERO),
+        }
+    }
+
+    /// `None` unless the robot charges at a resource now, or must do so after its tasks.
+    fn free_after_charging(&mut self, cx: &mut Context<'_>) -> Option<(Pose, Duration)> {
+        let (chargers, now) = (self.charging.expected(&self.robot, cx)?, cx.now.utc);
+        if self.charging.needs_resource() {
+            let start = (self.robot.pose().place, now);
+            let visit = chargers.visit(start, self.charge(), self.robot.speed(), cx.travel)?;
+            return Some((visit.place.into(), visit.span));
+        }
+        // The robot charges only when it has no task left, and until a task for later begins it is free for others.
+        if self.tasks.for_later(now).next().is_some() {
+            return None;
+        }
+        self.replan(cx);
+        let schedule = self.plan.schedule();
+        let visit = schedule.recharge(cx.travel)?;
+        Some((
+            visit.place.into(),
+            schedule.finish().since(now).saturating_add(visit.span),
+        ))
+    }
+
+    /// Brings the schedule up to now: it begins where the robot is, or when the work in hand began.
+    pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
+        let at_work = self.motion.at_work();
+        let (place, at) = at_work
+            .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
+            .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
+        self.plan.restart(place, at, cx);
+        self.plan.set_chargers(self.charging.expected(&self.robot, cx));
+    }
+}
+
+/// Taking tasks, and giving them up.
+impl Work {
+    pub(super) const fn new_key(&mut self) -> u32 {
+        self.plan.new_key()
+    }
+
+    /// Puts a task into the plan and claims it. Gives back the tasks that must make room for it.
+    pub(super) fn hold(&mut self, held: Held, job: &Job, quote: Quote, cx: &mut Context<'_>) {
+        let mut displaced = self.plan.add(held.id(), job, quote);
+        if displaced.is_empty() && self.tasks.len() >= cx.config.limits.plan {
+            displaced.extend(self.tasks.gives_way_to(held.task(), cx.now.utc));
+        }
+        self.news.withdraw(held.id());
+        self.tasks.claim(held);
+        self.forfeit_all(displaced, &Forfeit::Displaced, cx);
+    }
+
+    /// Never takes the task under `epoch` or an earlier one.
+    pub(super) fn fence(&mut self, task: TaskId, epoch: Epoch, cx: &Context<'_>) {
+        self.fences.raise(task, epoch, cx);
+    }
+
+    /// Forgets a task without a word to the witnesses, and stops the body if it is at that task.
+    pub(super) fn drop_task(&mut self, task: TaskId, why: StopReason, cx: &mut Context<'_>) -> Option<Held> {
+        let held = self.tasks.remove(task)?;
+        self.motion.stop(task, why, cx);
+        self.replan(cx);
+        self.plan.abandon(task, held.aboard(), cx);
+        Some(held)
+    }
+
+    /// Forgets all tasks and all news.
+    pub(super) fn drop_all(&mut self, cx: &mut Context<'_>) {
+        for task in self.tasks.select(|_| true) {
+            self.drop_task(task, StopReason::Revoked, cx);
+        }
+        self.news.withdraw_all();
+    }
+
+    /// The ownership of a task under `epoch` has ended from outside, or will not begin.
+    pub(super) fn revoke(&mut self, task: TaskId, epoch: Epoch, why: StopReason, cx: &mut Context<'_>) {
+        if self.tasks.get(task).is_some_and(|held| held.epoch() <= epoch) {
+            self.drop_task(task, why, cx);
+        }
+        self.fence(task, epoch, cx);
+    }
+
+    /// Gives a task back.
+    pub(super) fn forfeit(&mut self, task: TaskId, why: Forfeit, cx: &mut Context<'_>) {
+        if !self.tasks.has_owned(task, cx.now.time) {
+            self.withdraw_claim(task, StopReason::Lost(why), None, cx);
+        } else if let Some(held) = self.drop_task(task, StopReason::Lost(why.clone()), cx) {
+            self.tell_end(&held, News::Forfeited(why), cx);
+        }
+    }
+
+    pub(super) fn forfeit_all(&mut self, tasks: Vec<TaskId>, why: &Forfeit, cx: &mut Context<'_>) {
+        for task in tasks {
+            self.forfeit(task, why.clone(), cx);
+        }
+    }
+
+    /// Gives up a task that the robot never came to own. `known` is a later epoch that a witness named.
+    fn withdraw_claim(&mut self, task: TaskId, why: StopReason, known: Option<Epoch>, cx: &mut Context<'_>) {
+        let Some(held) = self.drop_task(task, why, cx) else {
+            return;
+        };
+        let epoch = held.epoch();
+        self.fence(task, epoch, cx);
+        let release = Message::Release(alloc::vec![(task, epoch)]);
+        cx.out
+            .send_each(self.tasks.quorum().all(), Class::Control, release);
+        let refuse = Message::Refuse {
+            task,
+            epoch,
+            reason: Decline::NotGranted,
+            known,
+            bids: Vec::new(),
+        };
+        cx.out.send(held.awarded_by(), Class::Control, refuse);
+    }
+
+    /// Gives up the tasks that the robot has waited for in vain, or cannot do in time.
+    pub(super) fn give_up_overdue(&mut self, cx: &mut Context<'_>) {
+        let (now, config) = (cx.now.time, cx.config);
+        if self.tasks.iter().any(|held| held.task().deadline().is_some()) {
+            self.replan(cx);
+            let waits = |task: &TaskId| !self.tasks.get(*task).is_some_and(Held::has_begun);
+            self.forfeit_all(self.plan.missed().filter(waits).collect(), &Forfeit::Deadline, cx);
+        }
+        for task in self.tasks.never_granted(now, config) {
+            let barrier = self.tasks.barrier(task);
+            if let Some(epoch) = barrier {
+                self.tasks
+                    .note_refusal(task, Refusal::Taken(epoch), self.robot.id().node());
+            }
+            self.withdraw_claim(task, StopReason::Revoked, barrier, cx);
+        }
+        for (task, barrier) in self.tasks.passed_on(now, config) {
+            if self.motion.task() != Some(task) {
+                self.not_granted(task, Refusal::Stale(barrier), cx);
+            }
+        }
+        self.forfeit_all(self.tasks.with_late_teams(now, config), &Forfeit::Team, cx);
+    }
+
+    /// What the witnesses refused of the robot's own choices, since the last call.
+    pub(super) fn take_refused(&mut self) -> BTreeMap<TaskId, Refusal> {
+        self.tasks.take_refusals()
+    }
+
+    /// What the robot failed at, since the last call.
+    pub(super) fn take_failed(&mut self) -> Vec<TaskId> {
+        self.news.take_failures()
+    }
+}
+
+/// The witnesses.
+impl Work {
+    pub(super) fn set_quorum(&mut self, quorum: Quorum) {
+        self.tasks.change_quorum(quorum);
+    }
+
+    /// A heartbeat is about to be sent. Returns its number.
+    pub(super) fn begin_heartbeat(&mut self, cx: &Context<'_>) -> u32 {
+        self.fences.forget_old(cx);
+        self.tasks.ask(cx.now.time)
+    }
+
+    /// Takes what a witness's answer to a heartbeat says of leases, news and teams.
+    pub(super) fn take_answer(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
+        for (task, refusal) in self.tasks.count_answer(from, heard, cx.now.time) {
+            self.not_granted(task, refusal, cx);
+        }
+        self.news.count_answer(from, heard, self.tasks.quorum());
+        self.tasks.hear_of_fellows(from, heard, cx);
+    }
+
+    pub(super) fn take_noted(&mut self, from: NodeId, task: TaskId, epoch: Epoch) {
+        self.news.count_noted(from, task, epoch, self.tasks.quorum());
+    }
+
+    /// So many witnesses refuse a task that it cannot be had, or not any more.
+    fn not_granted(&mut self, task: TaskId, refusal: Refusal, cx: &mut Context<'_>) {
+        self.tasks.note_refusal(task, refusal, self.robot.id().node());
+        let Some(epoch) = self.tasks.get(task).map(Held::epoch) else {
+            return;
+        };
+        if self.tasks.has_owned(task, cx.now.time) || refusal == Refusal::Ended {
+            return self.revoke(task, epoch, StopReason::Revoked, cx);
+        }
+        let known = match refusal {
+            Refusal::Stale(epoch) | Refusal::Taken(epoch) => Some(epoch),
+            _ => None,
+        };
+        self.withdraw_claim(task, StopReason::Revoked, known, cx);
+    }
+
+    /// People want a task to pause, or to go on. The robot gives back one that it has not begun, so that nothing waits
+    /// behind it. Of a begun one it keeps what it has done.
+    pub(super) fn obey_order(&mut self, task: TaskId, order: Order, cx: &mut Context<'_>) {
+        let Some(held) = self.tasks.keep_order(task, order) else {
+            return;
+        };
+        if order.paused && !order.cancelled && !held.has_begun() {
+            self.forfeit(task, Forfeit::Paused, cx);
+        } else if order.stops() {
+            self.motion.stop(task, StopReason::Paused, cx);
+        }
+    }
+
+    fn tell(&self, task: TaskId, epoch: Epoch, news: News, cx: &mut Context<'_>) {
+        let report = Message::Report { task, epoch, news };
+        cx.out
+            .send_each(self.tasks.quorum().all(), Class::Control, report);
+    }
+
+    /// Tells how the ownership of a task ended, and keeps that for the heartbeats.
+    fn tell_end(&mut self, held: &Held, news: News, cx: &mut Context<'_>) {
+        self.news.add(held, news.clone());
+        self.fence(held.id(), held.epoch(), cx);
+        self.tell(held.id(), held.epoch(), news, cx);
+    }
+}
+
+/// What the body reports.
+impl Work {
+    pub(super) fn set_pose(&mut self, pose: Pose) -> Result<(), Invalid> {
+        self.robot.moved(pose)
+    }
+
+    pub(super) fn set_charge(&mut self, level: f64, config: &Config) -> Result<(), Invalid> {
+        self.robot.charged(level)?;
+        self.plan.set_battery(self.robot.battery().copied());
+        self.charging.end_if_full(level, config);
         Ok(())
     }
 
-    pub(crate) fn report(
+    pub(super) fn take_report(
         &mut self,
         task: TaskId,
         report: Report,
         cx: &mut Context<'_>,
-    ) -> Result<(), ReportError> {
-        if self.owned(task, cx.now.time).is_none() {
-            return Err(ReportError::NotOwned);
-        }
+    ) -> Result<Reported, ReportError> {
+        self.tasks.owned(task, cx.now.time).ok_or(ReportError::NotOwned)?;
         match report {
-            Report::Begun => self.begun(task, cx)?,
-            Report::StopDone => self.stop_done(task, cx)?,
+            Report::Begun => return self.begin_stop(task, cx),
+            Report::StopDone => self.end_stop(task, cx)?,
             Report::Failed(reason) => self.finish(task, News::Failed(shortened(reason)), cx),
             Report::GiveBack => self.forfeit(task, Forfeit::Application, cx),
         }
-        self.steer(cx);
-        Ok(())
+        Ok(Reported::Accepted)
     }
 
-    fn begun(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
-        let current = self.current.as_ref().filter(|current| current.task == task);
-        if current.ok_or(ReportError::NotStarted)?.working {
-            return Err(ReportError::OutOfOrder);
-        }
-        let held = self.held.get(&task).ok_or(ReportError::NotOwned)?;
-        if held.task.release().is_some_and(|release| release > cx.now.utc) {
+    fn begin_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<Reported, ReportError> {
+        self.motion.check(task, false)?;
+        let release = self.tasks.get(task).and_then(|held| held.task().release());
+        if release.is_some_and(|release| release > cx.now.utc) {
             return Err(ReportError::NotReleased);
         }
-        if !self.is_together(task, cx) {
-            return Err(ReportError::NotTogether);
+        match self
+            .tasks
+            .meet_team(task, cx.now.time)
+            .ok_or(ReportError::NotOwned)?
+        {
+            Meeting::Together => {}
+            Meeting::Arrived => return Ok(Reported::WaitsForTeam),
+            Meeting::Waiting => return Err(ReportError::NotTogether),
         }
-        let held = self.held.get_mut(&task).ok_or(ReportError::NotOwned)?;
-        let current = self.current.as_mut().ok_or(ReportError::NotStarted)?;
-        (current.working, current.begun) = (true, cx.now.utc);
-        let (epoch, first, key) = (held.epoch, held.stops_done.is_none(), held.key);
-        held.stops_done = held.stops_done.or(Some(0));
+        self.motion.begin_work(cx.now.utc);
+        let first = self.tasks.begin(task);
         self.replan(cx);
-        self.begin_first(key, cx);
-        if first {
+        self.put_first(task, cx);
+        if let Some(epoch) = first {
             self.tell(task, epoch, News::Started, cx);
         }
-        Ok(())
+        Ok(Reported::Accepted)
     }
 
-    /// Work on `key` has begun, whatever was planned before it and could not begin yet because it was not granted:
-    /// that comes later now.
-    fn begin_first(&mut self, key: u32, cx: &mut Context<'_>) {
-        let before: Vec<u32> = self
-            .schedule
-            .keys()
-            .take_while(|planned| *planned != key)
-            .collect();
-        let out = before
-            .iter()
-            .filter_map(|key| self.schedule.remove(*key, cx.travel));
-        let out = out.collect();
-        self.schedule.begin();
-        self.put_back(out, cx);
-    }
-
-    /// What comes first in the plan and has not begun goes behind the more urgent ones that it would make wait.
-    fn let_pass_the_more_urgent(&mut self, cx: &mut Context<'_>) {
-        for _ in 0..self.held.len() {
-            let Some(first) = self.schedule.keys().next() else {
-                return;
-            };
-            if !self.schedule.first_is_in_the_way(cx.travel) {
-                return;
-            }
-            let job = self.schedule.remove(first, cx.travel);
-            self.put_back(job.into_iter().collect(), cx);
-        }
-    }
-
-    /// Plans anew what was taken out of the plan, the more urgent first. What fits nowhere is given back.
-    fn put_back(&mut self, mut jobs: Vec<Job>, cx: &mut Context<'_>) {
-        jobs.sort_by_key(|job| Reverse(job.urgency()));
-        for job in jobs {
-            match self.schedule.best_insertion(&job, cx.travel) {
-                Ok(place) => self.schedule.insert(&job, &place),
-                Err(_) => {
-                    if let Some(task) = self.keys.get(&job.key()).copied() {
-                        self.forfeit(task, Forfeit::Displaced, cx);
-                    }
-                }
-            }
-        }
-    }
-
-    fn stop_done(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
-        let current = self.current.as_mut().filter(|current| current.task == task);
-        let current = current.ok_or(ReportError::NotStarted)?;
-        if !current.working {
-            return Err(ReportError::OutOfOrder);
-        }
-        current.working = false;
-        let held = self.held.get_mut(&task).ok_or(ReportError::NotOwned)?;
-        let done = held.stops_done.unwrap_or(0) + 1;
-        held.stops_done = Some(done);
-        let (epoch, stops, key) = (held.epoch, held.task.stops().len(), held.key);
-        self.begin_first(key, cx);
-        self.schedule.complete(cx.now.utc);
-        if (done as usize) < stops {
+    fn end_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
+        self.motion.check(task, true)?;
+        self.motion.end_work();
+        let (done, held) = self.tasks.finish_stop(task).ok_or(ReportError::NotOwned)?;
+        let (epoch, has_more) = (held.epoch(), held.next_stop().is_some());
+        self.put_first(task, cx);
+        self.plan.complete(cx.now.utc);
+        if has_more {
             self.tell(task, epoch, News::Progress(done), cx);
         } else {
             self.finish(task, News::Done, cx);
@@ -191,228 +434,173 @@ impl RobotRole {
         Ok(())
     }
 
-    /// The body is through with a task that it owned, one way or the other.
+    /// The body is through with a task, one way or the other.
     fn finish(&mut self, task: TaskId, news: News, cx: &mut Context<'_>) {
-        if self.current.as_ref().is_some_and(|current| current.task == task) {
-            self.current = None;
-        }
-        if let Some(held) = self.held.remove(&task) {
-            self.claimant.drop(task);
-            self.keys.remove(&held.key);
-            self.replan(cx);
-            // After its last stop a task leaves aboard what it loaded for good.
-            let aboard = if news == News::Done {
-                Load::ZERO
-            } else {
-                held.aboard()
-            };
-            self.schedule.abandon(held.key, aboard, cx.travel);
-            match news {
-                News::Done => self.remember_done(task, held.epoch),
-                _ => self.failed.push(task),
-            }
-            self.tell_end(&held, news, cx);
-        }
-    }
-
-    /// Brings the schedule up to now: it begins where the robot is, or when the work in hand began.
-    pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
-        let load = self.schedule.start().load;
-        let first = self.next_task();
-        let in_hand = self
-            .current
-            .as_ref()
-            .filter(|current| current.working && first == Some(current.task));
-        let start = match in_hand {
-            Some(current) => {
-                let place = self.work_place().unwrap_or(self.robot.pose().place);
-                // Work that takes longer than planned ends now at the earliest.
-                let service = self.work_service();
-                Start {
-                    place,
-                    at: current.begun.max(cx.now.utc - service),
-                    load,
-                }
-            }
-            None => Start {
-                place: self.robot.pose().place,
-                at: cx.now.utc
-                    + self
-                        .turn
-                        .filter(|_| self.current.is_some())
-                        .unwrap_or(Time::ZERO)
-                        .since(cx.now.time),
-                load,
-            },
-        };
-        self.schedule.restart(start, cx.travel);
-        self.schedule.set_chargers(self.chargers(cx));
-    }
-
-    fn work_place(&self) -> Option<Place> {
-        self.schedule.visits().next().map(|visit| visit.place)
-    }
-
-    fn work_service(&self) -> core::time::Duration {
-        self.schedule
-            .visits()
-            .next()
-            .map_or(core::time::Duration::ZERO, |visit| visit.end.since(visit.begin))
-    }
-
-    /// Tasks whose deadline has become impossible are given back, or failed if it has passed.
-    pub(super) fn give_up_missed(&mut self, cx: &mut Context<'_>) {
-        if self.held.values().all(|held| held.task.deadline().is_none()) {
+        self.motion.put_down(task);
+        let Some(held) = self.tasks.remove(task) else {
             return;
-        }
+        };
         self.replan(cx);
-        let missed: Vec<TaskId> = self
-            .schedule
-            .missed()
-            .filter_map(|key| self.keys.get(&key).copied())
-            .collect();
-        let begun = |held: &Held| held.stops_done.is_some();
-        let waiting = missed
-            .into_iter()
-            .filter(|task| !self.held.get(task).is_some_and(begun));
-        let waiting: Vec<TaskId> = waiting.collect();
-        waiting
-            .into_iter()
-            .for_each(|task| self.forfeit(task, Forfeit::Deadline, cx));
-    }
-
-    /// Makes the body do what the schedule says is next.
-    pub(super) fn steer(&mut self, cx: &mut Context<'_>) {
-        // However late the call is: what this robot may not do any longer, its body must not begin.
-        self.expire(cx);
-        if self.charging || self.is_halted() || self.is_installing {
-            return;
-        }
-        self.put_in_order(cx);
-        if core::mem::take(&mut self.thinned) {
-            self.replan(cx);
-            self.let_pass_the_more_urgent(cx);
-        }
-        let next = self.next_task();
-        if self.current.as_ref().map(|current| current.task) == next {
-            if next.is_none() {
-                self.charge_if_low(cx);
-            }
-            return;
-        }
-        // What it may not begin yet, or must let rest, keeps nothing else from going on.
-        if next.is_some_and(|task| !self.may_begin(task, cx)) {
-            return;
-        }
-        if let Some(current) = self.current.take() {
-            self.leave_team(current.task);
-            cx.out.event(Event::Stop {
-                task: current.task,
-                why: StopReason::Later,
-            });
-        }
-        self.replan(cx);
-        self.let_pass_the_more_urgent(cx);
-        self.shed(cx);
-        match self.next_task() {
-            Some(task) if self.may_begin(task, cx) => self.start(task, cx),
-            Some(_) => {}
-            None => self.charge_if_low(cx),
-        }
-    }
-
-    fn may_begin(&self, task: TaskId, cx: &Context<'_>) -> bool {
-        let resting = self.held.get(&task).is_some_and(|held| held.order.stops());
-        !resting && self.may_act(task, cx.now.time)
-    }
-
-    /// A task was taken from this robot because it was alone.
-    pub(super) fn be_alone(&mut self, alone: Alone, cx: &mut Context<'_>) {
-        let here = self.robot.pose().place;
-        let way = |at: &Place| Some((OrderedFloat(cx.travel.distance(here, *at)?), *at));
-        let nearest = match alone {
-            Alone::Hold => None,
-            Alone::Retreat => cx.config.refuges.iter().filter_map(way).min(),
+        // After its last stop a task leaves aboard what it loaded for good.
+        let aboard = if news == News::Done {
+            Load::ZERO
+        } else {
+            held.aboard()
         };
-        if let Some((_, at)) = nearest {
-            self.refuge = Some(at);
-            self.retreat(cx);
+        self.plan.close(task, aboard, cx);
+        self.tell_end(&held, news, cx);
+    }
+
+    /// Work on `task` has begun, so what was planned before it comes later now.
+    fn put_first(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        for job in self.plan.begin(task, cx) {
+            self.put_back_or_forfeit(&job, cx);
         }
     }
 
-    /// Sends the body to its refuge, unless it is to stand still: it is sent there when it may move again.
-    pub(super) fn retreat(&self, cx: &mut Context<'_>) {
-        if let Some(at) = self.refuge.filter(|_| !self.is_halted()) {
-            cx.out.event(Event::Retreat { at });
-        }
-    }
-
-    fn next_task(&self) -> Option<TaskId> {
-        let first = self.schedule.visits().next()?;
-        self.keys.get(&first.key).copied()
-    }
-
-    fn start(&mut self, task: TaskId, cx: &mut Context<'_>) {
-        let Some(held) = self.held.get(&task) else { return };
-        (self.hungry, self.refuge) = (false, None);
-        self.current = Some(Current {
-            task,
-            working: false,
-            begun: cx.now.utc,
-        });
-        let stops_done = held.stops_done.unwrap_or(0);
-        cx.out.event(Event::Start {
-            task: held.task.clone(),
-            epoch: held.epoch,
-            stops_done,
-        });
-    }
-
-    /// Gives back the last tasks until the battery lasts for the rest.
-    fn shed(&mut self, cx: &mut Context<'_>) {
-        while self.schedule.overdrawn() {
-            let Some(task) = self
-                .schedule
-                .keys()
-                .last()
-                .and_then(|key| self.keys.get(&key).copied())
-            else {
-                return;
-            };
-            if self.held.get(&task).is_some_and(|held| held.stops_done.is_some()) {
-                return;
-            }
-            self.hungry = true;
-            self.forfeit(task, Forfeit::Battery, cx);
-        }
-    }
-
-    fn charge_if_low(&mut self, cx: &mut Context<'_>) {
-        let Some(battery) = self.robot.battery() else {
-            return;
-        };
-        let low = battery.level() < cx.config.charge_below.0 || self.is_too_low_for_update(battery.level());
-        if !(low || self.hungry) || battery.level() >= cx.config.charge_to.0 {
-            return;
-        }
-        if self.chargers_to_ask_for(cx).is_some() {
-            (self.charging, self.hungry, self.refuge) = (true, false, None);
-            return;
-        }
-        let here = self.robot.pose().place;
-        let mut way = |at: &Place| Some((OrderedFloat(cx.travel.distance(here, *at)?), *at));
-        let reachable = cx.config.chargers.iter().filter_map(&mut way);
-        if let Some((_, at)) = reachable.min() {
-            (self.charging, self.hungry, self.refuge) = (true, false, None);
-            cx.out.event(Event::Charge { at });
+    fn put_back_or_forfeit(&mut self, job: &Job, cx: &mut Context<'_>) {
+        if let Some(task) = self.plan.put_back(job, cx) {
+            self.forfeit(task, Forfeit::Displaced, cx);
         }
     }
 }
 
-/// At most [`limits::NOTE_BYTES`] of it: it is repeated with every heartbeat until it is noted.
-fn shortened(mut reason: String) -> String {
-    let most = reason.len().min(limits::NOTE_BYTES);
-    let end = (0..=most).rev().find(|end| reason.is_char_boundary(*end));
-    reason.truncate(end.unwrap_or(0));
-    reason
+/// What the body is told.
+impl Work {
+    /// Makes the body do what the plan says is next.
+    pub(super) fn steer(&mut self, service: &Service, cx: &mut Context<'_>) {
+        // However late the call is: what this robot may not do any longer, its body must not begin.
+        for task in self.tasks.expiring(cx.now.time, cx.config) {
+            self.lose_lease(task, service, cx);
+        }
+        if self.charging.is_on() || !service.may_set_out() {
+            return;
+        }
+        if self.plan.take_growth() {
+            self.replan(cx);
+            self.plan.improve(cx);
+        }
+        if self.plan.take_loss() {
+            self.let_urgent_tasks_pass(cx);
+        }
+        let (next, now) = (self.plan.next_task(), cx.now.time);
+        if self.motion.task() == next {
+            if next.is_none() {
+                self.charge_if_low(service, cx);
+            }
+            return;
+        }
+        // A task that may not begin yet, or is paused, keeps nothing else from going on.
+        if next.is_some_and(|task| !self.tasks.may_begin(task, now)) {
+            return;
+        }
+        self.turn_away(StopReason::Later, cx);
+        self.let_urgent_tasks_pass(cx);
+        self.shed(cx);
+        let Some(task) = self.plan.next_task() else {
+            return self.charge_if_low(service, cx);
+        };
+        if let Some(held) = self.tasks.get(task).filter(|_| self.tasks.may_begin(task, now)) {
+            self.charging.set_wanted(false);
+            self.motion.start(held, cx);
+        }
+    }
+
+    /// People have halted the robot. It keeps its tasks.
+    pub(super) fn stand_still(&mut self, cx: &mut Context<'_>) {
+        self.turn_away(StopReason::Paused, cx);
+        self.charging.interrupt();
+    }
+
+    /// Sends the body to its refuge, if it has one. A halted robot goes there when it may move again.
+    pub(super) fn go_to_refuge(&self, service: &Service, cx: &mut Context<'_>) {
+        if !service.is_halted() {
+            self.motion.retreat(cx);
+        }
+    }
+
+    /// The body has stopped and forgotten its goal, because a lease on a resource is ending.
+    pub(super) fn lose_way(&mut self, service: &Service, cx: &mut Context<'_>) {
+        match self.motion.task() {
+            Some(task) => self.lose_lease(task, service, cx),
+            None => self.go_to_refuge(service, cx),
+        }
+        if !self.charging.needs_resource() {
+            self.charging.interrupt();
+        }
+    }
+
+    /// Gives a task back because a lease ends. If the body was at it, the task says whether the body retreats.
+    fn lose_lease(&mut self, task: TaskId, service: &Service, cx: &mut Context<'_>) {
+        let in_hand = self.in_hand().filter(|held| held.id() == task);
+        let retreats = in_hand.is_some_and(|held| held.task().alone() == Alone::Retreat);
+        self.forfeit(task, Forfeit::LeaseLost, cx);
+        if retreats && self.motion.find_refuge(self.robot.pose().place, cx) {
+            self.go_to_refuge(service, cx);
+        }
+    }
+
+    /// Stops the task in hand, which stays in the plan.
+    fn turn_away(&mut self, why: StopReason, cx: &mut Context<'_>) {
+        if let Some(task) = self.motion.task() {
+            self.tasks.leave_team(task);
+            self.motion.stop(task, why, cx);
+        }
+    }
+
+    /// What comes first in the plan and has not begun goes behind the more urgent tasks that it would make wait.
+    fn let_urgent_tasks_pass(&mut self, cx: &mut Context<'_>) {
+        self.replan(cx);
+        for _ in 0..self.tasks.len() {
+            let Some(job) = self.plan.take_out_blocker(cx) else {
+                return;
+            };
+            self.put_back_or_forfeit(&job, cx);
+        }
+    }
+
+    /// Gives back the last tasks until the battery lasts for the rest.
+    fn shed(&mut self, cx: &mut Context<'_>) {
+        while let Some(task) = self.plan.beyond_battery()
+            && !self.tasks.get(task).is_some_and(Held::has_begun)
+        {
+            self.want_charge();
+            self.forfeit(task, Forfeit::Battery, cx);
+        }
+    }
+
+    fn charge_if_low(&mut self, service: &Service, cx: &mut Context<'_>) {
+        let for_update = service.is_too_low_for_update(self.charge());
+        if self.charging.begin_if_low(&self.robot, for_update, cx) {
+            self.motion.forget_refuge();
+        }
+    }
+
+    /// The robot lacks the charge for a task. It charges as soon as it is idle.
+    pub(super) const fn want_charge(&mut self) {
+        self.charging.set_wanted(true);
+    }
+}
+
+/// What the robot expects of resources.
+impl Work {
+    /// Only with a begun task does a wait delay the whole schedule. Otherwise the robot could do another task first.
+    pub(super) fn plan_for_turn(&mut self, turn: Option<Time>, cx: &mut Context<'_>) {
+        let turn = turn.filter(|_| self.in_hand().is_some_and(Held::has_begun));
+        if self.motion.set_turn(turn) {
+            self.replan(cx);
+        }
+    }
+
+    pub(super) fn plan_for_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
+        self.charging.keep_bookings(bookings, cx);
+    }
+
+    pub(super) fn plan_for_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
+        self.charging.keep_request(turn, held);
+    }
+
+    pub(super) fn choose_chargers(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
+        self.charging.choose_shared(&self.robot, cx)
+    }
 }

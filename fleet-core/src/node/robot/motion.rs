@@ -1,0 +1,120 @@
+//! What the body was told to do: the task in hand, or a refuge.
+
+use ordered_float::OrderedFloat;
+
+use super::report::ReportError;
+use super::tasks::Held;
+use crate::context::{Context, Moment};
+use crate::ids::TaskId;
+use crate::output::{Event, StopReason};
+use crate::place::Place;
+use crate::time::{Time, UtcTime};
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Motion {
+    current: Option<Current>,
+    /// When the robot expects to get the resources that it waits for with a begun task.
+    turn: Option<Time>,
+    /// Where it waits, or goes to wait, since it lost a task because it was alone.
+    refuge: Option<Place>,
+}
+
+/// The task in hand.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Current {
+    task: TaskId,
+    /// At work at a stop, not on the way.
+    working: bool,
+    /// When the work at this stop began.
+    begun: UtcTime,
+}
+
+impl Motion {
+    pub(super) fn task(&self) -> Option<TaskId> {
+        self.current.as_ref().map(|current| current.task)
+    }
+
+    /// While the body works at a stop: on which task, and since when.
+    pub(super) fn at_work(&self) -> Option<(TaskId, UtcTime)> {
+        let current = self.current.as_ref().filter(|current| current.working)?;
+        Some((current.task, current.begun))
+    }
+
+    /// Sends the body to the next stop of a task.
+    pub(super) fn start(&mut self, held: &Held, cx: &mut Context<'_>) {
+        self.refuge = None;
+        self.current = Some(Current {
+            task: held.id(),
+            working: false,
+            begun: cx.now.utc,
+        });
+        cx.out.event(Event::Start {
+            task: held.task().clone(),
+            epoch: held.epoch(),
+            stops_done: held.stops_done().unwrap_or(0),
+        });
+    }
+
+    /// Stops the body, if `task` is the task in hand.
+    pub(super) fn stop(&mut self, task: TaskId, why: StopReason, cx: &mut Context<'_>) {
+        if self.put_down(task) {
+            cx.out.event(Event::Stop { task, why });
+        }
+    }
+
+    /// The body is through with `task`. Returns whether that was the task in hand.
+    pub(super) fn put_down(&mut self, task: TaskId) -> bool {
+        self.current.take_if(|current| current.task == task).is_some()
+    }
+
+    /// Refuses a report unless `task` is the task in hand, and the body is `working` at a stop or is not.
+    pub(super) fn check(&self, task: TaskId, working: bool) -> Result<(), ReportError> {
+        match self.current.as_ref().filter(|current| current.task == task) {
+            None => Err(ReportError::NotStarted),
+            Some(current) if current.working != working => Err(ReportError::OutOfOrder),
+            Some(_) => Ok(()),
+        }
+    }
+
+    pub(super) const fn begin_work(&mut self, now: UtcTime) {
+        if let Some(current) = &mut self.current {
+            (current.working, current.begun) = (true, now);
+        }
+    }
+
+    pub(super) const fn end_work(&mut self) {
+        if let Some(current) = &mut self.current {
+            current.working = false;
+        }
+    }
+
+    /// Returns whether the expected turn has changed.
+    pub(super) fn set_turn(&mut self, turn: Option<Time>) -> bool {
+        core::mem::replace(&mut self.turn, turn) != turn
+    }
+
+    /// When the body can drive on: now, unless it waits for resources.
+    pub(super) fn departure(&self, now: Moment) -> UtcTime {
+        let turn = self.turn.filter(|_| self.current.is_some());
+        now.utc + turn.unwrap_or(Time::ZERO).since(now.time)
+    }
+
+    /// Chooses the nearest refuge. Returns whether the robot can reach one.
+    pub(super) fn find_refuge(&mut self, here: Place, cx: &mut Context<'_>) -> bool {
+        let way = |at: &Place| Some((OrderedFloat(cx.travel.distance(here, *at)?), *at));
+        let nearest = cx.config.refuges.iter().filter_map(way).min().map(|(_, at)| at);
+        self.refuge = nearest.or(self.refuge);
+        nearest.is_some()
+    }
+
+    /// Sends the body to its refuge, if it has one.
+    pub(super) fn retreat(&self, cx: &mut Context<'_>) {
+        if let Some(at) = self.refuge {
+            cx.out.event(Event::Retreat { at });
+        }
+    }
+
+    pub(super) const fn forget_refuge(&mut self) {
+        self.refuge = None;
+    }
+}

@@ -1,0 +1,209 @@
+//! The order in which the robot does its tasks: its schedule, and which task each job of the schedule is.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use crate::allocate::Cluster;
+use crate::allocate::search::Rounds;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::load::Load;
+use crate::place::Place;
+use crate::robot::{Battery, Robot};
+use crate::schedule::{Chargers, Job, Planned, Quote, Schedule, Start};
+use crate::time::UtcTime;
+
+/// Rounds of search for a better order, for each task.
+const ROUNDS: u64 = 20;
+/// A round takes time with the square of the tasks. So a plan with more tasks than this gets fewer rounds, and takes no
+/// longer. Each new task continues the search.
+const LONG: u64 = 10;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Plan {
+    schedule: Schedule,
+    /// The tasks of the schedule, by the numbers used there.
+    keys: BTreeMap<u32, TaskId>,
+    next_key: u32,
+    /// Whether a task has come since the last search for a better order.
+    has_grown: bool,
+    /// Whether a task has left the plan. Another one that was on the way to that task may now make more urgent ones wait.
+    has_shrunk: bool,
+}
+
+impl Plan {
+    pub(super) fn new(robot: &Robot, config: &Config) -> Self {
+        let start = Start::new(robot.pose().place, UtcTime::default());
+        Plan {
+            schedule: Schedule::new(robot, config.objective.breaking_ties(), start),
+            keys: BTreeMap::new(),
+            next_key: 0,
+            has_grown: false,
+            has_shrunk: false,
+        }
+    }
+
+    pub(super) const fn schedule(&self) -> &Schedule {
+        &self.schedule
+    }
+
+    /// A number for a task that may come into the plan.
+    pub(super) const fn new_key(&mut self) -> u32 {
+        let key = self.next_key;
+        self.next_key = self.next_key.wrapping_add(1);
+        key
+    }
+
+    pub(super) fn task_of(&self, key: u32) -> Option<TaskId> {
+        self.keys.get(&key).copied()
+    }
+
+    fn key_of(&self, task: TaskId) -> Option<u32> {
+        self.keys.iter().find(|(_, id)| **id == task).map(|(key, _)| *key)
+    }
+
+    pub(super) fn visits(&self) -> impl Iterator<Item = (TaskId, Planned)> + '_ {
+        self.schedule
+            .visits()
+            .filter_map(|visit| Some((self.task_of(visit.key)?, visit)))
+    }
+
+    pub(super) fn next_task(&self) -> Option<TaskId> {
+        self.task_of(self.schedule.visits().next()?.key)
+    }
+
+    /// The tasks that can no longer meet their deadlines.
+    pub(super) fn missed(&self) -> impl Iterator<Item = TaskId> {
+        self.schedule.missed().filter_map(|key| self.task_of(key))
+    }
+
+    /// The last task, if the battery does not last for all.
+    pub(super) fn beyond_battery(&self) -> Option<TaskId> {
+        let last = self.schedule.overdrawn().then(|| self.schedule.keys().last());
+        self.task_of(last??)
+    }
+
+    /// Puts a task where its price was computed. Returns the tasks that it displaces.
+    pub(super) fn add(&mut self, task: TaskId, job: &Job, quote: Quote) -> Vec<TaskId> {
+        let displaced = quote
+            .displaced
+            .iter()
+            .filter_map(|key| self.task_of(*key))
+            .collect();
+        self.keys.insert(job.key(), task);
+        self.schedule.accept(job, quote);
+        self.has_grown = true;
+        displaced
+    }
+
+    /// Takes out a task that the body is through with, and that leaves `aboard` on the robot.
+    pub(super) fn close(&mut self, task: TaskId, aboard: Load, cx: &mut Context<'_>) {
+        if let Some(key) = self.key_of(task) {
+            self.keys.remove(&key);
+            self.schedule.abandon(key, aboard, cx.travel);
+        }
+    }
+
+    /// Takes out a task before its turn has ended.
+    pub(super) fn abandon(&mut self, task: TaskId, aboard: Load, cx: &mut Context<'_>) {
+        self.close(task, aboard, cx);
+        self.has_shrunk = true;
+    }
+
+    pub(super) fn set_battery(&mut self, battery: Option<Battery>) {
+        self.schedule.set_battery(battery);
+    }
+
+    pub(super) fn set_chargers(&mut self, chargers: Option<Chargers>) {
+        self.schedule.set_chargers(chargers);
+    }
+
+    /// Lets the schedule begin at this place and time.
+    pub(super) fn restart(&mut self, place: Place, at: UtcTime, cx: &mut Context<'_>) {
+        let load = self.schedule.start().load;
+        self.schedule.restart(Start { place, at, load }, cx.travel);
+    }
+
+    /// Where and when the schedule begins, if its first stop is one of `task`, at which work has `begun`.
+    pub(super) fn start_of_work(
+        &self,
+        task: TaskId,
+        begun: UtcTime,
+        now: UtcTime,
+    ) -> Option<(Place, UtcTime)> {
+        let first = self
+            .schedule
+            .visits()
+            .next()
+            .filter(|first| self.task_of(first.key) == Some(task))?;
+        // Work that takes longer than planned ends now at the earliest.
+        Some((first.place, begun.max(now - first.end.since(first.begin))))
+    }
+
+    /// Work on `task` has begun. Takes out what was planned before it and could not begin because it was not granted,
+    /// and returns that, the more urgent first.
+    pub(super) fn begin(&mut self, task: TaskId, cx: &mut Context<'_>) -> Vec<Job> {
+        let own = self.key_of(task);
+        let before: Vec<u32> = self.schedule.keys().take_while(|key| Some(*key) != own).collect();
+        let out = before
+            .iter()
+            .filter_map(|key| self.schedule.remove(*key, cx.travel));
+        let mut out: Vec<Job> = out.collect();
+        self.schedule.begin();
+        out.sort_by_key(|job| Reverse(job.urgency()));
+        out
+    }
+
+    /// The work at the first stop is finished.
+    pub(super) fn complete(&mut self, now: UtcTime) {
+        self.schedule.complete(now);
+    }
+
+    /// Takes out the first job, if it has not begun and would make more urgent ones wait.
+    pub(super) fn take_out_blocker(&mut self, cx: &mut Context<'_>) -> Option<Job> {
+        let first = self.schedule.keys().next()?;
+        let is_in_the_way = self.schedule.first_is_in_the_way(cx.travel);
+        is_in_the_way.then(|| self.schedule.remove(first, cx.travel))?
+    }
+
+    /// Plans a job anew that was taken out. Returns its task if it fits nowhere.
+    pub(super) fn put_back(&mut self, job: &Job, cx: &mut Context<'_>) -> Option<TaskId> {
+        let Ok(place) = self.schedule.best_insertion(job, cx.travel) else {
+            return self.task_of(job.key());
+        };
+        self.schedule.insert(job, &place);
+        None
+    }
+
+    /// Whether a task has come since the last call, and there is more than one order for the tasks.
+    pub(super) fn take_growth(&mut self) -> bool {
+        core::mem::take(&mut self.has_grown) && self.schedule.not_begun() >= 2
+    }
+
+    /// Whether a task was abandoned since the last call.
+    pub(super) fn take_loss(&mut self) -> bool {
+        core::mem::take(&mut self.has_shrunk)
+    }
+
+    /// Looks for a better order of what has not begun. There must be such a task.
+    pub(super) fn improve(&mut self, cx: &mut Context<'_>) {
+        let cluster = Cluster {
+            schedules: alloc::vec![&self.schedule],
+            waiting: Vec::new(),
+            able: &|_, _| true,
+            room: &|_| usize::MAX,
+            objective: self.schedule.objective(),
+            stay: &|_| 0.0,
+            seed: 0,
+            warm: true,
+        };
+        let tasks = self.schedule.not_begun() as u64;
+        let rounds = (ROUNDS * tasks).min(ROUNDS * LONG.pow(3) / tasks.pow(2));
+        let better = cluster.improve(&mut Rounds(rounds), cx.travel);
+        if let Some(schedule) = better.and_then(|mut schedules| schedules.pop()) {
+            self.schedule = schedule;
+        }
+    }
+}

@@ -1,0 +1,371 @@
+//! The calls that a node makes to its robot, and the order in which the robot's parts answer them.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::bidder::Bidder;
+use super::choose::Chooser;
+use super::heartbeat::{Heartbeats, Leader};
+use super::report::{Report, ReportError};
+use super::service::{HaltChange, Service};
+use super::tasks::Held;
+use super::work::{Reported, Work};
+use super::{charging, recall};
+use crate::config::Config;
+use crate::context::Context;
+use crate::epoch::Epoch;
+use crate::health::Restriction;
+use crate::ids::{NodeId, TaskId};
+use crate::invalid::Invalid;
+use crate::ledger::Entry;
+use crate::message::{Forfeit, Halt, Heard, Message};
+use crate::output::{Event, StopReason};
+use crate::place::{Place, Pose};
+use crate::quorum::Quorum;
+use crate::record::TaskRecord;
+use crate::resource::Bookings;
+use crate::robot::Robot;
+use crate::rollout::Condition;
+use crate::schedule::{Planned, Schedule};
+use crate::strategy;
+use crate::task::{Priority, Task};
+use crate::time::Time;
+
+/// What a node has if it is a robot.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct RobotRole {
+    work: Work,
+    service: Service,
+    bidder: Bidder,
+    heartbeats: Heartbeats,
+}
+
+/// Starting and leaving.
+impl RobotRole {
+    pub(crate) fn new(robot: Robot, boot: u32, config: &Config) -> Self {
+        RobotRole {
+            service: Service::new(robot.id()),
+            work: Work::new(robot, config),
+            bidder: Bidder::default(),
+            heartbeats: Heartbeats::new(boot),
+        }
+    }
+
+    /// The same robot in a process that has just been let in, with heartbeats that are numbered from `first_ask` on, or
+    /// go on from those that were sent. It owns nothing.
+    pub(crate) fn begin_anew(&self, boot: u32, first_ask: u32, config: &Config) -> Self {
+        RobotRole {
+            work: self.work.anew(first_ask.max(self.last_ask()), config),
+            service: self.service.anew(),
+            bidder: Bidder::default(),
+            heartbeats: self.heartbeats.anew(boot),
+        }
+    }
+
+    /// The robot does not take part any more: its body stops, and it says nothing.
+    pub(crate) fn leave(&mut self, cx: &mut Context<'_>) {
+        self.work.drop_all(cx);
+    }
+
+    /// What the robot must remember over a restart.
+    pub(crate) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
+        self.service.halt_order().map(Entry::Halt).into_iter()
+    }
+
+    /// Takes over what was written down before the restart. Returns whether the robot is to stand still.
+    pub(crate) fn recover(&mut self, entries: &[Entry]) -> bool {
+        self.service.recover_halt(entries);
+        self.is_halted()
+    }
+}
+
+/// How the robot stands.
+impl RobotRole {
+    pub(crate) const fn boot(&self) -> u32 {
+        self.heartbeats.restart_count()
+    }
+
+    /// The number of the last heartbeat.
+    pub(crate) fn last_ask(&self) -> u32 {
+        self.work.tasks().claimant().next_ask() - 1
+    }
+
+    pub(crate) const fn state(&self) -> &Robot {
+        self.work.robot()
+    }
+
+    pub(crate) const fn schedule(&self) -> &Schedule {
+        self.work.plan().schedule()
+    }
+
+    pub(crate) fn plan(&self) -> impl Iterator<Item = (TaskId, Planned)> + '_ {
+        self.work.plan().visits()
+    }
+
+    pub(crate) fn is_clear(&self) -> bool {
+        self.work.is_settled()
+    }
+
+    pub(crate) const fn is_halted(&self) -> bool {
+        self.service.is_halted()
+    }
+
+    pub(crate) const fn restriction(&self) -> &Restriction {
+        self.service.restriction()
+    }
+
+    pub(crate) fn permit(&self, task: TaskId, now: Time) -> Option<Epoch> {
+        self.work.tasks().owned(task, now).filter(|_| !self.is_halted())
+    }
+
+    pub(crate) fn condition(&self) -> Condition {
+        Condition {
+            is_at_rest: self.is_clear() && !self.work.charging().is_on() && !self.is_halted(),
+            charge: self.work.charge(),
+            serves: self.service.is_in_service(),
+            halted: self.is_halted(),
+        }
+    }
+}
+
+/// Messages and time.
+impl RobotRole {
+    pub(crate) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
+        let (boot, work, service) = (self.boot(), &mut self.work, &self.service);
+        match message {
+            Message::Heard(heard) if heard.boot == boot => self.heard(from, &heard, cx),
+            Message::Announce(lots) => self.bidder.answer_lots(from, lots, work, service, cx),
+            Message::Award(award) if award.boot == boot => {
+                self.bidder.answer_award(from, award, work, service, cx)
+            }
+            Message::Noted { task, epoch } => work.take_noted(from, task, epoch),
+            Message::Cancel { task, epoch } => work.revoke(task, epoch, StopReason::Cancelled, cx),
+            Message::Return { task, epoch } => self.give_back(task, epoch, cx),
+            _ => {}
+        }
+        self.steer_and_claim(cx);
+    }
+
+    pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        self.work.give_up_overdue(cx);
+        self.work.steer(&self.service, cx);
+        if cx.now.time >= self.heartbeats.due() || self.work.tasks().has_new_claim() {
+            self.heartbeats.beat(&mut self.work, &self.service, cx);
+        }
+    }
+
+    pub(crate) fn next_timeout(&self, config: &Config) -> Time {
+        self.work.tasks().next_expiry(config).min(self.heartbeats.due())
+    }
+
+    fn steer_and_claim(&mut self, cx: &mut Context<'_>) {
+        self.work.steer(&self.service, cx);
+        if self.work.tasks().has_new_claim() {
+            self.heartbeats.beat(&mut self.work, &self.service, cx);
+        }
+    }
+
+    fn heard(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
+        self.work.take_answer(from, heard, cx);
+        self.heartbeats.pace_by(from, heard, self.work.tasks(), cx);
+        self.bidder.forget_before(from, heard.open_from);
+        for (task, order) in &heard.orders {
+            self.work.obey_order(*task, *order, cx);
+        }
+        if self.service.set_drain(heard.drain.into()) {
+            self.hand_over_waiting(cx);
+        }
+    }
+
+    /// By the coordinator's plan another robot is to do a task.
+    fn give_back(&mut self, task: TaskId, epoch: Epoch, cx: &mut Context<'_>) {
+        let held = self.work.tasks().get(task);
+        if held.is_some_and(|held| held.epoch() == epoch && !held.has_begun()) {
+            self.work.forfeit(task, Forfeit::Displaced, cx);
+        }
+    }
+
+    /// Gives back the tasks that the robot has not begun.
+    fn hand_over_waiting(&mut self, cx: &mut Context<'_>) {
+        let waiting = self.work.tasks().select(|held| !held.has_begun());
+        self.work.forfeit_all(waiting, &Forfeit::Drained, cx);
+    }
+
+    /// The coordinator's plan gives these tasks to this robot, in this order.
+    pub(crate) fn take_advice(&mut self, tasks: &[TaskId], config: &Config) {
+        self.bidder.keep_advice(tasks, config);
+    }
+
+    /// The witness `from` tells of orders to robots. The answer says which one this robot obeys.
+    pub(crate) fn obey_halts(&mut self, from: NodeId, halts: &[Halt], cx: &mut Context<'_>) {
+        let Some(change) = self.service.keep_halt(halts, cx) else {
+            return;
+        };
+        match change {
+            HaltChange::Halt => {
+                cx.out.event(Event::Halted);
+                self.work.stand_still(cx);
+            }
+            HaltChange::Resume => {
+                cx.out.event(Event::Resumed);
+                self.work.go_to_refuge(&self.service, cx);
+            }
+            HaltChange::Same | HaltChange::Stale => {}
+        }
+        // A robot that is a witness hears its own answer, and must not answer that.
+        if change != HaltChange::Stale || from != self.state().id().node() {
+            self.service.tell_halt(self.work.tasks().quorum().all(), cx);
+        }
+        self.work.steer(&self.service, cx);
+    }
+
+    /// Tells `witness`, which has lost its memory, of the tasks that this robot owns, was offered, or has finished, and
+    /// of `others` that it knows, each with whether all that comes before that task is done.
+    pub(crate) fn tell_all(
+        &mut self,
+        witness: NodeId,
+        others: Vec<(TaskRecord, bool)>,
+        cx: &mut Context<'_>,
+    ) {
+        self.heartbeats.forgotten_by(witness);
+        recall::send_records(witness, &self.work, self.bidder.for_sale(), &others, cx);
+    }
+
+    pub(crate) const fn set_leader(&mut self, leader: Leader) {
+        self.heartbeats.keep_leader(leader);
+    }
+
+    pub(crate) fn change_quorum(&mut self, quorum: Quorum) {
+        self.work.set_quorum(quorum);
+        // The sooner all of them are asked, the better.
+        self.heartbeats.make_due();
+    }
+}
+
+/// Where the robot chooses its tasks itself.
+impl RobotRole {
+    /// Lends the robot to the strategy. Afterwards call [`go_on`](Self::go_on).
+    pub(crate) fn chooser(&mut self) -> impl strategy::Robot + '_ {
+        Chooser::new(&mut self.work, &self.service)
+    }
+
+    /// Sets out for what comes first, and claims what the robot took.
+    pub(crate) fn go_on(&mut self, cx: &mut Context<'_>) {
+        if self.work.tasks().has_new_claim() {
+            self.steer_and_claim(cx);
+        }
+    }
+}
+
+/// Commands of the robot's program.
+impl RobotRole {
+    pub(crate) const fn take_tasks(&mut self, take: bool) {
+        self.service.set_taking(take);
+    }
+
+    pub(crate) fn moved(&mut self, pose: Pose) -> Result<(), Invalid> {
+        self.work.set_pose(pose)
+    }
+
+    pub(crate) fn charged(&mut self, level: f64, cx: &mut Context<'_>) -> Result<(), Invalid> {
+        self.work.set_charge(level, cx.config)?;
+        self.work.steer(&self.service, cx);
+        Ok(())
+    }
+
+    pub(crate) fn report(
+        &mut self,
+        task: TaskId,
+        report: Report,
+        cx: &mut Context<'_>,
+    ) -> Result<(), ReportError> {
+        match self.work.take_report(task, report, cx)? {
+            Reported::Accepted => {
+                self.work.steer(&self.service, cx);
+                Ok(())
+            }
+            Reported::WaitsForTeam => {
+                self.heartbeats.beat(&mut self.work, &self.service, cx);
+                Err(ReportError::NotTogether)
+            }
+        }
+    }
+
+    /// A robot in bad health hands over the tasks that its restriction forbids.
+    pub(crate) fn restrict(&mut self, mut restriction: Restriction, takes_part: bool, cx: &mut Context<'_>) {
+        restriction
+            .lost
+            .retain(|ability| self.state().abilities().contains(ability));
+        if !self.service.set_restriction(restriction) {
+            return;
+        }
+        self.heartbeats.repeat_introduction(cx.now.time);
+        if !takes_part {
+            return;
+        }
+        // The coordinator should know before it offers the tasks again.
+        self.heartbeats.introduce(&self.work, &self.service, cx);
+        let is_forbidden = |held: &Held| self.restriction().forbids(held.task().needs(), held.has_begun());
+        let forbidden = self.work.tasks().select(is_forbidden);
+        self.work.forfeit_all(forbidden, &Forfeit::Application, cx);
+        self.work.steer(&self.service, cx);
+    }
+
+    /// With a `charge` in percent, the robot hands over the tasks that it has not begun, and takes no more.
+    pub(crate) fn hold_for_update(&mut self, charge: Option<u32>, is_installing: bool, cx: &mut Context<'_>) {
+        if !self.service.set_update(charge, is_installing) {
+            return;
+        }
+        if charge.is_some() {
+            self.hand_over_waiting(cx);
+        }
+        self.work.steer(&self.service, cx);
+    }
+}
+
+/// Resources.
+impl RobotRole {
+    pub(crate) fn task_in_hand(&self) -> Option<&Task> {
+        Some(self.work.in_hand()?.task())
+    }
+
+    /// The stop that the robot drives to or works at, if `task` is the task in hand.
+    pub(crate) fn next_stop(&self, task: TaskId) -> Option<Place> {
+        self.work.in_hand().filter(|held| held.id() == task)?.next_stop()
+    }
+
+    /// The robot waits for resources until about `turn`, or does not wait.
+    pub(crate) fn expect_turn(&mut self, turn: Option<Time>, cx: &mut Context<'_>) {
+        self.work.plan_for_turn(turn, cx);
+    }
+
+    /// The body has stopped and forgotten its goal, because a lease on a resource is ending.
+    pub(crate) fn lose_resource(&mut self, cx: &mut Context<'_>) {
+        self.work.lose_way(&self.service, cx);
+        self.work.steer(&self.service, cx);
+    }
+
+    /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.
+    pub(crate) const fn needs_charger(&self) -> bool {
+        self.work.charging().needs_resource()
+    }
+
+    /// The chargers among the resources that this robot can use, the nearest first. If there is none, the robot stops
+    /// waiting for one.
+    pub(crate) fn chargers_to_ask_for(&mut self, cx: &mut Context<'_>) -> Option<Vec<String>> {
+        self.work.choose_chargers(cx)
+    }
+
+    pub(crate) fn charging_priority(&self, config: &Config) -> Priority {
+        charging::priority_at(self.work.charge(), config)
+    }
+
+    /// The robot waits for a charger until about `turn`, or has `held` one.
+    pub(crate) fn expect_charger(&mut self, turn: Option<Time>, held: Option<Place>) {
+        self.work.plan_for_charger(turn, held);
+    }
+
+    pub(crate) fn hear_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
+        self.work.plan_for_bookings(bookings, cx);
+    }
+}

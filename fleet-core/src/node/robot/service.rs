@@ -1,0 +1,162 @@
+//! Whether the robot may work: what its program, its health, people and updates say to that.
+
+use crate::context::Context;
+use crate::health::{Effect, Restriction};
+use crate::ids::{NodeId, RobotId};
+use crate::ledger::Entry;
+use crate::message::{Drain, Halt, Message};
+use crate::record::Latest;
+use crate::transport::Class;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Service {
+    robot: RobotId,
+    /// Whether the robot's program wants tasks.
+    taking: bool,
+    restriction: Restriction,
+    /// How the robot is to leave service, if so.
+    drain: Latest<Option<Drain>>,
+    /// Whether the robot is to stand still.
+    halt: Latest<bool>,
+    /// While an update keeps the robot from tasks: the battery level in percent that the update needs.
+    update_charge: Option<u32>,
+    is_installing: bool,
+}
+
+/// What an order to halt, or to resume, means for the robot.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum HaltChange {
+    /// The robot obeys this order already, or a later one.
+    Stale,
+    /// The order is new, and wants what the last one wanted.
+    Same,
+    Halt,
+    Resume,
+}
+
+impl Service {
+    pub(super) fn new(robot: RobotId) -> Self {
+        Service {
+            robot,
+            taking: true,
+            restriction: Restriction::default(),
+            drain: Latest::default(),
+            halt: Latest::default(),
+            update_charge: None,
+            is_installing: false,
+        }
+    }
+
+    /// What a robot keeps when it begins anew: all but a drain, which the witnesses repeat.
+    pub(super) fn anew(&self) -> Self {
+        Service {
+            drain: Latest::default(),
+            ..self.clone()
+        }
+    }
+
+    pub(super) fn is_in_service(&self) -> bool {
+        let is_fit = self.restriction.effect == Effect::None;
+        self.taking && is_fit && self.drain.wish.is_none() && !self.is_halted()
+    }
+
+    pub(super) fn takes_tasks(&self) -> bool {
+        self.is_in_service() && self.update_charge.is_none()
+    }
+
+    /// Whether the body may set out for a task or a charger.
+    pub(super) const fn may_set_out(&self) -> bool {
+        !self.is_halted() && !self.is_installing
+    }
+
+    pub(super) const fn set_taking(&mut self, taking: bool) {
+        self.taking = taking;
+    }
+
+    pub(super) const fn restriction(&self) -> &Restriction {
+        &self.restriction
+    }
+
+    /// Returns whether the restriction has changed.
+    pub(super) fn set_restriction(&mut self, restriction: Restriction) -> bool {
+        core::mem::replace(&mut self.restriction, restriction) != self.restriction
+    }
+
+    pub(super) const fn drain(&self) -> Latest<Option<Drain>> {
+        self.drain
+    }
+
+    /// People want the robot out of service, or in it again. Returns whether it must now hand over its waiting tasks.
+    pub(super) fn set_drain(&mut self, drain: Latest<Option<Drain>>) -> bool {
+        let is_new = drain.number > self.drain.number;
+        if is_new {
+            self.drain = drain;
+        }
+        is_new && drain.wish == Some(Drain::Reassign)
+    }
+
+    /// Returns whether the `charge` that an update needs has changed.
+    pub(super) fn set_update(&mut self, charge: Option<u32>, is_installing: bool) -> bool {
+        self.is_installing = is_installing;
+        core::mem::replace(&mut self.update_charge, charge) != charge
+    }
+
+    pub(super) fn is_too_low_for_update(&self, level: f64) -> bool {
+        self.update_charge
+            .is_some_and(|least| level * 100.0 < f64::from(least))
+    }
+
+    pub(super) const fn is_halted(&self) -> bool {
+        self.halt.wish
+    }
+
+    /// The last order to halt or to resume, if there ever was one.
+    pub(super) fn halt_order(&self) -> Option<Halt> {
+        (self.halt.number > 0).then(|| self.as_order())
+    }
+
+    /// Takes over the orders that were stored before a restart.
+    pub(super) fn recover_halt(&mut self, entries: &[Entry]) {
+        let halts = entries.iter().filter_map(|entry| match entry {
+            Entry::Halt(halt) => Some(halt),
+            _ => None,
+        });
+        self.halt = self.latest_own(halts).unwrap_or_default();
+    }
+
+    /// Keeps and stores the latest of these orders for this robot. Returns `None` if all are for other robots.
+    pub(super) fn keep_halt(&mut self, halts: &[Halt], cx: &mut Context<'_>) -> Option<HaltChange> {
+        let order = self.latest_own(halts.iter())?;
+        if order <= self.halt {
+            return Some(HaltChange::Stale);
+        }
+        let before = core::mem::replace(&mut self.halt, order).wish;
+        cx.out.store(Entry::Halt(self.as_order()));
+        Some(match (before, order.wish) {
+            (false, true) => HaltChange::Halt,
+            (true, false) => HaltChange::Resume,
+            _ => HaltChange::Same,
+        })
+    }
+
+    /// Tells the witnesses which order the robot obeys.
+    pub(super) fn tell_halt(&self, witnesses: &[NodeId], cx: &mut Context<'_>) {
+        if !witnesses.is_empty() {
+            let halts = Message::Halts(alloc::vec![self.as_order()]);
+            cx.out.send_each(witnesses, Class::Control, halts);
+        }
+    }
+
+    fn latest_own<'a>(&self, halts: impl Iterator<Item = &'a Halt>) -> Option<Latest<bool>> {
+        let own = halts.filter(|halt| halt.robot == self.robot);
+        own.map(|halt| (halt.number, halt.halted).into()).max()
+    }
+
+    const fn as_order(&self) -> Halt {
+        Halt {
+            robot: self.robot,
+            number: self.halt.number,
+            halted: self.halt.wish,
+        }
+    }
+}
