@@ -7,7 +7,7 @@
 //! | all, where robots choose in cells | also with each heartbeat | they choose what they are advised to do |
 //! | those that do not hear who leads | also with each heartbeat | the same |
 //!
-//! It is advice: the witnesses grant tasks as ever, and a robot that hears no advice goes by what it knows itself.
+//! It is advice: the witnesses still grant each task, and a robot that hears no advice goes by what it knows itself.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;

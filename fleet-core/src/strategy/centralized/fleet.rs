@@ -1,6 +1,6 @@
 //! What a coordinator knows of its fleet: tasks and their records, robots, and what people ordered of both.
 //!
-//! Every stage asks here. What is decided here is only that a task can never be done, or is too late.
+//! All stages read and change it. This file decides only that a task ends: it is cancelled, too late, or can never be done.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;

@@ -1,29 +1,35 @@
-//! The centralized strategy: one coordinator announces tasks, robots bid, the lowest bid wins.
+//! The coordinator: it decides which robot should do each task.
 //!
-//! Every witness has one of these beside its ledger. The one that leads sells what is open; the others listen, so
-//! that each of them can go on at any moment.
+//! By default it plans for the whole fleet, advises each robot of its part, announces the tasks, and awards each to the
+//! lowest bid. With plan-based scheduling it awards tasks as the plan says. Where robots choose for themselves, it awards
+//! nothing: it tells them of tasks, and can advise them.
 //!
-//! # From a submission to an award
-//! Each stage knows those before it in this list and none after it, so nothing runs in a circle:
+//! Every witness has a coordinator beside its ledger. The one that leads awards what is open. The others listen, so that
+//! each of them can go on at any moment.
 //!
-//! | stage | file | what it does |
+//! # The files
+//! This file takes the calls of the node and the timers. Each other file calls only files that the table names before it.
+//!
+//! | stage | files | what it does |
 //! |---|---|---|
-//! | knowledge | `fleet`, `team`, `services`, `post`, `waiting` | what is known of tasks, robots and orders |
-//! | task table | `tasks`, `queue`, `backlog`, `choice` | where each task is on its way: idle, resting, queued, bidding, awarded, accepted, owned |
-//! | market | `lots`, `market`, `team_award` | announces what is queued, takes bids, tells who won |
-//! | planner | `scheduler`, `patience`, `access`, `start`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | tables | `tasks`, `lots`, `services`, `scheduler`, `timers` | keep where each task is on its way, the bids, orders to robots, a search done elsewhere, and what is due |
+//! | knowledge | `fleet`, `team`, `post`, `waiting` | what is known of tasks, teams and robots, and why a task waits |
+//! | queue | `queue`, `backlog`, `patience` | which tasks are ready to be offered, and which are held back |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
+//! | planner | `access`, `start`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
+//! | market | `choice`, `market`, `team_award` | announces queued tasks, takes bids, tells who won |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
-//! | inputs | `intake`, `orders`, `claims`, `recall` | what people, robots and other witnesses say |
+//! | inputs | `orders`, `recall`, `intake`, `claims` | what people, robots and other witnesses say |
 //!
-//! A task that is submitted is queued by [`submit`](Coordinator::submit) → `catch_up` → `perform` → `changed` →
-//! `Fleet::offer`. A timer announces it: `Lots::announce`. The last bid awards it: [`handle_message`](Coordinator::handle_message)
-//! → `Awards::bids` → `close_answered` → `award` → `offer_to` → `send_award`.
+//! The stages are no pipeline. They share one [`Fleet`], and each can change its fields. They also signal to each other
+//! without a call: by a [`Timer`], by `Fleet::decisions`, and by the fields `replans`, `stirred` and `relists`.
 //!
-//! For comparison, commit `f440f76` had `submit` → `catch_up` → `perform` → `changed` → `offer`, then `announce`, then
-//! `handle_message` → `bids` → `close_answered` → `award` → `offer_to` → `send_award`. These chains are as long, but all
-//! were methods of one object, whose files called each other in circles.
+//! # From a submission to an award
+//! 1. [`submit`](Coordinator::submit) → `catch_up` → `perform` → `changed` → `Fleet::offer` queues the task.
+//! 2. [`Timer::Gather`] → `Lots::announce` asks for bids, after `Advisor::advise` if a plan is due.
+//! 3. The last bid awards it: [`handle_message`](Coordinator::handle_message) → `Awards::bids` → `close_answered` →
+//!    `award` → `offer_to` → `send_award`.
 
 mod access;
 mod advise;

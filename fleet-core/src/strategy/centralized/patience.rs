@@ -1,7 +1,8 @@
 //! While tasks arrive quickly, the coordinator puts off long trips for a few seconds. A nearer task is likely to come,
 //! or one that makes another robot pass there anyway.
 //!
-//! This saves metres and costs time. So it applies only to tasks whose time has no price in the objective.
+//! This saves metres and costs time. So it applies only to tasks whose time has no price in the objective. The default
+//! objective prices all time, so under it no task is put off.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

@@ -1,4 +1,4 @@
-//! One plan for all tasks that have not begun.
+//! A plan for the tasks that have not begun, as many as the robots have room for.
 //!
 //! It is made anew when something has changed: there are new tasks, robots came or went, or one has nothing left to do.
 //! Each time it begins with what was planned before, so it stays as it is but for what gets better. What follows from it
@@ -7,7 +7,7 @@
 //! | | |
 //! |---|---|
 //! | tasks are given by plan | robots get what is planned for them, and give back what is planned for others; what they refuse, and teams, are auctioned |
-//! | robots choose | each robot is [told](super::advise) its part |
+//! | robots bid or choose | each robot is [told](super::advise) its part |
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
