@@ -159,7 +159,7 @@ impl Generator {
 }
 
 /// `load` is taken up at the first of several stops and put down at the last.
-pub(crate) fn carry(stops: &mut [Stop], load: Load) {
+fn carry(stops: &mut [Stop], load: Load) {
     if let [first, .., last] = stops {
         first.load = load;
         last.load = Load::ZERO - load;

@@ -54,7 +54,15 @@ fn build(name: &str, profile: &Path) {
 fn newest_source(name: &str) -> SystemTime {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let own = [format!("{name}.rs"), name.to_owned()];
-    let shared = ["src", "scenarios", "../fleet-core/maps/src", "../fleet-core/src"].map(str::to_owned);
+    let shared = [
+        "src",
+        "scenarios",
+        "../fleet-core/live/src",
+        "../fleet-core/maps/src",
+        "../fleet-core/site/src",
+        "../fleet-core/src",
+    ]
+    .map(str::to_owned);
     let all = own.into_iter().chain(shared).map(|path| package.join(path));
     let newest = all.filter(|path| path.exists()).map(|path| newest_in(&path));
     newest.max().expect("there are sources")

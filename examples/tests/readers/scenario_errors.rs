@@ -72,6 +72,43 @@ fn the_good_one_is_read() {
 }
 
 #[test]
+fn a_task_has_the_fields_of_a_site() {
+    let with = |line: &str| format!("due = 50.0\n{line}");
+    let folder = folder("fields");
+    std::fs::copy(data("island.map"), folder.join("island.map")).unwrap();
+    let text = change(
+        GOOD,
+        "due = 50.0",
+        &with("on_loss = 'ask'\nnote = 'with care'\npriority = 'high'"),
+    );
+    let scenario = open(write(&folder, "good.toml", &text)).unwrap();
+    let first = scenario.tasks.iter().find(|timed| timed.name == "first").unwrap();
+    let written = fleet_site::tasks::json(&first.task);
+    assert_eq!(
+        ["on_loss", "note", "priority"].map(|key| &written[key]),
+        ["ask", "with care", "high"]
+    );
+    refused(
+        "due = 50.0",
+        &with("priority = 'soon'"),
+        "task[0].priority",
+        "unknown variant `soon`",
+    );
+    refused(
+        "due = 50.0",
+        &with("id = 'a'"),
+        "task[0].id",
+        "is unknown: there are name, at, ",
+    );
+    refused(
+        "due = 50.0",
+        &with("robot = true"),
+        "task[0].robot",
+        "must be a text",
+    );
+}
+
+#[test]
 fn numbers() {
     refused(
         "speed = 1.0",

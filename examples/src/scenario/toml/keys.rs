@@ -102,32 +102,6 @@ fn one() -> Span {
     Span(1.0, 1.0)
 }
 
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct TaskKeys {
-    pub(super) robot: Option<String>,
-    pub(super) name: Option<String>,
-    pub(super) stops: Vec<StopKeys>,
-    pub(super) at: Option<f64>,
-    #[serde(default)]
-    pub(super) service: f64,
-    pub(super) release: Option<f64>,
-    pub(super) due: Option<f64>,
-    pub(super) deadline: Option<f64>,
-    #[serde(default)]
-    pub(super) priority: fleet_core::Priority,
-    #[serde(default)]
-    pub(super) needs: Vec<String>,
-    #[serde(default)]
-    pub(super) load: Vec<f64>,
-    #[serde(default)]
-    pub(super) after: Vec<String>,
-    #[serde(default)]
-    pub(super) team: Vec<String>,
-    #[serde(default)]
-    pub(super) assurance: Assurance,
-}
-
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct GroupKeys {
@@ -246,4 +220,28 @@ pub(super) struct BreakdownKeys {
     pub(super) robot: String,
     pub(super) at: f64,
     pub(super) repair_after: Option<f64>,
+}
+
+/// A `[[task]]`: its short forms, and the fields that a round shifts or renames.
+#[derive(Clone, Deserialize)]
+pub(super) struct TaskKeys {
+    pub(super) name: Option<String>,
+    pub(super) stops: Vec<StopKeys>,
+    pub(super) at: Option<f64>,
+    #[serde(default)]
+    pub(super) service: f64,
+    pub(super) release: Option<f64>,
+    pub(super) due: Option<f64>,
+    pub(super) deadline: Option<f64>,
+    #[serde(default)]
+    pub(super) needs: Vec<String>,
+    #[serde(default)]
+    pub(super) load: Vec<f64>,
+    #[serde(default)]
+    pub(super) after: Vec<String>,
+    #[serde(default)]
+    pub(super) team: Vec<String>,
+    /// All other fields, as a site has them.
+    #[serde(flatten)]
+    pub(super) others: serde_json::Map<String, serde_json::Value>,
 }

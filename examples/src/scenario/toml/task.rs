@@ -1,17 +1,35 @@
-//! Tasks that are written one by one.
+//! Tasks that are written one by one. Their short forms are spelt out here, for the reader that a site uses.
 
-use std::time::Duration;
-
-use fleet_core::{Ability, Invalid, Place, Stop, Task, TaskId, TaskSpec, UtcTime};
+use fleet_core::{Invalid, Load, RobotId, Task, TaskId};
+use fleet_site::tasks::{self, Context, Fields};
+use serde_json::{Value, json};
 
 use super::floor::{Zones, place};
 use super::keys::TaskKeys;
 use super::names::Names;
-use super::values::{self, StopKeys};
-use crate::scenario::generate::carry;
+use super::values;
 use crate::scenario::{TimedTask, Wrong};
 
-/// The task, without its predecessors and its team.
+/// The keys that only a scenario has. `name` stands for `id`.
+const SHORT_FORMS: [&str; 4] = ["name", "at", "service", "load"];
+
+struct Known<'a> {
+    id: TaskId,
+    robots: &'a Names<'a>,
+}
+
+impl Context for Known<'_> {
+    /// The task names only itself so far.
+    fn task(&self, _: &str) -> Result<TaskId, String> {
+        Ok(self.id)
+    }
+
+    fn robot(&self, name: &str) -> Result<RobotId, String> {
+        self.robots.robot("", name).map_err(|wrong| wrong.message)
+    }
+}
+
+/// The task, without its predecessors and its team: those may be tasks that are not drawn yet.
 pub(super) fn read(
     keys: &TaskKeys,
     zones: &Zones<'_>,
@@ -19,73 +37,65 @@ pub(super) fn read(
     id: TaskId,
     number: usize,
 ) -> Result<TimedTask, Wrong> {
-    let at = values::seconds("at", keys.at.unwrap_or(0.0))?;
+    let mut value = Value::Object(keys.others.clone());
+    let usual = tasks::FIELDS.iter().copied().filter(|field| *field != "id");
+    Fields::of(&value)?.only(&Vec::from_iter(SHORT_FORMS.into_iter().chain(usual)))?;
+    let known_at = keys.at.unwrap_or(0.0);
+    let at = values::seconds("at", known_at)?;
     let name = match &keys.name {
         Some(name) => values::name("name", name)?,
         None => format!("task-{number}"),
     };
-    let mut spec = TaskSpec::new(id, stops(keys, zones)?);
-    let release = keys
-        .release
-        .map(|seconds| moment("release", seconds))
-        .transpose()?;
-    spec.release = release.or(Some(UtcTime::default() + at));
-    spec.due = keys.due.map(|seconds| moment("due", seconds)).transpose()?;
-    spec.deadline = keys
-        .deadline
-        .map(|seconds| moment("deadline", seconds))
-        .transpose()?;
-    spec.priority = keys.priority;
-    spec.needs = values::abilities("needs", &keys.needs)?;
-    if let Some(name) = &keys.robot {
-        spec.needs.insert(Ability::of_robot(robots.robot("robot", name)?));
-    }
-    spec.assurance = keys.assurance;
-    check_submission(&spec, at)?;
-    let task = Task::new(spec)?;
-    Ok(TimedTask { at, task, name })
-}
-
-fn moment(key: &str, seconds: f64) -> Result<UtcTime, Wrong> {
-    Ok(UtcTime::default() + values::seconds(key, seconds)?)
-}
-
-fn check_submission(spec: &TaskSpec, at: Duration) -> Result<(), Wrong> {
-    let submitted = UtcTime::default() + at;
-    for (key, time) in [("due", spec.due), ("deadline", spec.deadline)] {
-        if time.is_some_and(|time| time < submitted) {
+    value["id"] = name.as_str().into();
+    value["stops"] = stops(keys, zones)?.into();
+    values::abilities("needs", &keys.needs)?;
+    value["needs"] = keys.needs.clone().into();
+    let release = keys.release.or(Some(known_at));
+    for (key, seconds) in [
+        ("release", release),
+        ("due", keys.due),
+        ("deadline", keys.deadline),
+    ] {
+        let Some(seconds) = seconds else { continue };
+        // JSON would turn what is not finite into null.
+        if values::seconds(key, seconds)?.as_micros() < at.as_micros() && key != "release" {
             return Err(Wrong::new(
                 key,
                 "must not be before `at`, when the task becomes known",
             ));
         }
+        value[key] = seconds.into();
     }
-    Ok(())
+    let task = tasks::task_with(&value, &Known { id, robots })?;
+    Ok(TimedTask { at, task, name })
 }
 
-fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Stop>, Wrong> {
-    let one = |(k, stop)| read_stop(stop, keys.service, zones, k);
-    let stops: Result<Vec<Stop>, Wrong> = keys.stops.iter().enumerate().map(one).collect();
-    let mut stops = stops?;
+fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Value>, Wrong> {
+    let mut stops = Vec::new();
+    for (k, stop) in keys.stops.iter().enumerate() {
+        let key = format!("stops[{k}]");
+        let point = place(zones.regions, &key, &stop.spot)?;
+        let (key, service) = match stop.service {
+            Some(service) => (format!("{key}.service"), service),
+            None => ("service".to_owned(), keys.service),
+        };
+        values::seconds(&key, service)?;
+        stops.push(json!({ "x": point.x(), "y": point.y(), "service": service }));
+    }
     let load = values::load("load", &keys.load)?;
-    if !keys.load.is_empty() && stops.len() < 2 {
-        return Err(Wrong::new(
-            "load",
-            "is taken from the first stop to the last: give two stops",
-        ));
+    match &mut stops[..] {
+        [first, .., last] => {
+            (first["load"], last["load"]) = (load.amounts().into(), (Load::ZERO - load).amounts().into())
+        }
+        _ if keys.load.is_empty() => {}
+        _ => {
+            return Err(Wrong::new(
+                "load",
+                "is taken from the first stop to the last: give two stops",
+            ));
+        }
     }
-    carry(&mut stops, load);
     Ok(stops)
-}
-
-fn read_stop(stop: &StopKeys, service: f64, zones: &Zones<'_>, k: usize) -> Result<Stop, Wrong> {
-    let key = format!("stops[{k}]");
-    let point = place(zones.regions, &key, &stop.spot)?;
-    let service = match stop.service {
-        Some(service) => values::seconds(&format!("{key}.service"), service)?,
-        None => values::seconds("service", service)?,
-    };
-    Ok(Stop::at(Place::Point(point)).lasting(service))
 }
 
 /// The task with these others in its team.

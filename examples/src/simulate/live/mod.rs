@@ -1,5 +1,6 @@
 //! `simulate --live`: a simulation that follows the clock, behind the live page.
 
+mod new_tasks;
 mod orders;
 mod world;
 

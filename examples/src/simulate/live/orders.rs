@@ -1,9 +1,7 @@
 //! Orders from the page, in the JSON that a site takes.
 
-use std::time::Duration;
-
+use fleet_core::Drain;
 use fleet_core::sim::Wish;
-use fleet_core::{Abilities, Ability, Drain, Place, Priority, Stop, TaskSpec, UtcTime};
 use fleet_live::Names;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -28,36 +26,10 @@ struct Robots {
     undo: bool,
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct NewTask {
-    id: String,
-    stops: Vec<NewStop>,
-    #[serde(default)]
-    priority: Priority,
-    #[serde(default)]
-    needs: Vec<String>,
-    #[serde(default)]
-    note: String,
-    due: Option<u32>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct NewStop {
-    x: f64,
-    y: f64,
-    #[serde(default)]
-    service: f64,
-}
-
 /// Carries out an order, up to the first part that is refused.
 pub(super) fn carry_out(world: &mut World, verb: &str, order: Value) -> Result<Value, String> {
     match verb {
-        "submit" => read::<Tasks<NewTask>>(order)?
-            .tasks
-            .into_iter()
-            .try_for_each(|task| submit(world, task)),
+        "submit" => world.submit(&read::<Tasks<Value>>(order)?.tasks),
         "drain" => drain(world, &read(order)?),
         _ => read::<Tasks<String>>(order)?
             .tasks
@@ -69,24 +41,6 @@ pub(super) fn carry_out(world: &mut World, verb: &str, order: Value) -> Result<V
 
 fn read<T: DeserializeOwned>(order: Value) -> Result<T, String> {
     serde_json::from_value(order).map_err(|error| error.to_string())
-}
-
-fn submit(world: &mut World, task: NewTask) -> Result<(), String> {
-    let (mut stops, mut needs) = (Vec::new(), Abilities::default());
-    for NewStop { x, y, service } in task.stops {
-        let service = Duration::try_from_secs_f64(service).map_err(|error| format!("service: {error}"))?;
-        stops.push(Stop::at(Place::at(x, y)).lasting(service));
-    }
-    for need in &task.needs {
-        needs.insert(Ability::new(need).map_err(|invalid| format!("needs: {}", invalid.problem))?);
-    }
-    world.submit(&task.id, |id| TaskSpec {
-        priority: task.priority,
-        needs,
-        note: task.note.into(),
-        due: task.due.map(|due| UtcTime::from_secs(due.into())),
-        ..TaskSpec::new(id, stops)
-    })
 }
 
 fn change(world: &mut World, verb: &str, name: &str) -> Result<(), String> {

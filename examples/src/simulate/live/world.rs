@@ -5,10 +5,11 @@ use std::time::Instant;
 
 use fleet_core::sim::updates::Updates;
 use fleet_core::sim::{Happening, Observer, Sim, Wish};
-use fleet_core::{Event, NodeId, RobotId, Task, TaskId, TaskSpec, Time, Travel, UtcTime};
+use fleet_core::{Event, NodeId, RobotId, TaskId, Time, Travel, UtcTime};
 use fleet_live::{History, Names, Query, Reasons, View};
 use serde_json::Value;
 
+use super::new_tasks;
 use crate::run::Choices;
 use crate::scenario::{Operations, Scenario, Site};
 use crate::simulate::Failure;
@@ -142,22 +143,15 @@ impl World {
         Ok(view)
     }
 
-    /// Submits the task that `describe` makes for a new id.
-    pub(super) fn submit(
-        &mut self,
-        name: &str,
-        describe: impl FnOnce(TaskId) -> TaskSpec,
-    ) -> Result<(), String> {
-        if self.task_id(name).is_some() {
-            return Err("another task has this name".into());
+    /// Submits tasks that are written as for a site, up to the first that is refused.
+    pub(super) fn submit(&mut self, written: &[Value]) -> Result<(), String> {
+        for (name, task) in new_tasks::read(written, self, self.tasks.keys().next_back())? {
+            let id = task.id();
+            self.listener.refusal = None;
+            self.sim.add_task(task, &mut self.listener);
+            self.listener.refusal.take().map_or(Ok(()), Err)?;
+            self.tasks.insert(id, name);
         }
-        let last = self.tasks.keys().next_back().map_or(0, |id| id.uuid().as_u128());
-        let id = TaskId::from_u128(last + 1);
-        let task = Task::new(describe(id)).map_err(|invalid| invalid.to_string())?;
-        self.listener.refusal = None;
-        self.sim.add_task(task, &mut self.listener);
-        self.listener.refusal.take().map_or(Ok(()), Err)?;
-        self.tasks.insert(id, name.to_owned());
         Ok(())
     }
 

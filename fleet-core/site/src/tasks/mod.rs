@@ -1,6 +1,10 @@
 //! Tasks as people write them: JSON objects, and lines of files.
+//!
+//! [`task_with`] is the one reader of a task. The rows of tables and the tasks of scenarios are short forms of its JSON.
 
+mod context;
 mod csv;
+mod fields;
 mod ids;
 mod json;
 mod lines;
@@ -18,10 +22,12 @@ use serde_json::Value;
 
 use crate::{Wrong, names};
 
+pub use context::Context;
+pub use fields::Fields;
 pub use ids::NewIds;
 pub use json::json;
 pub use listed::submittable;
-pub use read::{Fields, task, task_in};
+pub use read::{FIELDS, task, task_in, task_with};
 
 /// What a line of a file says of a task.
 #[derive(Clone, PartialEq, Debug)]

@@ -8,7 +8,7 @@ use super::Fields;
 use crate::Wrong;
 
 /// The fields of a stop that say where it is.
-const FIELDS: [&str; 4] = ["x", "y", "level", "site"];
+const PLACE: [&str; 4] = ["x", "y", "level", "site"];
 
 /// Calls `change` with each stop of a task, and puts the path of the stop before its error.
 fn each_stop(task: &mut Value, mut change: impl FnMut(&mut Value) -> Result<(), Wrong>) -> Result<(), Wrong> {
@@ -23,7 +23,7 @@ fn each_stop(task: &mut Value, mut change: impl FnMut(&mut Value) -> Result<(), 
 }
 
 fn take_place(stop: &mut Value) -> Map<String, Value> {
-    FIELDS
+    PLACE
         .iter()
         .filter_map(|field| stop.as_object_mut()?.remove_entry(*field))
         .collect()

@@ -1,16 +1,17 @@
 //! From a JSON object to a task, with the path of what is wrong.
 
-use std::borrow::Cow;
 use std::time::Duration;
 
-use fleet_core::{Ability, Load, Place, RobotId, Stop, Task, TaskId, TaskSpec, UtcTime};
-use fleet_files::moment::{self, Calendar, TimeZone};
-use serde::de::DeserializeOwned;
-use serde_json::{Map, Value};
+use fleet_core::{Ability, Load, Place, Stop, Task, TaskSpec};
+use fleet_files::moment::{Calendar, TimeZone};
+use serde_json::Value;
 
-use crate::{Wrong, names};
+use super::context::Context;
+use super::fields::Fields;
+use crate::Wrong;
 
-const TASK: [&str; 14] = [
+/// The fields of a task.
+pub const FIELDS: &[&str] = &[
     "id",
     "stops",
     "release",
@@ -41,25 +42,41 @@ pub fn task(value: &Value) -> Result<Task, Wrong> {
 /// # Errors
 /// Names the first field that is unknown, missing or wrong.
 pub fn task_in(value: &Value, calendar: &Calendar) -> Result<Task, Wrong> {
+    task_with(value, calendar)
+}
+
+/// Reads a task from JSON. `context` says what its names and moments stand for.
+///
+/// # Errors
+/// Names the first field that is unknown, missing or wrong.
+pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     let fields = Fields::of(value)?;
-    fields.only(&TASK)?;
+    let task_id = |field: &str, name: &str| context.task(name).map_err(|error| Wrong::new(field, error));
+    let moment = |field: &str| {
+        let moment = fields.get(field).map(|value| context.moment(field, value));
+        moment.transpose().map_err(|error| Wrong::new(field, error))
+    };
+    fields.only(FIELDS)?;
     let id = fields.name("id")?.ok_or_else(|| Wrong::new("id", "is missing"))?;
     let mut stops = Vec::new();
     for (k, value) in fields.list("stops")?.iter().enumerate() {
         stops.push(stop(value).map_err(|wrong| wrong.within(format_args!("stops[{k}]")))?);
     }
     let mut spec = TaskSpec::new(task_id("id", &id)?, stops);
-    spec.release = fields.moment("release", calendar)?;
-    spec.due = fields.moment("due", calendar)?;
-    spec.deadline = fields.moment("deadline", calendar)?;
+    spec.release = moment("release")?;
+    spec.due = moment("due")?;
+    spec.deadline = moment("deadline")?;
     spec.priority = fields.choice("priority")?.unwrap_or_default();
     for need in fields.texts("needs")? {
         spec.needs
             .insert(Ability::new(need).map_err(|invalid| Wrong::new("needs", invalid.problem))?);
     }
     if let Some(robot) = fields.name("robot")? {
-        let id = names::id(&robot).map_err(|error| Wrong::new("robot", error))?;
-        spec = spec.only_for(RobotId::from_u128(id));
+        spec = spec.only_for(
+            context
+                .robot(&robot)
+                .map_err(|error| Wrong::new("robot", error))?,
+        );
     }
     for (field, place) in [("after", &mut spec.after), ("team", &mut spec.team)] {
         for name in fields.names(field)? {
@@ -104,183 +121,6 @@ fn stop(value: &Value) -> Result<Stop, Wrong> {
     }
     let load = Load::new(&amounts).map_err(|invalid| Wrong::new("load", invalid.problem))?;
     Ok(Stop::at(place).lasting(service).loading(load))
-}
-
-fn task_id(field: &str, text: &str) -> Result<TaskId, Wrong> {
-    let id = names::id(text).map_err(|error| Wrong::new(field, error))?;
-    Ok(TaskId::from_u128(id))
-}
-
-/// The fields of a JSON object.
-#[derive(Debug)]
-pub struct Fields<'a>(&'a Map<String, Value>);
-
-impl<'a> Fields<'a> {
-    /// Returns the fields of `value`, which must be a JSON object.
-    ///
-    /// # Errors
-    /// If it is no object.
-    pub fn of(value: &'a Value) -> Result<Self, Wrong> {
-        value
-            .as_object()
-            .map(Fields)
-            .ok_or_else(|| Wrong::new("", format_args!("must be an object, but is {}", kind(value))))
-    }
-
-    /// Checks that the object has no fields but the `known` ones.
-    ///
-    /// # Errors
-    /// Names the first that is none of `known`.
-    pub fn only(&self, known: &[&str]) -> Result<(), Wrong> {
-        match self.0.keys().find(|key| !known.contains(&key.as_str())) {
-            Some(key) => Err(Wrong::new(
-                key.chars().take(64).collect::<String>(),
-                format_args!("is unknown: there are {}", known.join(", ")),
-            )),
-            None => Ok(()),
-        }
-    }
-
-    /// Returns a field, or `None` if it is missing or null.
-    pub fn get(&self, field: &str) -> Option<&'a Value> {
-        self.0.get(field).filter(|value| !value.is_null())
-    }
-
-    /// Returns a field that must be a string, or `None` if it is missing.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn text(&self, field: &str) -> Result<Option<&'a str>, Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a text, but is {}", kind(value)));
-        self.get(field)
-            .map(|value| value.as_str().ok_or_else(|| wrong(value)))
-            .transpose()
-    }
-
-    /// Returns a field that must be a number, or `None` if it is missing.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn number(&self, field: &str) -> Result<Option<f64>, Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a number, but is {}", kind(value)));
-        self.get(field)
-            .map(|value| value.as_f64().ok_or_else(|| wrong(value)))
-            .transpose()
-    }
-
-    /// Returns a field that must be a boolean, or `false` if it is missing.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn flag(&self, field: &str) -> Result<bool, Wrong> {
-        let wrong = |value| {
-            Wrong::new(
-                field,
-                format_args!("must be true or false, but is {}", kind(value)),
-            )
-        };
-        self.get(field)
-            .map_or(Ok(false), |value| value.as_bool().ok_or_else(|| wrong(value)))
-    }
-
-    /// Returns a field that must be a list, or an empty list if it is missing.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn list(&self, field: &str) -> Result<&'a [Value], Wrong> {
-        let wrong = |value| Wrong::new(field, format_args!("must be a list, but is {}", kind(value)));
-        match self.get(field) {
-            None => Ok(&[]),
-            Some(value) => value.as_array().map(Vec::as_slice).ok_or_else(|| wrong(value)),
-        }
-    }
-
-    /// Returns a field that must be a list of strings.
-    ///
-    /// # Errors
-    /// If it is something else.
-    pub fn texts(&self, field: &str) -> Result<Vec<&'a str>, Wrong> {
-        self.items(field, Value::as_str)
-    }
-
-    /// The name of a task or robot. Some programs write one of digits as a number.
-    pub(super) fn name(&self, field: &str) -> Result<Option<Cow<'a, str>>, Wrong> {
-        match self.get(field).and_then(digits) {
-            Some(name) => Ok(Some(name)),
-            None => self
-                .text(field)
-                .map(|text| text.map(|text| Cow::Borrowed(text.trim()))),
-        }
-    }
-
-    fn names(&self, field: &str) -> Result<Vec<Cow<'a, str>>, Wrong> {
-        self.items(field, |value| {
-            digits(value).or_else(|| value.as_str().map(|text| Cow::Borrowed(text.trim())))
-        })
-    }
-
-    fn items<T>(&self, field: &str, text: impl Fn(&'a Value) -> Option<T>) -> Result<Vec<T>, Wrong> {
-        let item = |(k, value): (usize, &'a Value)| {
-            let wrong = || {
-                Wrong::new(
-                    format!("{field}[{k}]"),
-                    format_args!("must be a text, but is {}", kind(value)),
-                )
-            };
-            text(value).ok_or_else(wrong)
-        };
-        self.list(field)?.iter().enumerate().map(item).collect()
-    }
-
-    /// One of several names, in small or capital letters.
-    ///
-    /// # Errors
-    /// If it is none of them; they are listed.
-    pub fn choice<T: DeserializeOwned>(&self, field: &str) -> Result<Option<T>, Wrong> {
-        let small = |value: &Value| match value {
-            Value::String(text) => text.trim().to_lowercase().into(),
-            other => other.clone(),
-        };
-        self.get(field)
-            .map(|value| serde_json::from_value(small(value)).map_err(|error| Wrong::new(field, error)))
-            .transpose()
-    }
-
-    /// Seconds since 1970, or a text as [`Calendar::read`] takes it.
-    fn moment(&self, field: &str, calendar: &Calendar) -> Result<Option<UtcTime>, Wrong> {
-        let Some(value) = self.get(field) else {
-            return Ok(None);
-        };
-        let text = value.as_str().map(str::trim);
-        let number = value.as_f64().or_else(|| text?.parse().ok());
-        let moment = match (number, text) {
-            // Many programs write it for a task that may begin at once.
-            (Some(0.0), _) if field == "release" => Ok(UtcTime::from_micros(0)),
-            (Some(seconds), _) => moment::check(seconds).and_then(|()| {
-                UtcTime::from_secs_f64(seconds).ok_or_else(|| "must be seconds since 1970".to_owned())
-            }),
-            (None, Some(text)) => calendar.read(text).map(UtcTime::from_micros),
-            (None, None) => Err(format!(
-                "must be a moment, as \"2026-12-18T14:00\", but is {}",
-                kind(value)
-            )),
-        };
-        moment.map(Some).map_err(|message| Wrong::new(field, message))
-    }
-}
-
-/// A whole number as the name that it is.
-fn digits<'a>(value: &Value) -> Option<Cow<'a, str>> {
-    value.as_u64().map(|number| Cow::Owned(number.to_string()))
-}
-
-fn kind(value: &Value) -> String {
-    match value {
-        Value::Null => "null".into(),
-        Value::Array(_) => "a list".into(),
-        Value::Object(_) => "an object".into(),
-        other => other.to_string().chars().take(64).collect(),
-    }
 }
 
 #[cfg(test)]
