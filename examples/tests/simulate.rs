@@ -12,3 +12,4 @@ mod rollout;
 mod runs;
 #[cfg(unix)]
 mod signals;
+mod site;

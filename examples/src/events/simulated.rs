@@ -99,8 +99,7 @@ struct ScenarioNames {
 
 impl ScenarioNames {
     fn of(scenario: &Scenario) -> Self {
-        let witnesses = scenario.deployment.config.witnesses.iter().zip(1..);
-        let witnesses = witnesses.map(|(id, number)| (*id, format!("coordinator-{number}")));
+        let witnesses = scenario.deployment.server_names("coordinator");
         let robots = scenario
             .robots
             .iter()

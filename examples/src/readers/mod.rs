@@ -12,6 +12,7 @@ mod error;
 mod lorr;
 pub(crate) mod movingai;
 mod routes;
+pub(crate) mod site;
 mod source;
 
 use std::path::Path;

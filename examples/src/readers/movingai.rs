@@ -7,8 +7,8 @@ use super::{NO_ROBOTS, Options, Origin, ReadError, Source};
 use crate::scenario::generate::Generator;
 use crate::scenario::{Area, Floor, NamedRobot, Regions, Scenario, Site, TaskKind, TimedTask, generator};
 
-const ROBOTS: usize = 20;
-const TASKS: usize = 100;
+pub(super) const ROBOTS: usize = 20;
+pub(super) const TASKS: usize = 100;
 /// More tasks than this are not drawn.
 const MOST_TASKS: usize = 200_000;
 
@@ -96,7 +96,7 @@ pub(super) fn robot(k: usize, at: Point) -> NamedRobot {
     }
 }
 
-fn tasks(
+pub(super) fn tasks(
     source: &Source,
     area: Area,
     seed: u64,

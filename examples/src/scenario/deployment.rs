@@ -3,6 +3,7 @@ use std::time::Duration;
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::pattern::Pattern;
 use fleet_core::{Config, Invalid, NodeId};
+use fleet_site::names;
 
 /// Where the witnesses of a fleet are, and how long its nodes wait. The default is one coordinator, and the library's
 /// own timings.
@@ -78,5 +79,16 @@ impl Timings {
             config.lease = LeaseTerms::new(lease, config.lease.drift())?;
         }
         config.check()
+    }
+}
+
+impl Deployment {
+    /// The names of the servers: those that a site gave them, or else `role` and their number.
+    pub(crate) fn server_names(&self, role: &str) -> impl Iterator<Item = (NodeId, String)> {
+        let name = move |(id, number): (&NodeId, usize)| match names::node(*id) {
+            name if name == id.to_string() => (*id, format!("{role}-{number}")),
+            name => (*id, name),
+        };
+        self.servers.iter().zip(1..).map(name)
     }
 }

@@ -34,7 +34,7 @@ pub(crate) use draw::{Area, generator};
 pub(crate) use fleet_site::Wrong;
 pub(crate) use regions::Regions;
 pub(crate) use toml::operations::Operations;
-pub(crate) use toml::read as read_toml;
+pub(crate) use toml::{origin_of, read as read_toml};
 
 /// All that a run needs to know. The same scenario and seed give the same run.
 #[derive(Clone, PartialEq, Debug)]

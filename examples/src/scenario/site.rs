@@ -28,6 +28,11 @@ impl Site {
         &self.map
     }
 
+    /// The position of the floor's origin on the map.
+    pub(crate) const fn corner(&self) -> Point {
+        self.corner
+    }
+
     /// The ways between the points of the scenario, with a cache of so many bytes or of the usual size.
     pub fn travel(&self, cache_bytes: Option<usize>) -> Box<dyn Travel> {
         let bytes = cache_bytes.unwrap_or(fleet_core::travel::DEFAULT_CACHE_BYTES);

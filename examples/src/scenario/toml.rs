@@ -23,7 +23,7 @@ use self::document::Document;
 use self::keys::File;
 use self::names::Names;
 use super::{Floor, Regions, Reveal, Scenario, Setting, Settings, Site, Wrong};
-use crate::readers::ReadError;
+use crate::readers::{Origin, ReadError, Source};
 
 /// Reads another file that the scenario names: its name in messages, and its bytes.
 pub(crate) type Fetch<'a> = &'a dyn Fn(&str) -> Result<(String, Vec<u8>), ReadError>;
@@ -46,6 +46,12 @@ pub(crate) fn read(
     let (floor, site) = floor::read(&document, &file, fetch)?;
     let scenario = build(&document, &file, floor, site.as_ref(), seed);
     Ok((scenario.map_err(|wrong| document.wrong(wrong))?, site))
+}
+
+/// Where `key` is written in a TOML file.
+pub(crate) fn origin_of(source: &Source, key: &str) -> Origin {
+    let document = Document::parse(&source.name, &source.text);
+    document.map_or_else(|_| source.origin().key(key), |document| document.origin(key))
 }
 
 fn build(

@@ -1,11 +1,12 @@
 //! The command line.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::bundled::Choice;
 use crate::program::{fading, seconds, topology};
 use crate::readers::Options;
+use crate::readers::site::Additions;
 use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
 use crate::scenario::TaskKind;
 use clap::{Parser, ValueEnum};
@@ -18,6 +19,7 @@ Examples:
   simulate --algorithm auction-regret --seed 7       the same with other choices
   simulate --scenario robot-cloud                    another bundled scenario: servers behind an uplink
   simulate yard.toml --json --no-report              a scenario of your own, for a script
+  simulate orchestrator.toml --tasks tasks.csv       the settings and a task list of a site
   simulate problem.json --duration 1000              a League of Robot Runners problem
   simulate maze.map --robots 30 --kind delivery      tasks drawn on a MovingAI map
   simulate tasks/r5a10i00.txt                        robots, and tasks with deadlines
@@ -36,7 +38,7 @@ Exit codes:
 #[derive(Parser, Debug)]
 #[command(name = "simulate", version, max_term_width = 100, after_long_help = AFTER)]
 pub(crate) struct Args {
-    /// A scenario (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF), or a routing
+    /// A scenario or the settings of a site (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF), or a routing
     /// problem that `solve` reads [default: the bundled warehouse].
     pub(crate) file: Option<PathBuf>,
 
@@ -108,13 +110,14 @@ pub(crate) struct Args {
     #[arg(long, value_name = "MIN,MAX", value_parser = delays, help_heading = "Network")]
     delay: Option<(Duration, Duration)>,
 
-    /// Robots to draw on a .map (20 without it), or the most to take from a problem.
+    /// Robots on a map or at a site (20 if nothing else tells), or the most to take from a problem.
     #[arg(long, value_name = "COUNT", help_heading = "Problem")]
     robots: Option<usize>,
 
-    /// Tasks to draw on a .map (100 without it), or the most to take from a problem.
-    #[arg(long, value_name = "COUNT", help_heading = "Problem")]
-    tasks: Option<usize>,
+    /// The task list of a site, as for `fleetctl submit`. Or a count: the tasks to draw on a map or at a site (100 without
+    /// it), or the most to take from a problem.
+    #[arg(long, value_name = "FILE|COUNT", value_parser = tasks, help_heading = "Problem")]
+    tasks: Option<Tasks>,
 
     /// What tasks are drawn on a .map.
     #[arg(long, value_enum, default_value_t = Kind::Visit, help_heading = "Problem")]
@@ -123,6 +126,19 @@ pub(crate) struct Args {
     /// Mebibytes for distances on the map: less makes large maps slower, and changes nothing else.
     #[arg(long, value_name = "MIB", default_value_t = 768, help_heading = "Problem")]
     map_cache: usize,
+
+    /// The settings of robots, each file with its [robot]. --robots adds copies of them.
+    #[arg(long, value_name = "FILE", num_args = 1.., help_heading = "Site")]
+    robot: Vec<PathBuf>,
+
+    /// The map of the site [default: that of its settings].
+    #[arg(long, value_name = "FILE", help_heading = "Site")]
+    map: Option<PathBuf>,
+
+    /// The moment of the site's calendar at which the run starts, as 2026-12-18T06:00 [default: the first release in the
+    /// task list, else an hour before its first due time, else the next round].
+    #[arg(long, value_name = "MOMENT", help_heading = "Site")]
+    start: Option<String>,
 
     /// Where to write the report, an HTML file that needs nothing else.
     #[arg(
@@ -162,6 +178,12 @@ pub(crate) struct Args {
     pub(crate) page: super::live::LiveArgs,
 }
 
+#[derive(Clone, Debug)]
+enum Tasks {
+    Count(usize),
+    List(PathBuf),
+}
+
 /// What tasks are drawn on a map.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Kind {
@@ -183,8 +205,24 @@ impl Args {
         Options {
             seed: self.seed,
             robots: self.robots,
-            tasks: self.tasks,
+            tasks: match self.tasks {
+                Some(Tasks::Count(count)) => Some(count),
+                _ => None,
+            },
             kind,
+        }
+    }
+
+    pub(crate) fn additions(&self) -> Additions {
+        Additions {
+            task_list: match &self.tasks {
+                Some(Tasks::List(path)) => Some(path.clone()),
+                _ => None,
+            },
+            robot_files: self.robot.clone(),
+            map: self.map.clone(),
+            start: self.start.clone(),
+            duration: self.duration,
         }
     }
 
@@ -202,6 +240,14 @@ impl Args {
             delay: self.delay,
             cache_bytes: Some(self.map_cache.saturating_mul(1 << 20)),
         }
+    }
+}
+
+fn tasks(text: &str) -> Result<Tasks, String> {
+    match text.parse() {
+        Ok(count) => Ok(Tasks::Count(count)),
+        Err(_) if Path::new(text).exists() => Ok(Tasks::List(text.into())),
+        Err(_) => Err("this is no count, and there is no such file: check the path".into()),
     }
 }
 

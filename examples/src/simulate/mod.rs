@@ -2,6 +2,7 @@
 
 mod args;
 mod bundled;
+mod input;
 mod live;
 mod output;
 mod rollout;
@@ -14,15 +15,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::program::{check_writable, stop_on_signal};
-use crate::readers;
 use crate::report;
 use crate::run::{self, Choices, Recorder, Summary};
-use crate::scenario::{Reveal, Scenario, Site};
+use crate::scenario::{Operations, Reveal, Scenario};
 use args::Args;
 use clap::Parser;
 use fleet_core::sim::Sim;
 use fleet_core::sim::updates::Updates;
 use fleet_core::{Time, UtcTime};
+use input::Input;
 use watch::{Progress, Watcher};
 
 /// How long a run of a pool of tasks lasts if nothing says otherwise, in seconds.
@@ -49,16 +50,14 @@ type Failure = Box<dyn std::error::Error>;
 
 fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let stop = stop_on_signal()?;
-    let (scenario, site) = match &args.file {
-        Some(file) => readers::open_site(file, &args.options())?,
-        None => bundled(args)?,
-    };
-    let choices = args.choices().or_scenario(&scenario)?;
+    let (input, operations) = Input::read(args)?;
+    let scenario = &input.scenario;
+    let choices = args.choices().or_scenario(scenario)?;
     if !args.quiet {
         scenario.notes.iter().for_each(|note| eprintln!("note: {note}"));
     }
     if args.page.live {
-        live::run(args, &scenario, site.as_ref(), &choices, &stop)?;
+        live::run(args, &input, operations, &choices, &stop)?;
         return Ok(ExitCode::SUCCESS);
     }
     if !args.no_report {
@@ -67,19 +66,8 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     if let Some(trace) = &args.trace {
         check_writable("--trace", trace)?;
     }
-    let run = Run::new(args, &scenario, site.as_ref(), &choices)?.go(&stop)?;
-    run.tell(args, &scenario, &choices)
-}
-
-fn bundled(args: &Args) -> Result<(Scenario, Option<Site>), Failure> {
-    let options = args.options();
-    if options.robots.is_some() || options.tasks.is_some() {
-        return Err("--robots and --tasks are for maps and published problems: name a file".into());
-    }
-    Ok(args
-        .scenario
-        .unwrap_or(bundled::Choice::Flat(Default::default()))
-        .read(options.seed))
+    let run = Run::new(args, &input, operations, &choices)?.go(&stop)?;
+    run.tell(args, scenario, &choices)
 }
 
 /// After everything that the scenario still has in store, and after so long without any robot doing anything, a run
@@ -116,26 +104,18 @@ struct Run {
 }
 
 impl Run {
-    fn new(
-        args: &Args,
-        scenario: &Scenario,
-        site: Option<&Site>,
-        choices: &Choices,
-    ) -> Result<Self, Failure> {
+    fn new(args: &Args, input: &Input, operations: Operations, choices: &Choices) -> Result<Self, Failure> {
+        let scenario = &input.scenario;
         let pool =
             matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
         let until = args.duration.or(scenario.duration).or(pool);
         let show = !args.quiet && !args.json && std::io::stderr().is_terminal();
         let recorder = Recorder::new(scenario, !args.no_report);
-        let mut setup = choices.setup(scenario);
-        if let Some(site) = site {
-            setup.travel = site.travel(choices.cache_bytes);
-        }
-        let mut sim = Sim::new(setup)?;
-        let updates = readers::open_operations(args.file.as_deref(), scenario)?.start(&mut sim)?;
+        let mut sim = Sim::new(input.setup(choices))?;
+        let updates = operations.start(&mut sim)?;
         let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
         if let Some(folder) = &args.events {
-            watcher.log_events(folder, scenario, site, &mut sim)?;
+            watcher.log_events(folder, scenario, input.site.as_ref(), &mut sim)?;
         }
         Ok(Run {
             sim,

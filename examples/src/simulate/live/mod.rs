@@ -17,9 +17,9 @@ use serde_json::Value;
 
 use super::Failure;
 use super::args::Args;
-use crate::readers::open_operations;
+use super::input::Input;
 use crate::run::Choices;
-use crate::scenario::{Scenario, Site};
+use crate::scenario::Operations;
 use world::World;
 
 /// The longest time that the simulation sleeps, or keeps the page waiting.
@@ -62,17 +62,12 @@ struct Simulated {
 /// Runs until `stop`, or for the duration on the command line.
 pub(super) fn run(
     args: &Args,
-    scenario: &Scenario,
-    site: Option<&Site>,
+    input: &Input,
+    operations: Operations,
     choices: &Choices,
     stop: &AtomicBool,
 ) -> Result<(), Failure> {
-    let mut world = World::new(
-        scenario,
-        site,
-        choices,
-        open_operations(args.file.as_deref(), scenario)?,
-    )?;
+    let (mut world, scenario) = (World::new(input, choices, operations)?, &input.scenario);
     let config = choices.setup(scenario).config;
     let mut site = fleet_live::Site::new(&scenario.name, "simulator", &config, orders::VERBS);
     site.set_speed(args.page.speed);

@@ -11,8 +11,9 @@ use serde_json::Value;
 
 use super::new_tasks;
 use crate::run::Choices;
-use crate::scenario::{Operations, Scenario, Site};
+use crate::scenario::Operations;
 use crate::simulate::Failure;
+use crate::simulate::input::Input;
 
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;
@@ -39,28 +40,18 @@ struct Listener {
 }
 
 impl World {
-    pub(super) fn new(
-        scenario: &Scenario,
-        site: Option<&Site>,
-        choices: &Choices,
-        operations: Operations,
-    ) -> Result<Self, Failure> {
+    pub(super) fn new(input: &Input, choices: &Choices, operations: Operations) -> Result<Self, Failure> {
+        let scenario = &input.scenario;
         let setup = |cache_bytes| {
-            let mut setup = Choices {
+            input.setup(&Choices {
                 cache_bytes,
                 ..choices.clone()
-            }
-            .setup(scenario);
-            if let Some(site) = site {
-                setup.travel = site.travel(cache_bytes);
-            }
-            setup
+            })
         };
         let robots = scenario
             .robots
             .iter()
             .map(|named| (named.robot.id().node(), named.name.clone()));
-        let servers = scenario.deployment.servers.iter().zip(1..);
         let mut sim = Sim::new(setup(choices.cache_bytes))?;
         Ok(World {
             updates: operations.start(&mut sim)?,
@@ -77,7 +68,7 @@ impl World {
                 .map(|timed| (timed.task.id(), timed.name.clone()))
                 .collect(),
             nodes: robots
-                .chain(servers.map(|(id, k)| (*id, format!("orchestrator-{k}"))))
+                .chain(scenario.deployment.server_names("orchestrator"))
                 .collect(),
         })
     }

@@ -1,0 +1,74 @@
+//! What the command line asks to simulate.
+
+use std::time::Duration;
+
+use fleet_core::sim::Setup;
+
+use super::args::Args;
+use super::bundled::Choice;
+use crate::readers::{self, site};
+use crate::run::Choices;
+use crate::scenario::{Operations, Scenario, Site};
+
+/// A scenario, and what a run needs beside it.
+pub(super) struct Input {
+    pub(super) scenario: Scenario,
+    pub(super) site: Option<Site>,
+    /// The time in which a battery charges, if the files tell it.
+    charging_time: Option<Duration>,
+}
+
+impl Input {
+    /// Reads the files that `args` name. Also returns what an operator does in the run.
+    pub(super) fn read(args: &Args) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
+        let (options, additions) = (args.options(), args.additions());
+        let file = args.file.as_deref();
+        if let Some(path) = file.filter(|path| site::is_settings(path, &additions, &options)) {
+            let site::Simulated {
+                scenario,
+                site,
+                charging_time,
+            } = site::read(path, &additions, &options)?;
+            return Ok((
+                Input {
+                    scenario,
+                    site,
+                    charging_time: Some(charging_time),
+                },
+                Operations::default(),
+            ));
+        }
+        if additions.need_a_site() {
+            let message = "--tasks FILE, --robot, --map and --start go with the settings of a site, as in: simulate orchestrator.toml --tasks tasks.csv";
+            return Err(message.into());
+        }
+        let (scenario, site) = match file {
+            Some(file) => readers::open_site(file, &options)?,
+            None if options.robots.is_some() || options.tasks.is_some() => {
+                return Err("--robots and --tasks are for maps and published problems: name a file".into());
+            }
+            None => args
+                .scenario
+                .unwrap_or(Choice::Flat(Default::default()))
+                .read(options.seed),
+        };
+        let operations = readers::open_operations(file, &scenario)?;
+        Ok((
+            Input {
+                scenario,
+                site,
+                charging_time: None,
+            },
+            operations,
+        ))
+    }
+
+    pub(super) fn setup(&self, choices: &Choices) -> Setup {
+        let mut setup = choices.setup(&self.scenario);
+        if let Some(site) = &self.site {
+            setup.travel = site.travel(choices.cache_bytes);
+        }
+        setup.charging_time = self.charging_time.unwrap_or(setup.charging_time);
+        setup
+    }
+}
