@@ -1,69 +1,164 @@
-use fleet_core::{Ability, Place, Stop, Task, TaskId, UtcTime};
-use serde_json::{Map, Value, json as object};
+//! Tasks as the programs write them.
+
+use std::fmt;
+
+use fleet_core::{Alone, Assurance, OnLoss, Place, Priority, TaskId, UtcTime};
+use fleet_maps::SiteMap;
+use serde::{Deserialize, Serialize};
+use serde_json::{Number, Value};
 
 use crate::names;
 
 /// Returns the task as the JSON that [`task`](super::task) reads, without the fields that have their default.
-pub fn json(task: &Task) -> Value {
-    let mut map = Map::new();
-    map.insert("id".into(), names::task(task.id()).into());
-    map.insert("stops".into(), task.stops().iter().map(stop).collect());
-    for (field, moment) in [
-        ("release", task.release()),
-        ("due", task.due()),
-        ("deadline", task.deadline()),
-    ] {
-        if let Some(moment) = moment {
-            map.insert(field.into(), seconds(moment).into());
+pub fn json(task: &fleet_core::Task) -> Value {
+    serde_json::to_value(Task::of(task, None)).expect("plain data")
+}
+
+/// What people call a place or a level.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum Label {
+    /// A name on the map.
+    Name(String),
+    /// A number.
+    Number(Number),
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Label::Name(name) => name.fmt(f),
+            Label::Number(number) => number.fmt(f),
         }
     }
-    map.insert("priority".into(), task.priority().name().into());
-    for (field, tasks) in [("after", task.after()), ("team", task.team())] {
-        if !tasks.is_empty() {
-            map.insert(field.into(), ids(tasks));
+}
+
+/// Where a stop or a robot is.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Location {
+    /// Metres, on its level.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub x: Option<f64>,
+    /// Metres.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub y: Option<f64>,
+    /// The level, if the map has levels.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub level: Option<Label>,
+    /// The name or number of the place, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<Label>,
+}
+
+impl Location {
+    pub(crate) fn of(place: Place, map: Option<&SiteMap>) -> Self {
+        let point = match place {
+            Place::Point(point) => point,
+            Place::Site(site) => {
+                return Location {
+                    site: Some(Label::Number(site.into())),
+                    ..Location::default()
+                };
+            }
+        };
+        let located = map.map(|map| map.locate(point));
+        let (located, name) = (located.as_ref(), |name: &str| Label::Name(name.to_owned()));
+        Location {
+            x: Some(located.map_or(point, |located| located.point).x()),
+            y: Some(point.y()),
+            level: located.and_then(|located| located.level).map(name),
+            site: located.and_then(|located| located.name).map(name),
         }
     }
-    let (robots, needs): (Vec<&Ability>, Vec<&Ability>) =
-        task.needs().iter().partition(|need| need.robot().is_some());
-    if !needs.is_empty() {
-        map.insert("needs".into(), needs.iter().map(|need| need.as_str()).collect());
-    }
-    if let Some(robot) = robots.first().and_then(|need| need.robot()) {
-        map.insert("robot".into(), names::robot(robot).into());
-    }
-    for (field, choice) in [
-        ("assurance", object!(task.assurance())),
-        ("on_loss", object!(task.on_loss())),
-        ("alone", object!(task.alone())),
-    ] {
-        map.insert(field.into(), choice);
-    }
-    if !task.note().is_empty() {
-        map.insert("note".into(), String::from_utf8_lossy(task.note()).into());
-    }
-    Value::Object(map)
 }
 
-fn stop(stop: &Stop) -> Value {
-    let mut value = match stop.place {
-        Place::Point(point) => object!({ "x": point.x(), "y": point.y() }),
-        Place::Site(site) => object!({ "site": site }),
-    };
-    if !stop.service.is_zero() {
-        value["service"] = stop.service.as_secs_f64().into();
-    }
-    let load = stop.load.amounts();
-    if !load.is_empty() {
-        value["load"] = load.into();
-    }
-    value
+/// One stop of a [`Task`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Stop {
+    /// Where it is.
+    #[serde(flatten)]
+    pub location: Location,
+    /// Seconds of work there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service: Option<f64>,
+    /// What the robot picks up (above 0) or puts down (below 0).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub load: Vec<f64>,
 }
 
-fn ids(tasks: &[TaskId]) -> Value {
-    tasks.iter().map(|task| names::task(*task)).collect()
+/// A task as the programs write it. Moments are seconds since 1970.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Task {
+    /// The name of the task.
+    pub id: String,
+    /// One robot visits them in this order.
+    pub stops: Vec<Stop>,
+    /// Work must not begin before this moment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub release: Option<f64>,
+    /// Work should end by this moment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub due: Option<f64>,
+    /// After this moment the task is worthless.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deadline: Option<f64>,
+    /// How important the task is.
+    pub priority: Priority,
+    /// The abilities that the robot must have.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub needs: Vec<String>,
+    /// The only robot that may do the task. A [`TaskState`](crate::protocol::TaskState) has it in `only_for` instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub robot: Option<String>,
+    /// The tasks that must be done first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub after: Vec<String>,
+    /// The tasks that begin together with this one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub team: Vec<String>,
+    /// Whether two robots may ever work at it.
+    pub assurance: Assurance,
+    /// What happens if its robot is lost.
+    pub on_loss: OnLoss,
+    /// What a robot does that lost the task because it was cut off.
+    pub alone: Alone,
+    /// Text for the application.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
-/// Seconds since 1970.
-fn seconds(moment: UtcTime) -> f64 {
-    moment.as_secs_f64()
+impl Task {
+    /// Describes `task`. With a `map` its stops have their levels and names.
+    pub fn of(task: &fleet_core::Task, map: Option<&SiteMap>) -> Self {
+        let stop = |stop: &fleet_core::Stop| Stop {
+            location: Location::of(stop.place, map),
+            service: (!stop.service.is_zero()).then_some(stop.service.as_secs_f64()),
+            load: stop.load.amounts(),
+        };
+        let named = |tasks: &[TaskId]| tasks.iter().copied().map(names::task).collect();
+        let needs = task.needs().iter().filter(|need| need.robot().is_none());
+        Task {
+            id: names::task(task.id()),
+            stops: task.stops().iter().map(stop).collect(),
+            release: task.release().map(UtcTime::as_secs_f64),
+            due: task.due().map(UtcTime::as_secs_f64),
+            deadline: task.deadline().map(UtcTime::as_secs_f64),
+            priority: task.priority(),
+            needs: needs.map(|need| need.as_str().to_owned()).collect(),
+            robot: task.robot().map(names::robot),
+            after: named(task.after()),
+            team: named(task.team()),
+            assurance: task.assurance(),
+            on_loss: task.on_loss(),
+            alone: task.alone(),
+            note: (!task.note().is_empty()).then(|| String::from_utf8_lossy(task.note()).into_owned()),
+        }
+    }
 }

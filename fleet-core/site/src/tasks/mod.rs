@@ -6,7 +6,7 @@ mod context;
 mod csv;
 mod fields;
 mod ids;
-mod json;
+pub(crate) mod json;
 mod lines;
 mod listed;
 pub mod places;

@@ -1,0 +1,47 @@
+//! What operators and orchestrators say to each other: questions, their answers, and the news.
+//!
+//! All of it is JSON, and the name of a field is its key. Programs of several builds share a fleet. So a reader of answers and
+//! news skips keys that it does not know, and a missing key has its default. Words that a later build may add, such as what
+//! a robot does, are strings. An orchestrator refuses an order with a key that it does not know.
+//!
+//! ```
+//! use fleet_site::protocol::{Cancel, Cancelled, Question, to_json};
+//!
+//! let order = Cancel::new(vec!["shelf-7".into()]);
+//! assert_eq!(order.verb().name(), "cancel");
+//! assert_eq!(to_json(&order).to_string(), r#"{"tasks":["shelf-7"]}"#);
+//!
+//! let answer: Cancelled = serde_json::from_str(r#"{"done": ["shelf-7"], "new": 1}"#)?;
+//! assert!(answer.cancelled.is_empty() && answer.done == ["shelf-7"]);
+//! # Ok::<(), serde_json::Error>(())
+//! ```
+
+mod health;
+mod json;
+mod news;
+mod orders;
+mod outcomes;
+mod question;
+mod resources;
+mod robot;
+mod rollout;
+mod settings;
+mod status;
+mod task;
+
+pub use health::{Health, HealthSummary, NodeHealth};
+pub use json::{Received, present, to_json};
+pub use news::{News, reopening};
+pub use orders::{Cancel, Drain, Explain, Halt, List, Pause, Reopen, Submit, TASKS};
+pub use outcomes::{
+    Cancelled, Drained, Ended, ErrorAnswer, Paused, Problem, Refusals, RefusedTask, Reopened, Submitted,
+};
+pub use question::{Question, Verb};
+pub use resources::{Held, Hold, Resource, ResourceUse, ResourceUser};
+pub use robot::{Link, RobotState, RobotStatus};
+pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
+pub use settings::{Configure, GetSettings, SettingsState, Stored};
+pub use status::{DroppedFrames, GetStatus, Status, TaskCounts};
+pub use task::{Award, Bid, Declined, Explanation, TaskPage, TaskState};
+
+pub use crate::tasks::json::{Label, Location, Stop, Task};

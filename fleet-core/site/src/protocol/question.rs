@@ -1,0 +1,121 @@
+//! The kinds of question.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::names;
+
+/// What a client sends to the orchestrators: an order, or a question that only reads.
+pub trait Question: Serialize {
+    /// What an orchestrator answers, unless it [refuses](super::ErrorAnswer).
+    type Answer: DeserializeOwned;
+
+    /// Returns the verb in the key of the question.
+    fn verb(&self) -> Verb;
+
+    /// Returns whether no other orchestrator can give a better answer, so that a client need not wait for the others.
+    fn is_best(_answer: &Self::Answer) -> bool {
+        true
+    }
+}
+
+/// The kind of a question.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Verb {
+    /// Submits tasks.
+    Submit,
+    /// Cancels tasks.
+    Cancel,
+    /// Takes robots out of service, or back into it.
+    Drain,
+    /// Lets other robots have the tasks that wait for their lost robot.
+    Reopen,
+    /// Pauses tasks, and halts robots.
+    Pause,
+    /// Resumes paused tasks and halted robots.
+    Resume,
+    /// Makes robots stand still.
+    Halt,
+    /// Lists the tasks.
+    List,
+    /// Asks for the state of the fleet.
+    Status,
+    /// Asks why a task went to its robot, or why it waits.
+    Explain,
+    /// Holds or releases a resource.
+    Hold,
+    /// Asks for the state of the rollout.
+    Rollout,
+    /// Steers the rollout.
+    Update,
+    /// Asks for the fleet's settings.
+    Settings,
+    /// Changes the fleet's settings or its access list.
+    Configure,
+}
+
+impl Verb {
+    const ALL: [(Verb, &str); 15] = [
+        (Verb::Submit, "submit"),
+        (Verb::Cancel, "cancel"),
+        (Verb::Drain, "drain"),
+        (Verb::Reopen, "reopen"),
+        (Verb::Pause, "pause"),
+        (Verb::Resume, "resume"),
+        (Verb::Halt, "halt"),
+        (Verb::List, "list"),
+        (Verb::Status, "status"),
+        (Verb::Explain, "explain"),
+        (Verb::Hold, "hold"),
+        (Verb::Rollout, "rollout"),
+        (Verb::Update, "update"),
+        (Verb::Settings, "settings"),
+        (Verb::Configure, "configure"),
+    ];
+
+    /// Returns the name of the verb in keys.
+    pub fn name(self) -> &'static str {
+        let known = Verb::ALL.into_iter().find(|(verb, _)| *verb == self);
+        known.map_or("", |(_, name)| name)
+    }
+
+    /// Returns the verb of this name.
+    pub fn named(name: &str) -> Option<Verb> {
+        Verb::ALL
+            .into_iter()
+            .find_map(|(verb, known)| (known == name).then_some(verb))
+    }
+
+    /// Returns whether the verb changes the fleet. The other verbs only read.
+    pub fn is_order(self) -> bool {
+        !matches!(
+            self,
+            Verb::List | Verb::Status | Verb::Explain | Verb::Rollout | Verb::Settings
+        )
+    }
+
+    /// Returns the verb and the caller of a key that ends in `<verb>/<caller>`.
+    pub fn of(key: &str) -> Option<(Verb, &str)> {
+        let mut parts = key.rsplitn(3, '/');
+        let (caller, verb) = (parts.next()?, parts.next()?);
+        names::id(caller).ok()?;
+        Some((Verb::named(verb)?, caller))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_asks_what_is_read_from_the_key() {
+        assert_eq!(
+            Verb::of("fleet/f/ask/submit/alice"),
+            Some((Verb::Submit, "alice"))
+        );
+        assert_eq!(Verb::of("fleet/f/ask/steal/alice"), None);
+        assert_eq!(Verb::of("fleet/f/ask/submit/a b"), None);
+        assert_eq!(Verb::of("submit"), None);
+    }
+}

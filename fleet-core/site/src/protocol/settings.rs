@@ -1,0 +1,97 @@
+//! The settings of a working fleet, and its access list.
+
+use std::collections::BTreeMap;
+
+use fleet_core::Node;
+use fleet_core::settings::Change;
+use serde::{Deserialize, Serialize};
+
+use super::question::{Question, Verb};
+use crate::names;
+
+/// Asks for the [`SettingsState`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct GetSettings {}
+
+impl Question for GetSettings {
+    type Answer = SettingsState;
+
+    fn verb(&self) -> Verb {
+        Verb::Settings
+    }
+
+    fn is_best(answer: &Self::Answer) -> bool {
+        answer.leads
+    }
+}
+
+/// What an orchestrator knows of the fleet's settings.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct SettingsState {
+    /// Whether the orchestrator leads.
+    pub leads: bool,
+    /// The encoded [`FleetSettings`](fleet_core::settings::FleetSettings).
+    pub settings: Vec<u8>,
+    /// The version that each robot runs, if it has reported one.
+    pub robots: BTreeMap<String, Option<u64>>,
+}
+
+impl SettingsState {
+    /// Describes what the witness `node` knows.
+    pub fn of(node: &Node, leads: bool) -> Self {
+        let members = node.members().map(|member| (member.robot().id(), None));
+        let reports = node
+            .settings_versions()
+            .map(|(robot, version)| (robot, Some(version)));
+        let mut robots = BTreeMap::new();
+        robots.extend(
+            members
+                .chain(reports)
+                .map(|(robot, version)| (names::robot(robot), version)),
+        );
+        SettingsState {
+            leads,
+            settings: node.fleet_settings().encode(),
+            robots,
+        }
+    }
+}
+
+/// Changes a document of the fleet. A client repeats it until a majority has stored it. It takes effect once.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Configure {
+    /// A change of the settings.
+    Change(Change),
+    /// A signed access list.
+    Access(String),
+}
+
+impl Question for Configure {
+    type Answer = Stored;
+
+    fn verb(&self) -> Verb {
+        Verb::Configure
+    }
+}
+
+/// The answer to [`Configure`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Stored {
+    /// The version of the document that has the change.
+    pub version: u64,
+}
+
+impl Stored {
+    /// Creates the answer.
+    pub fn new(version: u64) -> Self {
+        Stored { version }
+    }
+}

@@ -1,0 +1,212 @@
+//! The fleet in one answer.
+
+use std::collections::BTreeMap;
+
+use fleet_core::membership::Member;
+use fleet_core::node::{DropCause, Drops};
+use fleet_core::{Node, Phase, RobotId, Strategy, Time};
+use fleet_maps::SiteMap;
+use serde::{Deserialize, Serialize};
+
+use super::health::Health;
+use super::question::{Question, Verb};
+use super::resources::ResourceUse;
+use super::robot::{Link, RobotState, RobotStatus};
+use crate::names;
+
+/// Asks for the [`Status`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct GetStatus {
+    /// Whether the answer is to have the health of all programs.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub health: bool,
+}
+
+impl Question for GetStatus {
+    type Answer = Status;
+
+    fn verb(&self) -> Verb {
+        Verb::Status
+    }
+
+    fn is_best(answer: &Self::Answer) -> bool {
+        answer.leads
+    }
+}
+
+/// The fleet, as one orchestrator knows it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Status {
+    /// The name of the fleet.
+    pub fleet: String,
+    /// The name of the orchestrator.
+    pub orchestrator: String,
+    /// Its restart count.
+    pub boot: u32,
+    /// Whether it leads.
+    pub leads: bool,
+    /// See [`is_ready`](Self::is_ready). The first build does not say.
+    pub ready: Option<bool>,
+    /// Why the fleet does not let it in.
+    pub kept_out: Option<String>,
+    /// How robots get their tasks.
+    pub strategy: Strategy,
+    /// How many robots belong to the fleet, if the settings say.
+    pub size: Option<usize>,
+    /// The hash of the map.
+    pub map: Option<String>,
+    /// How many tasks are in each phase.
+    pub tasks: TaskCounts,
+    /// The robots that have reported.
+    pub robots: Vec<RobotStatus>,
+    /// The links to the nodes that are no robots.
+    pub links: BTreeMap<String, Link>,
+    /// The resources, and who uses them.
+    pub resources: Vec<ResourceUse>,
+    /// The health of all programs, if the question asked for it.
+    pub health: Option<Health>,
+    /// How many frames the node did not use.
+    pub frames_dropped: u64,
+    /// The same, by cause.
+    pub frames_dropped_by: Vec<DroppedFrames>,
+    /// How many pieces of news found the queue full.
+    pub news_dropped: u64,
+}
+
+impl Status {
+    /// Describes what the witness `node` knows. The caller adds what a node does not: the fleet's name and size, whether
+    /// it leads, links and health.
+    pub fn of(node: &Node, now: Time, map: Option<&SiteMap>) -> Self {
+        let (mut tasks, mut owned) = (TaskCounts::default(), BTreeMap::<RobotId, usize>::new());
+        for record in node.records() {
+            tasks.add(&record.state.phase);
+            if let Some(robot) = record.state.robot.filter(|_| record.state.phase.is_owned()) {
+                *owned.entry(robot).or_default() += 1;
+            }
+        }
+        let robot = |member: &Member| RobotStatus {
+            robot: names::robot(member.robot().id()),
+            state: RobotState::of(node, member, map),
+            tasks: owned.get(&member.robot().id()).copied().unwrap_or_default(),
+            heard: Some(now.since(member.heard()).as_secs_f64()),
+            link: None,
+        };
+        let dropped = |(cause, drops): (DropCause, Drops)| DroppedFrames {
+            cause: cause.name().to_owned(),
+            frames: drops.frames,
+            latest_from: names::node(drops.latest_from),
+        };
+        Status {
+            orchestrator: names::node(node.id()),
+            boot: node.boot(),
+            ready: Some(node.is_ready()),
+            strategy: node.regime().strategy,
+            map: map.map(|map| format!("{:016x}", map.hash())),
+            tasks,
+            robots: node.members().map(robot).collect(),
+            resources: ResourceUse::all(node, now, names::node),
+            frames_dropped: node.dropped(),
+            frames_dropped_by: node.drops().map(dropped).collect(),
+            ..Status::default()
+        }
+    }
+
+    /// Returns whether the orchestrator has its memory. Otherwise the status can lack tasks and robots.
+    pub fn is_ready(&self) -> bool {
+        self.ready != Some(false)
+    }
+
+    /// Returns the number of robots that are alive.
+    pub fn alive(&self) -> usize {
+        self.robots.iter().filter(|robot| robot.state.alive).count()
+    }
+
+    /// Returns the status of the leading orchestrator, or else of one that is ready, or else any.
+    pub fn best<'a>(statuses: impl IntoIterator<Item = &'a Status>) -> Option<&'a Status> {
+        statuses
+            .into_iter()
+            .min_by_key(|status| (!status.leads, !status.is_ready()))
+    }
+}
+
+/// How many tasks are in each phase.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct TaskCounts {
+    /// No majority has them yet.
+    pub submitted: usize,
+    /// They wait for a robot.
+    pub open: usize,
+    /// A robot owns them, and has not begun.
+    pub held: usize,
+    /// A robot works at them.
+    pub running: usize,
+    /// They are done.
+    pub done: usize,
+    /// They have failed.
+    pub failed: usize,
+    /// They were cancelled.
+    pub cancelled: usize,
+}
+
+impl TaskCounts {
+    /// The names of the phases.
+    pub const PHASES: [&str; 7] = [
+        "submitted",
+        "open",
+        "held",
+        "running",
+        "done",
+        "failed",
+        "cancelled",
+    ];
+
+    fn add(&mut self, phase: &Phase) {
+        *match phase {
+            Phase::Submitted => &mut self.submitted,
+            Phase::Open => &mut self.open,
+            Phase::Held => &mut self.held,
+            Phase::Running(_) => &mut self.running,
+            Phase::Done => &mut self.done,
+            Phase::Failed(_) => &mut self.failed,
+            Phase::Cancelled => &mut self.cancelled,
+        } += 1;
+    }
+
+    /// Returns each phase with its count.
+    pub fn named(&self) -> impl Iterator<Item = (&'static str, usize)> {
+        let counts = [
+            self.submitted,
+            self.open,
+            self.held,
+            self.running,
+            self.done,
+            self.failed,
+            self.cancelled,
+        ];
+        TaskCounts::PHASES.into_iter().zip(counts)
+    }
+
+    /// Returns how many tasks have not ended.
+    pub fn left(&self) -> usize {
+        self.submitted + self.open + self.held + self.running
+    }
+}
+
+/// The frames that a node did not use for one cause.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct DroppedFrames {
+    /// The cause.
+    pub cause: String,
+    /// How many there were.
+    pub frames: u64,
+    /// The sender of the latest.
+    pub latest_from: String,
+}

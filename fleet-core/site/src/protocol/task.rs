@@ -1,0 +1,193 @@
+//! Tasks in answers.
+
+use std::collections::BTreeMap;
+
+use fleet_core::ledger::TaskRecord;
+use fleet_core::output::Awarded;
+use fleet_core::{Cost, Decline, Epoch, Phase, RobotId, Waiting};
+use fleet_maps::SiteMap;
+use serde::{Deserialize, Serialize};
+
+use crate::names;
+use crate::tasks::json::Task;
+
+/// A task, and how far it has come.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct TaskState {
+    /// What was submitted.
+    #[serde(flatten)]
+    pub task: Task,
+    /// The only robot that may do the task.
+    pub only_for: Option<String>,
+    /// One of [`TaskCounts::PHASES`](super::TaskCounts::PHASES).
+    pub phase: String,
+    /// The robot that has the task, or had it last.
+    pub robot: Option<String>,
+    /// The ownership: its count, and the restart count and name of the node that began it.
+    pub epoch: (u32, u32, String),
+    /// Why nobody works at the task.
+    pub waits: Option<String>,
+    /// Why the task has failed.
+    pub reason: Option<String>,
+    /// When it was submitted, in seconds since 1970.
+    pub submitted: f64,
+    /// How often a robot has failed at it.
+    pub failures: u32,
+    /// Whether it is paused.
+    pub paused: bool,
+    /// How many stops are done, while the task runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stops_done: Option<u32>,
+}
+
+impl TaskState {
+    /// Describes the task of `record`, which `waits` for this reason.
+    pub fn of(record: &TaskRecord, waits: Option<&Waiting>, map: Option<&SiteMap>) -> Self {
+        let (mut task, state) = (Task::of(&record.task, map), &record.state);
+        TaskState {
+            only_for: task.robot.take(),
+            task,
+            phase: state.phase.name().to_owned(),
+            robot: state.robot.map(names::robot),
+            epoch: epoch(state.epoch),
+            waits: waits.map(waiting),
+            reason: failure(&state.phase),
+            submitted: record.submitted.as_secs_f64(),
+            failures: state.failures,
+            paused: record.order.paused,
+            stops_done: match state.phase {
+                Phase::Running(stops) => Some(stops),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// The answer to [`List`](super::List).
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TaskPage<T = TaskState> {
+    /// The tasks, in the order of their ids.
+    pub tasks: Vec<T>,
+    /// Whether more tasks follow.
+    #[serde(default)]
+    pub more: bool,
+    /// Whether the orchestrator leads.
+    #[serde(default)]
+    pub leads: bool,
+}
+
+/// The answer to [`Explain`](super::Explain).
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// The task.
+    #[serde(flatten)]
+    pub state: TaskState,
+    /// Whether the orchestrator leads.
+    pub leads: bool,
+    /// The latest award, if this orchestrator has held the auction.
+    pub award: Option<Award>,
+    /// The robots that declined, if the latest auction had no winner.
+    pub unsold: Option<Vec<Declined>>,
+}
+
+/// How a task went to its robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Award {
+    /// The winner.
+    pub robot: String,
+    /// The ownership that began, as in [`TaskState::epoch`].
+    pub epoch: (u32, u32, String),
+    /// The winner's price.
+    pub cost: f64,
+    /// The next best price.
+    pub second: Option<f64>,
+    /// When the auction began, in seconds since 1970.
+    pub opened: f64,
+    /// All bids.
+    pub bids: Vec<Bid>,
+    /// The robots that declined.
+    pub declined: Vec<Declined>,
+    /// The robots that did not answer.
+    pub silent: Vec<String>,
+}
+
+impl Award {
+    /// Describes an award.
+    pub fn of(award: &Awarded) -> Self {
+        let bid = |(robot, bid): &(RobotId, fleet_core::Bid)| {
+            let terms = bid.terms.named().into_iter().filter(|(_, value)| *value != 0.0);
+            Bid {
+                robot: names::robot(*robot),
+                cost: bid.cost(),
+                terms: terms.map(|(name, value)| (name.to_owned(), value)).collect(),
+            }
+        };
+        Award {
+            robot: names::robot(award.robot),
+            epoch: epoch(award.epoch),
+            cost: award.cost.value(),
+            second: award.second.map(Cost::value),
+            opened: award.opened.as_secs_f64(),
+            bids: award.bids.iter().map(bid).collect(),
+            declined: award.declined.iter().map(Declined::of).collect(),
+            silent: award.silent.iter().copied().map(names::robot).collect(),
+        }
+    }
+}
+
+/// The price of one robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Bid {
+    /// The robot.
+    pub robot: String,
+    /// The sum of the terms.
+    pub cost: f64,
+    /// The terms that are not zero.
+    pub terms: BTreeMap<String, f64>,
+}
+
+/// A robot that did not bid.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Declined {
+    /// The robot.
+    pub robot: String,
+    /// Why it declined.
+    pub reason: String,
+}
+
+impl Declined {
+    /// Describes why a robot declined.
+    pub fn of((robot, decline): &(RobotId, Decline)) -> Self {
+        Declined {
+            robot: names::robot(*robot),
+            reason: decline.to_string(),
+        }
+    }
+}
+
+pub(super) fn epoch(epoch: Epoch) -> (u32, u32, String) {
+    (epoch.count, epoch.boot, names::node(epoch.issuer))
+}
+
+/// Why a task waits, with the names that people know.
+pub(super) fn waiting(why: &Waiting) -> String {
+    why.describe(&|id| names::name(id.as_u128()))
+}
+
+pub(super) fn failure(phase: &Phase) -> Option<String> {
+    match phase {
+        Phase::Failed(reason) => Some(reason.clone()),
+        _ => None,
+    }
+}
