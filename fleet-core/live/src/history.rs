@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fleet_core::output::{Awarded, Reopened};
 use fleet_core::{Decline, Event, Phase, RobotId, TaskId, Terms, UtcTime};
-use serde_json::{Value, json};
 
 use crate::Names;
+use crate::shapes::{self, Decliners, Happening};
 
 /// The history keeps this many auctions. One takes about 1 KB, however large the fleet is.
 const AUCTIONS: usize = 5_000;
@@ -86,19 +86,23 @@ impl History {
         self.auctions.get(&task).filter(|auction| auction.winner == robot)
     }
 
-    pub(crate) fn latest_auctions(&self, names: &dyn Names) -> Value {
-        let brief = |task: &TaskId| {
-            let mut brief = self.auctions[task].brief(names);
-            brief["task"] = names.task(*task).into();
-            brief
+    pub(crate) fn latest_auctions(&self, names: &dyn Names) -> Vec<shapes::Auction> {
+        let brief = |task: &TaskId| shapes::Auction {
+            task: Some(names.task(*task)),
+            ..self.auctions[task].brief(names)
         };
         self.order.iter().rev().take(LATEST).map(brief).collect()
     }
 
-    pub(crate) fn latest_events(&self, names: &dyn Names) -> Value {
+    pub(crate) fn latest_events(&self, names: &dyn Names) -> Vec<Happening> {
         let line = |(at, event): &(UtcTime, Event)| {
             let (kind, name, text) = describe(event, names)?;
-            Some(json!({ "at": at.as_secs_f64(), "kind": kind, "name": name, "text": text }))
+            Some(Happening {
+                at: at.as_secs_f64(),
+                kind: kind.to_owned(),
+                name,
+                text,
+            })
         };
         self.events.iter().filter_map(line).collect()
     }
@@ -178,31 +182,40 @@ impl Auction {
         }
     }
 
-    pub(crate) fn brief(&self, names: &dyn Names) -> Value {
-        json!({
-            "winner": names.robot(self.winner), "cost": self.cost, "second": self.second,
-            "bidders": self.bidders, "closed": self.closed.as_secs_f64(),
-        })
+    pub(crate) fn brief(&self, names: &dyn Names) -> shapes::Auction {
+        shapes::Auction {
+            winner: names.robot(self.winner),
+            cost: self.cost,
+            second: self.second,
+            bidders: self.bidders,
+            closed: self.closed.as_secs_f64(),
+            ..shapes::Auction::default()
+        }
     }
 
-    /// The auction as `shared/bids.js` takes it.
-    pub(crate) fn full(&self, names: &dyn Names) -> Value {
+    pub(crate) fn full(&self, names: &dyn Names) -> shapes::Auction {
         let bid = |(robot, cost, terms): &(RobotId, f64, Terms)| {
-            json!([names.robot(*robot), cost, terms.named().map(|(_, value)| value)])
+            (
+                names.robot(*robot),
+                *cost,
+                terms.named().map(|(_, value)| value).into(),
+            )
         };
         let reason = |why: &Decline| match why {
             Decline::Needs(need) if need.robot().is_some() => "the task is for another robot".to_owned(),
             why => why.to_string(),
         };
-        let group = |(why, count, robots): &(Option<Decline>, usize, Vec<RobotId>)| {
-            let robots: Value = robots.iter().map(|robot| names.robot(*robot)).collect();
-            json!({ "reason": why.as_ref().map(reason), "total": count, "robots": robots })
+        let group = |(why, count, robots): &(Option<Decline>, usize, Vec<RobotId>)| Decliners {
+            reason: why.as_ref().map(reason),
+            total: *count,
+            robots: robots.iter().map(|robot| names.robot(*robot)).collect(),
         };
-        let mut full = self.brief(names);
-        full["opened"] = self.opened.as_secs_f64().into();
-        full["bids"] = self.bids.iter().map(bid).collect();
-        full["left_out"] = (self.bidders - self.bids.len()).into();
-        full["declined"] = self.others.iter().map(group).collect();
-        full
+        shapes::Auction {
+            opened: Some(self.opened.as_secs_f64()),
+            bids: Some(self.bids.iter().map(bid).collect()),
+            left_out: Some(self.bidders - self.bids.len()),
+            declined: Some(self.others.iter().map(group).collect()),
+            ..self.brief(names)
+        }
     }
 }

@@ -6,6 +6,7 @@
 //!
 //! A [`run`] that has ended is told as a [`report`], a page that needs no server.
 
+mod answer;
 pub mod assets;
 mod backend;
 mod history;
@@ -16,15 +17,17 @@ pub mod report;
 mod routes;
 pub mod run;
 mod schedule;
+mod shapes;
 mod site;
 mod view;
 
+pub use answer::{Answer, add_reason, add_route, add_schedule, robot_to_ask};
 pub use backend::{Backend, Credentials, Names, Query, TaskFilter, User};
 pub use history::History;
 pub use origin::url;
-pub use reasons::{Reason, Reasons, add_reason, robot_to_ask};
+pub use reasons::{Reason, Reasons};
 pub use routes::router;
-pub use schedule::{Visit, add_route, add_schedule, schedule};
+pub use schedule::{Visit, schedule};
 pub use site::Site;
 pub use view::View;
 pub use view::resources::{resource_json, resources_json};

@@ -6,7 +6,8 @@ use std::collections::VecDeque;
 use fleet_core::output::Awarded;
 use fleet_core::{Cost, Event, Node, Place, Strategy, TaskId, Terms, Travel};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+
+use crate::shapes::{Detour, OwnBid, Task};
 
 /// A robot remembers this many choices, and this many tasks that it has started.
 const TASKS: usize = 500;
@@ -34,14 +35,6 @@ struct Choice {
     terms: Terms,
     /// The lowest bid that the robot had heard from another one.
     second: Option<f64>,
-}
-
-/// By how much a schedule is longer with a task than without it.
-#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
-struct Detour {
-    metres: f64,
-    /// For driving at top speed, and for work.
-    seconds: f64,
 }
 
 impl Reasons {
@@ -126,21 +119,15 @@ fn length(mut from: Place, places: impl IntoIterator<Item = Place>, travel: &mut
     places.into_iter().map(leg).sum()
 }
 
-/// Returns the name of the robot to ask, if `task` is the view of a task that has a robot and no bids.
-pub fn robot_to_ask(task: &Value) -> Option<&str> {
-    let bidders = task["auction"]["bidders"].as_u64().unwrap_or(0);
-    // The simulator also lists a robot's own choice as an auction, with one bid.
-    task["robot"].as_str().filter(|_| bidders <= 1)
-}
-
-/// Adds a robot's reason to the view of its task.
-pub fn add_reason(task: &mut Value, reason: &Reason) {
-    if !task.is_object() {
-        return;
+impl Reason {
+    pub(crate) fn add_to(&self, task: &mut Task) {
+        // The robot may have chosen the task under an earlier ownership.
+        let choice = self.choice.filter(|choice| choice.epoch == task.epoch);
+        task.choice = Some(choice.map(|Choice { terms, second, .. }| OwnBid {
+            cost: terms.total(),
+            terms: terms.named().map(|(_, value)| value).into(),
+            second,
+        }));
+        task.detour = Some(self.detour);
     }
-    // The robot may have chosen the task under an earlier ownership.
-    let choice = reason.choice.filter(|choice| task["epoch"] == choice.epoch);
-    let bid = |Choice { terms, second, .. }| json!({ "cost": terms.total(), "terms": terms.named().map(|(_, value)| value), "second": second });
-    task["choice"] = choice.map(bid).into();
-    task["detour"] = json!(reason.detour);
 }

@@ -11,8 +11,10 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
+use fleet_site::protocol::to_json;
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::sync::Semaphore;
 
 use crate::http::ClientCertificate;
@@ -55,9 +57,22 @@ type Shared = State<Arc<App>>;
 
 struct Refusal(StatusCode, String);
 
+/// The body of a refusal.
+#[derive(Serialize)]
+struct Error {
+    error: String,
+}
+
+/// What the page loads once.
+#[derive(Serialize)]
+struct Welcome<'a> {
+    site: &'a crate::Site,
+    user: User,
+}
+
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
-        (self.0, reply(json!({ "error": self.1 }).to_string())).into_response()
+        (self.0, reply(to_json(&Error { error: self.1 }).to_string())).into_response()
     }
 }
 
@@ -133,7 +148,13 @@ async fn admit(State(app): Shared, mut request: Request, next: Next) -> Result<R
 }
 
 async fn site(State(app): Shared, Extension(user): Extension<User>) -> Response {
-    reply(json!({ "site": app.backend.site(), "user": user }).to_string())
+    reply(
+        to_json(&Welcome {
+            site: app.backend.site(),
+            user,
+        })
+        .to_string(),
+    )
 }
 
 async fn view(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Response, Refusal> {

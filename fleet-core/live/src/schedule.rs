@@ -3,10 +3,9 @@
 
 use fleet_core::{Node, Place, TaskId, Travel};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 use crate::Names;
-use crate::view::position;
+use crate::shapes::{PlannedStop, Position, Route, position};
 
 /// Visits of a schedule that the page gets.
 const VISITS: usize = 200;
@@ -34,31 +33,29 @@ pub fn schedule(node: &Node) -> Vec<Visit> {
     visits.collect()
 }
 
-/// Adds a schedule to the view of a robot.
-pub fn add_schedule(robot: &mut Value, visits: &[Visit], names: &dyn Names) {
-    let stop = |visit: &Visit| json!({ "task": names.task(visit.task), "at": visit.at, "arrive": visit.arrive, "end": visit.end });
-    if robot.is_object() {
-        robot["stops"] = visits.iter().take(VISITS).map(stop).collect();
-    }
+/// The visits as the page gets them.
+pub(crate) fn planned(visits: &[Visit], names: &dyn Names) -> Vec<PlannedStop> {
+    let stop = |visit: &Visit| PlannedStop {
+        task: names.task(visit.task),
+        at: visit.at,
+        arrive: visit.arrive,
+        end: visit.end,
+    };
+    visits.iter().take(VISITS).map(stop).collect()
 }
 
-/// Adds the shortest way along the remaining stops to the view of a robot or a task. Other views stay as they are.
-pub fn add_route(view: &mut Value, travel: &mut dyn Travel) {
-    let Some(stops) = view["stops"].as_array() else {
-        return;
-    };
-    let remaining = stops.iter().filter(|stop| stop["done"] != true);
-    let place = |of: &Value| Some(Place::at(of["at"][0].as_f64()?, of["at"][1].as_f64()?));
-    let places: Vec<Place> = [&*view].into_iter().chain(remaining).filter_map(place).collect();
+/// The shortest way along `stops`.
+pub(crate) fn route(from: Position, stops: impl Iterator<Item = Position>, travel: &mut dyn Travel) -> Route {
+    let places: Vec<Place> = [from]
+        .into_iter()
+        .chain(stops)
+        .flatten()
+        .map(|[x, y]| Place::at(x, y))
+        .collect();
     let legs = places
         .windows(2)
         .take(LEGS)
         .filter_map(|leg| travel.path(leg[0], leg[1]));
-    view["route"] = legs
-        .map(|leg| {
-            leg.into_iter()
-                .map(|point| json!(position(point.into())))
-                .collect::<Value>()
-        })
-        .collect();
+    legs.map(|leg| leg.into_iter().map(|point| position(point.into())).collect())
+        .collect()
 }

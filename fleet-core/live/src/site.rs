@@ -3,9 +3,8 @@
 use fleet_core::travel::{Cell, GridMap};
 use fleet_core::{Config, Point, Terms};
 use serde::Serialize;
-use serde_json::{Value, json};
 
-use crate::view::position;
+use crate::shapes::{Position, position};
 
 /// The page gets at most this many named places. An operator can still type the names of the others.
 const PLACES: usize = 5_000;
@@ -20,9 +19,27 @@ pub struct Site {
     chargers: Vec<[f64; 2]>,
     size: Option<usize>,
     speed: Option<f64>,
-    map: Value,
-    places: Vec<Value>,
-    levels: Vec<Value>,
+    map: Option<Floor>,
+    places: Vec<(String, Position)>,
+    levels: Vec<Level>,
+}
+
+/// The picture of the floor.
+#[derive(Clone, Debug, Serialize)]
+struct Floor {
+    bottom: f64,
+    cell: f64,
+    columns: u32,
+    left: f64,
+    /// A `.` for each free cell, and a `#` for each other one.
+    rows: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct Level {
+    from: f64,
+    name: String,
+    shift: f64,
 }
 
 impl Site {
@@ -62,22 +79,28 @@ impl Site {
                 .map(|column| cell(column, row))
                 .collect::<String>()
         };
-        self.map = json!({
-            "columns": grid.width(), "rows": (0..grid.height()).map(row).collect::<Value>(),
-            "cell": grid.cell_size(), "left": corner.x(), "bottom": corner.y(),
+        self.map = Some(Floor {
+            columns: grid.width(),
+            rows: (0..grid.height()).map(row).collect(),
+            cell: grid.cell_size(),
+            left: corner.x(),
+            bottom: corner.y(),
         });
     }
 
     /// Sets the named places.
     pub fn set_places<'a>(&mut self, places: impl Iterator<Item = (&'a str, Point)>) {
-        let place = |(name, point): (&str, Point)| json!([name, position(point.into())]);
+        let place = |(name, point): (&str, Point)| (name.to_owned(), position(point.into()));
         self.places = places.take(PLACES).map(place).collect();
     }
 
     /// Adds the next level to the right. It begins at x = `from`, and x minus `shift` is the level's own x.
     pub fn add_level(&mut self, name: &str, from: f64, shift: f64) {
-        self.levels
-            .push(json!({ "name": name, "from": from, "shift": shift }));
+        self.levels.push(Level {
+            name: name.to_owned(),
+            from,
+            shift,
+        });
     }
 
     pub(crate) fn takes(&self, verb: &str) -> bool {

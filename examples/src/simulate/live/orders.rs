@@ -3,9 +3,10 @@
 use fleet_core::Drain;
 use fleet_core::sim::Wish;
 use fleet_live::Names;
+use fleet_site::protocol::{Refusals, to_json};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::world::World;
 
@@ -36,7 +37,7 @@ pub(super) fn carry_out(world: &mut World, verb: &str, order: Value) -> Result<V
             .iter()
             .try_for_each(|name| change(world, verb, name)),
     }?;
-    Ok(json!({ "refused": [] }))
+    Ok(to_json(&Refusals::default()))
 }
 
 fn read<T: DeserializeOwned>(order: Value) -> Result<T, String> {

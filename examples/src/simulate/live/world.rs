@@ -114,24 +114,22 @@ impl World {
             &self.listener.history,
             self,
         )
-        .answer(query);
-        if let Query::Robot(name) = query
-            && view["silence"].is_null()
-            && let Some(id) = self.robot_id(name)
+        .look(query);
+        if let Some(id) = view.responsive_robot().and_then(|name| self.robot_id(name))
             && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
         {
-            fleet_live::add_schedule(&mut view, &fleet_live::schedule(robot), self);
+            view.add_schedule(&fleet_live::schedule(robot), self);
         }
         if let Query::Task(name) = query
             && let Some(task) = self.task_id(name)
-            && let Some(id) = fleet_live::robot_to_ask(&view).and_then(|name| self.robot_id(name))
+            && let Some(id) = view.robot_to_ask().and_then(|name| self.robot_id(name))
             && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
         {
             let reasons = self.reasons.entry(id.node()).or_default();
-            fleet_live::add_reason(&mut view, &reasons.of(task, robot, &mut *self.routes));
+            view.add_reason(&reasons.of(task, robot, &mut *self.routes));
         }
-        fleet_live::add_route(&mut view, &mut *self.routes);
-        Ok(view)
+        view.add_route(&mut *self.routes);
+        Ok(view.json())
     }
 
     /// Submits tasks that are written as for a site, up to the first that is refused.

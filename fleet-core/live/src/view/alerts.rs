@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use fleet_core::Ability;
 use fleet_core::ledger::TaskRecord;
-use serde_json::{Value, json};
 
 use super::View;
+use crate::shapes::Alert;
 
 /// An alert names this many robots or tasks, and counts the others.
 const NAMED: usize = 5;
 
 impl View<'_> {
     /// One alert for each kind of trouble, so that a failed access point does not bury the others.
-    pub(super) fn alerts(&self, active: &[&TaskRecord]) -> Value {
+    pub(super) fn alerts(&self, active: &[&TaskRecord]) -> Vec<Alert> {
         let (node, names) = (self.node, self.names);
         let me = |is: bool| is.then(|| node.id());
         let of_nodes =
@@ -67,8 +67,14 @@ fn alert<T>(
     kind: &str,
     subjects: Vec<T>,
     name: impl Fn(T) -> String,
-) -> Option<Value> {
+) -> Option<Alert> {
     let total = subjects.len();
     let names: Vec<String> = subjects.into_iter().take(NAMED).map(name).collect();
-    (total > 0).then(|| json!({ "level": level, "text": text, "kind": kind, "names": names, "total": total }))
+    (total > 0).then(|| Alert {
+        level: level.to_owned(),
+        text: text.to_owned(),
+        kind: kind.to_owned(),
+        names,
+        total,
+    })
 }

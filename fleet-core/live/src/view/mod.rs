@@ -1,7 +1,6 @@
-//! What a witness knows of its fleet, as JSON for the page.
+//! What a witness knows of its fleet, for the page.
 
 mod alerts;
-mod numbers;
 pub(crate) mod resources;
 mod robots;
 mod rollout;
@@ -11,11 +10,12 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::{Node, NodeId, Time, UtcTime};
-use serde_json::{Value, json};
+use fleet_site::protocol::ResourceUse;
+use serde_json::Value;
 
+use crate::answer::{Answer, Shape};
+use crate::shapes::{Fleet, Witness};
 use crate::{History, Names, Query};
-pub(crate) use numbers::position;
-use numbers::rounded;
 
 /// Answers the page's queries from one witness. An answer takes one pass over the tasks and robots, and changes nothing.
 pub struct View<'a> {
@@ -38,42 +38,55 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Answers a query. The answer is `null` if the witness knows no such task or robot.
-    pub fn answer(&self, query: &Query) -> Value {
-        match query {
-            Query::Fleet => self.fleet(),
-            Query::Tasks(filter) => self.tasks(filter),
-            Query::Task(name) => self.task(name).into(),
-            Query::Robot(name) => self.robot(name).into(),
-        }
+    /// Answers a query.
+    pub fn look(&self, query: &Query) -> Answer {
+        Answer(match query {
+            Query::Fleet => Shape::Fleet(Box::new(self.fleet())),
+            Query::Tasks(filter) => Shape::Tasks(self.tasks(filter)),
+            Query::Task(name) => self.task(name).map(Box::new).map_or(Shape::Unknown, Shape::Task),
+            Query::Robot(name) => self
+                .robot(name)
+                .map(Box::new)
+                .map_or(Shape::Unknown, Shape::Robot),
+        })
     }
 
-    fn fleet(&self) -> Value {
+    /// Answers a query in JSON. The answer is `null` if the witness knows no such task or robot.
+    pub fn answer(&self, query: &Query) -> Value {
+        self.look(query).json()
+    }
+
+    fn fleet(&self) -> Fleet {
         let (mut phases, mut active) = (BTreeMap::<&str, usize>::new(), Vec::<&TaskRecord>::new());
         for record in self.node.records() {
             *phases.entry(record.state.phase.name()).or_default() += 1;
             active.extend((!record.state.phase.is_terminal()).then_some(record));
         }
-        let witness = |node: &NodeId| {
-            let silent = self.node.silent_witnesses().any(|other| other == *node);
-            json!({ "name": self.names.node(*node), "silent": silent })
+        let witness = |node: &NodeId| Witness {
+            name: self.names.node(*node),
+            silent: self.node.silent_witnesses().any(|other| other == *node),
+            link: None,
         };
-        let mut fleet = json!({
-            "now": self.utc.as_secs_f64(), "from": self.names.node(self.node.id()),
-            "leader": self.leader().map(|leader| self.names.node(leader)),
-            "strategy": self.node.regime().strategy, "phases": phases, "active": active.len(),
-        });
-        // Inside `json!` these lists would be copied.
-        fleet["witnesses"] = self.node.config().witnesses.iter().map(witness).collect();
-        fleet["resources"] =
-            resources::resources_json(self.node, self.now, |node| self.names.robot(node.robot()));
-        fleet["alerts"] = self.alerts(&active);
-        fleet["rollout"] = self.rollout().into();
-        fleet["robots"] = self.robots(&active);
-        fleet["next_stops"] = self.next_stops(active);
-        fleet["auctions"] = self.history.latest_auctions(self.names);
-        fleet["events"] = self.history.latest_events(self.names);
-        fleet
+        Fleet {
+            now: self.utc.as_secs_f64(),
+            from: self.names.node(self.node.id()),
+            leader: self.leader().map(|leader| self.names.node(leader)),
+            strategy: self.node.regime().strategy,
+            phases: phases
+                .into_iter()
+                .map(|(phase, count)| (phase.to_owned(), count))
+                .collect(),
+            active: active.len(),
+            witnesses: self.node.config().witnesses.iter().map(witness).collect(),
+            resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
+            alerts: self.alerts(&active),
+            rollout: self.rollout(),
+            robots: self.robots(&active),
+            next_stops: self.next_stops(active),
+            auctions: self.history.latest_auctions(self.names),
+            events: self.history.latest_events(self.names),
+            ..Fleet::default()
+        }
     }
 
     fn leader(&self) -> Option<NodeId> {

@@ -5,35 +5,35 @@ use std::collections::BTreeMap;
 use fleet_core::RobotId;
 use fleet_core::ledger::TaskRecord;
 use fleet_core::membership::Member;
-use serde_json::{Value, json};
 
-use super::{View, position, rounded};
+use super::View;
+use crate::shapes::{Robot, RobotRow, position, rounded};
 
 impl View<'_> {
-    /// One short row for each robot. `state.js` names the columns.
-    pub(super) fn robots(&self, active: &[&TaskRecord]) -> Value {
+    /// One short row for each robot.
+    pub(super) fn robots(&self, active: &[&TaskRecord]) -> Vec<RobotRow> {
         let mut owned = BTreeMap::<RobotId, usize>::new();
         for robot in active.iter().copied().filter_map(owner) {
             *owned.entry(robot).or_default() += 1;
         }
         let row = |member: &Member| {
             let (robot, id) = (member.robot(), member.robot().id());
-            json!([
+            (
                 self.names.robot(id),
                 position(robot.pose().place),
-                member.activity().name(),
+                member.activity().name().to_owned(),
                 self.silence(member),
                 robot.battery().map(|battery| rounded(battery.level())),
-                owned.get(&id).unwrap_or(&0),
+                owned.get(&id).copied().unwrap_or(0),
                 self.node.drain_of(id),
-                self.node.halt_of(id).name(),
-            ])
+                self.node.halt_of(id).name().to_owned(),
+            )
         };
         self.node.members().map(row).collect()
     }
 
     /// The details of a selected robot, in addition to its row.
-    pub(super) fn robot(&self, name: &str) -> Option<Value> {
+    pub(super) fn robot(&self, name: &str) -> Option<Robot> {
         let id = self.names.robot_id(name)?;
         let member = self.member(id)?;
         let robot = member.robot();
@@ -42,12 +42,16 @@ impl View<'_> {
             .iter()
             .filter(|ability| ability.robot().is_none());
         let owned = self.node.records().filter(|record| owner(record) == Some(id));
-        Some(json!({
-            "name": self.names.robot(id), "at": position(robot.pose().place), "speed": robot.speed(),
-            "abilities": abilities.map(|ability| ability.as_str()).collect::<Value>(),
-            "tasks": owned.map(|record| self.names.task(record.task.id())).collect::<Value>(),
-            "silence": self.silence(member), "software": self.software(id),
-        }))
+        Some(Robot {
+            name: self.names.robot(id),
+            at: position(robot.pose().place),
+            speed: robot.speed(),
+            abilities: abilities.map(|ability| ability.as_str().to_owned()).collect(),
+            tasks: owned.map(|record| self.names.task(record.task.id())).collect(),
+            silence: self.silence(member),
+            software: self.software(id),
+            ..Robot::default()
+        })
     }
 
     pub(super) fn member(&self, robot: RobotId) -> Option<&Member> {

@@ -2,35 +2,43 @@
 
 use fleet_core::RobotId;
 use fleet_core::rollout::{Outcome, Progress, Step};
-use serde_json::{Value, json};
 
 use super::View;
+use crate::shapes::{Rollout, Software};
 
 impl View<'_> {
     /// The latest rollout. Only robots that are busy with it, or had a fault, are named.
-    pub(super) fn rollout(&self) -> Option<Value> {
+    pub(super) fn rollout(&self) -> Option<Rollout> {
         let rollout = self.node.rollout()?;
         let is_updated =
             |progress: &&Progress| progress.has_new && progress.outcome == Some(Outcome::Updated);
         let row =
-            |(robot, progress): (&RobotId, _)| Some(json!([self.names.robot(*robot), state(progress)?]));
-        Some(json!({
-            "version": rollout.artefact.version, "stage": rollout.stage.to_string(), "reason": rollout.reason,
-            "group": rollout.group + 1, "groups": rollout.plan.groups.len(),
-            "updated": rollout.robots.values().filter(is_updated).count(), "total": rollout.robots.len(),
-            "robots": rollout.robots.iter().filter_map(row).collect::<Value>(),
-        }))
+            |(robot, progress): (&RobotId, _)| Some((self.names.robot(*robot), state(progress)?.to_owned()));
+        Some(Rollout {
+            version: rollout.artefact.version.clone(),
+            stage: rollout.stage.to_string(),
+            reason: rollout.reason.clone(),
+            group: rollout.group + 1,
+            groups: rollout.plan.groups.len(),
+            updated: rollout.robots.values().filter(is_updated).count(),
+            total: rollout.robots.len(),
+            robots: rollout.robots.iter().filter_map(row).collect(),
+        })
     }
 
     /// The version that a robot runs, the last error of its installer, and why its update waits.
-    pub(super) fn software(&self, robot: RobotId) -> Option<Value> {
+    pub(super) fn software(&self, robot: RobotId) -> Option<Software> {
         let (version, error) = self.node.software_of(robot)?;
         let waits = self
             .node
             .rollout_waits(self.now)
             .get(&robot)
             .map(ToString::to_string);
-        Some(json!({ "version": version, "error": error, "waits": waits }))
+        Some(Software {
+            version: version.to_owned(),
+            error: error.map(str::to_owned),
+            waits,
+        })
     }
 }
 

@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::{NodeId, Phase, Stop, TaskId, UtcTime, Waiting};
-use serde_json::{Value, json};
 
+use super::View;
 use super::robots::owner;
-use super::{View, position};
 use crate::TaskFilter;
 use crate::history::Auction;
+use crate::shapes::{self, NextStop, Task, TaskList, TaskRow, position};
 
 /// Tasks in one page of the list.
 const PAGE: usize = 25;
@@ -17,21 +17,21 @@ const PAGE: usize = 25;
 const DRAWN: usize = 1_000;
 
 impl View<'_> {
-    /// The next stop of each of the most urgent tasks. `state.js` names the columns.
-    pub(super) fn next_stops(&self, active: Vec<&TaskRecord>) -> Value {
+    /// The next stop of each of the most urgent tasks.
+    pub(super) fn next_stops(&self, active: Vec<&TaskRecord>) -> Vec<NextStop> {
         let row = |record: &TaskRecord| {
             let at = position(record.task.stops().get(stops_done(record))?.place)?;
-            Some(json!([
+            Some((
                 self.names.task(record.task.id()),
                 at,
                 record.task.priority(),
-                owner(record).is_some()
-            ]))
+                owner(record).is_some(),
+            ))
         };
         most_urgent(active, DRAWN).into_iter().filter_map(row).collect()
     }
 
-    pub(super) fn tasks(&self, filter: &TaskFilter) -> Value {
+    pub(super) fn tasks(&self, filter: &TaskFilter) -> TaskList {
         let text = filter.text.trim().to_lowercase();
         let fits = |record: &&TaskRecord| {
             let phase = record.state.phase.name();
@@ -47,9 +47,12 @@ impl View<'_> {
         let rows = most_urgent(found, (page + 1) * PAGE)
             .into_iter()
             .skip(page * PAGE);
-        let mut list = json!({ "total": total, "page": page, "pages": pages });
-        list["rows"] = rows.map(|record| self.row(record)).collect();
-        list
+        TaskList {
+            total,
+            page,
+            pages,
+            rows: rows.map(|record| self.row(record)).collect(),
+        }
     }
 
     fn mentions(&self, record: &TaskRecord, text: &str) -> bool {
@@ -62,30 +65,35 @@ impl View<'_> {
                 .is_some_and(|robot| has(&self.names.robot(robot)))
     }
 
-    fn row(&self, record: &TaskRecord) -> Value {
+    fn row(&self, record: &TaskRecord) -> TaskRow {
         let (task, state) = (&record.task, &record.state);
         let waits = self.node.why_waiting(self.now, task.id());
         let failure = match &state.phase {
-            Phase::Failed(why) => Some(why),
+            Phase::Failed(why) => Some(why.clone()),
             _ => None,
         };
-        let mut row = json!({
-            "name": self.names.task(task.id()), "phase": state.phase.name(), "priority": task.priority(),
-            "paused": record.order.paused, "robot": state.robot.map(|robot| self.names.robot(robot)),
-            "submitted": record.submitted.as_secs_f64(), "due": task.due().map(UtcTime::as_secs_f64),
-            "waits": waits.map(|why| self.describe(&why)), "failure": failure,
-        });
-        row["auction"] = self
-            .auction(record)
-            .map(|auction| auction.brief(self.names))
-            .into();
-        row
+        TaskRow {
+            name: self.names.task(task.id()),
+            phase: state.phase.name().to_owned(),
+            priority: task.priority(),
+            paused: record.order.paused,
+            robot: state.robot.map(|robot| self.names.robot(robot)),
+            submitted: record.submitted.as_secs_f64(),
+            due: task.due().map(UtcTime::as_secs_f64),
+            waits: waits.map(|why| self.describe(&why)),
+            failure,
+            auction: self.auction(record).map(|auction| auction.brief(self.names)),
+        }
     }
 
-    pub(super) fn task(&self, name: &str) -> Option<Value> {
+    pub(super) fn task(&self, name: &str) -> Option<Task> {
         let record = self.node.record(self.names.task_id(name)?)?;
         let task = &record.task;
-        let stop = |(k, stop): (usize, &Stop)| json!({ "at": position(stop.place), "service": stop.service.as_secs_f64(), "done": k < stops_done(record) });
+        let stop = |(k, stop): (usize, &Stop)| shapes::Stop {
+            at: position(stop.place),
+            service: stop.service.as_secs_f64(),
+            done: k < stops_done(record),
+        };
         let named = |tasks: &[TaskId]| tasks.iter().map(|task| self.names.task(*task)).collect();
         let needs = task.needs().iter().filter(|need| need.robot().is_none());
         // The route begins at the robot only if that robot is heading for this task.
@@ -96,22 +104,24 @@ impl View<'_> {
         let robot = owner(record)
             .filter(|_| is_next)
             .and_then(|robot| self.member(robot));
-        let mut view = self.row(record);
-        view["at"] = json!(robot.and_then(|member| position(member.robot().pose().place)));
-        view["stops"] = task.stops().iter().enumerate().map(stop).collect();
-        view["note"] = String::from_utf8_lossy(task.note()).into();
-        view["needs"] = needs.map(|need| need.as_str()).collect();
-        view["only_for"] = task.robot().map(|robot| self.names.robot(robot)).into();
-        (view["after"], view["team"]) = (named(task.after()), named(task.team()));
-        view["release"] = task.release().map(UtcTime::as_secs_f64).into();
-        view["deadline"] = task.deadline().map(UtcTime::as_secs_f64).into();
-        view["epoch"] = record.state.epoch.count.into();
-        view["failures"] = record.state.failures.into();
-        view["auction"] = self
-            .auction(record)
-            .map(|auction| auction.full(self.names))
-            .into();
-        Some(view)
+        Some(Task {
+            row: TaskRow {
+                auction: self.auction(record).map(|auction| auction.full(self.names)),
+                ..self.row(record)
+            },
+            at: robot.and_then(|member| position(member.robot().pose().place)),
+            stops: Some(task.stops().iter().enumerate().map(stop).collect()),
+            note: String::from_utf8_lossy(task.note()).into_owned(),
+            needs: needs.map(|need| need.as_str().to_owned()).collect(),
+            only_for: task.robot().map(|robot| self.names.robot(robot)),
+            after: named(task.after()),
+            team: named(task.team()),
+            release: task.release().map(UtcTime::as_secs_f64),
+            deadline: task.deadline().map(UtcTime::as_secs_f64),
+            epoch: record.state.epoch.count,
+            failures: record.state.failures,
+            ..Task::default()
+        })
     }
 
     fn describe(&self, why: &Waiting) -> String {

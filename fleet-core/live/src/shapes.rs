@@ -1,0 +1,297 @@
+//! The JSON that the page's scripts read. Moments are seconds since 1970.
+//!
+//! Orchestrators pass these views to each other, so a reader skips unknown keys, and a missing key has its default. An
+//! `Option<Option<_>>` is a part that only some servers add, and that may then be null.
+
+use std::collections::BTreeMap;
+
+use fleet_core::health::{Level, Restriction};
+use fleet_core::{Drain, Place, Priority, Strategy};
+use fleet_site::protocol::{Link, ResourceUse, present};
+use serde::{Deserialize, Serialize};
+
+/// x and y. A numbered place has none.
+pub(crate) type Position = Option<[f64; 2]>;
+/// Name, position, activity, seconds of silence, battery, number of tasks, drain and halt. `state.js` names the columns.
+pub(crate) type RobotRow = (
+    String,
+    Position,
+    String,
+    Option<u64>,
+    Option<f64>,
+    usize,
+    Option<Drain>,
+    String,
+);
+/// A task's name, its next stop, its priority, and whether a robot owns it. `state.js` names the columns.
+pub(crate) type NextStop = (String, [f64; 2], Priority, bool);
+/// The points of each leg of a way.
+pub(crate) type Route = Vec<Vec<Position>>;
+
+/// A place to the centimetre.
+pub(crate) fn position(place: Place) -> Position {
+    place.point().map(|point| [point.x(), point.y()].map(rounded))
+}
+
+pub(crate) fn rounded(number: f64) -> f64 {
+    (number * 100.0).round() / 100.0
+}
+
+/// The overview.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Fleet {
+    pub(crate) now: f64,
+    pub(crate) from: String,
+    pub(crate) leader: Option<String>,
+    pub(crate) strategy: Strategy,
+    pub(crate) phases: BTreeMap<String, usize>,
+    pub(crate) active: usize,
+    pub(crate) witnesses: Vec<Witness>,
+    pub(crate) resources: Vec<ResourceUse>,
+    pub(crate) alerts: Vec<Alert>,
+    pub(crate) rollout: Option<Rollout>,
+    pub(crate) robots: Vec<RobotRow>,
+    pub(crate) next_stops: Vec<NextStop>,
+    pub(crate) auctions: Vec<Auction>,
+    pub(crate) events: Vec<Happening>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) health: Option<Vec<Unwell>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) cells: Option<Vec<Cell>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) level: Option<Level>,
+}
+
+/// An orchestrator.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Witness {
+    pub(crate) name: String,
+    pub(crate) silent: bool,
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub(crate) link: Option<Option<Link>>,
+}
+
+/// One kind of trouble, with the first of the nodes, robots or tasks that have it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Alert {
+    pub(crate) level: String,
+    pub(crate) text: String,
+    pub(crate) kind: String,
+    pub(crate) names: Vec<String>,
+    pub(crate) total: usize,
+}
+
+/// The latest rollout.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Rollout {
+    pub(crate) version: String,
+    pub(crate) stage: String,
+    pub(crate) reason: String,
+    pub(crate) group: usize,
+    pub(crate) groups: usize,
+    pub(crate) updated: usize,
+    pub(crate) total: usize,
+    /// The name and state of each robot that is busy with it, or had a fault.
+    pub(crate) robots: Vec<(String, String)>,
+}
+
+/// A line in the list of events.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Happening {
+    pub(crate) at: f64,
+    pub(crate) kind: String,
+    pub(crate) name: String,
+    pub(crate) text: String,
+}
+
+/// A program whose level is not OK, with the checks that are not.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Unwell {
+    pub(crate) node: String,
+    pub(crate) level: Option<Level>,
+    pub(crate) checks: Vec<Check>,
+}
+
+/// The health of a part of the site.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Cell {
+    pub(crate) name: String,
+    pub(crate) level: Option<Level>,
+    pub(crate) ok: usize,
+    pub(crate) total: usize,
+}
+
+/// The result of one check of health.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Check {
+    pub(crate) name: String,
+    pub(crate) level: Level,
+    pub(crate) message: String,
+}
+
+/// An auction. The overview adds its task, and the details of a task add the parts after that.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Auction {
+    pub(crate) winner: String,
+    pub(crate) cost: f64,
+    pub(crate) second: Option<f64>,
+    pub(crate) bidders: usize,
+    pub(crate) closed: f64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) task: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) opened: Option<f64>,
+    /// The robot, the cost and the terms of each bid, as `shared/bids.js` takes them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) bids: Option<Vec<(String, f64, Vec<f64>)>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) left_out: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) declined: Option<Vec<Decliners>>,
+}
+
+/// The robots that declined for one reason. Those without a reason did not answer.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Decliners {
+    pub(crate) reason: Option<String>,
+    pub(crate) total: usize,
+    pub(crate) robots: Vec<String>,
+}
+
+/// One page of the list of tasks.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct TaskList {
+    pub(crate) total: usize,
+    pub(crate) page: usize,
+    pub(crate) pages: usize,
+    pub(crate) rows: Vec<TaskRow>,
+}
+
+/// A task in the list.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct TaskRow {
+    pub(crate) name: String,
+    pub(crate) phase: String,
+    pub(crate) priority: Priority,
+    pub(crate) paused: bool,
+    pub(crate) robot: Option<String>,
+    pub(crate) submitted: f64,
+    pub(crate) due: Option<f64>,
+    pub(crate) waits: Option<String>,
+    pub(crate) failure: Option<String>,
+    pub(crate) auction: Option<Auction>,
+}
+
+/// The details of a task.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Task {
+    #[serde(flatten)]
+    pub(crate) row: TaskRow,
+    /// Where its robot is, if that is heading for this task.
+    pub(crate) at: Position,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) stops: Option<Vec<Stop>>,
+    pub(crate) note: String,
+    pub(crate) needs: Vec<String>,
+    pub(crate) only_for: Option<String>,
+    pub(crate) after: Vec<String>,
+    pub(crate) team: Vec<String>,
+    pub(crate) release: Option<f64>,
+    pub(crate) deadline: Option<f64>,
+    pub(crate) epoch: u32,
+    pub(crate) failures: u32,
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub(crate) choice: Option<Option<OwnBid>>,
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub(crate) detour: Option<Option<Detour>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) route: Option<Route>,
+}
+
+/// A stop of a task.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Stop {
+    pub(crate) at: Position,
+    pub(crate) service: f64,
+    pub(crate) done: bool,
+}
+
+/// The bid with which a robot chose a task itself.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct OwnBid {
+    pub(crate) cost: f64,
+    pub(crate) terms: Vec<f64>,
+    pub(crate) second: Option<f64>,
+}
+
+/// By how much a schedule is longer with a task than without it.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+pub(crate) struct Detour {
+    pub(crate) metres: f64,
+    /// For driving at top speed, and for work.
+    pub(crate) seconds: f64,
+}
+
+/// The details of a robot, in addition to its row.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Robot {
+    pub(crate) name: String,
+    pub(crate) at: Position,
+    pub(crate) speed: f64,
+    pub(crate) abilities: Vec<String>,
+    pub(crate) tasks: Vec<String>,
+    pub(crate) silence: Option<u64>,
+    pub(crate) software: Option<Software>,
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub(crate) health: Option<Option<RobotHealth>>,
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub(crate) link: Option<Option<Link>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) stops: Option<Vec<PlannedStop>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) route: Option<Route>,
+}
+
+/// The version that a robot runs, the last error of its installer, and why its update waits.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Software {
+    pub(crate) version: String,
+    pub(crate) error: Option<String>,
+    pub(crate) waits: Option<String>,
+}
+
+/// All checks of one robot, and the restriction that they cause.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct RobotHealth {
+    pub(crate) cell: String,
+    pub(crate) restriction: Option<Restriction>,
+    pub(crate) checks: Vec<Check>,
+}
+
+/// A stop in the schedule of a robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct PlannedStop {
+    pub(crate) task: String,
+    pub(crate) at: Position,
+    pub(crate) arrive: f64,
+    pub(crate) end: f64,
+}
