@@ -1,6 +1,24 @@
-//! What answers of orchestrators say.
+//! What answers of orchestrators say, for programs that keep them as JSON. [`fleet_site::protocol`] has their types.
 
+use fleet_site::protocol::Status;
+use serde::Deserialize;
 use serde_json::Value;
+
+/// What answers of several kinds say about their orchestrator.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Sender<'a> {
+    fleet: Option<&'a str>,
+    pub(crate) orchestrator: Option<&'a str>,
+    leads: bool,
+    ready: Option<bool>,
+}
+
+impl<'a> Sender<'a> {
+    pub(crate) fn of(answer: &'a Value) -> Self {
+        Sender::deserialize(answer).unwrap_or_default()
+    }
+}
 
 /// Returns the items of a JSON list, or no items if the value is not a list.
 pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
@@ -14,13 +32,13 @@ pub fn texts(list: &Value) -> impl Iterator<Item = &str> {
 
 /// Whether this is the status of the orchestrator that leads.
 pub fn leads(status: &Value) -> bool {
-    status["leads"] == true
+    Sender::of(status).leads
 }
 
 /// Returns whether the orchestrator of this status has its memory. Otherwise the status can lack tasks and robots.
 pub fn is_ready(status: &Value) -> bool {
     // Earlier builds do not have the field.
-    status["ready"] != false
+    Sender::of(status).ready != Some(false)
 }
 
 /// Returns the status of the leading orchestrator, or else of one that is ready, or else any.
@@ -32,12 +50,10 @@ pub fn best(statuses: &[Value]) -> Option<&Value> {
 
 /// Returns the number of robots that a status lists as alive.
 pub fn alive(status: &Value) -> usize {
-    items(&status["robots"])
-        .filter(|robot| robot["alive"] == true)
-        .count()
+    Status::deserialize(status).map_or(0, |status| status.alive())
 }
 
 /// The fleet that a status is of.
 pub fn fleet(status: &Value) -> Option<&str> {
-    status["fleet"].as_str()
+    Sender::of(status).fleet
 }

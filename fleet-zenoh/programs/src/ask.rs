@@ -1,4 +1,4 @@
-//! What people ask orchestrators, and how.
+//! How people ask orchestrators. [`fleet_site::protocol`] has the questions and answers.
 //!
 //! A question is a Zenoh query on `fleet/<fleet>/ask/<verb>/<caller>` with a JSON object; who asks is taken from the key.
 //! Every orchestrator answers, with a JSON object: what was asked for, or
@@ -8,17 +8,21 @@
 use std::fmt;
 use std::time::{Duration, Instant};
 
+use fleet_site::protocol::{self, ErrorAnswer, GetStatus, Question, Received, Refusals, to_json};
 use fleet_zenoh::FleetId;
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::Value;
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
-use crate::{Wrong, answers};
+use crate::Wrong;
+use crate::answers::Sender;
 
 /// The largest size of a question, in bytes.
 pub const QUESTION: usize = 1 << 20;
 /// The most tasks that one question may have.
-pub const TASKS: usize = 1_000;
+pub const TASKS: usize = protocol::TASKS;
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// With less time left, what cannot be done yet is not asked for again.
@@ -28,11 +32,9 @@ const WAY: Duration = Duration::from_millis(200);
 /// How long the others are waited for once one has answered, where all are asked.
 const OTHERS: Duration = Duration::from_millis(500);
 
-/// The verb of the order to hold a resource for a watched robot.
-pub(crate) const HOLD: &str = "hold";
-
 /// The kind of a question to the orchestrators.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[deprecated(note = "use `fleet_site::protocol::Verb`")]
 pub enum Verb {
     /// Submits tasks. The answer comes when a majority of the orchestrators has them.
     Submit,
@@ -56,45 +58,41 @@ pub enum Verb {
     Halt,
 }
 
+#[allow(deprecated)]
 impl Verb {
-    const ALL: [(Verb, &str); 10] = [
-        (Verb::Submit, "submit"),
-        (Verb::Cancel, "cancel"),
-        (Verb::Drain, "drain"),
-        (Verb::Reopen, "reopen"),
-        (Verb::Pause, "pause"),
-        (Verb::Resume, "resume"),
-        (Verb::Halt, "halt"),
-        (Verb::List, "list"),
-        (Verb::Status, "status"),
-        (Verb::Explain, "explain"),
+    const ALL: [(Verb, protocol::Verb); 10] = [
+        (Verb::Submit, protocol::Verb::Submit),
+        (Verb::Cancel, protocol::Verb::Cancel),
+        (Verb::Drain, protocol::Verb::Drain),
+        (Verb::List, protocol::Verb::List),
+        (Verb::Status, protocol::Verb::Status),
+        (Verb::Explain, protocol::Verb::Explain),
+        (Verb::Reopen, protocol::Verb::Reopen),
+        (Verb::Pause, protocol::Verb::Pause),
+        (Verb::Resume, protocol::Verb::Resume),
+        (Verb::Halt, protocol::Verb::Halt),
     ];
+
+    fn current(self) -> protocol::Verb {
+        Verb::ALL[self as usize].1
+    }
 
     /// Returns the name of the verb in Zenoh keys.
     pub fn name(self) -> &'static str {
-        Verb::ALL
-            .iter()
-            .find(|(verb, _)| *verb == self)
-            .map_or("", |(_, name)| name)
+        self.current().name()
     }
 
     /// Returns whether the verb changes the fleet. The other verbs only read.
     pub fn is_order(self) -> bool {
-        !matches!(self, Verb::List | Verb::Status | Verb::Explain)
+        self.current().is_order()
     }
 
     /// Returns the verb and the caller that a Zenoh key names.
     pub fn of(key: &str) -> Option<(Verb, &str)> {
-        let mut parts = key.rsplitn(3, '/');
-        let (caller, verb) = (parts.next()?, parts.next()?);
-        crate::names::id(caller).ok()?;
-        Some((Verb::named(verb)?, caller))
-    }
-
-    pub(crate) fn named(name: &str) -> Option<Verb> {
+        let (verb, caller) = protocol::Verb::of(key)?;
         Verb::ALL
             .into_iter()
-            .find_map(|(verb, known)| (known == name).then_some(verb))
+            .find_map(|(old, current)| (current == verb).then_some((old, caller)))
     }
 }
 
@@ -135,8 +133,7 @@ impl Refusal {
 
     /// Returns the refusal as the JSON of an answer.
     pub fn json(&self) -> Value {
-        let Refusal { wrong, again } = self;
-        json!({ "error": { "field": wrong.field, "message": wrong.message, "again": again } })
+        to_json(&ErrorAnswer::new(self.wrong.clone(), self.again))
     }
 }
 
@@ -176,11 +173,14 @@ pub struct Client {
     pub within: Duration,
 }
 
+/// The questions of earlier releases, as plain JSON.
+#[allow(deprecated)]
 impl Client {
     /// Asks all orchestrators, and returns the first answer that is no refusal.
     ///
     /// # Errors
     /// If there is none in time, or it was refused.
+    #[deprecated(note = "use `Client::request`")]
     pub fn ask(&self, verb: Verb, question: &Value) -> Result<Value, AskError> {
         self.seek(verb, question, |_| true)
     }
@@ -189,72 +189,94 @@ impl Client {
     ///
     /// # Errors
     /// As [`ask`](Self::ask).
+    #[deprecated(note = "use `Client::request`")]
     pub fn seek(
         &self,
         verb: Verb,
         question: &Value,
         best: impl Fn(&Value) -> bool,
     ) -> Result<Value, AskError> {
-        self.seek_at(&self.key("ask", verb), question, best)
+        let best = |answer: &Received<IgnoredAny>| best(answer.json());
+        self.best_at(&self.key("ask", verb.current()), question, best)
+            .map(Received::into_json)
+    }
+
+    /// All good answers that come within half a second of the first, one of each orchestrator that gives its name.
+    ///
+    /// # Errors
+    /// As [`ask`](Self::ask).
+    #[deprecated(note = "use `Client::request_all`")]
+    pub fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, AskError> {
+        let answers = self.all_at::<IgnoredAny>(&self.key("ask", verb.current()), question)?;
+        Ok(answers.into_iter().map(Received::into_json).collect())
+    }
+}
+
+impl Client {
+    /// Asks all orchestrators. Returns the first answer that [is best](Question::is_best), or else any that is no refusal.
+    ///
+    /// # Errors
+    /// If there is none in time, or the question was refused.
+    pub fn request<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, AskError> {
+        self.best_at(&self.key("ask", question.verb()), &to_json(question), |answer| {
+            Q::is_best(answer)
+        })
+    }
+
+    /// Returns all good answers that come within half a second of the first, one of each orchestrator that gives its name.
+    ///
+    /// # Errors
+    /// As [`request`](Self::request).
+    pub fn request_all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, AskError> {
+        self.all_at(&self.key("ask", question.verb()), &to_json(question))
+    }
+
+    /// Returns the fleet's status from the leading orchestrator, or from any if none leads.
+    ///
+    /// # Errors
+    /// As [`request`](Self::request).
+    pub fn status(&self) -> Result<Value, AskError> {
+        self.request(&GetStatus::default()).map(Received::into_json)
     }
 
     /// Passes on an order of the caller, who uses the live page of this orchestrator.
-    pub(crate) fn relay(&self, verb: Verb, order: &Value) -> Result<Value, AskError> {
-        let is_whole = |answer: &Value| answers::items(&answer["refused"]).next().is_none();
-        self.seek_at(&self.key("page/ask", verb), order, is_whole)
+    pub(crate) fn relay(&self, verb: protocol::Verb, order: &Value) -> Result<Value, AskError> {
+        let is_whole = |answer: &Received<Refusals>| answer.refused.is_empty();
+        self.best_at(&self.key("page/ask", verb), order, is_whole)
+            .map(Received::into_json)
     }
 
-    fn key(&self, topic: &str, verb: Verb) -> String {
+    fn key(&self, topic: &str, verb: protocol::Verb) -> String {
         format!("fleet/{}/{topic}/{}/{}", self.fleet, verb.name(), self.caller)
     }
 
-    fn seek_at(&self, key: &str, question: &Value, best: impl Fn(&Value) -> bool) -> Result<Value, AskError> {
+    fn best_at<A: DeserializeOwned>(
+        &self,
+        key: &str,
+        question: &Value,
+        best: impl Fn(&Received<A>) -> bool,
+    ) -> Result<Received<A>, AskError> {
         let mut good = None;
-        let answer = self.gather(key, question, |answer| {
+        let asked = self.gather(key, question, |answer: Received<A>| {
             let found = best(&answer);
             if found || good.is_none() {
                 good = Some(answer);
             }
             found
         });
-        match good {
-            Some(answer) => Ok(answer),
-            None => Err(answer.err().unwrap_or(AskError::Silence(self.within))),
-        }
+        good.ok_or_else(|| asked.err().unwrap_or(AskError::Silence(self.within)))
     }
 
-    /// Like [`seek`](Self::seek), for a question that [`Verb`] does not have.
-    pub(crate) fn seek_named(
-        &self,
-        verb: &str,
-        question: &Value,
-        best: impl Fn(&Value) -> bool,
-    ) -> Result<Value, AskError> {
-        self.seek_at(
-            &format!("fleet/{}/ask/{verb}/{}", self.fleet, self.caller),
-            question,
-            best,
-        )
-    }
-
-    /// Returns the fleet's status from the leading orchestrator, or from any if none leads.
-    ///
-    /// # Errors
-    /// As [`ask`](Self::ask).
-    pub fn status(&self) -> Result<Value, AskError> {
-        self.seek(Verb::Status, &json!({}), answers::leads)
-    }
-
-    /// All good answers that come within half a second of the first, one of each orchestrator that gives its name: over
-    /// several routers a question arrives more than once.
-    ///
-    /// # Errors
-    /// As [`ask`](Self::ask).
-    pub fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, AskError> {
-        let mut answers = Vec::<Value>::new();
-        let asked = self.gather(&self.key("ask", verb), question, |answer| {
-            let name = &answer["orchestrator"];
-            if name.is_null() || answers.iter().all(|other| other["orchestrator"] != *name) {
+    fn all_at<A: DeserializeOwned>(&self, key: &str, question: &Value) -> Result<Vec<Received<A>>, AskError> {
+        let mut answers = Vec::<Received<A>>::new();
+        let asked = self.gather(key, question, |answer: Received<A>| {
+            // Over several routers a question arrives more than once.
+            let name = Sender::of(answer.json()).orchestrator;
+            if name.is_none()
+                || answers
+                    .iter()
+                    .all(|other| Sender::of(other.json()).orchestrator != name)
+            {
                 answers.push(answer);
             }
             false
@@ -266,11 +288,11 @@ impl Client {
     }
 
     /// Asks until there are good answers, and gives them to `take` until that has enough.
-    fn gather(
+    fn gather<A: DeserializeOwned>(
         &self,
         key: &str,
         question: &Value,
-        mut take: impl FnMut(Value) -> bool,
+        mut take: impl FnMut(Received<A>) -> bool,
     ) -> Result<(), AskError> {
         let end = Instant::now() + self.within;
         let mut not_yet = None;
@@ -327,16 +349,22 @@ impl Client {
 }
 
 /// The answer, or why there is none.
-fn judge(bytes: &[u8]) -> Result<Value, Refusal> {
+fn judge<A: DeserializeOwned>(bytes: &[u8]) -> Result<Received<A>, Refusal> {
     let answer: Value = serde_json::from_slice(bytes)
         .map_err(|error| Wrong::new("", format_args!("the answer is no JSON: {error}")))?;
-    let Some(error) = answer.get("error") else {
-        return Ok(answer);
+    let unreadable = |error| {
+        Wrong::new(
+            "",
+            format_args!("the answer cannot be read ({error}): upgrade this program"),
+        )
     };
-    let text = |field: &str| error[field].as_str().unwrap_or_default().to_owned();
-    let again = error["again"].as_bool().unwrap_or(false);
-    let wrong = Wrong::new(text("field"), text("message"));
-    Err(Refusal { wrong, again })
+    match ErrorAnswer::deserialize(&answer).map_err(unreadable)?.error {
+        Some(problem) => Err(Refusal {
+            wrong: Wrong::new(problem.field, problem.message),
+            again: problem.again,
+        }),
+        None => Ok(Received::read(answer).map_err(unreadable)?),
+    }
 }
 
 #[cfg(test)]
@@ -344,6 +372,30 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_answer_of_the_wrong_form_is_refused_and_not_taken_for_an_empty_one() {
+        let refusal = judge::<protocol::Status>(br#"{"robots": 3}"#).unwrap_err();
+        assert!(
+            !refusal.again && refusal.wrong.message.contains("cannot be read"),
+            "{refusal:?}"
+        );
+        assert!(judge::<protocol::Status>(br#"{"error": "no"}"#).is_err());
+        assert!(
+            judge::<protocol::Status>(br#"{"error": {"again": true}}"#)
+                .unwrap_err()
+                .again
+        );
+    }
+
+    #[test]
+    #[allow(deprecated)]
+    fn each_deprecated_verb_keeps_its_name() {
+        for (verb, _) in Verb::ALL {
+            assert_eq!(verb.name(), format!("{verb:?}").to_lowercase());
+        }
+    }
+
+    #[test]
+    #[allow(deprecated)]
     fn who_asks_what_is_read_from_the_key() {
         assert_eq!(
             Verb::of("fleet/f/ask/submit/alice"),

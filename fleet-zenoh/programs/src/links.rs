@@ -7,9 +7,10 @@ use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
 use fleet_core::pattern::LinkBudget;
+use fleet_site::protocol::{Link, to_json};
 use fleet_zenoh::link::{LinkReport, LinkSettings, Links, Meter, worst};
 use fleet_zenoh::{Change, FleetId, Handle, Presence, ZenohSettings};
-use serde_json::{Value, json};
+use serde_json::Value;
 use zenoh::Session;
 
 use crate::say;
@@ -163,13 +164,18 @@ impl Following {
 
 /// Returns a link's report as JSON, with times in seconds.
 pub fn json(report: &LinkReport) -> Value {
-    let seconds = |time: Option<Duration>| time.map(|time| time.as_secs_f64());
-    json!({
-        "round_trip": seconds(report.round_trip), "longest": seconds(report.longest),
-        "jitter": report.jitter.as_secs_f64(), "loss": report.loss,
-        "silence": report.silence.as_secs_f64(), "outage": report.outage.as_secs_f64(),
-        "bytes_per_second": report.bytes_per_second,
-    })
+    to_json(&quality(report))
+}
+
+/// Returns a link's report as answers have it.
+pub(crate) fn quality(report: &LinkReport) -> Link {
+    let mut link = Link::default();
+    [link.round_trip, link.longest] =
+        [report.round_trip, report.longest].map(|time| Some(time?.as_secs_f64()));
+    [link.jitter, link.silence, link.outage] =
+        [report.jitter, report.silence, report.outage].map(|time| time.as_secs_f64());
+    (link.loss, link.bytes_per_second) = (report.loss, report.bytes_per_second);
+    link
 }
 
 #[cfg(test)]

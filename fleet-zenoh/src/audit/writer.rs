@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use fleet_core::UtcTime;
-use serde_json::json;
+use serde::Serialize;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
@@ -121,20 +121,29 @@ fn is_torn(path: &Path) -> io::Result<bool> {
     Ok(last != [b'\n'])
 }
 
+/// A record in the file. The keys are in alphabetical order.
+#[derive(Serialize)]
+struct Line<'a> {
+    allowed: bool,
+    at: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    task: Option<String>,
+    what: &'a str,
+    who: &'a str,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    why: &'a str,
+}
+
 fn line(record: &AuditRecord) -> String {
-    let mut line = json!({
-        "at": spelt(record.at),
-        "who": record.who,
-        "what": record.what,
-        "allowed": record.is_allowed,
-    });
-    if let Some(task) = record.task {
-        line["task"] = json!(task.to_string());
-    }
-    if !record.why.is_empty() {
-        line["why"] = json!(record.why);
-    }
-    format!("{line}\n")
+    let line = Line {
+        allowed: record.is_allowed,
+        at: spelt(record.at),
+        task: record.task.map(|task| task.to_string()),
+        what: &record.what,
+        who: &record.who,
+        why: &record.why,
+    };
+    serde_json::to_string(&line).expect("plain data") + "\n"
 }
 
 /// As people and programs read it (RFC 3339); a moment that has no year of four digits in microseconds.
@@ -147,6 +156,8 @@ fn spelt(at: UtcTime) -> String {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]

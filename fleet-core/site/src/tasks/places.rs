@@ -87,21 +87,6 @@ pub fn resolve(task: &mut Value, map: Option<&SiteMap>) -> Result<(), Wrong> {
     })
 }
 
-/// Rewrites the position of a robot, or those of the stops of a task, for people: on its level, and with its name.
-pub fn describe(value: &mut Value, map: Option<&SiteMap>) {
-    let stops = value.get_mut("stops").and_then(Value::as_array_mut);
-    stops.into_iter().flatten().for_each(|stop| describe(stop, map));
-    if let (Some(map), Some(x), Some(y)) = (map, value["x"].as_f64(), value["y"].as_f64()) {
-        let location = map.locate(Point::new(x, y));
-        value["x"] = location.point.x().into();
-        for (field, text) in [("level", location.level), ("site", location.name)] {
-            if let Some(text) = text {
-                value[field] = text.into();
-            }
-        }
-    }
-}
-
 /// The places of a task list as they were written. Only the orchestrators are sure to have the map, so they get the names.
 /// Meanwhile the tasks hold numbers in their place.
 #[derive(Default)]

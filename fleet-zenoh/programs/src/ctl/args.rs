@@ -243,16 +243,6 @@ pub enum How {
     Cancel,
 }
 
-impl How {
-    pub(super) fn name(self) -> &'static str {
-        match self {
-            How::Finish => "finish",
-            How::Reassign => "reassign",
-            How::Cancel => "cancel",
-        }
-    }
-}
-
 pub(super) fn seconds(text: &str) -> Result<Duration, String> {
     let seconds: f64 = text
         .parse()

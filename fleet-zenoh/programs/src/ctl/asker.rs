@@ -5,16 +5,16 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use fleet_site::protocol::{GetStatus, List, Question, Received, Status, TaskPage, TaskState, Verb, to_json};
 use fleet_zenoh::certs::{Identity, Role};
 use fleet_zenoh::{SettingsError, Tls, ZenohSettings};
-use serde_json::{Value, json};
 use zenoh::query::{ConsolidationMode, QueryTarget};
 use zenoh::{Session, Wait};
 
-use super::{CommandLine, Failure, pages};
-use crate::ask::{AskError, Client, Verb};
+use super::{CommandLine, Failure};
+use crate::ask::{AskError, Client};
+use crate::names;
 use crate::setup::Settings;
-use crate::{answers, names};
 
 /// How long an answer is waited for, if people do not say how long the command may take.
 const ANSWER: Duration = Duration::from_secs(5);
@@ -74,59 +74,29 @@ impl Asker {
         self.end.is_some_and(|end| Instant::now() + last >= end)
     }
 
-    /// The first good answer.
-    pub(super) fn ask(&self, verb: Verb, question: &Value) -> Result<Value, Failure> {
-        self.seek(verb, question, |_| true)
-    }
-
-    /// The first answer that is `best`; if there is none of them, any good one.
-    pub(super) fn seek(
-        &self,
-        verb: Verb,
-        question: &Value,
-        best: impl Fn(&Value) -> bool,
-    ) -> Result<Value, Failure> {
-        self.within(verb, |client| client.seek(verb, question, best))
+    /// The best answer; if there is none, any good one.
+    pub(super) fn ask<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, Failure> {
+        self.within(question.verb(), |client| client.request(question))
     }
 
     /// How the fleet is, as the orchestrator that leads says; if none does, any.
-    pub(super) fn status(&self) -> Result<Value, Failure> {
-        self.within(Verb::Status, Client::status)
+    pub(super) fn status(&self) -> Result<Status, Failure> {
+        self.ask(&GetStatus::default()).map(Received::into_inner)
     }
 
     /// The good answers of all orchestrators.
-    pub(super) fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, Failure> {
-        self.within(verb, |client| client.all(verb, question))
+    pub(super) fn all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, Failure> {
+        self.within(question.verb(), |client| client.request_all(question))
     }
 
     /// All tasks in these phases, or in any.
-    pub(super) fn tasks(&self, phases: &[String]) -> Result<Vec<Value>, Failure> {
-        // Why a task waits is known best where it is sold.
-        pages(phases, |question| self.seek(Verb::List, question, answers::leads))
-    }
-
-    /// Like [`seek`](Self::seek), for a question that [`Verb`] does not have.
-    pub(super) fn seek_named(
-        &self,
-        verb: &str,
-        is_order: bool,
-        question: &Value,
-        best: impl Fn(&Value) -> bool,
-    ) -> Result<Value, Failure> {
-        self.within_named(verb, is_order, |client| client.seek_named(verb, question, best))
-    }
-
-    fn within<T>(&self, verb: Verb, ask: impl FnOnce(&Client) -> Result<T, AskError>) -> Result<T, Failure> {
-        self.within_named(verb.name(), verb.is_order(), ask)
+    pub(super) fn tasks(&self, phases: &[String]) -> Result<Vec<Received<TaskState>>, Failure> {
+        pages(phases, |question| self.ask(question))
     }
 
     /// Asks in the time that is left, and keeps some of it to find out why nobody answers.
-    fn within_named<T>(
-        &self,
-        verb: &str,
-        is_order: bool,
-        ask: impl FnOnce(&Client) -> Result<T, AskError>,
-    ) -> Result<T, Failure> {
+    fn within<T>(&self, verb: Verb, ask: impl FnOnce(&Client) -> Result<T, AskError>) -> Result<T, Failure> {
+        let (verb, is_order) = (verb.name(), verb.is_order());
         let left = match self.end {
             Some(end) => end.saturating_duration_since(Instant::now()),
             None => self.client.within,
@@ -190,7 +160,7 @@ impl Asker {
         let replies = client
             .session
             .get(format!("fleet/*/ask/{}/{}", Verb::Status.name(), client.caller))
-            .payload(json!({}).to_string())
+            .payload(to_json(&GetStatus::default()).to_string())
             .target(QueryTarget::All)
             .consolidation(ConsolidationMode::None)
             .timeout(within)
@@ -202,11 +172,32 @@ impl Asker {
         let end = Instant::now() + within;
         while let Ok(Some(reply)) = replies.recv_deadline(end) {
             let Ok(sample) = reply.result() else { continue };
-            let status: Option<Value> = serde_json::from_slice(&sample.payload().to_bytes()).ok();
-            fleets.extend(status.and_then(|status| answers::fleet(&status).map(str::to_owned)));
+            let status: Option<Status> = serde_json::from_slice(&sample.payload().to_bytes()).ok();
+            fleets.extend(
+                status
+                    .map(|status| status.fleet)
+                    .filter(|fleet| !fleet.is_empty()),
+            );
         }
         fleets.remove(&client.fleet.to_string());
         fleets
+    }
+}
+
+/// The tasks in these phases, page after page, each with what `ask` gets as an answer.
+pub(super) fn pages(
+    phases: &[String],
+    ask: impl Fn(&List) -> Result<Received<TaskPage<Received<TaskState>>>, Failure>,
+) -> Result<Vec<Received<TaskState>>, Failure> {
+    let (mut tasks, mut question) = (Vec::new(), List::default());
+    question.phases = phases.to_vec();
+    loop {
+        let mut page = ask(&question)?.into_inner();
+        tasks.append(&mut page.tasks);
+        if !page.more {
+            return Ok(tasks);
+        }
+        question.after = tasks.last().map(|last| last.task.id.clone());
     }
 }
 

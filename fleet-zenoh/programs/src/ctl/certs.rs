@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use fleet_core::UtcTime;
-use fleet_zenoh::certs::{Authority, CertsError, Identity, Issued, Request, Role};
-use serde_json::{Value, json};
+use fleet_site::protocol::Configure;
+use fleet_zenoh::certs::{Authority, CertsError, Identity, Issued, Request, Role, State};
+use serde::Serialize;
 
-use super::{Asker, CommandLine, Failure, settings, show};
-use crate::fleet_settings::Order;
+use super::{Asker, CommandLine, Failure, show};
 use crate::out::outln;
 use crate::setup::{Common, Settings};
 use crate::{names, node};
@@ -107,6 +107,36 @@ impl Whose {
     }
 }
 
+/// What `init` has made.
+#[derive(Serialize)]
+struct NewAuthority<'a> {
+    fleet: String,
+    authority: &'a str,
+}
+
+/// What `revoke` has done.
+#[derive(Serialize)]
+struct Revoked {
+    revoked: Vec<String>,
+}
+
+/// A certificate, with times in seconds since 1970.
+#[derive(Serialize)]
+struct Certificate<'a> {
+    common_name: String,
+    role: &'a str,
+    id: &'a str,
+    name: String,
+    serial: u32,
+    state: State,
+    issued: f64,
+    expires: f64,
+    hosts: &'a [String],
+    /// Where it was just written.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    folder: Option<String>,
+}
+
 impl From<CertsError> for Failure {
     fn from(error: CertsError) -> Self {
         match error {
@@ -176,7 +206,7 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
 }
 
 fn publish(signed: String, args: &CommandLine) -> Result<(), Failure> {
-    let answer = settings::order(&Asker::open(args)?, &Order::Access(signed))?;
+    let answer = Asker::open(args)?.ask(&Configure::Access(signed))?;
     show::answer(&answer, args.json, |_| {
         outln!("stored: orchestrators and robots ignore revoked holders from now on");
         outln!("restart programs to admit new certificates, and to stop revoked holders from listening");
@@ -199,7 +229,10 @@ fn init(folder: &Path, common: &Common, now: UtcTime, json: bool) -> Result<(), 
     let fleet = Settings::read(common)?.fleet;
     Authority::init(folder, &fleet, now)?;
     let folder = folder.display().to_string();
-    let value = json!({ "fleet": fleet.to_string(), "authority": folder });
+    let value = NewAuthority {
+        fleet: fleet.to_string(),
+        authority: &folder,
+    };
     show::answer(&value, json, |_| {
         outln!(
             "{folder} issues certificates for the fleet {fleet}; {folder}/authority.key must not leave it"
@@ -215,7 +248,7 @@ fn validity(days: Option<u64>) -> Option<Duration> {
 fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
     let now = issued.issued;
     let mut value = certificate(issued, now);
-    value["folder"] = into.display().to_string().into();
+    value.folder = Some(into.display().to_string());
     show::answer(&value, json, |_| {
         outln!(
             "{} is in {}, and is valid for {}",
@@ -229,7 +262,7 @@ fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
 
 fn revoked(revoked: &[Identity], folder: &Path, json: bool) {
     let names: Vec<String> = revoked.iter().map(Identity::to_string).collect();
-    show::answer(&json!({ "revoked": names }), json, |_| {
+    show::answer(&Revoked { revoked: names }, json, |_| {
         for identity in revoked {
             outln!("{} is revoked", described(identity));
         }
@@ -243,18 +276,16 @@ fn revoked(revoked: &[Identity], folder: &Path, json: bool) {
 
 fn list(issued: &[Issued], now: UtcTime, json: bool) {
     if json {
-        let list: Vec<Value> = issued.iter().map(|issued| certificate(issued, now)).collect();
-        return outln!("{}", Value::from(list));
+        let list: Vec<_> = issued.iter().map(|issued| certificate(issued, now)).collect();
+        return show::as_json(&list);
     }
     let row = |issued: &Issued| {
         let value = certificate(issued, now);
-        let [role, name, serial, state] =
-            ["role", "name", "serial", "state"].map(|field| show::plain(&value[field]));
         vec![
-            role,
-            name,
-            serial,
-            state,
+            value.role.to_owned(),
+            value.name,
+            value.serial.to_string(),
+            show::plain(&value.state),
             left(issued, now),
             issued.hosts.join(" "),
         ]
@@ -278,20 +309,20 @@ fn described(identity: &Identity) -> String {
     format!("certificate {serial} of the {role} {}", holder(identity))
 }
 
-/// As JSON, with times in seconds since 1970.
-fn certificate(issued: &Issued, now: UtcTime) -> Value {
+fn certificate(issued: &Issued, now: UtcTime) -> Certificate<'_> {
     let identity = &issued.identity;
-    json!({
-        "common_name": identity.to_string(),
-        "role": identity.role().name(),
-        "id": identity.id(),
-        "name": holder(identity),
-        "serial": identity.serial(),
-        "state": issued.state(now),
-        "issued": issued.issued.as_secs_f64(),
-        "expires": issued.expires.as_secs_f64(),
-        "hosts": issued.hosts,
-    })
+    Certificate {
+        common_name: identity.to_string(),
+        role: identity.role().name(),
+        id: identity.id(),
+        name: holder(identity),
+        serial: identity.serial(),
+        state: issued.state(now),
+        issued: issued.issued.as_secs_f64(),
+        expires: issued.expires.as_secs_f64(),
+        hosts: &issued.hosts,
+        folder: None,
+    }
 }
 
 /// For how long it still holds.

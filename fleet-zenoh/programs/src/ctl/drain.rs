@@ -2,23 +2,27 @@ use std::sync::atomic::Ordering;
 use std::thread;
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{self, Drained, Received, RobotStatus};
 
-use super::args::Drain;
+use super::args::{Drain, How};
 use super::asker::Asker;
 use super::{Failure, show};
-use crate::ask::Verb;
 use crate::out::outln;
-use crate::{answers, stop};
+use crate::stop;
 
 /// Time between two looks at what robots still have.
 const LOOK: Duration = Duration::from_millis(250);
 
 /// Takes robots out of service, or back into it.
 pub(super) fn drain(asker: &Asker, drain: &Drain, json: bool) -> Result<(), Failure> {
-    let question =
-        json!({ "robots": drain.robots, "all": drain.all, "undo": drain.undo, "how": drain.how.name() });
-    let answer = asker.ask(Verb::Drain, &question)?;
+    let mut order = protocol::Drain::default();
+    (order.robots, order.all, order.undo) = (drain.robots.clone(), drain.all, drain.undo);
+    order.how = Some(match drain.how {
+        How::Finish => fleet_core::Drain::Finish,
+        How::Reassign => fleet_core::Drain::Reassign,
+        How::Cancel => fleet_core::Drain::Cancel,
+    });
+    let answer = asker.ask(&order)?;
     if drain.wait && !drain.undo {
         return wait(asker, &answer, json);
     }
@@ -28,7 +32,7 @@ pub(super) fn drain(asker: &Asker, drain: &Drain, json: bool) -> Result<(), Fail
         } else {
             "goes out of service"
         };
-        for robot in answers::texts(&answer["robots"]) {
+        for robot in &answer.robots {
             outln!("{robot} {what}");
         }
     });
@@ -37,18 +41,18 @@ pub(super) fn drain(asker: &Asker, drain: &Drain, json: bool) -> Result<(), Fail
 
 /// Waits until the robots of `answer` have nothing left. What a robot has that is gone may stay its own for ever: nobody waits
 /// for that.
-fn wait(asker: &Asker, answer: &Value, json: bool) -> Result<(), Failure> {
-    let drained: Vec<&str> = answers::texts(&answer["robots"]).collect();
+fn wait(asker: &Asker, answer: &Received<Drained>, json: bool) -> Result<(), Failure> {
+    let drained = &answer.robots;
     let stop = stop::when_told(false).map_err(Failure::Input)?;
     loop {
         let status = asker.status()?;
-        let left = |robot: &&Value| {
-            drained.iter().any(|name| robot["robot"] == *name) && robot["tasks"].as_u64() != Some(0)
-        };
-        let (there, gone): (Vec<&Value>, Vec<&Value>) = answers::items(&status["robots"])
-            .filter(left)
-            .partition(|robot| robot["alive"] == true);
-        let is_known = answers::is_ready(&status);
+        let has_tasks = |robot: &&RobotStatus| drained.contains(&robot.robot) && robot.tasks != 0;
+        let (there, gone): (Vec<_>, Vec<_>) = status
+            .robots
+            .iter()
+            .filter(has_tasks)
+            .partition(|robot| robot.state.alive);
+        let is_known = status.is_ready();
         if is_known && there.is_empty() && gone.is_empty() {
             show::answer(answer, json, |_| {
                 outln!("{} robots have nothing left", drained.len())
@@ -72,14 +76,10 @@ fn wait(asker: &Asker, answer: &Value, json: bool) -> Result<(), Failure> {
 }
 
 /// What drained robots still have.
-fn unfinished(asker: &Asker, why: &str, there: &[&Value], gone: &[&Value]) -> String {
+fn unfinished(asker: &Asker, why: &str, there: &[&RobotStatus], gone: &[&RobotStatus]) -> String {
     let mut text = format!("{why}; not all robots are drained:");
     for robot in there {
-        text += &format!(
-            "\n{} still has {} tasks, and goes on",
-            show::plain(&robot["robot"]),
-            robot["tasks"]
-        );
+        text += &format!("\n{} still has {} tasks, and goes on", robot.robot, robot.tasks);
     }
     if gone.is_empty() {
         return text;
@@ -89,13 +89,15 @@ fn unfinished(asker: &Asker, why: &str, there: &[&Value], gone: &[&Value]) -> St
         .tasks(&["held".to_owned(), "running".to_owned()])
         .unwrap_or_default();
     for robot in gone {
-        let of_robot = tasks.iter().filter(|task| task["robot"] == robot["robot"]);
-        let names: Vec<String> = of_robot.map(|task| show::plain(&task["id"])).collect();
+        let of_robot = tasks
+            .iter()
+            .filter(|task| task.robot.as_ref() == Some(&robot.robot));
+        let names: Vec<&str> = of_robot.map(|state| state.task.id.as_str()).collect();
         text += &format!(
             "\n{} is gone, and still has {}",
-            show::plain(&robot["robot"]),
+            robot.robot,
             match names.is_empty() {
-                true => format!("{} tasks", robot["tasks"]),
+                true => format!("{} tasks", robot.tasks),
                 false => names.join(", "),
             }
         );

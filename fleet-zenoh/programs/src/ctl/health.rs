@@ -1,11 +1,10 @@
 //! `fleetctl health`.
 
-use fleet_core::health::Restriction;
-use serde_json::{Value, json};
+use fleet_core::health::{Level, Status as Check};
+use fleet_site::protocol::{self, GetStatus, HealthSummary, NodeHealth, Status};
+use serde::Serialize;
 
 use super::{Asker, Failure, show};
-use crate::answers::{self, items};
-use crate::ask::Verb;
 use crate::names;
 use crate::out::outln;
 
@@ -30,58 +29,77 @@ pub(super) fn run(asker: &Asker, args: &Health, json: bool) -> Result<(), Failur
                 "{name} reports no health: `fleetctl health` lists all that do"
             ))
         };
-        let node = items(&health["nodes"])
-            .find(|node| node["node"] == known)
+        let node = health
+            .nodes
+            .iter()
+            .find(|node| node.node == known)
             .ok_or_else(unknown)?;
         show::answer(node, json, show_node);
-        text(&node["level"])
+        node.level
     } else {
         show::answer(&health, json, show_fleet);
-        text(&health["fleet"]["level"])
+        health.fleet.level
     };
-    match args.check && !matches!(level.as_str(), "OK" | "WARN") {
-        true => Err(Failure::Refused(format!("the health is {level}"))),
+    match args.check && !matches!(level, Some(Level::Ok | Level::Warn)) {
+        true => Err(Failure::Refused(format!("the health is {}", text(&level)))),
         false => Ok(()),
     }
 }
 
 /// The leader's view. During an upgrade another orchestrator may be the only one that has a view.
-fn ask(asker: &Asker) -> Result<Value, Failure> {
-    let mut all = asker.all(Verb::Status, &json!({ "health": true }))?;
-    all.retain(|status| status["health"].is_object());
-    let too_old =
-        || Failure::Refused("the orchestrators are of a build without health checks: upgrade them".into());
-    let status = answers::best(&all).ok_or_else(too_old)?;
-    let mut health = status["health"].clone();
-    let is_unreported = |robot: &&Value| !items(&health["nodes"]).any(|node| node["node"] == **robot);
-    health["unreported"] = items(&status["robots"])
-        .map(|robot| &robot["robot"])
-        .filter(is_unreported)
-        .cloned()
-        .collect();
-    Ok(health)
+fn ask(asker: &Asker) -> Result<protocol::Health, Failure> {
+    let mut question = GetStatus::default();
+    question.health = true;
+    let all = asker.all(&question)?;
+    let best = Status::best(
+        all.iter()
+            .map(|status| &**status)
+            .filter(|status| status.health.is_some()),
+    );
+    let Some(Status {
+        health: Some(health),
+        robots,
+        ..
+    }) = best
+    else {
+        let message = "the orchestrators are of a build without health checks: upgrade them";
+        return Err(Failure::Refused(message.into()));
+    };
+    let is_unreported = |robot: &String| health.nodes.iter().all(|node| node.node != *robot);
+    let mut answer = health.clone();
+    answer.unreported = Some(
+        robots
+            .iter()
+            .map(|robot| robot.robot.clone())
+            .filter(is_unreported)
+            .collect(),
+    );
+    Ok(answer)
 }
 
-fn show_fleet(health: &Value) {
-    show_summary("fleet", &health["fleet"]);
-    for (name, cell) in health["cells"].as_object().into_iter().flatten() {
-        show_summary(&format!("cell {}", text(&name.as_str().into())), cell);
+fn show_fleet(health: &protocol::Health) {
+    show_summary("fleet", &health.fleet);
+    for (name, cell) in &health.cells {
+        show_summary(&format!("cell {}", text(name)), cell);
     }
     outln!("");
-    let row = |node: &Value| {
-        let problems = items(&node["checks"]).filter(|check| check["level"] != "OK");
-        let problems = problems.map(|check| format!("{}: {}", text(&check["name"]), text(&check["message"])));
-        let mut row = ["node", "tier", "cell", "level"]
-            .map(|field| text(&node[field]))
-            .to_vec();
-        row.push(problems.chain(restriction(node)).collect::<Vec<_>>().join("; "));
-        row
+    let row = |node: &NodeHealth| {
+        let problems = node.checks.iter().filter(|check| check.level != Level::Ok);
+        let problems = problems.map(|check| format!("{}: {}", text(&check.name), text(&check.message)));
+        let problems = problems.chain(restriction(node)).collect::<Vec<_>>().join("; ");
+        vec![
+            text(&node.node),
+            text(&node.tier),
+            text(&node.cell),
+            text(&node.level),
+            problems,
+        ]
     };
     show::table(
         &["node", "tier", "cell", "level", "problems"],
-        items(&health["nodes"]).map(row),
+        health.nodes.iter().map(row),
     );
-    let unreported: Vec<String> = items(&health["unreported"]).map(text).collect();
+    let unreported: Vec<String> = health.unreported.iter().flatten().map(text).collect();
     if !unreported.is_empty() {
         outln!(
             "\nno reports (switched off, or an earlier build): {}",
@@ -90,42 +108,51 @@ fn show_fleet(health: &Value) {
     }
 }
 
-fn show_summary(name: &str, summary: &Value) {
-    let counts = ["ok", "warn", "error", "stale"].map(|level| format!("{} {level}", summary[level]));
-    outln!("{name}: {} ({})", text(&summary["level"]), counts.join(", "));
-}
-
-fn show_node(node: &Value) {
-    let restriction = restriction(node)
-        .map(|text| format!(", {text}"))
-        .unwrap_or_default();
-    outln!("{}: {}{restriction}\n", text(&node["node"]), text(&node["level"]));
-    let row = |check: &Value| {
-        let details = check["values"].as_object().into_iter().flatten();
-        let details: Vec<String> = details
-            .map(|(key, value)| format!("{key} = {}", show::plain(value)))
-            .collect();
-        [
-            &check["name"],
-            &check["level"],
-            &check["message"],
-            &details.join(", ").into(),
-        ]
-        .map(text)
-        .to_vec()
-    };
-    show::table(
-        &["check", "level", "reading", "details"],
-        items(&node["checks"]).map(row),
+fn show_summary(name: &str, summary: &HealthSummary) {
+    let HealthSummary {
+        level,
+        ok,
+        warn,
+        error,
+        stale,
+        ..
+    } = summary;
+    outln!(
+        "{name}: {} ({ok} ok, {warn} warn, {error} error, {stale} stale)",
+        text(level)
     );
 }
 
-fn restriction(node: &Value) -> Option<String> {
-    let restriction: Restriction = serde_json::from_value(node["restriction"].clone()).ok()?;
+fn show_node(node: &NodeHealth) {
+    let restriction = restriction(node)
+        .map(|text| format!(", {text}"))
+        .unwrap_or_default();
+    outln!("{}: {}{restriction}\n", text(&node.node), text(&node.level));
+    let row = |check: &Check| {
+        let details: Vec<String> = check
+            .values
+            .iter()
+            .map(|(key, value)| format!("{key} = {value}"))
+            .collect();
+        vec![
+            text(&check.name),
+            text(&check.level),
+            text(&check.message),
+            text(&details.join(", ")),
+        ]
+    };
+    show::table(
+        &["check", "level", "reading", "details"],
+        node.checks.iter().map(row),
+    );
+}
+
+fn restriction(node: &NodeHealth) -> Option<String> {
+    let restriction = node.restriction.as_ref()?;
     (!restriction.is_none()).then(|| restriction.to_string())
 }
 
 /// Text from another machine must not control the terminal.
-fn text(value: &Value) -> String {
+fn text(value: &impl Serialize) -> String {
     show::plain(value).replace(char::is_control, " ")
 }

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use fleet_encryption::{HEADER, KeyId, key_of};
-use serde_json::{Value, json};
+use serde::Serialize;
 
-use super::Failure;
+use super::{Failure, show};
 use crate::keys;
 use crate::out::outln;
 use crate::setup::{Common, Settings};
@@ -30,6 +30,20 @@ pub enum Keys {
     },
     /// Count the files in the data folder that need each key
     List,
+}
+
+/// The id of the key that a file now begins with.
+#[derive(Serialize)]
+struct NewKey {
+    key: Option<String>,
+}
+
+/// How many files need a key.
+#[derive(Serialize)]
+struct KeyUse {
+    number: Option<usize>,
+    key: String,
+    files: u64,
 }
 
 pub(super) fn run(command: &Keys, common: &Common, json: bool) -> Result<(), Failure> {
@@ -54,7 +68,7 @@ pub(super) fn run(command: &Keys, common: &Common, json: bool) -> Result<(), Fai
     })?;
     let id = keys::read_file(file)?.0.current_id().map(|id| id.to_string());
     match json {
-        true => outln!("{}", json!({ "key": id })),
+        true => show::as_json(&NewKey { key: id }),
         false => outln!(
             "{}: new key {}. Keep a copy: no file opens without its key.",
             file.display(),
@@ -115,10 +129,12 @@ fn list(settings: &Settings, json: bool) -> Result<(), Failure> {
         .collect();
     rows.sort();
     if json {
-        let rows = rows
-            .iter()
-            .map(|(number, id, files)| json!({ "number": number, "key": id.to_string(), "files": files }));
-        outln!("{}", Value::from_iter(rows));
+        let rows = rows.iter().map(|(number, id, files)| KeyUse {
+            number: *number,
+            key: id.to_string(),
+            files: *files,
+        });
+        show::as_json(&Vec::from_iter(rows));
         return Ok(());
     }
     outln!("number   key               files");

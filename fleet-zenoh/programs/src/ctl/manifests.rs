@@ -4,9 +4,9 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use clap::ValueEnum;
-use serde_json::json;
+use serde::Serialize;
 
-use super::Failure;
+use super::{Failure, show};
 use crate::manifests::{Files, HEADER, render};
 use crate::out::outln;
 use crate::placement::PlacedSite;
@@ -26,6 +26,12 @@ pub struct Manifests {
     into: PathBuf,
 }
 
+/// The files that were written.
+#[derive(Serialize)]
+struct Written<'a> {
+    files: Vec<&'a String>,
+}
+
 pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), Failure> {
     let site = PlacedSite::open(&args.site)?;
     let files = render(&site, overrides(common))
@@ -34,7 +40,9 @@ pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), F
     warn(&site, common);
     let folder = args.into.display();
     match json {
-        true => outln!("{}", json!({ "files": files.keys().collect::<Vec<_>>() })),
+        true => show::as_json(&Written {
+            files: files.keys().collect(),
+        }),
         false => outln!(
             "Wrote {} files. First issue certificates: sh {folder}/certificates.sh\n\
              Kubernetes: kubectl apply -k {folder}/kubernetes/overlays/tls && kubectl apply -k {folder}/certs\n\

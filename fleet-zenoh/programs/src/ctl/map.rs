@@ -5,13 +5,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use fleet_core::{Point, Travel};
-use fleet_maps::{LevelFacts, SiteMap, Survey};
-use serde_json::{Value, json};
+use fleet_maps::{LevelFacts, Part, SiteMap, Survey};
+use serde::Serialize;
 
 use super::{Failure, show};
+use crate::Wrong;
 use crate::out::outln;
 use crate::setup::{Common, Settings};
-use crate::{Wrong, answers};
 
 /// Items of a list that people are shown. The JSON has all.
 const SHOWN: usize = 20;
@@ -43,6 +43,39 @@ pub struct Check {
     to: Option<String>,
 }
 
+/// What was read from a map.
+#[derive(Serialize)]
+struct Facts<'a> {
+    format: String,
+    hash: String,
+    levels: Vec<LevelFacts>,
+    parts: &'a [Part],
+    places: Vec<NamedPlace<'a>>,
+    unreached: Vec<Unreached<'a>>,
+    remarks: &'a [String],
+    /// Metres of the way that was asked for. It is null if there is no way.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    distance: Option<Option<f64>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    picture: Option<String>,
+}
+
+#[derive(Serialize)]
+struct NamedPlace<'a> {
+    name: &'a str,
+    level: Option<&'a str>,
+    x: f64,
+    y: f64,
+    heading: Option<f64>,
+    part: Option<usize>,
+}
+
+#[derive(Serialize)]
+struct Unreached<'a> {
+    name: &'a str,
+    why: String,
+}
+
 pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Result<(), Failure> {
     let file = match &check.file {
         Some(file) => file.clone(),
@@ -70,7 +103,7 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
     let reached = from.and_then(|from| survey.part(from).ok()).unwrap_or(0);
     let (mut facts, mut way) = (facts(&map, &survey, reached), Vec::from_iter(from));
     if let Some((from, to)) = from.zip(to) {
-        facts["distance"] = map.travel().distance(from.into(), to.into()).into();
+        facts.distance = Some(map.travel().distance(from.into(), to.into()));
         way.extend(
             map.route(from.into(), to.into())
                 .iter()
@@ -82,9 +115,9 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
         let name = check.picture.display();
         fs::write(&check.picture, survey.svg(reached, &way))
             .map_err(|error| Wrong::new("--picture", format_args!("{name}: {error}")))?;
-        facts["picture"] = name.to_string().into();
+        facts.picture = Some(name.to_string());
     }
-    show::answer(&facts, json, |facts| print(facts, &survey));
+    show::answer(&facts, json, print);
     Ok(())
 }
 
@@ -99,14 +132,19 @@ fn place(map: &SiteMap, text: &str) -> Result<Point, String> {
         .map_err(|error| format!("{text} {error}"))
 }
 
-fn facts(map: &SiteMap, survey: &Survey, reached: usize) -> Value {
+fn facts<'a>(map: &'a SiteMap, survey: &'a Survey, reached: usize) -> Facts<'a> {
     let (start, mut travel) = (survey.points(reached, 1).pop(), map.travel());
     let (mut places, mut unreached) = (Vec::new(), Vec::new());
     for (name, point) in map.places() {
         let (at, part) = (map.locate(point), survey.part(point));
-        places.push(json!({
-            "name": name, "level": at.level, "x": at.point.x(), "y": at.point.y(), "heading": at.heading, "part": part.ok(),
-        }));
+        places.push(NamedPlace {
+            name,
+            level: at.level,
+            x: at.point.x(),
+            y: at.point.y(),
+            heading: at.heading,
+            part: part.ok(),
+        });
         let why = match part {
             Ok(part) if part == reached => continue,
             Ok(_)
@@ -119,39 +157,48 @@ fn facts(map: &SiteMap, survey: &Survey, reached: usize) -> Value {
             Ok(_) => "no way leads there".to_owned(),
             Err(error) => format!("it {error}"),
         };
-        unreached.push(json!({ "name": name, "why": why }));
+        unreached.push(Unreached { name, why });
     }
-    json!({
-        "format": map.format().to_string(), "hash": format!("{:016x}", map.hash()), "levels": survey.levels(),
-        "parts": survey.parts(), "places": places, "unreached": unreached, "remarks": map.remarks(),
-    })
+    Facts {
+        format: map.format().to_string(),
+        hash: format!("{:016x}", map.hash()),
+        levels: survey.levels(),
+        parts: survey.parts(),
+        places,
+        unreached,
+        remarks: map.remarks(),
+        distance: None,
+        picture: None,
+    }
 }
 
-fn print(facts: &Value, survey: &Survey) {
-    outln!(
-        "{}, hash {}",
-        show::plain(&facts["format"]),
-        show::plain(&facts["hash"])
-    );
-    survey.levels().iter().for_each(print_level);
-    let sizes = survey.parts().iter().map(|part| match part.vertices {
+fn print(facts: &Facts<'_>) {
+    outln!("{}, hash {}", facts.format, facts.hash);
+    facts.levels.iter().for_each(print_level);
+    let sizes = facts.parts.iter().map(|part| match part.vertices {
         _ if part.area > 0.0 => format!("{:.2} m²", part.area),
         1 => "1 vertex".to_owned(),
         vertices => format!("{vertices} vertices"),
     });
     print_list("connected parts", sizes, ", ");
-    let name = |place: &Value| show::plain(&place["name"]).replace(char::is_control, " ");
-    print_list("named places", answers::items(&facts["places"]).map(name), ", ");
-    let unreached = answers::items(&facts["unreached"])
-        .map(|place| format!("{}: {}", name(place), show::plain(&place["why"])));
+    let name = |name: &str| name.replace(char::is_control, " ");
+    print_list(
+        "named places",
+        facts.places.iter().map(|place| name(place.name)),
+        ", ",
+    );
+    let unreached = facts
+        .unreached
+        .iter()
+        .map(|place| format!("{}: {}", name(place.name), place.why));
     print_list("places that no robot reaches", unreached, "\n  ");
-    match facts.get("distance").map(Value::as_f64) {
+    match facts.distance {
         Some(Some(metres)) => outln!("shortest way: {metres:.2} m"),
         Some(None) => outln!("shortest way: there is none"),
         None => {}
     }
-    answers::texts(&facts["remarks"]).for_each(|remark| outln!("note: {remark}"));
-    if let Some(picture) = facts["picture"].as_str() {
+    facts.remarks.iter().for_each(|remark| outln!("note: {remark}"));
+    if let Some(picture) = &facts.picture {
         outln!("picture: {picture}");
     }
 }

@@ -23,16 +23,17 @@ mod watch;
 
 use std::process::ExitCode;
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{Cancel, Explain, GetStatus, Received};
+use serde_json::Value;
 
 use args::CommandLine;
 use asker::Asker;
 #[allow(deprecated)]
 pub use deprecated::{Args, Verb as Command};
 
-use crate::ask::{AskError, Client, Verb};
+use crate::Wrong;
+use crate::ask::{AskError, Client};
 use crate::out::outln;
-use crate::{Wrong, answers};
 
 /// Why a command did not succeed. Each has an exit code.
 #[derive(Debug, thiserror::Error)]
@@ -122,15 +123,15 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::List { phases } => show::tasks(&asker()?.tasks(phases)?, json),
         Command::Manifests(command) => manifests::run(command, common, json),
         Command::Map(command) => map::run(command, common, json),
-        Command::Pause(pause) => rests::pause(&asker()?, Verb::Pause, pause, json),
+        Command::Pause(pause) => rests::pause(&asker()?, pause, false, json),
         Command::Place(command) => place::run(command, json),
         Command::Reopen { tasks } => rests::reopen(&asker()?, tasks, json),
         Command::Resources(command) => resources::run(&asker()?, command, json),
-        Command::Resume(pause) => rests::pause(&asker()?, Verb::Resume, pause, json),
+        Command::Resume(pause) => rests::pause(&asker()?, pause, true, json),
         Command::Rollout(command) => rollout::run(command, args),
         Command::Rounds { next } => rounds::run(*next, common, json),
         Command::Settings(command) => settings::run(asker()?, command, json),
-        Command::Status => show::status(&asker()?.all(Verb::Status, &json!({}))?, json),
+        Command::Status => show::status(&asker()?.all(&GetStatus::default())?, json),
         Command::Submit(command) => submit::run(command, args),
         Command::Token(token) => token::run(token, common, json),
         Command::Watch { until_done } => watch::watch(&asker()?, *until_done, json),
@@ -142,70 +143,27 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
 /// # Errors
 /// If the orchestrators do not answer.
 pub fn list(client: &Client, phases: &[String]) -> Result<Vec<Value>, Failure> {
-    pages(phases, |question| Ok(client.ask(Verb::List, question)?))
-}
-
-/// The same, page after page, each with what `ask` gets as an answer.
-fn pages(phases: &[String], ask: impl Fn(&Value) -> Result<Value, Failure>) -> Result<Vec<Value>, Failure> {
-    let mut tasks = Vec::<Value>::new();
-    loop {
-        let after = tasks.last().map(|task| task["id"].clone());
-        let mut page = ask(&json!({ "phases": phases, "after": after }))?;
-        match &mut page["tasks"] {
-            Value::Array(list) => tasks.append(list),
-            _ => return Err(Failure::Refused("the answer has no list of tasks".into())),
-        }
-        if page["more"] != true {
-            return Ok(tasks);
-        }
-    }
+    let tasks = asker::pages(phases, |question| Ok(client.request(question)?))?;
+    Ok(tasks.into_iter().map(Received::into_json).collect())
 }
 
 fn cancel(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
-    let answer = asker.seek(Verb::Cancel, &json!({ "tasks": tasks }), nothing_refused)?;
+    let answer = asker.ask(&Cancel::new(tasks.to_vec()))?;
     show::answer(&answer, json, |answer| {
-        for (field, text) in [
-            ("cancelled", "is called off"),
-            ("done", "was done before"),
-            ("failed", "had failed before"),
+        for (tasks, text) in [
+            (&answer.cancelled, "is called off"),
+            (&answer.done, "was done before"),
+            (&answer.failed, "had failed before"),
         ] {
-            for task in answers::texts(&answer[field]) {
-                outln!("{task} {text}");
-            }
+            tasks.iter().for_each(|task| outln!("{task} {text}"));
         }
     });
-    refusals(&answer)
+    show::refusals(&answer.refused)
 }
 
 fn explain(asker: &Asker, task: &str, json: bool) -> Result<(), Failure> {
-    // Only the one that led knows of the auction, and the one that leads why nobody has it.
-    let knows = |answer: &Value| match answer["robot"].is_null() {
-        true => answers::leads(answer),
-        false => answer["award"]["robot"] == answer["robot"],
-    };
-    let answer = asker.seek(Verb::Explain, &json!({ "id": task }), knows)?;
-    show::answer(&answer, json, show::explain);
+    show::answer(&asker.ask(&Explain::new(task))?, json, |answer| {
+        show::explain(answer)
+    });
     Ok(())
-}
-
-fn nothing_refused(answer: &Value) -> bool {
-    answer["refused"].as_array().is_none_or(Vec::is_empty)
-}
-
-/// What of it was refused.
-fn refusals(answer: &Value) -> Result<(), Failure> {
-    let lines: Vec<String> = answers::items(&answer["refused"])
-        .map(|refusal| {
-            let text = |field: &str| refusal[field].as_str().unwrap_or_default().to_owned();
-            format!("{}: {}: {}", text("id"), text("field"), text("message"))
-        })
-        .collect();
-    match lines.is_empty() {
-        true => Ok(()),
-        false => Err(Failure::Refused(format!(
-            "{} refused\n{}",
-            lines.len(),
-            lines.join("\n")
-        ))),
-    }
 }

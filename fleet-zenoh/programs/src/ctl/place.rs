@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use fleet_core::placement::{Assignment, Decision, Fallback, Loss, Placement};
-use serde_json::json;
+use serde::Serialize;
 
 use super::Failure;
 use super::manifests::write;
-use super::show::table;
+use super::show::{as_json, table};
 use crate::out::outln;
 use crate::placement::{PlacedSite, source};
 
@@ -26,6 +26,12 @@ pub struct Place {
     copy: Option<PathBuf>,
 }
 
+/// The site file that `--copy` wrote.
+#[derive(Serialize)]
+struct Copied {
+    site: String,
+}
+
 pub(super) fn run(args: &Place, json: bool) -> Result<(), Failure> {
     if let Some(folder) = &args.copy {
         return copy(&args.site, folder, json);
@@ -38,9 +44,9 @@ pub(super) fn run(args: &Place, json: bool) -> Result<(), Failure> {
             .transpose()?,
         json,
     ) {
-        (Some(fallback), true) => outln!("{}", json!(fallback)),
+        (Some(fallback), true) => as_json(fallback),
         (Some(fallback), false) => show_fallback(fallback),
-        (None, true) => outln!("{}", json!(placement)),
+        (None, true) => as_json(&placement),
         (None, false) => show(&placement),
     }
     match stopped(placement.decisions.iter().map(|decision| &decision.assignment)) {
@@ -70,7 +76,7 @@ fn copy(pattern: &Path, folder: &Path, json: bool) -> Result<(), Failure> {
     files.iter().try_for_each(|(path, text)| write(path, text))?;
     let site = files[0].0.display().to_string();
     match json {
-        true => outln!("{}", json!({ "site": site })),
+        true => as_json(&Copied { site }),
         false => outln!("Wrote {site} and the files that it includes."),
     }
     Ok(())

@@ -1,12 +1,10 @@
 //! `fleetctl resources`.
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{Hold, ResourceUse, ResourceUser};
 
 use super::Failure;
 use super::asker::Asker;
 use super::show::{self, plain};
-use crate::answers;
-use crate::ask::HOLD;
 use crate::out::outln;
 
 /// What to do with resources. Without a command they are listed.
@@ -47,58 +45,51 @@ pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<()
         Some(Command::Hold { target, seconds }) => (target, *seconds),
         Some(Command::Release(target)) => (target, 0),
         None => {
-            show::answer(
-                &answers::items(&asker.status()?["resources"]).cloned().collect(),
-                json,
-                list,
-            );
+            show::answer(asker.status()?.resources.as_slice(), json, list);
             return Ok(());
         }
     };
-    let order = json!({ "resource": resource, "robot": robot, "seconds": seconds });
     show::answer(
-        &asker.seek_named(HOLD, true, &order, |_| true)?,
+        &asker.ask(&Hold::new(resource, robot, seconds))?,
         json,
         |answer| match seconds {
             0 => outln!("{robot} does not hold {resource} any more"),
             _ => outln!(
                 "{robot} holds {resource} for {seconds} s: slot {}, epoch {}",
-                answer["slot"],
-                answer["epoch"]
+                plain(&answer.slot),
+                plain(&answer.epoch)
             ),
         },
     );
     Ok(())
 }
 
-fn list(resources: &Value) {
-    if answers::items(resources).next().is_none() {
+fn list(resources: &[ResourceUse]) {
+    if resources.is_empty() {
         outln!("no resources: name them under [[resources]] in the settings of the orchestrators");
         return;
     }
-    let user = |user: &Value| {
-        let turn = user["turn_in"]
-            .as_u64()
-            .map(|seconds| format!(", about {seconds} s more"));
-        format!(
-            "{} ({} s{})",
-            plain(&user["robot"]),
-            user["seconds"],
-            turn.unwrap_or_default()
-        )
+    let user = |user: &ResourceUser| {
+        let turn = user.turn_in.map(|seconds| format!(", about {seconds} s more"));
+        format!("{} ({} s{})", user.robot, user.seconds, turn.unwrap_or_default())
     };
-    let row = |resource: &Value| {
-        let facts = ["name", "kind", "capacity"].map(|key| plain(&resource[key]));
-        let users = ["holders", "waiting"].map(|key| {
-            answers::items(&resource[key])
-                .map(user)
-                .collect::<Vec<_>>()
-                .join(", ")
-        });
-        facts.into_iter().chain(users).collect()
+    let users = |users: &[ResourceUser]| users.iter().map(user).collect::<Vec<_>>().join(", ");
+    let row = |ResourceUse {
+                   resource,
+                   holders,
+                   waiting,
+                   ..
+               }: &ResourceUse| {
+        vec![
+            resource.name.clone(),
+            resource.kind.clone(),
+            resource.capacity.to_string(),
+            users(holders),
+            users(waiting),
+        ]
     };
     show::table(
         &["resource", "kind", "capacity", "held by", "waiting"],
-        answers::items(resources).map(row),
+        resources.iter().map(row),
     );
 }

@@ -4,13 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::thread;
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{self, Paused, Question, Received, Reopen, Verb};
 
 use super::args::{Group, Halt, Pause};
 use super::asker::Asker;
-use super::{Failure, nothing_refused, refusals, show};
-use crate::answers;
-use crate::ask::Verb;
+use super::{Failure, show};
 use crate::out::outln;
 
 /// Time between two looks at whether robots have confirmed.
@@ -20,55 +18,51 @@ const SILENT: f64 = 2.0;
 
 /// Lets others have tasks that wait for their lost robot.
 pub(super) fn reopen(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
-    let answer = asker.seek(Verb::Reopen, &json!({ "tasks": tasks }), nothing_refused)?;
+    let answer = asker.ask(&Reopen::new(tasks.to_vec()))?;
     show::answer(&answer, json, |answer| {
-        for task in answers::texts(&answer["reopened"]) {
+        for task in &answer.reopened {
             outln!("{task} goes to another robot, when the lease of its robot is over");
         }
     });
-    refusals(&answer)
+    show::refusals(&answer.refused)
 }
 
 /// Lets tasks and robots rest, or go on.
-pub(super) fn pause(asker: &Asker, verb: Verb, pause: &Pause, json: bool) -> Result<(), Failure> {
-    let mut question = group(&pause.group);
-    question["robots"] = listed(&pause.robots);
-    question["tasks"] = listed(&pause.tasks);
-    order(asker, verb, &question, json)
+pub(super) fn pause(asker: &Asker, pause: &Pause, resumes: bool, json: bool) -> Result<(), Failure> {
+    let mut question = protocol::Pause::from(robots(&pause.robots, &pause.group));
+    (question.tasks, question.resumes) = (listed(&pause.tasks), resumes);
+    order(asker, &question, json)
 }
 
 /// Lets robots stand still.
 pub(super) fn halt(asker: &Asker, halt: &Halt, json: bool) -> Result<(), Failure> {
-    let mut question = group(&halt.group);
-    question["robots"] = listed(&halt.robots);
-    order(asker, Verb::Halt, &question, json)
+    order(asker, &robots(&halt.robots, &halt.group), json)
 }
 
-fn group(group: &Group) -> Value {
-    let region = group.region.map(|region| json!(region.0));
-    json!({ "abilities": group.abilities, "region": region, "all": group.all })
+fn robots(names: &[String], group: &Group) -> protocol::Halt {
+    let mut order = protocol::Halt::default();
+    (order.robots, order.abilities) = (listed(names), group.abilities.clone());
+    (order.region, order.all) = (group.region.map(|region| region.0), group.all);
+    order
 }
 
 /// A list, or nothing if it is empty.
-fn listed(names: &[String]) -> Value {
-    match names.is_empty() {
-        true => Value::Null,
-        false => json!(names),
-    }
+fn listed(names: &[String]) -> Option<Vec<String>> {
+    (!names.is_empty()).then(|| names.to_vec())
 }
 
-fn order(asker: &Asker, verb: Verb, question: &Value, json: bool) -> Result<(), Failure> {
-    let mut answer = merged(&asker.all(verb, question)?);
-    let robots: Vec<String> = answers::texts(&answer["robots"]).map(str::to_owned).collect();
+fn order(asker: &Asker, question: &impl Question<Answer = Paused>, json: bool) -> Result<(), Failure> {
+    let (verb, mut answer) = (question.verb(), merged(&asker.all(question)?));
+    let robots = answer.robots.clone();
     let wanted = if verb == Verb::Resume { "free" } else { "halted" };
     let unsure = confirmed(asker, &robots, wanted);
-    answer["unconfirmed"] = unsure.iter().map(|(robot, _)| robot.as_str()).collect();
+    answer.unconfirmed = Some(unsure.iter().map(|(robot, _)| robot.clone()).collect());
     show::answer(&answer, json, |answer| {
         let what = match verb {
             Verb::Resume => ("goes on", "may move again"),
             _ => ("is paused", "stands still"),
         };
-        for task in answers::texts(&answer["tasks"]) {
+        for task in &answer.tasks {
             outln!("{task} {}", what.0);
         }
         let sure = |robot: &&String| unsure.iter().all(|(other, _)| other != *robot);
@@ -76,7 +70,7 @@ fn order(asker: &Asker, verb: Verb, question: &Value, json: bool) -> Result<(), 
             outln!("{robot} {}", what.1);
         }
     });
-    refusals(&answer)?;
+    show::refusals(&answer.refused)?;
     if unsure.is_empty() {
         return Ok(());
     }
@@ -93,19 +87,23 @@ fn order(asker: &Asker, verb: Verb, question: &Value, json: bool) -> Result<(), 
 }
 
 /// What the orchestrators did together. Each knows the tasks and robots that it has heard of, which may not be all.
-fn merged(answers: &[Value]) -> Value {
-    let all = |field: &str| -> BTreeSet<&str> {
-        let lists = answers.iter().map(|answer| &answer[field]);
-        lists.flat_map(answers::texts).collect()
-    };
-    let (tasks, robots) = (all("tasks"), all("robots"));
+fn merged(answers: &[Received<Paused>]) -> Paused {
+    let tasks: BTreeSet<_> = answers.iter().flat_map(|answer| &answer.tasks).collect();
+    let robots: BTreeSet<_> = answers.iter().flat_map(|answer| &answer.robots).collect();
     let refused = answers
         .iter()
-        .flat_map(|answer| answers::items(&answer["refused"]));
-    let refused = refused.filter_map(|refusal| Some((refusal["id"].as_str()?, refusal)));
-    let refused: BTreeMap<&str, &Value> = refused.filter(|(id, _)| !tasks.contains(id)).collect();
-    let how = answers.first().map(|answer| &answer["how"]);
-    json!({ "tasks": tasks, "robots": robots, "refused": refused.values().collect::<Vec<_>>(), "how": how })
+        .flat_map(|answer| &answer.refused)
+        .filter(|task| !tasks.contains(&task.id));
+    let refused: BTreeMap<_, _> = refused.map(|task| (&task.id, task)).collect();
+    let mut merged = Paused::default();
+    merged.how = answers
+        .first()
+        .map(|answer| answer.how.clone())
+        .unwrap_or_default();
+    merged.tasks = tasks.into_iter().cloned().collect();
+    merged.robots = robots.into_iter().cloned().collect();
+    merged.refused = refused.into_values().cloned().collect();
+    merged
 }
 
 /// Waits until robots have confirmed an order; those that have not, and why that may be.
@@ -122,15 +120,15 @@ fn confirmed(asker: &Asker, robots: &[String], wanted: &str) -> Vec<(String, Str
             };
             return robots.iter().map(unsure).collect();
         };
-        let state = |name: &String| answers::items(&status["robots"]).find(|robot| robot["robot"] == *name);
+        let state = |name: &String| status.robots.iter().find(|robot| robot.robot == *name);
         let mut unsure = Vec::new();
         let mut awaited = false;
         for name in robots {
             let robot = state(name);
-            if robot.is_some_and(|robot| robot["halt"] == *wanted) {
+            if robot.is_some_and(|robot| robot.state.halt.as_deref() == Some(wanted)) {
                 continue;
             }
-            let silence = robot.and_then(|robot| robot["heard"].as_f64());
+            let silence = robot.and_then(|robot| robot.heard);
             let why = match silence {
                 None => "has never reported".to_owned(),
                 Some(silence) if silence >= SILENT => {

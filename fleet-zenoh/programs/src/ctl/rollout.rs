@@ -6,13 +6,14 @@ use std::time::Duration;
 use clap::Subcommand;
 use fleet_core::rollout::{Command, Plan, Resume};
 use fleet_files::moment::Calendar;
-use serde_json::{Value, json};
+use fleet_site::protocol::{self, GetRollout, RobotRollout, Update};
+use serde::Serialize;
 
 use super::{Asker, CommandLine, Failure, show};
+use crate::node;
 use crate::out::outln;
 use crate::setup::Settings;
-use crate::update::{READ, WRITE, at, signature};
-use crate::{answers, node};
+use crate::update::{at, signature};
 
 /// Days for which a daily window repeats.
 const DAYS: i32 = 90;
@@ -74,9 +75,9 @@ pub enum Rollout {
 
 pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> {
     let command = match rollout {
-        Rollout::Key { file } if file.exists() => return print("key", signature::public_key(file), args),
-        Rollout::Key { file } => return print("key", signature::generate(file), args),
-        Rollout::Sign { file, version, key } => return print("manifest", sign(file, version, key), args),
+        Rollout::Key { file } if file.exists() => return print(Made::Key, signature::public_key(file), args),
+        Rollout::Key { file } => return print(Made::Key, signature::generate(file), args),
+        Rollout::Sign { file, version, key } => return print(Made::Manifest, sign(file, version, key), args),
         Rollout::Status { wait } => return status(&Asker::open(args)?, *wait, args.json),
         Rollout::Start {
             manifest,
@@ -89,15 +90,22 @@ pub(super) fn run(rollout: &Rollout, args: &CommandLine) -> Result<(), Failure> 
         }
         Rollout::Abort { force } => Command::Abort { force: *force },
     };
-    let request = json!({ "id": node::process(), "command": command });
-    let answer = Asker::open(args)?.seek_named(WRITE, true, &request, |_| true)?;
+    let answer = Asker::open(args)?.ask(&Update::new(node::process(), command))?;
     show::answer(&answer, args.json, |answer| outln!("{}", headline(answer)));
     Ok(())
 }
 
-fn print(name: &str, text: Result<String, String>, args: &CommandLine) -> Result<(), Failure> {
+/// What a command that asks nobody has made.
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Made {
+    Key(String),
+    Manifest(String),
+}
+
+fn print(made: fn(String) -> Made, text: Result<String, String>, args: &CommandLine) -> Result<(), Failure> {
     let text = text.map_err(Failure::Input)?;
-    show::answer(&json!({ name: text }), args.json, |_| outln!("{text}"));
+    show::answer(&made(text.clone()), args.json, |_| outln!("{text}"));
     Ok(())
 }
 
@@ -133,9 +141,9 @@ fn start(
 }
 
 fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
-    let ask = || asker.seek_named(READ, false, &json!({}), answers::leads);
+    let ask = || asker.ask(&GetRollout::default());
     let mut answer = ask()?;
-    while wait && matches!(answer["stage"].as_str(), Some("running" | "rolling back")) && !asker.is_late() {
+    while wait && matches!(answer.stage.as_deref(), Some("running" | "rolling back")) && !asker.is_late() {
         std::thread::sleep(Duration::from_millis(250));
         // A rollout outlasts the restart of an orchestrator.
         answer = ask().unwrap_or(answer);
@@ -143,14 +151,29 @@ fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
     show::answer(&answer, json, |answer| {
         outln!("{}", headline(answer));
         let columns = ["robot", "version", "group", "step", "outcome", "waits", "error"];
-        let row = |robot: &Value| {
-            columns
-                .map(|column| show::plain(&robot[column]).replace(char::is_control, " "))
-                .to_vec()
+        let row = |robot: &RobotRollout| {
+            let [version, step, outcome, waits, error] = [
+                &robot.version,
+                &robot.step,
+                &robot.outcome,
+                &robot.waits,
+                &robot.error,
+            ]
+            .map(show::plain);
+            let cells = [
+                robot.robot.clone(),
+                version,
+                show::plain(&robot.group),
+                step,
+                outcome,
+                waits,
+                error,
+            ];
+            cells.map(|cell| cell.replace(char::is_control, " ")).to_vec()
         };
-        show::table(&columns, answers::items(&answer["robots"]).map(row));
+        show::table(&columns, answer.robots.iter().map(row));
     });
-    match answer["stage"].as_str() {
+    match answer.stage.as_deref() {
         _ if !wait => Ok(()),
         Some("completed") => Ok(()),
         None | Some("stopped" | "rolled back") => Err(Failure::Refused(headline(&answer))),
@@ -158,13 +181,15 @@ fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
     }
 }
 
-fn headline(answer: &Value) -> String {
-    if answer["stage"].is_null() {
+fn headline(answer: &protocol::Rollout) -> String {
+    let Some(stage) = &answer.stage else {
         return "no rollout was started".into();
-    }
-    let [version, stage, group, groups] =
-        ["version", "stage", "group", "groups"].map(|key| show::plain(&answer[key]));
-    let reason = answer["reason"].as_str().map(|reason| format!(" ({reason})"));
+    };
+    let (version, [group, groups]) = (
+        show::plain(&answer.version),
+        [&answer.group, &answer.groups].map(show::plain),
+    );
+    let reason = answer.reason.as_ref().map(|reason| format!(" ({reason})"));
     format!(
         "version {version}: {stage} in group {group} of {groups}{}",
         reason.unwrap_or_default()

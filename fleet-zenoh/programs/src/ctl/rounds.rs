@@ -2,13 +2,20 @@
 
 use fleet_core::UtcTime;
 use fleet_files::moment::Calendar;
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::{Failure, show};
 use crate::node;
-use crate::out::outln;
 use crate::rounds::Round;
 use crate::setup::{Common, Settings};
+
+/// One time at which a round is due.
+#[derive(Serialize)]
+struct Due<'a> {
+    round: &'a str,
+    at: f64,
+    tasks: Vec<String>,
+}
 
 /// Shows the `next` times of each round.
 pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure> {
@@ -26,8 +33,12 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
     }
     due.sort_by_key(|(at, _)| *at);
     if json {
-        let one = |(at, round): &(UtcTime, &Round)| json!({ "round": round.name(), "at": at.as_secs_f64(), "tasks": round.names(*at) });
-        outln!("{}", due.iter().map(one).collect::<Value>());
+        let due = due.iter().map(|(at, round)| Due {
+            round: round.name(),
+            at: at.as_secs_f64(),
+            tasks: round.names(*at),
+        });
+        show::as_json(&due.collect::<Vec<_>>());
         return Ok(());
     }
     let calendar = Calendar::today(settings.zone.clone());

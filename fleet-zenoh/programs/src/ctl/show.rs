@@ -1,25 +1,43 @@
 //! The tables and lines in which `fleetctl` shows answers to people.
 
 use comfy_table::{Table, TableStyle};
+use fleet_site::protocol::{
+    Bid, Declined, Explanation, Label, Link, Received, RefusedTask, RobotStatus, Status, Stop, Task,
+    TaskState, to_json,
+};
+use serde::Serialize;
 use serde_json::Value;
 
 use super::Failure;
-use crate::answers;
 use crate::out::outln;
 
 /// JSON, or what `table` prints.
-pub(super) fn answer(value: &Value, json: bool, table: impl FnOnce(&Value)) {
+pub(super) fn answer<T: Serialize + ?Sized>(answer: &T, json: bool, table: impl FnOnce(&T)) {
     match json {
-        true => outln!("{value}"),
-        false => table(value),
+        true => as_json(&answer),
+        false => table(answer),
+    }
+}
+
+pub(super) fn as_json(answer: &impl Serialize) {
+    outln!("{}", to_json(answer));
+}
+
+/// Fails with the tasks that were refused, if there are any.
+pub(super) fn refusals(refused: &[RefusedTask]) -> Result<(), Failure> {
+    let line = |task: &RefusedTask| format!("\n{}: {}: {}", task.id, task.field, task.message);
+    let lines: String = refused.iter().map(line).collect();
+    match refused.len() {
+        0 => Ok(()),
+        count => Err(Failure::Refused(format!("{count} refused{lines}"))),
     }
 }
 
 /// A value as people write it.
-pub(super) fn plain(value: &Value) -> String {
-    match value {
+pub(super) fn plain(value: &impl Serialize) -> String {
+    match to_json(value) {
         Value::Null => "-".into(),
-        Value::String(text) => text.clone(),
+        Value::String(text) => text,
         Value::Number(number) if number.is_f64() => format!("{:.2}", number.as_f64().unwrap_or_default()),
         other => other.to_string(),
     }
@@ -36,58 +54,51 @@ pub(super) fn table(head: &[&str], rows: impl Iterator<Item = Vec<String>>) {
     outln!("{}", table.trim_fmt());
 }
 
-pub(super) fn tasks(tasks: &[Value], json: bool) -> Result<(), Failure> {
-    if json {
-        outln!("{}", Value::from(tasks.to_vec()));
-        return Ok(());
-    }
-    let row = |task: &Value| {
+pub(super) fn tasks(tasks: &[Received<TaskState>], json: bool) -> Result<(), Failure> {
+    let row = |state: &Received<TaskState>| {
         vec![
-            plain(&task["id"]),
-            plain(&task["phase"]),
-            plain(&task["robot"]),
-            plain(&task["priority"]),
-            stops(task),
-            why(task).unwrap_or_default().to_owned(),
+            state.task.id.clone(),
+            state.phase.clone(),
+            plain(&state.robot),
+            plain(&state.task.priority),
+            stops(&state.task),
+            why(state).unwrap_or_default().to_owned(),
         ]
     };
-    table(
-        &["task", "phase", "robot", "priority", "stops", "reason"],
-        tasks.iter().map(row),
-    );
+    let head = ["task", "phase", "robot", "priority", "stops", "reason"];
+    answer(tasks, json, |tasks| table(&head, tasks.iter().map(row)));
     Ok(())
 }
 
 /// The places of a task.
-pub(super) fn stops(task: &Value) -> String {
-    let stops = answers::items(&task["stops"]).map(|stop| match stop.get("site") {
-        Some(Value::String(name)) => name.clone(),
-        Some(site) => format!("#{site}"),
-        None if !stop["level"].is_null() => {
-            format!("({}, {}, {})", stop["x"], stop["y"], plain(&stop["level"]))
+pub(super) fn stops(task: &Task) -> String {
+    let stop = |Stop { location, .. }: &Stop| {
+        let (x, y) = (to_json(&location.x), to_json(&location.y));
+        match (&location.site, &location.level) {
+            (Some(Label::Name(name)), _) => name.clone(),
+            (Some(number), _) => format!("#{number}"),
+            (None, Some(level)) => format!("({x}, {y}, {})", plain(level)),
+            (None, None) => format!("({x}, {y})"),
         }
-        None => format!("({}, {})", stop["x"], stop["y"]),
-    });
-    stops.collect::<Vec<_>>().join(" ")
+    };
+    task.stops.iter().map(stop).collect::<Vec<_>>().join(" ")
 }
 
 /// Why a task has failed, or nobody works at it.
-fn why(task: &Value) -> Option<&str> {
-    task["reason"].as_str().or(task["waits"].as_str())
+fn why(state: &TaskState) -> Option<&str> {
+    state.reason.as_deref().or(state.waits.as_deref())
 }
 
-pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
+pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Failure> {
     if json {
-        outln!("{}", Value::from(statuses.to_vec()));
+        as_json(&statuses);
         return Ok(());
     }
-    let Some(best) = answers::best(statuses) else {
+    let Some(best) = Status::best(statuses.iter().map(|status| &**status)) else {
         return Ok(());
     };
-    let alive = answers::alive(best);
-    let size = best["size"]
-        .as_u64()
-        .map_or_else(String::new, |size| format!(" of {size}"));
+    let alive = best.alive();
+    let size = best.size.map_or_else(String::new, |size| format!(" of {size}"));
     let robots = if alive == 1 && size.is_empty() {
         "robot"
     } else {
@@ -95,15 +106,15 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
     };
     outln!(
         "fleet {}: {alive}{size} {robots}, strategy {}",
-        plain(&best["fleet"]),
-        plain(&best["strategy"])
+        best.fleet,
+        plain(&best.strategy)
     );
-    let counts = best["tasks"]
-        .as_object()
-        .into_iter()
-        .flatten()
-        .filter(|(_, count)| **count != 0);
-    let counts: Vec<String> = counts.map(|(phase, count)| format!("{count} {phase}")).collect();
+    let mut counts: Vec<_> = best.tasks.named().filter(|(_, count)| *count != 0).collect();
+    counts.sort_unstable();
+    let counts: Vec<String> = counts
+        .iter()
+        .map(|(phase, count)| format!("{count} {phase}"))
+        .collect();
     outln!(
         "tasks: {}\n",
         if counts.is_empty() {
@@ -112,124 +123,116 @@ pub(super) fn status(statuses: &[Value], json: bool) -> Result<(), Failure> {
             counts.join(", ")
         }
     );
-    let row = |answer: &Value| {
-        let state = match answer {
-            _ if answers::leads(answer) => "leads",
-            _ if !answer["kept_out"].is_null() => "kept out",
-            _ if !answers::is_ready(answer) => "not ready",
+    let row = |status: &Received<Status>| {
+        let state = match status {
+            _ if status.leads => "leads",
+            _ if status.kept_out.is_some() => "kept out",
+            _ if !status.is_ready() => "not ready",
             _ => "ready",
         };
         vec![
-            plain(&answer["orchestrator"]),
+            status.orchestrator.clone(),
             state.to_owned(),
-            plain(&answer["boot"]),
+            status.boot.to_string(),
         ]
     };
     // Answers arrive in any order.
     let mut rows: Vec<_> = statuses.iter().map(row).collect();
     rows.sort();
     table(&["orchestrator", "is", "start"], rows.into_iter());
-    for answer in statuses {
-        if let Some(why) = answer["kept_out"].as_str() {
-            outln!("{why}");
-        }
+    for why in statuses.iter().filter_map(|status| status.kept_out.as_ref()) {
+        outln!("{why}");
     }
     outln!();
-    let row = |robot: &Value| {
-        let halt = robot["halt"].as_str().filter(|halt| *halt != "free");
-        let there = match (robot["alive"] == true, halt) {
-            (true, halt) => halt.map_or_else(|| plain(&robot["activity"]), str::to_owned),
-            (false, None) => "gone".to_owned(),
-            (false, Some(halt)) => format!("gone, {halt}"),
-        };
-        let there = match robot["level"].as_str() {
-            Some(level) => format!("{there}, on {level}"),
-            None => there,
-        };
-        let columns = ["x", "y", "battery", "tasks", "drain"].map(|field| plain(&robot[field]));
-        [
-            vec![plain(&robot["robot"]), there],
-            columns.to_vec(),
-            vec![link(&robot["link"])],
-        ]
-        .concat()
-    };
-    let robots = answers::items(&best["robots"]);
     table(
         &["robot", "does", "x", "y", "battery", "tasks", "drain", "link"],
-        robots.map(row),
+        best.robots.iter().map(robot),
     );
     Ok(())
+}
+
+fn robot(robot: &RobotStatus) -> Vec<String> {
+    let (state, location) = (&robot.state, &robot.state.location);
+    let halt = state.halt.as_deref().filter(|halt| *halt != "free");
+    let mut does = match (state.alive, halt) {
+        (true, halt) => halt.unwrap_or(&state.activity).to_owned(),
+        (false, None) => "gone".to_owned(),
+        (false, Some(halt)) => format!("gone, {halt}"),
+    };
+    does.extend(location.level.iter().map(|level| format!(", on {level}")));
+    vec![
+        robot.robot.clone(),
+        does,
+        plain(&location.x),
+        plain(&location.y),
+        plain(&state.battery),
+        robot.tasks.to_string(),
+        plain(&state.drain),
+        robot.link.as_ref().map_or_else(|| "-".to_owned(), link),
+    ]
 }
 
 /// Seconds without an answer that are worth a word: probes go once a second.
 const SILENCE: f64 = 3.0;
 
 /// Round trip and loss of a link, or how long it has been silent.
-fn link(link: &Value) -> String {
-    let silence = link["silence"].as_f64().filter(|silence| *silence >= SILENCE);
-    match (silence, link["round_trip"].as_f64()) {
-        (Some(silence), _) => format!("silent for {silence:.0} s"),
-        (None, None) => "-".to_owned(),
-        (None, Some(round_trip)) => {
-            let loss = link["loss"].as_f64().filter(|loss| *loss > 0.0);
-            let loss = loss.map_or_else(String::new, |loss| format!(", {:.0} % lost", loss * 100.0));
-            format!("{:.1} ms{loss}", round_trip * 1e3)
+fn link(link: &Link) -> String {
+    match link.round_trip {
+        _ if link.silence >= SILENCE => format!("silent for {:.0} s", link.silence),
+        None => "-".to_owned(),
+        Some(round_trip) if link.loss > 0.0 => {
+            format!("{:.1} ms, {:.0} % lost", round_trip * 1e3, link.loss * 100.0)
         }
+        Some(round_trip) => format!("{:.1} ms", round_trip * 1e3),
     }
 }
 
 /// Why a robot has a task, or nobody.
-pub(super) fn explain(answer: &Value) {
+pub(super) fn explain(answer: &Explanation) {
+    let state = &answer.state;
     outln!(
         "{} is {}, robot {}",
-        plain(&answer["id"]),
-        plain(&answer["phase"]),
-        plain(&answer["robot"])
+        state.task.id,
+        state.phase,
+        plain(&state.robot)
     );
-    if let Some(why) = why(answer) {
+    if let Some(why) = why(state) {
         outln!("because {why}");
     }
-    let award = &answer["award"];
-    if award.is_null() {
-        // Of a task that nobody has, the reason says enough.
-        if answer["waits"].is_null() {
-            outln!(
-                "no auction of it is known: it was not awarded yet, its robot chose it, or the orchestrator that led has restarted"
-            );
-        }
-    } else {
+    if let Some(award) = &answer.award {
         outln!(
             "{} got it for {}; the next best price was {}\n",
-            plain(&award["robot"]),
-            plain(&award["cost"]),
-            plain(&award["second"])
+            award.robot,
+            plain(&award.cost),
+            plain(&award.second)
         );
-        let row = |bid: &Value| {
-            let terms = bid["terms"].as_object().into_iter().flatten();
-            let terms: Vec<String> = terms
+        let row = |bid: &Bid| {
+            let terms: Vec<String> = bid
+                .terms
+                .iter()
                 .map(|(name, value)| format!("{name} {}", plain(value)))
                 .collect();
-            vec![plain(&bid["robot"]), plain(&bid["cost"]), terms.join(", ")]
+            vec![bid.robot.clone(), plain(&bid.cost), terms.join(", ")]
         };
-        let mut bids: Vec<&Value> = answers::items(&award["bids"]).collect();
-        bids.sort_by(|a, b| {
-            a["cost"]
-                .as_f64()
-                .unwrap_or(f64::MAX)
-                .total_cmp(&b["cost"].as_f64().unwrap_or(f64::MAX))
-        });
+        let mut bids: Vec<&Bid> = award.bids.iter().collect();
+        bids.sort_by(|a, b| a.cost.total_cmp(&b.cost));
         table(&["robot", "price", "made of"], bids.into_iter().map(row));
-        declined(&award["declined"]);
-        for robot in answers::texts(&award["silent"]) {
-            outln!("{robot} did not answer");
-        }
+        declined(&award.declined);
+        award
+            .silent
+            .iter()
+            .for_each(|robot| outln!("{robot} did not answer"));
+    } else if state.waits.is_none() {
+        // Of a task that nobody has, the reason says enough.
+        outln!(
+            "no auction of it is known: it was not awarded yet, its robot chose it, or the orchestrator that led has restarted"
+        );
     }
-    declined(&answer["unsold"]);
+    declined(answer.unsold.as_deref().unwrap_or_default());
 }
 
-fn declined(list: &Value) {
-    for decline in answers::items(list) {
-        outln!("{} {}", plain(&decline["robot"]), plain(&decline["reason"]));
+fn declined(list: &[Declined]) {
+    for decline in list {
+        outln!("{} {}", decline.robot, decline.reason);
     }
 }

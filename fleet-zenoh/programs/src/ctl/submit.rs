@@ -4,13 +4,12 @@ use std::path::Path;
 
 use fleet_core::{Task, UtcTime};
 use fleet_files::moment::Calendar;
-use serde_json::{Value, json};
+use fleet_site::protocol::{self, Submitted, TASKS};
+use serde_json::Value;
 
 use super::args::{CommandLine, Submit};
 use super::asker::Asker;
-use super::{Failure, nothing_refused, refusals, show};
-use crate::answers;
-use crate::ask::{TASKS, Verb};
+use super::{Failure, show};
 use crate::out::outln;
 use crate::setup::Settings;
 use crate::tasks::places::Written;
@@ -85,20 +84,19 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     }
     let moment = |moment: Option<UtcTime>| moment.map(|moment| calendar.show(moment.as_micros()));
     let row = |task: &Task| {
-        let value = places.json(task);
-        let list = |field: &str| answers::texts(&value[field]).collect::<Vec<_>>().join(" ");
+        let written: protocol::Task = serde_json::from_value(places.json(task)).unwrap_or_default();
         [
-            show::plain(&value["id"]),
-            show::stops(&value),
-            show::plain(&value["priority"]),
+            written.id.clone(),
+            show::stops(&written),
+            show::plain(&written.priority),
             moment(task.release()).unwrap_or_default(),
             moment(task.due()).unwrap_or_default(),
             moment(task.deadline()).unwrap_or_default(),
-            list("needs"),
-            value["robot"].as_str().unwrap_or_default().to_owned(),
-            list("after"),
-            list("team"),
-            value["note"].as_str().unwrap_or_default().replace('\n', " "),
+            written.needs.join(" "),
+            written.robot.unwrap_or_default(),
+            written.after.join(" "),
+            written.team.join(" "),
+            written.note.unwrap_or_default().replace('\n', " "),
         ]
     };
     let head = [
@@ -128,17 +126,15 @@ fn bytes(path: &Path) -> io::Result<Vec<u8>> {
 
 /// Submits tasks, in as few questions as will do.
 fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Result<(), Failure> {
-    let mut sum = json!({ "accepted": [], "refused": [], "ended": [] });
+    let (mut sum, mut ended) = (Submitted::default(), Vec::new());
     let mut result = Ok(());
     for part in parts(&tasks, places) {
-        match asker.seek(Verb::Submit, &json!({ "tasks": part }), nothing_refused) {
-            Ok(mut answer) => {
-                for field in ["accepted", "refused", "ended"] {
-                    if let (Some(sum), Some(list)) = (sum[field].as_array_mut(), answer[field].as_array_mut())
-                    {
-                        sum.append(list);
-                    }
-                }
+        match asker.ask(&protocol::Submit::new(part)) {
+            Ok(answer) => {
+                let answer = answer.into_inner();
+                sum.accepted.extend(answer.accepted);
+                sum.refused.extend(answer.refused);
+                ended.extend(answer.ended.unwrap_or_default());
             }
             Err(error) => {
                 result = Err(error);
@@ -146,14 +142,14 @@ fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Resu
             }
         }
     }
-    let accepted = sum["accepted"].as_array().map_or(0, Vec::len);
-    show::answer(&sum, json, |_| {
-        outln!("{accepted} of {} tasks accepted", tasks.len());
-        for task in answers::items(&sum["ended"]) {
-            outln!("{} was done before", show::plain(&task["id"]));
+    sum.ended = Some(ended);
+    show::answer(&sum, json, |sum| {
+        outln!("{} of {} tasks accepted", sum.accepted.len(), tasks.len());
+        for task in sum.ended.iter().flatten() {
+            outln!("{} was done before", task.id);
         }
     });
-    result.and_then(|()| refusals(&sum))
+    result.and_then(|()| show::refusals(&sum.refused))
 }
 
 fn parts(tasks: &[Task], places: &Written) -> Vec<Vec<Value>> {

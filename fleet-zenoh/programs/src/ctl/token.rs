@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fleet_zenoh::Tls;
 use fleet_zenoh::certs::Role;
-use serde_json::json;
+use serde::Serialize;
 
 use super::{Failure, show};
 use crate::out::outln;
@@ -18,6 +18,15 @@ pub struct Token {
     /// Hours until the token expires. It also ends with your certificate
     #[arg(long, default_value = "12", value_parser = hours)]
     hours: Duration,
+}
+
+/// A token, whose it is, and when it expires.
+#[derive(Serialize)]
+struct Issued<'a> {
+    token: &'a str,
+    role: Role,
+    name: &'a str,
+    expires: f64,
 }
 
 fn hours(text: &str) -> Result<Duration, String> {
@@ -51,7 +60,12 @@ pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failu
         .into());
     }
     let (token, expires) = token::issue(&tls, args.hours).map_err(Failure::Input)?;
-    let answer = json!({ "token": token, "role": role, "name": name, "expires": expires.as_secs_f64() });
+    let answer = Issued {
+        token: &token,
+        role,
+        name,
+        expires: expires.as_secs_f64(),
+    };
     show::answer(&answer, json, |_| {
         eprintln!("token of {role} {name}, valid until {expires}; keep it secret");
         outln!("{token}");

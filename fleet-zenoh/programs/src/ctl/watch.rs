@@ -1,21 +1,28 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{GetStatus, News, Received, Status};
+use serde::Serialize;
 use zenoh::Wait;
 use zenoh::handlers::RingChannel;
 
 use super::asker::Asker;
 use super::{Failure, show};
-use crate::ask::Verb;
 use crate::out::outln;
-use crate::{answers, stop};
+use crate::stop;
 
 /// News that wait to be shown; older ones go.
 const ROOM: usize = 16_384;
 const LOOK: Duration = Duration::from_millis(100);
 /// Time between two looks at how many tasks are left.
 const COUNT: Duration = Duration::from_secs(1);
+
+/// What comes before the news, in their form.
+#[derive(Serialize)]
+struct FirstLine<'a> {
+    what: &'a str,
+    status: &'a [Received<Status>],
+}
 
 /// How the fleet is, then what happens, until it is interrupted or there is nothing left to do.
 pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), Failure> {
@@ -28,15 +35,18 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
         .with(RingChannel::new(ROOM))
         .wait();
     let news = news.map_err(|error| Failure::Silence(format!("news cannot be heard: {error}")))?;
-    let mut status = asker.all(Verb::Status, &json!({}))?;
+    let mut status = asker.all(&GetStatus::default())?;
     match json {
-        true => outln!("{}", json!({ "what": "status", "status": status })),
+        true => show::as_json(&FirstLine {
+            what: "status",
+            status: &status,
+        }),
         false => show::status(&status, false)?,
     }
     let mut counted = Instant::now();
     while !stop.load(Ordering::Relaxed) {
         if until_done && counted.elapsed() >= COUNT {
-            status = asker.all(Verb::Status, &json!({}))?;
+            status = asker.all(&GetStatus::default())?;
             counted = Instant::now();
         }
         let left = if until_done { left(&status) } else { Some(0) };
@@ -52,10 +62,10 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
             };
         }
         let heard = news.recv_timeout(LOOK).ok().flatten();
-        if let Some(value) =
-            heard.and_then(|sample| serde_json::from_slice::<Value>(&sample.payload().to_bytes()).ok())
+        if let Some(news) = heard
+            .and_then(|sample| serde_json::from_slice::<Received<News>>(&sample.payload().to_bytes()).ok())
         {
-            tell(&value, json);
+            show::answer(&news, json, |news| tell(news));
         } else if until_done && left == Some(0) {
             return Ok(());
         }
@@ -64,30 +74,36 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
 }
 
 /// The number of tasks that have not ended. `None` while no orchestrator has its memory.
-fn left(status: &[Value]) -> Option<u64> {
-    let best = answers::best(status).filter(|best| answers::is_ready(best))?;
-    let count = |phase: &&str| best["tasks"][*phase].as_u64().unwrap_or(0);
-    Some(["submitted", "open", "held", "running"].iter().map(count).sum())
+fn left(statuses: &[Received<Status>]) -> Option<usize> {
+    let best = Status::best(statuses.iter().map(|status| &**status))?;
+    best.is_ready().then(|| best.tasks.left())
 }
 
-fn tell(news: &Value, json: bool) {
-    if json {
-        return outln!("{news}");
-    }
-    let at = news["at"].as_f64().unwrap_or_default();
-    let time = at.rem_euclid(86_400.0);
+fn tell(news: &News) {
+    let time = news.at.rem_euclid(86_400.0);
     let (hours, minutes, seconds) = ((time / 3600.0) as u32, (time / 60.0) as u32 % 60, time % 60.0);
+    let state = news.state.as_ref();
+    let words = [
+        news.task.as_deref(),
+        news.robot(),
+        Some(news.what.as_str()).filter(|what| *what != "state"),
+        state.map(|state| state.activity.as_str()),
+        state
+            .and_then(|state| state.halt.as_deref())
+            .filter(|halt| *halt != "free"),
+    ];
+    let numbers = [
+        ("x", state.and_then(|state| state.location.x)),
+        ("y", state.and_then(|state| state.location.y)),
+        ("cost", news.cost),
+    ];
     let mut line = format!("{hours:02}:{minutes:02}:{seconds:06.3}");
-    for field in [
-        "task", "robot", "what", "activity", "halt", "x", "y", "cost", "reason",
-    ] {
-        let usual = news[field] == "state" || news[field] == "free";
-        if !news[field].is_null() && !usual {
-            line += &match field {
-                "x" | "y" | "cost" | "reason" => format!(" {field} {}", show::plain(&news[field])),
-                _ => format!(" {}", show::plain(&news[field])),
-            };
-        }
-    }
+    line.extend(words.into_iter().flatten().map(|word| format!(" {word}")));
+    line.extend(
+        numbers
+            .into_iter()
+            .filter_map(|(name, number)| Some(format!(" {name} {:.2}", number?))),
+    );
+    line.extend(news.reason().map(|reason| format!(" reason {reason}")));
     outln!("{line}");
 }

@@ -1,18 +1,13 @@
 //! Certificates for the fleet of the demo.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use fleet_zenoh::certs::{Authority, CertsError, Request, Role};
 use fleet_zenoh::{FleetId, Tls};
 
 use super::CALLER;
-use super::children::{ORCHESTRATORS, ROUTER, orchestrator, robot};
+use super::children::{ORCHESTRATORS, ROUTER, certs_of, orchestrator, robot};
 use crate::{names, node};
-
-/// Where the certificate of `name` is.
-pub(super) fn of(folder: &Path, name: &str) -> PathBuf {
-    folder.join("certs").join(name)
-}
 
 /// Begins an authority in `folder`, issues to all, and gives all of them the list of all. What this program needs.
 pub(super) fn issue(folder: &Path, fleet: &FleetId, robots: usize) -> Result<Tls, String> {
@@ -31,13 +26,13 @@ pub(super) fn issue(folder: &Path, fleet: &FleetId, robots: usize) -> Result<Tls
             request.hosts = vec!["127.0.0.1".to_owned()];
         }
         authority
-            .issue(&request, now, &of(folder, name))
+            .issue(&request, now, &certs_of(folder, name))
             .map_err(failed)?;
     }
     let list = authority.access(now);
     for (_, name) in &all {
-        list.write(&of(folder, name).join("access.json"))
+        list.write(&certs_of(folder, name).join("access.json"))
             .map_err(failed)?;
     }
-    Tls::open(&of(folder, CALLER), now).map_err(failed)
+    Tls::open(&certs_of(folder, CALLER), now).map_err(failed)
 }

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use fleet_zenoh::FleetId;
+use serde::Serialize;
 
-use super::certs;
-use super::update::Releases;
+use super::releases::Releases;
 use crate::say;
 use crate::setup::Common;
 
@@ -38,6 +38,11 @@ pub(super) fn orchestrator(k: usize) -> String {
 /// Where the settings of all but the router are.
 fn settings_in(folder: &Path) -> PathBuf {
     folder.join("fleet.toml")
+}
+
+/// Where the certificate of `name` is.
+pub(super) fn certs_of(folder: &Path, name: &str) -> PathBuf {
+    folder.join("certs").join(name)
 }
 
 /// The name of the router.
@@ -89,7 +94,7 @@ pub(super) struct Children {
 }
 
 /// How the processes ended.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, Serialize)]
 pub(super) struct Ended {
     /// With exit code 0.
     pub(super) well: usize,
@@ -145,7 +150,7 @@ impl Children {
         command.arg("--data").arg(self.folder.join("data"));
         command.arg("--with-parent").args(arguments);
         command.envs(say::environment());
-        let certs = certs::of(&self.folder, name);
+        let certs = certs_of(&self.folder, name);
         if certs.exists() {
             command.arg("--certs").arg(certs);
         }

@@ -4,14 +4,13 @@ use std::sync::atomic::Ordering;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use serde_json::{Value, json};
+use fleet_site::protocol::Status;
 
 use super::Demo;
 use super::children::{self, Children, ORCHESTRATORS};
 use super::news::News;
-use crate::ask::Verb;
+use crate::node;
 use crate::setup::Strategy;
-use crate::{answers, node};
 
 /// Tasks that come just after the kill, so that there is something to award.
 const TASKS: u32 = 25;
@@ -25,9 +24,8 @@ pub(super) fn kill(
     news: &News,
     tasks: &mut u32,
 ) -> Result<Duration, String> {
-    let leader = |status: &Value| {
-        let name = status["orchestrator"].as_str()?;
-        (0..ORCHESTRATORS).find(|k| answers::leads(status) && children::orchestrator(*k) == name)
+    let leader = |status: &Status| {
+        (0..ORCHESTRATORS).find(|k| status.leads && children::orchestrator(*k) == status.orchestrator)
     };
     let leader = demo.until("an orchestrator leads", children, leader)?;
     let name = children::orchestrator(leader);
@@ -61,8 +59,7 @@ pub(super) fn kill(
 /// Waits until the fleet can lose an orchestrator again.
 fn whole(demo: &Demo) -> Result<(), String> {
     while Instant::now() < demo.end && !demo.stop.load(Ordering::Relaxed) {
-        let statuses = demo.client.all(Verb::Status, &json!({})).unwrap_or_default();
-        if is_whole(&statuses) {
+        if is_whole(&demo.statuses()) {
             return Ok(());
         }
         thread::sleep(Duration::from_millis(50));
@@ -71,9 +68,9 @@ fn whole(demo: &Demo) -> Result<(), String> {
 }
 
 /// Whether all orchestrators are ready and one leads. An orchestrator answers before it counts towards a majority.
-pub(super) fn is_whole(statuses: &[Value]) -> bool {
-    let count = |is: fn(&Value) -> bool| statuses.iter().filter(|status| is(status)).count();
-    count(answers::is_ready) == ORCHESTRATORS && count(answers::leads) == 1
+pub(super) fn is_whole(statuses: &[Status]) -> bool {
+    let count = |is: fn(&Status) -> bool| statuses.iter().filter(|status| is(status)).count();
+    count(Status::is_ready) == ORCHESTRATORS && count(|status| status.leads) == 1
 }
 
 #[cfg(test)]
@@ -82,7 +79,11 @@ mod tests {
 
     #[test]
     fn no_leader_is_killed_while_another_orchestrator_is_still_joining() {
-        let status = |leads: bool, ready: bool| json!({ "leads": leads, "ready": ready });
+        let status = |leads: bool, ready: bool| {
+            let mut status = Status::default();
+            (status.leads, status.ready) = (leads, Some(ready));
+            status
+        };
         let with = |third| is_whole(&[status(true, true), status(false, true), third]);
         assert!(with(status(false, true)));
         assert!(!with(status(false, false)));

@@ -2,10 +2,12 @@
 
 mod certs;
 mod children;
+mod client;
 mod deprecated;
 mod kills;
 mod news;
 mod overlap;
+mod releases;
 mod report;
 mod update;
 mod work;
@@ -18,14 +20,14 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use clap::{Parser, ValueEnum};
+use fleet_site::protocol::Status;
 use fleet_zenoh::{FleetId, Tls, ZenohSettings};
-use serde_json::{Value, json};
 
-use crate::ask::{Client, Verb};
+use crate::ask::Client;
 use crate::page::token;
 use crate::setup::Common;
 use crate::setup::Strategy;
-use crate::{answers, names, node, say, stop};
+use crate::{names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
 #[allow(deprecated)]
 pub use deprecated::Args;
@@ -219,14 +221,13 @@ impl Demo {
     fn work(&self, children: &mut Children, began: Instant) -> Result<Report, String> {
         let mut report = Report::default();
         report.robots = self.robots;
-        let there = |status: &Value| answers::alive(status) == self.robots && answers::leads(status);
+        let there = |status: &Status| status.alive() == self.robots && status.leads;
         self.until("all robots are there", children, |status| {
             there(status).then_some(())
         })?;
         // Orchestrators that begin with empty folders ask each other first.
         self.until("all orchestrators are ready", children, |_| {
-            let all = self.client.all(Verb::Status, &json!({})).ok()?;
-            kills::is_whole(&all).then_some(())
+            kills::is_whole(&self.statuses()).then_some(())
         })?;
         report.starting = began.elapsed();
         say::milestone(format_args!(
@@ -250,12 +251,14 @@ impl Demo {
             report.kills.push(pause);
         }
         update::run(self, children, &news, &mut tasks, &mut report)?;
-        let expected = u64::from(tasks);
+        let expected = tasks as usize;
         let mut told = String::new();
         self.until("all tasks have ended", children, |status| {
-            let count = |phase: &str| status["tasks"][phase].as_u64().unwrap_or(0);
-            let ended = count("done") + count("failed") + count("cancelled");
-            let line = format!("{ended} of {expected} tasks have ended, {} run", count("running"));
+            let ended = status.tasks.done + status.tasks.failed + status.tasks.cancelled;
+            let line = format!(
+                "{ended} of {expected} tasks have ended, {} run",
+                status.tasks.running
+            );
             if line != told {
                 say::milestone(format_args!("{line}"));
                 told = line;
@@ -264,61 +267,12 @@ impl Demo {
         })?;
         report.working = work_began.elapsed();
         report.cpu = children.cpu();
-        let records = crate::ctl::list(&self.client, &[]).map_err(|failure| failure.to_string())?;
+        let records = self.tasks()?;
         while self.args.stay && !self.stop.load(Ordering::Relaxed) {
             thread::sleep(LOOK);
         }
         report.judge(tasks, &records, &news.all(), submitted, &children.logs())?;
         Ok(report)
-    }
-
-    /// Submits the tasks of these numbers, in as few questions as will do.
-    fn submit(&self, numbers: std::ops::Range<u32>) -> Result<(), String> {
-        let numbers: Vec<u32> = numbers.collect();
-        for part in numbers.chunks(crate::ask::TASKS) {
-            let tasks: Value = part
-                .iter()
-                .map(|k| work::task(*k, self.args.side, self.args.service))
-                .collect();
-            let answer = self
-                .client
-                .ask(Verb::Submit, &json!({ "tasks": tasks }))
-                .map_err(|error| error.to_string())?;
-            if answer["accepted"].as_array().map_or(0, Vec::len) != part.len() {
-                return Err(format!("not all were accepted: {}", answer["refused"]));
-            }
-        }
-        Ok(())
-    }
-
-    /// Asks how the fleet is, until `found` has what it looks for in what the one that leads says.
-    fn until<T>(
-        &self,
-        what: &str,
-        children: &mut Children,
-        mut found: impl FnMut(&Value) -> Option<T>,
-    ) -> Result<T, String> {
-        loop {
-            if self.stop.load(Ordering::Relaxed) {
-                return Err("interrupted".to_owned());
-            }
-            children.check()?;
-            let status = self.client.status();
-            if let Ok(status) = &status
-                && let Some(found) = found(status)
-            {
-                return Ok(found);
-            }
-            if Instant::now() >= self.end {
-                let status =
-                    status.map_or_else(|error| error.to_string(), |status| status["tasks"].to_string());
-                return Err(format!(
-                    "given up after {} s, waiting until {what}: {status}",
-                    self.args.limit
-                ));
-            }
-            thread::sleep(LOOK);
-        }
     }
 }
 

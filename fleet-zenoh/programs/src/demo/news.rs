@@ -2,20 +2,11 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use serde::Deserialize;
+pub(super) use fleet_site::protocol::News as Item;
 use zenoh::Wait;
 use zenoh::pubsub::Subscriber;
 
 use crate::ask::Client;
-
-/// One piece of news of a task.
-#[derive(Clone, Debug, Deserialize)]
-pub(super) struct Item {
-    pub(super) what: String,
-    pub(super) task: String,
-    pub(super) from: String,
-    pub(super) at: f64,
-}
 
 /// All news of tasks since it began to listen; as many as there are tasks, some times over.
 pub(super) struct News {
@@ -50,7 +41,7 @@ impl News {
     /// When somebody other than `gone` first told `what` of a task after `since`.
     pub(super) fn after(&self, what: &str, since: f64, gone: &str) -> Option<f64> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        let award = |item: &&Item| item.what == what && item.at > since && item.from != gone;
+        let award = |item: &&Item| item.what == what && item.at > since && item.from.as_deref() != Some(gone);
         heard
             .iter()
             .filter(award)

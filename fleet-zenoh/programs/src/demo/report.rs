@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{TaskState, to_json};
+use serde::Serialize;
+use serde_json::Value;
 
 use super::children::Ended;
 use super::news::Item;
@@ -27,7 +29,7 @@ pub(super) struct Report {
     /// Seconds of processor time.
     pub(super) cpu: f64,
     pub(super) ended: Ended,
-    pub(super) rollouts: Vec<Value>,
+    pub(super) rollouts: Vec<RolledOut>,
     tasks: u32,
     /// How many tasks are in each phase.
     phases: BTreeMap<String, usize>,
@@ -41,21 +43,66 @@ pub(super) struct Report {
     claimed: Vec<f64>,
 }
 
+/// What came of one rollout.
+#[derive(Debug, Serialize)]
+pub(super) struct RolledOut {
+    pub(super) version: String,
+    pub(super) stage: String,
+    pub(super) reason: Option<String>,
+    /// The robots that it reached.
+    pub(super) robots: usize,
+    pub(super) seconds: u64,
+    pub(super) tasks_done: usize,
+    pub(super) tasks_meanwhile: usize,
+    pub(super) longest_pause: f64,
+}
+
+/// The report as JSON. Times are in seconds.
+#[derive(Serialize)]
+struct Figures<'a> {
+    robots: usize,
+    tasks: u32,
+    phases: &'a BTreeMap<String, usize>,
+    lost: &'a [String],
+    overlaps: &'a [String],
+    repeated: &'a [String],
+    accepted_within: f64,
+    working: f64,
+    starting: f64,
+    stopping: f64,
+    awarded: Times,
+    claimed: Times,
+    submitted_to_running: Times,
+    rollouts: &'a [RolledOut],
+    next_award: Vec<f64>,
+    cpu_seconds: f64,
+    ended: Ended,
+}
+
+#[derive(Serialize)]
+struct Times {
+    count: usize,
+    p50: f64,
+    p99: f64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rate: Option<f64>,
+}
+
 impl Report {
     /// From what the orchestrators keep, what they told, and what the robots wrote down.
     pub(super) fn judge(
         &mut self,
         tasks: u32,
-        records: &[Value],
+        records: &[TaskState],
         news: &[Item],
         since: f64,
         logs: &[PathBuf],
     ) -> Result<(), String> {
         self.tasks = tasks;
         self.verdict = log::judge(&log::read(logs)?);
-        let known: BTreeMap<&str, &Value> = records
+        let known: BTreeMap<&str, &TaskState> = records
             .iter()
-            .filter_map(|record| Some((record["id"].as_str()?, record)))
+            .map(|record| (record.task.id.as_str(), record))
             .collect();
         for k in 0..tasks {
             let id = work::id(k);
@@ -63,12 +110,9 @@ impl Report {
                 self.lost.push(id);
                 continue;
             };
-            let phase = record["phase"].as_str().unwrap_or_default();
-            *self.phases.entry(phase.to_owned()).or_default() += 1;
-            if let (Some(begun), Some(submitted)) =
-                (self.verdict.begun.get(&id), record["submitted"].as_f64())
-            {
-                self.waits.push((begun - submitted).max(0.0));
+            *self.phases.entry(record.phase.clone()).or_default() += 1;
+            if let Some(begun) = self.verdict.begun.get(&id) {
+                self.waits.push((begun - record.submitted).max(0.0));
             }
         }
         self.waits.sort_by(f64::total_cmp);
@@ -132,13 +176,13 @@ impl Report {
             self.accepting.as_secs_f64()
         );
         for rollout in &self.rollouts {
-            let [version, stage] = ["version", "stage"].map(|key| rollout[key].as_str().unwrap_or_default());
+            let RolledOut { version, stage, .. } = rollout;
             outln!(
                 "version {version:<14}{stage} after {} s; it reached {} robots; {} tasks done meanwhile, longest pause {:.1} s",
-                rollout["seconds"],
-                rollout["robots"],
-                rollout["tasks_meanwhile"],
-                rollout["longest_pause"].as_f64().unwrap_or_default()
+                rollout.seconds,
+                rollout.robots,
+                rollout.tasks_meanwhile,
+                rollout.longest_pause
             );
         }
         for (what, times) in [("awarded", &self.awarded), ("claimed", &self.claimed)] {
@@ -207,18 +251,30 @@ impl Report {
     }
 
     fn json(&self) -> Value {
-        let seconds = |span: &Duration| span.as_secs_f64();
-        json!({
-            "robots": self.robots, "tasks": self.tasks, "phases": self.phases, "lost": self.lost,
-            "overlaps": self.verdict.overlaps, "repeated": self.verdict.repeated,
-            "accepted_within": seconds(&self.accepting), "working": seconds(&self.working),
-            "starting": seconds(&self.starting), "stopping": seconds(&self.stopping),
-            "awarded": { "count": self.awarded.len(), "p50": at(&self.awarded, 0.5), "p99": at(&self.awarded, 0.99), "rate": rate(&self.awarded, 0.9) },
-            "claimed": { "count": self.claimed.len(), "p50": at(&self.claimed, 0.5), "p99": at(&self.claimed, 0.99), "rate": rate(&self.claimed, 0.9) },
-            "submitted_to_running": { "count": self.waits.len(), "p50": at(&self.waits, 0.5), "p99": at(&self.waits, 0.99) },
-            "rollouts": self.rollouts,
-            "next_award": self.kills.iter().map(seconds).collect::<Vec<_>>(), "cpu_seconds": self.cpu,
-            "ended": { "well": self.ended.well, "badly": self.ended.badly, "killed": self.ended.killed },
+        let times = |sorted: &[f64], rate| Times {
+            count: sorted.len(),
+            p50: at(sorted, 0.5),
+            p99: at(sorted, 0.99),
+            rate,
+        };
+        to_json(&Figures {
+            robots: self.robots,
+            tasks: self.tasks,
+            phases: &self.phases,
+            lost: &self.lost,
+            overlaps: &self.verdict.overlaps,
+            repeated: &self.verdict.repeated,
+            accepted_within: self.accepting.as_secs_f64(),
+            working: self.working.as_secs_f64(),
+            starting: self.starting.as_secs_f64(),
+            stopping: self.stopping.as_secs_f64(),
+            awarded: times(&self.awarded, Some(rate(&self.awarded, 0.9))),
+            claimed: times(&self.claimed, Some(rate(&self.claimed, 0.9))),
+            submitted_to_running: times(&self.waits, None),
+            rollouts: &self.rollouts,
+            next_award: self.kills.iter().map(Duration::as_secs_f64).collect(),
+            cpu_seconds: self.cpu,
+            ended: self.ended,
         })
     }
 }

@@ -1,6 +1,7 @@
 //! What the fleet of the demo has to do: stops that are spread over a square.
 
-use serde_json::{Value, json};
+use fleet_site::protocol::{Stop, Task, to_json};
+use serde_json::Value;
 
 /// Where robot `k` of so many is at first, on a square of this side.
 pub(super) fn home(k: usize, robots: usize, side: f64) -> (f64, f64) {
@@ -19,6 +20,9 @@ pub(super) fn id(k: u32) -> String {
 pub(super) fn task(k: u32, side: f64, service: f64) -> Value {
     // Multiples of the golden ratio, and of its square: spread evenly.
     let spread = |ratio: f64| ((f64::from(k) * ratio).fract() * side * 100.0).round() / 100.0;
-    let stop = json!({ "x": spread(0.618_033_988_75), "y": spread(0.754_877_666_25), "service": service });
-    json!({ "id": id(k), "stops": [stop] })
+    let (mut stop, mut task) = (Stop::default(), Task::default());
+    (stop.location.x, stop.location.y) = (Some(spread(0.618_033_988_75)), Some(spread(0.754_877_666_25)));
+    stop.service = Some(service);
+    (task.id, task.stops) = (id(k), vec![stop]);
+    to_json(&task)
 }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::Turn;
 use fleet_core::health::{Level, Status, Summary, Threshold};
-use serde_json::{Map, Value, json};
+use fleet_site::protocol::{Health, NodeHealth, to_json};
 
 use super::Report;
 use super::checks::rounded;
@@ -98,10 +98,6 @@ impl Board {
         lock(&self.entries).retain(|_, entry| now - entry.heard < KEEP);
     }
 
-    pub(crate) fn report(&self, name: &str) -> Option<Arc<Report>> {
-        lock(&self.entries).get(name).map(Latest::current)
-    }
-
     pub(crate) fn snapshot(&self) -> Snapshot {
         let mut snapshot = Snapshot::default();
         for (name, entry) in lock(&self.entries).iter() {
@@ -114,20 +110,29 @@ impl Board {
         snapshot
     }
 
-    /// The answer to `fleetctl health`.
-    pub(crate) fn json(&self) -> Value {
+    /// The health as answers have it. It counts all programs, and lists those whose name and level are `wanted`.
+    pub(crate) fn answer(&self, wanted: impl Fn(&str, Level) -> bool) -> Health {
         let Snapshot { fleet, cells, nodes } = self.snapshot();
-        let cells: Map<_, _> = cells
-            .into_iter()
-            .map(|(name, cell)| (name, summary(cell)))
-            .collect();
-        let node = |(name, report): &(String, Arc<Report>)| {
-            json!({
-                "node": name, "program": report.program, "tier": report.tier, "cell": report.cell,
-                "level": report.level(), "restriction": report.restriction, "checks": report.checks,
-            })
+        let node = |(name, report): (String, Arc<Report>)| {
+            let mut node = NodeHealth::default();
+            (node.node, node.program, node.cell) = (name, report.program.clone(), report.cell.clone());
+            node.tier = to_json(&report.tier).as_str().unwrap_or_default().to_owned();
+            (node.level, node.restriction) = (Some(report.level()), Some(report.restriction.clone()));
+            node.checks.clone_from(&report.checks);
+            node
         };
-        json!({ "fleet": summary(fleet), "cells": cells, "nodes": nodes.iter().map(node).collect::<Value>() })
+        let mut health = Health::default();
+        health.fleet = fleet.into();
+        health.cells = cells
+            .into_iter()
+            .map(|(name, cell)| (name, cell.into()))
+            .collect();
+        health.nodes = nodes
+            .into_iter()
+            .filter(|(name, report)| wanted(name, report.level()))
+            .map(node)
+            .collect();
+        health
     }
 }
 
@@ -165,12 +170,4 @@ impl Clock {
         status.value = Some(size);
         status
     }
-}
-
-fn summary(summary: Summary) -> Value {
-    let mut value = json!({ "level": summary.level() });
-    for level in Level::ALL {
-        value[level.name().to_lowercase()] = summary.count(level).into();
-    }
-    value
 }

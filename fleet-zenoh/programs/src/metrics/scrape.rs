@@ -8,6 +8,7 @@ use std::time::Duration;
 use fleet_core::health::{Effect, Level};
 use fleet_core::membership::{HaltState, Member};
 use fleet_core::{Phase, Priority, Turn};
+use fleet_site::protocol::TaskCounts;
 use fleet_zenoh::link::LinkReport;
 use prometheus_client::encoding::text::{encode_eof, encode_registry};
 use prometheus_client::metrics::family::Family;
@@ -16,7 +17,6 @@ use prometheus_client::registry::Registry;
 
 use super::counters::{set, waited};
 use crate::health::{Program, Report, State};
-use crate::requests::PHASES;
 use crate::{names, node};
 
 /// After this time a scrape goes without the node's gauges.
@@ -117,11 +117,14 @@ impl Gauges {
     }
 
     fn tasks(&mut self, turn: &Turn<'_>) {
-        let (mut rows, now) = (Priority::ALL.map(|_| ([0.0; PHASES.len()], 0.0_f64)), node::utc());
+        let (mut rows, now) = (
+            Priority::ALL.map(|_| ([0.0; TaskCounts::PHASES.len()], 0.0_f64)),
+            node::utc(),
+        );
         for record in turn.node.records() {
             let ((counts, longest), phase) =
                 (&mut rows[record.task.priority() as usize], &record.state.phase);
-            if let Some(at) = PHASES.iter().position(|name| *name == phase.name()) {
+            if let Some(at) = TaskCounts::PHASES.iter().position(|name| *name == phase.name()) {
                 counts[at] += 1.0;
             }
             if !(phase.is_terminal() || matches!(phase, Phase::Running(_)) || record.order.paused) {
@@ -139,7 +142,7 @@ impl Gauges {
             ["priority"],
         );
         for (priority, (counts, longest)) in Priority::ALL.map(Priority::name).into_iter().zip(rows) {
-            PHASES
+            TaskCounts::PHASES
                 .iter()
                 .zip(counts)
                 .for_each(|(state, count)| tasks([state, priority], count));

@@ -6,10 +6,11 @@ use std::time::Duration;
 use fleet_core::{Euclidean, Point, Travel};
 use fleet_live::{Backend, Credentials, Query, Site, User};
 use fleet_maps::SiteMap;
+use fleet_site::protocol::Verb;
 use serde_json::Value;
 
 use super::{Directory, Login, Views};
-use crate::ask::{Client, Verb};
+use crate::ask::Client;
 use crate::names;
 use crate::setup::Settings;
 
@@ -88,12 +89,9 @@ impl Backend for Orchestrator {
     fn view(&self, query: &Query) -> Result<Value, String> {
         let mut view = self.views.best(query)?;
         if matches!(query, Query::Task(_) | Query::Robot(_)) {
-            fleet_live::add_route(
-                &mut view,
-                &mut **self.routes.lock().unwrap_or_else(PoisonError::into_inner),
-            );
+            view.add_route(&mut **self.routes.lock().unwrap_or_else(PoisonError::into_inner));
         }
-        Ok(view)
+        Ok(view.json())
     }
 
     /// Asks the request servers of all orchestrators, as `fleetctl` does. They check the order and write the audit.

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::NodeId;
-use serde_json::json;
+use fleet_site::protocol::to_json;
 use zenoh::Wait;
 
 use super::peers::{self, Peers, Responder};
@@ -44,7 +44,7 @@ impl Directory {
         self.state().urls.insert(self.me, url.to_owned());
         let directory = self.clone();
         self.peers.serve(&format!("page/urls/{}", self.me), move |_| {
-            Some(json!(directory.state().urls))
+            Some(to_json(&directory.state().urls))
         })
     }
 

@@ -13,7 +13,6 @@
 mod backend;
 mod certificate;
 mod directory;
-mod health;
 mod login;
 mod peers;
 mod schedule;

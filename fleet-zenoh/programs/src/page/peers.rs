@@ -4,7 +4,9 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
+use fleet_site::protocol::to_json;
 use fleet_zenoh::FleetId;
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use zenoh::handlers::DefaultHandler;
@@ -47,8 +49,12 @@ impl Peers {
     }
 
     /// The first answer, if one comes in time.
-    pub(super) fn ask<T: DeserializeOwned>(&self, topic: &str, question: &Value) -> Option<T> {
-        let replies = self.query(topic).payload(question.to_string()).wait().ok()?;
+    pub(super) fn ask<T: DeserializeOwned>(&self, topic: &str, question: &impl Serialize) -> Option<T> {
+        let replies = self
+            .query(topic)
+            .payload(to_json(question).to_string())
+            .wait()
+            .ok()?;
         read(&replies.recv_timeout(PATIENCE).ok()??)
     }
 

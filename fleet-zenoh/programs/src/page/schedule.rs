@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use fleet_core::{Event, RobotId, TaskId, Turn};
 use fleet_live::{Reason, Reasons, Visit};
+use fleet_site::protocol::to_json;
 use fleet_zenoh::{FleetId, Handle};
-use serde_json::{Value, json};
 use zenoh::Session;
 
 use super::peers::{Peers, Responder};
@@ -45,8 +45,8 @@ impl ScheduleServer {
         let answer = move |question: &[u8]| {
             let (task, reasons) = (serde_json::from_slice::<TaskId>(question).ok(), reasons.clone());
             let answer = node.ask(move |turn| match task {
-                Some(task) => json!(reasons.lock().of(task, turn.node, turn.travel)),
-                None => json!(fleet_live::schedule(turn.node)),
+                Some(task) => to_json(&reasons.lock().of(task, turn.node, turn.travel)),
+                None => to_json(&fleet_live::schedule(turn.node)),
             });
             answer.wait(NODE).ok()
         };
@@ -56,10 +56,10 @@ impl ScheduleServer {
 }
 
 pub(super) fn ask(peers: &Peers, robot: RobotId) -> Option<Vec<Visit>> {
-    peers.ask(&format!("schedule/{robot}"), &Value::Null)
+    peers.ask(&format!("schedule/{robot}"), &())
 }
 
 /// `None` also if the robot is of an earlier build, which answers with its schedule.
 pub(super) fn ask_reason(peers: &Peers, robot: RobotId, task: TaskId) -> Option<Reason> {
-    peers.ask(&format!("schedule/{robot}"), &json!(task))
+    peers.ask(&format!("schedule/{robot}"), &task)
 }

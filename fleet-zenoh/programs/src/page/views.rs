@@ -3,14 +3,14 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use fleet_core::health::Level;
 use fleet_core::{Event, NodeId, RobotId, TaskId, Turn};
-use fleet_live::{History, Names, Query, Reason, View};
+use fleet_live::{Answer, History, Names, Query, Reason, View};
 use fleet_maps::SiteMap;
 use fleet_zenoh::Handle;
-use serde_json::{Value, json};
 
 use super::peers::{Peers, Responder};
-use super::{health, schedule};
+use super::schedule;
 use crate::health::Board;
 use crate::links::{self, Neighbours};
 use crate::{names, node};
@@ -27,8 +27,8 @@ impl SharedHistory {
         self.lock().note(node::utc(), event);
     }
 
-    fn view(&self, turn: &Turn<'_>, query: &Query) -> Value {
-        View::new(turn.node, turn.now, node::utc(), &self.lock(), &SiteNames).answer(query)
+    fn view(&self, turn: &Turn<'_>, query: &Query) -> Answer {
+        View::new(turn.node, turn.now, node::utc(), &self.lock(), &SiteNames).look(query)
     }
 
     fn lock(&self) -> MutexGuard<'_, History> {
@@ -53,12 +53,12 @@ impl Views {
     pub(super) fn serve(self) -> Result<Responder, String> {
         let (peers, topic) = (self.peers.clone(), format!("page/view/{}", self.id));
         peers.serve(&topic, move |query| {
-            self.own(&serde_json::from_slice(query).ok()?).ok()
+            Some(self.own(&serde_json::from_slice(query).ok()?).ok()?.json())
         })
     }
 
     /// The leader's view, or this orchestrator's if the leader has none.
-    pub(super) fn best(&self, query: &Query) -> Result<Value, String> {
+    pub(super) fn best(&self, query: &Query) -> Result<Answer, String> {
         let (history, asked, id) = (self.history.clone(), query.clone(), self.id);
         // A leader makes its view in the same call, as each call wakes the node's thread.
         let (leader, heard, own) = self.ask(move |turn| {
@@ -74,70 +74,61 @@ impl Views {
             .map(|view| self.with_health(query, view))
             .or_else(|| self.of(leader?, query));
         let mut view = best.map_or_else(|| self.own(query), Ok)?;
-        match query {
-            Query::Task(_) if view["auction"].is_null() && view["robot"].is_string() => {
-                // An earlier leader may have held the auction.
-                let others = heard.into_iter().filter(|node| Some(*node) != leader);
-                let mut auctions = others.filter_map(|node| Some(self.of(node, query)?["auction"].take()));
-                view["auction"] = auctions.find(|auction| auction["winner"] == view["robot"]).into();
-            }
-            Query::Robot(name) if view["silence"].is_null() => {
-                if let Some(visits) = SiteNames
-                    .robot_id(name)
-                    .and_then(|robot| schedule::ask(&self.peers, robot))
-                {
-                    fleet_live::add_schedule(&mut view, &visits, &SiteNames);
-                }
-            }
-            _ => {}
+        // An earlier leader may have held the auction.
+        let mut others = heard.into_iter().filter(|node| Some(*node) != leader);
+        while view.lacks_auction()
+            && let Some(node) = others.next()
+        {
+            self.of(node, query)
+                .into_iter()
+                .for_each(|other| view.add_auction(other));
+        }
+        let robot = view.responsive_robot().and_then(|name| SiteNames.robot_id(name));
+        if let Some(visits) = robot.and_then(|robot| schedule::ask(&self.peers, robot)) {
+            view.add_schedule(&visits, &SiteNames);
         }
         if let Some(reason) = self.reason(query, &view) {
-            fleet_live::add_reason(&mut view, &reason);
+            view.add_reason(&reason);
         }
         Ok(view)
     }
 
     /// Asks the robot of a task that no auction explains.
-    fn reason(&self, query: &Query, view: &Value) -> Option<Reason> {
+    fn reason(&self, query: &Query, view: &Answer) -> Option<Reason> {
         let Query::Task(task) = query else { return None };
-        let robot = SiteNames.robot_id(fleet_live::robot_to_ask(view)?)?;
+        let robot = SiteNames.robot_id(view.robot_to_ask()?)?;
         schedule::ask_reason(&self.peers, robot, SiteNames.task_id(task)?)
     }
 
-    fn of(&self, orchestrator: NodeId, query: &Query) -> Option<Value> {
-        self.peers
-            .ask(&format!("page/view/{orchestrator}"), &json!(query))
-            .filter(Value::is_object)
+    fn of(&self, orchestrator: NodeId, query: &Query) -> Option<Answer> {
+        Answer::read(
+            query,
+            &self.peers.ask(&format!("page/view/{orchestrator}"), query)?,
+        )
     }
 
-    fn own(&self, query: &Query) -> Result<Value, String> {
+    fn own(&self, query: &Query) -> Result<Answer, String> {
         let (history, asked) = (self.history.clone(), query.clone());
         let view = self.ask(move |turn| history.view(turn, &asked))?;
         Ok(self.with_health(query, view))
     }
 
     /// Adds the health reports and the quality of links, which the node does not know.
-    fn with_health(&self, query: &Query, mut view: Value) -> Value {
+    fn with_health(&self, query: &Query, mut view: Answer) -> Answer {
         match query {
-            Query::Fleet => {
-                health::add_to_fleet(&self.board, &mut view);
-                self.add_links(view["witnesses"].as_array_mut().into_iter().flatten());
-            }
-            Query::Robot(_) if view.is_object() => {
-                view["health"] = health::of_robot(&self.board, &view).into();
-                self.add_links([&mut view]);
+            Query::Fleet => view.add_health(&self.board.answer(|_, level| level != Level::Ok)),
+            Query::Robot(name) => {
+                let known = names::id(name).map(names::name).unwrap_or_default();
+                view.add_health(&self.board.answer(|node, _| node == known));
             }
             _ => {}
         }
+        view.add_links(|name| {
+            Some(links::quality(
+                &self.links.report(NodeId::from_u128(names::id(name).ok()?))?,
+            ))
+        });
         view
-    }
-
-    fn add_links<'a>(&self, nodes: impl IntoIterator<Item = &'a mut Value>) {
-        for node in nodes {
-            let id = node["name"].as_str().and_then(|name| names::id(name).ok());
-            let report = id.and_then(|id| self.links.report(NodeId::from_u128(id)));
-            node["link"] = report.as_ref().map(links::json).into();
-        }
     }
 
     fn ask<R: Send + 'static>(

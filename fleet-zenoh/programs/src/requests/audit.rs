@@ -3,17 +3,38 @@
 //! Questions that only look have none, and neither has what was put off: it is asked again.
 
 use fleet_core::TaskId;
+use fleet_site::protocol::{Cancelled, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json};
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
-use serde_json::Value;
+use serde::Serialize;
 use tracing::{info, warn};
 use zenoh::Wait;
 use zenoh::query::Query;
 
 use crate::access::AccessList;
-use crate::ask::Verb;
-use crate::fleet_settings::WRITE;
-use crate::{Wrong, answers, names, node};
+use crate::ask::Refusal;
+use crate::{Wrong, names, node};
+
+/// The answer to an order about tasks or robots.
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(super) enum Outcome {
+    Submitted(Submitted),
+    Cancelled(Cancelled),
+    Drained(Drained),
+    Reopened(Reopened),
+    Paused(Paused),
+}
+
+/// Sends an answer. Whether anybody still waits for it is not known.
+pub(super) fn reply(query: &Query, answer: &impl Serialize) {
+    if let Err(error) = query
+        .reply(query.key_expr().clone(), to_json(answer).to_string())
+        .wait()
+    {
+        warn!("an answer could not be sent: {error}");
+    }
+}
 
 /// Writes the orders of clients, and their refusals, into the audit.
 #[derive(Clone, Debug)]
@@ -46,69 +67,76 @@ impl Scribe {
         }
     }
 
-    /// Writes down what a caller has begun to change, or why that was refused.
-    pub(super) fn configured(&self, caller: &str, outcome: Result<&str, &str>) {
-        let who = self.who(caller);
-        match outcome {
-            Ok(what) => self.task(AuditRecord::allowed(node::utc(), &who, WRITE), None, what),
-            Err(why) => self.refused(&who, WRITE, None, why),
+    /// Refuses a question as a whole, after that is written down.
+    pub(super) fn refuse(&self, query: &Query, refusal: &Refusal) {
+        if let Some((verb, who)) = self.order(query).filter(|_| !refusal.again) {
+            self.refused(&who, verb, None, &refusal.wrong.to_string());
+            info!("{who} asked to {verb} and was refused: {}", refusal.wrong);
         }
+        reply(query, &refusal.json());
     }
 
-    /// Answers a question, after what that means is written down. Whether anybody still waits for it is not known.
-    pub(super) fn answer(&self, query: &Query, value: &Value) {
-        self.answered(query, value);
-        if let Err(error) = query.reply(query.key_expr().clone(), value.to_string()).wait() {
-            warn!("an answer could not be sent: {error}");
-        }
+    /// Answers an order, after its outcome is written down.
+    pub(super) fn answer(&self, query: &Query, outcome: &Outcome) {
+        self.answered(query, outcome);
+        reply(query, outcome);
     }
 
-    /// What was answered to an order.
-    pub(super) fn answered(&self, query: &Query, answer: &Value) {
+    /// Writes down the outcome of an order.
+    pub(super) fn answered(&self, query: &Query, outcome: &Outcome) {
         let Some((verb, who)) = self.order(query) else {
             return;
         };
-        let error = &answer["error"];
-        if !error.is_null() {
-            if error["again"] != true {
-                self.refused(&who, verb, None, &why(error));
-                info!("{who} asked to {verb} and was refused: {}", why(error));
+        let allowed = |tasks: &[String]| tasks.iter().for_each(|task| self.allowed(&who, verb, task, ""));
+        let too_late = |tasks: &[String], why| {
+            tasks
+                .iter()
+                .for_each(|task| self.refused(&who, verb, Some(task), why))
+        };
+        let refused = |tasks: &[RefusedTask]| {
+            let why = |task: &RefusedTask| Wrong::new(&task.field, &task.message).to_string();
+            if let Some(first) = tasks.first() {
+                let (count, name) = (tasks.len(), &first.id);
+                info!(
+                    "{who} asked to {verb} and was refused {count} tasks; {name}: {}",
+                    why(first)
+                );
             }
-            return;
-        }
-        for (list, why) in [
-            ("accepted", None),
-            ("cancelled", None),
-            ("reopened", None),
-            ("tasks", None),
-            ("done", Some("was done before")),
-            ("failed", Some("had failed before")),
-        ] {
-            for name in answers::texts(&answer[list]) {
-                match why {
-                    None => self.allowed(&who, verb, name, ""),
-                    Some(why) => self.refused(&who, verb, Some(name), why),
-                }
+            tasks
+                .iter()
+                .for_each(|task| self.refused(&who, verb, Some(&task.id), &why(task)));
+        };
+        let told = |robots: &[String], how: &str| {
+            robots
+                .iter()
+                .for_each(|robot| self.allowed_with(&who, verb, &format!("{robot}: {how}")));
+        };
+        match outcome {
+            Outcome::Submitted(answer) => {
+                allowed(&answer.accepted);
+                refused(&answer.refused);
             }
-        }
-        if let Some(first) = answers::items(&answer["refused"]).next() {
-            let (count, name) = (
-                answers::items(&answer["refused"]).count(),
-                first["id"].as_str().unwrap_or_default(),
-            );
-            info!(
-                "{who} asked to {verb} and was refused {count} tasks; {name}: {}",
-                why(first)
-            );
-        }
-        for refusal in answers::items(&answer["refused"]) {
-            self.refused(&who, verb, refusal["id"].as_str(), &why(refusal));
-        }
-        for robot in answers::texts(&answer["robots"]) {
-            let how = answer["how"].as_str().unwrap_or("back into service");
-            let mut record = AuditRecord::allowed(node::utc(), &who, verb);
-            record.why = format!("{robot}: {how}");
-            self.audit.record(record);
+            Outcome::Cancelled(answer) => {
+                allowed(&answer.cancelled);
+                too_late(&answer.done, "was done before");
+                too_late(&answer.failed, "had failed before");
+                refused(&answer.refused);
+            }
+            Outcome::Drained(answer) => {
+                told(
+                    &answer.robots,
+                    to_json(&answer.how).as_str().unwrap_or("back into service"),
+                );
+            }
+            Outcome::Reopened(answer) => {
+                allowed(&answer.reopened);
+                refused(&answer.refused);
+            }
+            Outcome::Paused(answer) => {
+                allowed(&answer.tasks);
+                refused(&answer.refused);
+                told(&answer.robots, &answer.how);
+            }
         }
     }
 
@@ -123,18 +151,20 @@ impl Scribe {
     }
 
     /// Writes down what a caller has begun to change, or why that was refused.
-    pub(super) fn changed(&self, caller: &str, verb: &str, outcome: Result<&str, &str>) {
+    pub(super) fn changed(&self, caller: &str, verb: Verb, outcome: Result<&str, &str>) {
         let who = self.who(caller);
         match outcome {
-            Ok(what) => self.task(AuditRecord::allowed(node::utc(), &who, verb), None, what),
-            Err(why) => self.refused(&who, verb, None, why),
+            Ok(what) => self.allowed_with(&who, verb.name(), what),
+            Err(why) => self.refused(&who, verb.name(), None, why),
         }
     }
 
-    /// What the question orders, and whose it is; none if it only looks.
+    /// What the question orders of tasks or robots, and whose it is.
     fn order(&self, query: &Query) -> Option<(&'static str, String)> {
         let (verb, caller) = Verb::of(query.key_expr().as_str())?;
-        verb.is_order().then(|| (verb.name(), self.who(caller)))
+        // A client repeats these until a majority has stored them. `changed` writes each down once.
+        let is_repeated = matches!(verb, Verb::Hold | Verb::Update | Verb::Configure);
+        (verb.is_order() && !is_repeated).then(|| (verb.name(), self.who(caller)))
     }
 
     /// `<role>.<id>` of the list; an id has one role. Without certificates it is what the caller says.
@@ -148,6 +178,10 @@ impl Scribe {
 
     fn allowed(&self, who: &str, verb: &str, task: &str, why: &str) {
         self.task(AuditRecord::allowed(node::utc(), who, verb), Some(task), why);
+    }
+
+    fn allowed_with(&self, who: &str, verb: &str, what: &str) {
+        self.task(AuditRecord::allowed(node::utc(), who, verb), None, what);
     }
 
     fn refused(&self, who: &str, verb: &str, task: Option<&str>, why: &str) {
@@ -166,22 +200,5 @@ impl Scribe {
             .collect::<Vec<_>>()
             .join(": ");
         self.audit.record(record);
-    }
-
-    /// Writes down a hold on a resource, or its end.
-    pub(super) fn held(&self, caller: &str, what: &str) {
-        self.task(
-            AuditRecord::allowed(node::utc(), self.who(caller), crate::ask::HOLD),
-            None,
-            what,
-        );
-    }
-}
-
-fn why(refusal: &Value) -> String {
-    let [field, message] = ["field", "message"].map(|field| refusal[field].as_str().unwrap_or_default());
-    match field.is_empty() {
-        true => message.to_owned(),
-        false => format!("{field}: {message}"),
     }
 }

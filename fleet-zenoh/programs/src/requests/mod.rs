@@ -1,6 +1,7 @@
 //! The request server of an orchestrator: a thread beside the node's that answers what people ask, and tells the news.
 
 mod audit;
+mod context;
 mod news;
 mod orders;
 mod resources;
@@ -10,55 +11,41 @@ mod settings;
 mod views;
 mod waiting;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, sync_channel};
 use std::thread::{self, JoinHandle};
-use std::time::{Duration, Instant};
 
-use fleet_core::output::Awarded;
-use fleet_core::{Decline, Event, NodeId, RobotId, TaskId};
-use fleet_files::moment::TimeZone;
+use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_zenoh::{FleetId, Handle, Turn};
+use fleet_site::protocol::{Cancel, Drain, Explain, List, Pause, Reopen, Submit, Verb};
+use fleet_zenoh::{Handle, Turn};
+use serde::de::DeserializeOwned;
 use serde_json::Value;
-use zenoh::pubsub::Publisher;
-use zenoh::qos::{CongestionControl, Priority};
 use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
 
-use crate::ask::{self, QUESTION, Refusal, Verb};
+use crate::ask::{self, QUESTION, Refusal};
 use crate::health::Board;
-use crate::links::Neighbours;
 use crate::{Wrong, node};
 pub use audit::Scribe;
-pub(crate) use news::reopening;
-pub(crate) use views::PHASES;
-use waiting::Waiting;
+use audit::{Outcome, reply};
+pub use context::Identity;
+use context::{Context, busy};
+use news::Publishers;
+use views::Auctions;
+use waiting::{LOOK, Waitlist};
 
 /// Events that wait to be told.
 const ROOM: usize = 8_192;
 /// Questions that wait to be read; each may be as long as [`QUESTION`].
 const QUESTIONS: usize = 64;
-/// Questions that wait for a majority, or for an end.
-const WAITING: usize = 64;
-/// How long such a question is kept at most: less than most callers wait.
-const PATIENCE: Duration = Duration::from_secs(4);
-/// Time between two looks at what is waited for.
-const LOOK: Duration = Duration::from_millis(20);
-/// Time between two news of robots.
-const ROBOTS: Duration = Duration::from_secs(1);
-/// How long the node may take to answer.
-const NODE: Duration = Duration::from_secs(2);
-/// Auctions that are remembered, to explain them.
-const AUCTIONS: usize = 10_000;
 
 /// What comes to the request server.
 enum Item {
     Question(Query),
     /// When it happened; and why nobody takes the task, if it is about that.
-    Event(Box<Event>, f64, Option<String>),
+    Event(Box<Event>, UtcTime, Option<Waiting>),
 }
 
 /// The handle through which other threads reach the request server.
@@ -79,8 +66,7 @@ impl Inbox {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
                 _ => None,
             };
-            let why = why.as_ref().map(views::waits);
-            let item = Item::Event(Box::new(event.clone()), node::utc().as_secs_f64(), why);
+            let item = Item::Event(Box::new(event.clone()), node::utc(), why);
             self.lost
                 .fetch_add(u64::from(self.to.try_send(item).is_err()), Ordering::Relaxed);
         }
@@ -90,25 +76,17 @@ impl Inbox {
         let length = query.payload().map_or(0, |payload| payload.len());
         if length > QUESTION {
             let message = format!("has {length} bytes, more than the {QUESTION} allowed");
-            return self.refuse(&query, Wrong::new("", message).into());
+            return self.scribe.refuse(&query, &Wrong::new("", message).into());
         }
         if self.questions.fetch_add(1, Ordering::Relaxed) >= QUESTIONS {
             self.questions.fetch_sub(1, Ordering::Relaxed);
-            return self.refuse(&query, busy());
+            return self.scribe.refuse(&query, &busy());
         }
         if let Err(TrySendError::Full(Item::Question(query))) = self.to.try_send(Item::Question(query)) {
             self.questions.fetch_sub(1, Ordering::Relaxed);
-            self.refuse(&query, busy());
+            self.scribe.refuse(&query, &busy());
         }
     }
-
-    fn refuse(&self, query: &Query, refusal: Refusal) {
-        self.scribe.answer(query, &refusal.json());
-    }
-}
-
-fn busy() -> Refusal {
-    Refusal::for_now("too many questions wait already: ask again")
 }
 
 /// A request server that has yet to open: what comes for it waits.
@@ -119,29 +97,6 @@ pub struct Opening {
     from: Receiver<Item>,
 }
 
-/// How a task came to its robot, or did not.
-#[derive(Default)]
-struct Auction {
-    award: Option<Awarded>,
-    declined: Vec<(RobotId, Decline)>,
-}
-
-/// What a request server knows of its orchestrator.
-pub struct Identity {
-    /// The name of the orchestrator's fleet.
-    pub fleet: FleetId,
-    /// The id of the orchestrator's node.
-    pub id: NodeId,
-    /// The number of robots in the fleet, if it is known.
-    pub size: Option<usize>,
-    /// The orchestrator's restart count.
-    pub boot: u32,
-    /// The orchestrator's measured links.
-    pub neighbours: Neighbours,
-    /// The site's time zone, for moments that are written without one.
-    pub zone: TimeZone,
-}
-
 /// A running request server, which answers the questions of clients.
 pub struct RequestServer {
     stop: Arc<AtomicBool>,
@@ -149,22 +104,14 @@ pub struct RequestServer {
 }
 
 struct Worker {
-    me: Identity,
+    context: Context,
     health: Board,
-    map: Option<SiteMap>,
-    node: Handle,
     from: Receiver<Item>,
     lost: Arc<AtomicU64>,
     questions: Arc<AtomicUsize>,
-    scribe: Scribe,
-    waiting: Vec<Waiting>,
-    auctions: BTreeMap<TaskId, Auction>,
-    tasks: Publisher<'static>,
-    robots: Publisher<'static>,
-    /// The robots as they were last told of.
-    told: BTreeMap<RobotId, Value>,
-    next_look: Instant,
-    next_robots: Instant,
+    waitlist: Waitlist,
+    auctions: Auctions,
+    news: Publishers,
     /// A command is repeated until it is stored, but the audit has it once.
     last_rollout_command: Option<u64>,
     _questions: [Queryable<()>; 2],
@@ -215,15 +162,7 @@ impl Opening {
     /// # Errors
     /// If the session takes no questions, or the machine gives no thread.
     pub fn open(self, session: &Session, me: Identity, node: Handle) -> Result<RequestServer, String> {
-        let publisher = |what: &str| {
-            session
-                .declare_publisher(format!("fleet/{}/news/{what}/{}/*", me.fleet, me.id))
-                .priority(Priority::DataLow)
-                .congestion_control(CongestionControl::Drop)
-                .wait()
-                .map_err(|error| format!("news cannot be told: {error}"))
-        };
-        let (tasks, robots) = (publisher("task")?, publisher("robot")?);
+        let news = Publishers::declare(session, &me)?;
         let listen = |key: String| {
             let inbox = self.inbox.clone();
             session
@@ -237,21 +176,19 @@ impl Opening {
             listen(ask::relayed(&me.fleet))?,
         ];
         let mut worker = Worker {
-            me,
-            map: self.map,
+            context: Context {
+                me,
+                map: self.map,
+                node,
+                scribe: self.inbox.scribe,
+            },
             health: self.health,
-            node,
             from: self.from,
             lost: self.inbox.lost,
             questions: self.inbox.questions,
-            scribe: self.inbox.scribe,
-            waiting: Vec::new(),
-            auctions: BTreeMap::new(),
-            tasks,
-            robots,
-            told: BTreeMap::new(),
-            next_look: Instant::now(),
-            next_robots: Instant::now(),
+            waitlist: Waitlist::default(),
+            auctions: Auctions::default(),
+            news,
             last_rollout_command: None,
             _questions: questions,
         };
@@ -280,61 +217,84 @@ impl RequestServer {
 
 impl Worker {
     fn work(&mut self, stop: &AtomicBool) {
-        while !(stop.load(Ordering::Relaxed) && self.waiting.is_empty()) {
+        while !(stop.load(Ordering::Relaxed) && self.waitlist.is_empty()) {
             match self.from.recv_timeout(LOOK) {
                 Ok(Item::Question(query)) => {
                     self.questions.fetch_sub(1, Ordering::Relaxed);
-                    self.question(&query);
+                    if let Err(refusal) = self.answer(&query) {
+                        self.context.scribe.refuse(&query, &refusal);
+                    }
                 }
-                Ok(Item::Event(event, at, why)) => self.event(&event, at, why),
+                Ok(Item::Event(event, at, why)) => {
+                    self.auctions.note(&event);
+                    self.news.tell(&self.context, &event, at, why.as_ref());
+                }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            self.look();
-            self.tell_of_robots();
+            self.waitlist.look(&self.context);
+            self.news.tell_of_robots(&self.context);
         }
     }
 
-    fn question(&mut self, query: &Query) {
-        match self.handle(query) {
-            Ok(Some(value)) => self.scribe.answer(query, &value),
-            Ok(None) => {}
-            Err(refusal) => self.scribe.answer(query, &refusal.json()),
-        }
-    }
-
-    /// The answer; none if it comes later.
-    fn handle(&mut self, query: &Query) -> Result<Option<Value>, Refusal> {
-        self.scribe.check_caller(query)?;
-        let answer = self.hold(query).or_else(|| self.rollout(query));
-        if let Some(answer) = answer.or_else(|| self.settings(query)) {
-            return answer.map(Some);
-        }
-        let Some((verb, _)) = Verb::of(query.key_expr().as_str()) else {
+    /// Answers now, or keeps the question until its answer is known.
+    fn answer(&mut self, query: &Query) -> Result<(), Refusal> {
+        let (context, scribe) = (&self.context, &self.context.scribe);
+        scribe.check_caller(query)?;
+        let Some((verb, caller)) = Verb::of(query.key_expr().as_str()) else {
             return Err(Wrong::new("", "the key must be fleet/<fleet>/ask/<verb>/<caller>").into());
         };
-        let value = &read(query)?;
+        let json = || read(query);
         match verb {
-            Verb::Submit => self.submit(value, query),
-            Verb::Cancel => self.cancel(value, query),
-            Verb::Drain => self.drain(value).map(Some),
-            Verb::Reopen => self.reopen(value).map(Some),
-            Verb::Pause | Verb::Resume | Verb::Halt => self.rest(verb, value).map(Some),
-            Verb::List => self.list(value).map(Some),
-            Verb::Status => self.status(value).map(Some),
-            Verb::Explain => self.explain(value).map(Some),
+            Verb::Submit => {
+                let taken = orders::submit(context, Submit::read(&json()?)?)?;
+                self.waitlist.add(scribe, query, taken)?;
+            }
+            Verb::Cancel => {
+                let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
+                self.waitlist.add(scribe, query, taken)?;
+            }
+            Verb::Drain => {
+                let drained = orders::drain(context, Drain::read(&json()?)?)?;
+                scribe.answer(query, &Outcome::Drained(drained));
+            }
+            Verb::Reopen => {
+                let reopened = rests::reopen(context, &Reopen::read(&json()?)?)?;
+                scribe.answer(query, &Outcome::Reopened(reopened));
+            }
+            Verb::Pause | Verb::Resume | Verb::Halt => {
+                let paused = rests::rest(context, verb, Pause::read(&json()?)?)?;
+                scribe.answer(query, &Outcome::Paused(paused));
+            }
+            Verb::List => reply(query, &views::list(context, List::read(&json()?)?)?),
+            Verb::Status => {
+                let question = Some(json()?)
+                    .filter(Value::is_object)
+                    .and_then(|json| parse(json).ok());
+                let mut status = views::status(context, &question.unwrap_or_default(), &self.health)?;
+                status.news_dropped = self.lost.load(Ordering::Relaxed);
+                reply(query, &status);
+            }
+            Verb::Explain => reply(
+                query,
+                &views::explain(context, &Explain::read(&json()?)?, &self.auctions)?,
+            ),
+            Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
+            Verb::Rollout => reply(query, &rollout::status(context)?),
+            Verb::Update => {
+                let last = &mut self.last_rollout_command;
+                reply(query, &rollout::update(context, caller, parse(json()?)?, last)?);
+            }
+            Verb::Settings => reply(query, &settings::state(context)?),
+            Verb::Configure => reply(query, &settings::configure(context, caller, parse(json()?)?)?),
+            _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
         }
+        Ok(())
     }
+}
 
-    /// Asks the node.
-    fn ask<R: Send + 'static>(
-        &self,
-        question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
-    ) -> Result<R, Refusal> {
-        let answer = self.node.ask(question).wait(NODE);
-        answer
-            .map_err(|error| Refusal::for_now(format_args!("the orchestrator does not come to it: {error}")))
-    }
+fn parse<T: DeserializeOwned>(json: Value) -> Result<T, Wrong> {
+    serde_json::from_value(json).map_err(|error| Wrong::new("", error))
 }
 
 fn read(query: &Query) -> Result<Value, Wrong> {

@@ -4,120 +4,109 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fleet_core::ledger::{Phase, TaskRecord};
-use fleet_core::message::Drain;
-use fleet_core::{Node, RobotId, SubmitError, Task, TaskId};
+use fleet_core::{Node, RobotId, SubmitError, Task};
 use fleet_files::moment::Calendar;
 use fleet_maps::SiteMap;
-use serde_json::{Value, json};
-use zenoh::query::Query;
+use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
+use serde_json::Value;
 
-use super::Worker;
-use super::waiting::{Want, push};
-use crate::ask::{Refusal, TASKS};
-use crate::tasks::{Fields, places, predecessors_first, submittable, task_in};
-use crate::{Wrong, names, say};
+use super::audit::Outcome;
+use super::context::{Context, robot_ids, task_ids};
+use super::waiting::{Taken, Want};
+use crate::ask::Refusal;
+use crate::tasks::{places, predecessors_first, submittable, task_in};
+use crate::{Wrong, names};
 
-type Later = Result<Option<Value>, Refusal>;
-
-impl Worker {
-    /// Why this orchestrator takes no orders now.
-    pub(super) fn not_ready(&self) -> Refusal {
-        let outside = self.ask(|turn| turn.node.kept_out().cloned());
-        match outside {
-            Ok(Some(outside)) => Refusal::for_now(say::kept_out(&names::node(self.me.id), &outside)),
-            _ => Refusal::for_now(SubmitError::NotReady),
+/// Takes the tasks, if all of them are written well.
+pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal> {
+    let tasks = read(
+        order,
+        &Calendar::today(context.me.zone.clone()),
+        context.map.as_ref(),
+    )?;
+    let content = tasks.clone();
+    let taken = context.ask(move |turn| {
+        let take = |task: Task| {
+            let before = ending(turn.node, &task);
+            let taken = turn.submit(task);
+            taken.map(|()| before)
+        };
+        content.into_iter().map(take).collect::<Vec<_>>()
+    })?;
+    let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
+    for (task, taken) in tasks.into_iter().zip(taken) {
+        match taken {
+            Ok(None) => drop(left.insert(task.id(), Want::Accepted(Arc::new(task)))),
+            // Who asks again after a lost answer is told that all is well.
+            Ok(Some(Phase::Done)) => {
+                answer
+                    .ended
+                    .get_or_insert_default()
+                    .push(Ended::new(task.id(), &Phase::Done));
+                answer.accepted.push(names::task(task.id()));
+            }
+            Ok(Some(phase)) => {
+                let error = format!("id: {}: a task of another id can still be done", ended(&phase));
+                answer.refused.push(RefusedTask::new(task.id(), &error));
+            }
+            Err(SubmitError::NotReady) => return Err(context.not_ready()),
+            Err(error) => answer
+                .refused
+                .push(RefusedTask::new(task.id(), &error.to_string())),
         }
     }
+    Ok(Taken {
+        left,
+        answer: Outcome::Submitted(answer),
+    })
+}
 
-    /// Takes `tasks`, all that are written well or none.
-    pub(super) fn submit(&mut self, value: &Value, query: &Query) -> Later {
-        let tasks = read(value, &Calendar::today(self.me.zone.clone()), self.map.as_ref())?;
-        let content = tasks.clone();
-        let taken = self.ask(move |turn| {
-            let take = |task: Task| {
-                let before = ending(turn.node, &task);
-                let taken = turn.submit(task);
-                taken.map(|()| before)
-            };
-            content.into_iter().map(take).collect::<Vec<_>>()
-        })?;
-        let mut answer = json!({ "accepted": [], "refused": [] });
-        let mut left = BTreeMap::new();
-        for (task, taken) in tasks.into_iter().zip(taken) {
-            match taken {
-                Ok(None) => drop(left.insert(task.id(), Want::Accepted(Arc::new(task)))),
-                // Who asks again after a lost answer is told that all is well.
-                Ok(Some(Phase::Done)) => {
-                    let name = names::task(task.id());
-                    push(
-                        &mut answer,
-                        "ended",
-                        json!({ "id": name, "phase": Phase::Done.name() }),
-                    );
-                    push(&mut answer, "accepted", name.into());
-                }
-                Ok(Some(phase)) => {
-                    let message = format!("{}: a task of another id can still be done", ended(&phase));
-                    push(
-                        &mut answer,
-                        "refused",
-                        refused(task.id(), &format!("id: {message}")),
-                    );
-                }
-                Err(SubmitError::NotReady) => return Err(self.not_ready()),
-                Err(error) => push(&mut answer, "refused", refused(task.id(), &error.to_string())),
-            }
-        }
-        self.wait(query, left, answer)
-    }
-
-    /// Calls `tasks` off.
-    pub(super) fn cancel(&mut self, value: &Value, query: &Query) -> Later {
-        let tasks = listed(value, "tasks")?;
-        let asked: Vec<TaskId> = tasks.iter().map(|id| TaskId::from_u128(*id)).collect();
-        let wanted = asked.clone();
-        let called = self.ask(move |turn| {
-            let call = |task| turn.cancel(task);
-            wanted.into_iter().map(call).collect::<Vec<_>>()
-        })?;
-        let mut answer = json!({ "cancelled": [], "done": [], "failed": [], "refused": [] });
-        let mut left = BTreeMap::new();
-        for (task, called) in asked.into_iter().zip(called) {
-            match called {
-                Ok(_) => drop(left.insert(task, Want::Ended)),
-                Err(SubmitError::NotReady) => return Err(self.not_ready()),
-                Err(error) => push(&mut answer, "refused", refused(task, &error.to_string())),
-            }
-        }
-        self.wait(query, left, answer)
-    }
-
-    /// Takes `robots`, or `"all": true` of them, out of service or back into it.
-    pub(super) fn drain(&mut self, value: &Value) -> Result<Value, Refusal> {
-        let (robots, all, how) = drained(value)?;
-        let ordered = self.ask(move |turn| {
-            let known = turn.node.members().map(|member| member.robot().id());
-            let known: Vec<RobotId> = known.collect();
-            let robots = if all { known.clone() } else { robots };
-            if let Some(stranger) = robots.iter().find(|robot| !known.contains(robot)) {
-                return Err(*stranger);
-            }
-            for robot in &robots {
-                // It is a witness: nothing else is refused.
-                let _ = turn.drain(*robot, how);
-            }
-            Ok(robots)
-        })?;
-        match ordered {
-            Ok(robots) => Ok(
-                json!({ "robots": robots.iter().map(|robot| names::robot(*robot)).collect::<Value>(), "how": how }),
-            ),
-            Err(stranger) => {
-                let message = format!("names {}, which has not reported here", names::robot(stranger));
-                Err(Wrong::new("robots", message).into())
-            }
+/// Calls tasks off.
+pub(super) fn cancel(context: &Context, order: &Cancel) -> Result<Taken, Refusal> {
+    let tasks = task_ids(&order.tasks);
+    let called = context.ask(move |turn| {
+        let call = |task| (task, turn.cancel(task));
+        tasks.into_iter().map(call).collect::<Vec<_>>()
+    })?;
+    let (mut answer, mut left) = (Cancelled::default(), BTreeMap::new());
+    for (task, called) in called {
+        match called {
+            Ok(_) => drop(left.insert(task, Want::Ended)),
+            Err(SubmitError::NotReady) => return Err(context.not_ready()),
+            Err(error) => answer.refused.push(RefusedTask::new(task, &error.to_string())),
         }
     }
+    Ok(Taken {
+        left,
+        answer: Outcome::Cancelled(answer),
+    })
+}
+
+/// Takes robots out of service, or back into it.
+pub(super) fn drain(context: &Context, order: Drain) -> Result<Drained, Refusal> {
+    let how = order.wanted();
+    let ordered = context.ask(move |turn| {
+        let known = turn.node.members().map(|member| member.robot().id());
+        let known: Vec<RobotId> = known.collect();
+        let robots = if order.all {
+            known.clone()
+        } else {
+            robot_ids(&order.robots)
+        };
+        if let Some(stranger) = robots.iter().find(|robot| !known.contains(robot)) {
+            let message = format!("names {}, which has not reported here", names::robot(*stranger));
+            return Err(Wrong::new("robots", message));
+        }
+        for robot in &robots {
+            // It is a witness: nothing else is refused.
+            let _ = turn.drain(*robot, how);
+        }
+        Ok(robots)
+    })?;
+    let mut answer = Drained::default();
+    answer.robots = ordered?.into_iter().map(names::robot).collect();
+    answer.how = how;
+    Ok(answer)
 }
 
 /// How a task that is submitted again has ended, or will end, since it was first submitted.
@@ -141,25 +130,9 @@ fn ended(phase: &Phase) -> String {
     }
 }
 
-/// What is wrong with a task, by the field that the message begins with.
-pub(super) fn refused(task: TaskId, message: &str) -> Value {
-    let (field, message) = message.split_once(": ").unwrap_or(("", message));
-    json!({ "id": names::task(task), "field": field.replace(".place", ""), "message": message })
-}
-
-fn read(value: &Value, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {
-    let fields = Fields::of(value)?;
-    fields.only(&["tasks"])?;
-    let list = fields.list("tasks")?;
-    if list.is_empty() || list.len() > TASKS {
-        return Err(Wrong::new(
-            "tasks",
-            format_args!("must be 1 to {TASKS} tasks, but are {}", list.len()),
-        ));
-    }
-    let mut tasks = Vec::<Task>::with_capacity(list.len());
-    for (k, value) in list.iter().enumerate() {
-        let mut value = value.clone();
+fn read(order: Submit, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {
+    let mut tasks = Vec::<Task>::with_capacity(order.tasks.len());
+    for (k, mut value) in order.tasks.into_iter().enumerate() {
         if let Value::Object(task) = &mut value {
             submittable(task);
         }
@@ -169,37 +142,4 @@ fn read(value: &Value, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec
     // Where that is not possible each task is refused by itself.
     let _ = predecessors_first(&mut tasks, |task| task);
     Ok(tasks)
-}
-
-pub(super) fn listed(value: &Value, field: &str) -> Result<Vec<u128>, Wrong> {
-    let fields = Fields::of(value)?;
-    fields.only(&[field])?;
-    ids(&fields, field)
-}
-
-pub(super) fn ids(fields: &Fields<'_>, field: &str) -> Result<Vec<u128>, Wrong> {
-    let list = fields.texts(field)?;
-    if list.is_empty() || list.len() > TASKS {
-        return Err(Wrong::new(
-            field,
-            format_args!("must be 1 to {TASKS} ids, but are {}", list.len()),
-        ));
-    }
-    let id = |(k, text)| names::id(text).map_err(|error| Wrong::new(format!("{field}[{k}]"), error));
-    list.into_iter().enumerate().map(id).collect()
-}
-
-fn drained(value: &Value) -> Result<(Vec<RobotId>, bool, Option<Drain>), Wrong> {
-    let fields = Fields::of(value)?;
-    fields.only(&["robots", "all", "how", "undo"])?;
-    let (all, undo) = (fields.flag("all")?, fields.flag("undo")?);
-    let robots = match all {
-        true => Vec::new(),
-        false => ids(&fields, "robots")?
-            .into_iter()
-            .map(RobotId::from_u128)
-            .collect(),
-    };
-    let how: Option<Drain> = fields.choice("how")?;
-    Ok((robots, all, (!undo).then(|| how.unwrap_or(Drain::Reassign))))
 }

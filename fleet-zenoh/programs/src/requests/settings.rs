@@ -1,16 +1,12 @@
 //! Questions and orders about the settings of the fleet and its access list.
 
-use std::collections::BTreeMap;
-
 use fleet_core::settings::{Change, SettingsError};
 use fleet_core::store::{Document, WriteError};
+use fleet_site::protocol::{Configure, SettingsState, Stored, Verb};
 use fleet_zenoh::Turn;
-use serde_json::{Value, json};
-use zenoh::query::Query;
 
-use super::{Worker, read};
+use super::context::{Context, leads};
 use crate::ask::Refusal;
-use crate::fleet_settings::{Order, READ, State, WRITE};
 use crate::{Wrong, access, names};
 
 /// How far an order has come. The caller asks again until it is stored, so the server keeps no state.
@@ -20,66 +16,38 @@ enum Progress {
     Stored(u64),
 }
 
-impl Worker {
-    /// `None` if `query` is about something else.
-    pub(super) fn settings(&self, query: &Query) -> Option<Result<Value, Refusal>> {
-        let mut parts = query.key_expr().as_str().rsplit('/');
-        let caller = parts.next().filter(|caller| names::id(caller).is_ok())?;
-        match parts.next()? {
-            READ => Some(self.ask(|turn| json!(state(turn)))),
-            WRITE => Some(self.configure(caller, query)),
-            _ => None,
-        }
-    }
-
-    fn configure(&self, caller: &str, query: &Query) -> Result<Value, Refusal> {
-        let order = serde_json::from_value(read(query)?).map_err(|error| Wrong::new("", error))?;
-        let (what, progress) = match order {
-            Order::Change(mut change) => {
-                caller.clone_into(&mut change.who);
-                let what = format!("settings after version {}: {}", change.expected, change.why);
-                (what, self.ask(move |turn| change_settings(turn, &change))?)
-            }
-            Order::Access(signed) => {
-                let list = self.scribe.list.clone();
-                (
-                    "access list".into(),
-                    self.ask(move |turn| publish(turn, &list, signed))?,
-                )
-            }
-        };
-        match progress {
-            Ok(Progress::Stored(version)) => return Ok(json!({ "version": version })),
-            Ok(Progress::Waiting) => {}
-            Ok(Progress::Begun) => self.scribe.configured(caller, Ok(&what)),
-            Err(why) => {
-                self.scribe.configured(caller, Err(&why));
-                return Err(Wrong::new("", why).into());
-            }
-        }
-        Err(Refusal::for_now(
-            "no majority of the orchestrators has stored the change yet, and it may still take effect",
-        ))
-    }
+pub(super) fn state(context: &Context) -> Result<SettingsState, Refusal> {
+    context.ask(|turn| SettingsState::of(turn.node, leads(turn)))
 }
 
-fn state(turn: &Turn<'_>) -> State {
-    let members = turn.node.members().map(|member| (member.robot().id(), None));
-    let reports = turn
-        .node
-        .settings_versions()
-        .map(|(robot, version)| (robot, Some(version)));
-    let mut robots = BTreeMap::new();
-    robots.extend(
-        members
-            .chain(reports)
-            .map(|(robot, version)| (names::robot(robot), version)),
-    );
-    State {
-        leads: super::views::leads(turn),
-        settings: turn.node.fleet_settings().encode(),
-        robots,
+pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Result<Stored, Refusal> {
+    let (what, progress) = match order {
+        Configure::Change(mut change) => {
+            caller.clone_into(&mut change.who);
+            let what = format!("settings after version {}: {}", change.expected, change.why);
+            (what, context.ask(move |turn| change_settings(turn, &change))?)
+        }
+        Configure::Access(signed) => {
+            let list = context.scribe.list.clone();
+            (
+                "access list".into(),
+                context.ask(move |turn| publish(turn, &list, signed))?,
+            )
+        }
+        _ => return Err(Wrong::new("", "this orchestrator does not know the order: upgrade it").into()),
+    };
+    match progress {
+        Ok(Progress::Stored(version)) => return Ok(Stored::new(version)),
+        Ok(Progress::Waiting) => {}
+        Ok(Progress::Begun) => context.scribe.changed(caller, Verb::Configure, Ok(&what)),
+        Err(why) => {
+            context.scribe.changed(caller, Verb::Configure, Err(&why));
+            return Err(Wrong::new("", why).into());
+        }
     }
+    Err(Refusal::for_now(
+        "no majority of the orchestrators has stored the change yet, and it may still take effect",
+    ))
 }
 
 fn change_settings(turn: &mut Turn<'_>, change: &Change) -> Result<Progress, String> {

@@ -2,15 +2,23 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use fleet_core::{NodeId, Task, TaskId, ledger::Phase};
-use serde_json::{Value, json};
+use fleet_site::protocol::RefusedTask;
 use zenoh::query::Query;
 
-use super::{LOOK, PATIENCE, Scribe, WAITING, Worker, busy};
+use super::audit::{Outcome, Scribe};
+use super::context::{Context, busy};
 use crate::ask::{self, Refusal};
 use crate::names;
+
+/// Questions that wait for a majority, or for an end.
+const WAITING: usize = 64;
+/// How long such a question is kept at most: less than most callers wait.
+const PATIENCE: Duration = Duration::from_secs(4);
+/// Time between two looks at what is waited for.
+pub(super) const LOOK: Duration = Duration::from_millis(20);
 
 /// What is waited for.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,32 +29,49 @@ pub(super) enum Want {
     Ended,
 }
 
-/// A question, and what it still waits for.
-pub(super) struct Waiting {
-    pub(super) query: Query,
+/// An order that the node has taken.
+pub(super) struct Taken {
+    /// What has yet to happen.
     pub(super) left: BTreeMap<TaskId, Want>,
     /// The answer so far.
-    pub(super) answer: Value,
-    pub(super) until: Instant,
+    pub(super) answer: Outcome,
 }
 
-/// What has become of it.
+/// A question, and what it still waits for.
+struct Waiting {
+    query: Query,
+    left: BTreeMap<TaskId, Want>,
+    answer: Outcome,
+    until: Instant,
+}
+
+/// What has become of a task.
 enum Seen {
     NotYet,
-    Done(&'static str),
-    Refused(String),
+    Accepted,
+    /// Another task has the id.
+    Conflict,
+    Ended(Phase),
 }
 
-impl Worker {
-    /// Keeps a question until `left` has happened.
-    pub(super) fn wait(
-        &mut self,
-        query: &Query,
-        left: BTreeMap<TaskId, Want>,
-        answer: Value,
-    ) -> Result<Option<Value>, Refusal> {
+/// The questions whose answers come later.
+#[derive(Default)]
+pub(super) struct Waitlist {
+    waiting: Vec<Waiting>,
+    looked: Option<Instant>,
+}
+
+impl Waitlist {
+    pub(super) fn is_empty(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
+    /// Answers a question when nothing of its order is left to happen.
+    pub(super) fn add(&mut self, scribe: &Scribe, query: &Query, taken: Taken) -> Result<(), Refusal> {
+        let Taken { left, answer } = taken;
         if left.is_empty() {
-            return Ok(Some(answer));
+            scribe.answer(query, &answer);
+            return Ok(());
         }
         if self.waiting.len() >= WAITING {
             return Err(busy());
@@ -59,21 +84,21 @@ impl Worker {
             answer,
             until,
         });
-        Ok(None)
+        Ok(())
     }
 
     /// Looks whether what is waited for has happened.
-    pub(super) fn look(&mut self) {
-        if self.waiting.is_empty() || Instant::now() < self.next_look {
+    pub(super) fn look(&mut self, context: &Context) {
+        if self.waiting.is_empty() || self.looked.is_some_and(|looked| looked.elapsed() < LOOK) {
             return;
         }
-        self.next_look = Instant::now() + LOOK;
+        self.looked = Some(Instant::now());
         let wanted: Vec<(TaskId, Want)> = self
             .waiting
             .iter()
             .flat_map(|waiting| waiting.left.clone())
             .collect();
-        let seen = self.ask(move |turn| {
+        let seen = context.ask(move |turn| {
             let look = |(task, want)| {
                 let seen = see(turn.node, task, want);
                 (task, seen)
@@ -91,7 +116,7 @@ impl Worker {
                 waiting.see(task, seen);
             }
         }
-        let scribe = &self.scribe;
+        let scribe = &context.scribe;
         self.waiting.retain(|waiting| !waiting.is_over(scribe, &silent));
     }
 }
@@ -99,32 +124,29 @@ impl Worker {
 fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
     let record = node.record(task);
     match (want, record) {
-        (Want::Accepted(content), Some(record)) if record.task != content => {
-            Seen::Refused("is another task's already: take another id".into())
-        }
+        (Want::Accepted(content), Some(record)) if record.task != content => Seen::Conflict,
         (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
-        (Want::Accepted(_), _) => Seen::Done("accepted"), // one that is forgotten had ended long ago
+        (Want::Accepted(_), _) => Seen::Accepted, // one that is forgotten had ended long ago
         (Want::Ended, Some(record)) if !record.state.settled => Seen::NotYet,
-        (Want::Ended, Some(record)) => Seen::Done(record.state.phase.name()),
-        (Want::Ended, None) => Seen::Done(Phase::Cancelled.name()),
+        (Want::Ended, Some(record)) => Seen::Ended(record.state.phase.clone()),
+        (Want::Ended, None) => Seen::Ended(Phase::Cancelled),
     }
 }
 
 impl Waiting {
     fn see(&mut self, task: TaskId, seen: Seen) {
         let name = names::task(task);
-        match seen {
-            Seen::NotYet => return,
-            Seen::Done(how) => {
-                if let Some(list) = self.answer[how].as_array_mut() {
-                    list.push(name.into());
-                }
+        match (&mut self.answer, seen) {
+            (_, Seen::NotYet) => return,
+            (Outcome::Submitted(answer), Seen::Accepted) => answer.accepted.push(name),
+            (Outcome::Submitted(answer), Seen::Conflict) => {
+                let error = "id: is another task's already: take another id";
+                answer.refused.push(RefusedTask::new(task, error));
             }
-            Seen::Refused(message) => push(
-                &mut self.answer,
-                "refused",
-                json!({ "id": name, "field": "id", "message": message }),
-            ),
+            (Outcome::Cancelled(answer), Seen::Ended(Phase::Cancelled)) => answer.cancelled.push(name),
+            (Outcome::Cancelled(answer), Seen::Ended(Phase::Done)) => answer.done.push(name),
+            (Outcome::Cancelled(answer), Seen::Ended(Phase::Failed(_))) => answer.failed.push(name),
+            _ => {}
         }
         self.left.remove(&task);
     }
@@ -137,7 +159,7 @@ impl Waiting {
             scribe.answered(&self.query, &self.answer);
             scribe.late(&self.query, self.left.keys().copied());
             let message = no_majority(self.left.keys(), silent);
-            scribe.answer(&self.query, &Refusal::for_now(message).json());
+            scribe.refuse(&self.query, &Refusal::for_now(message));
         } else {
             return false;
         }
@@ -161,13 +183,5 @@ fn no_majority<'a>(tasks: impl ExactSizeIterator<Item = &'a TaskId>, silent: &[N
              back: start them",
             silent.join(", ")
         ),
-    }
-}
-
-/// Adds to a list of the answer.
-pub(super) fn push(answer: &mut Value, field: &str, value: Value) {
-    match answer[field].as_array_mut() {
-        Some(list) => list.push(value),
-        None => answer[field] = json!([value]),
     }
 }

@@ -6,10 +6,12 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_core::Task;
+use fleet_site::protocol::{ErrorAnswer, Submit, Submitted, to_json};
 use fleet_zenoh::FleetId;
 use fleet_zenoh::ros2::message::{DiagnosticStatus, StringMessage};
 use fleet_zenoh::ros2::{RequestLog, Ros2Node, Ros2Subscription, TASK_REQUESTS};
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde_json::Value;
 use zenoh::query::ConsolidationMode;
 use zenoh::sample::Locality;
 use zenoh::{Session, Wait};
@@ -88,16 +90,16 @@ fn read(text: &str) -> Result<Value, String> {
 }
 
 fn submit(session: &Session, key: &str, task: &Value, until: Instant) -> Result<(), String> {
-    let question = json!({ "tasks": [task] }).to_string();
-    let refusal = loop {
+    let question = to_json(&Submit::new(vec![task.clone()])).to_string();
+    let (field, message) = loop {
         let answer = ask(session, key, &question).ok_or("the orchestrator does not answer")?;
-        match answer.get("error").or(answer["refused"].get(0)) {
-            None => return Ok(()),
-            Some(refusal) if refusal["again"] == true && Instant::now() < until => thread::sleep(RETRY),
-            Some(refusal) => break refusal.clone(),
+        match (answer.whole.error, answer.outcome.refused.into_iter().next()) {
+            (Some(problem), _) if problem.again && Instant::now() < until => thread::sleep(RETRY),
+            (Some(problem), _) => break (problem.field, problem.message),
+            (None, Some(refused)) => break (refused.field, refused.message),
+            (None, None) => return Ok(()),
         }
     };
-    let [field, message] = ["field", "message"].map(|part| refusal[part].as_str().unwrap_or_default());
     let wrong = Wrong::new(
         field.trim_start_matches("tasks[0]").trim_start_matches('.'),
         message,
@@ -108,7 +110,16 @@ fn submit(session: &Session, key: &str, task: &Value, until: Instant) -> Result<
     })
 }
 
-fn ask(session: &Session, key: &str, question: &str) -> Option<Value> {
+/// A refusal of the whole, or the outcome.
+#[derive(Deserialize)]
+struct Answer {
+    #[serde(flatten)]
+    whole: ErrorAnswer,
+    #[serde(flatten)]
+    outcome: Submitted,
+}
+
+fn ask(session: &Session, key: &str, question: &str) -> Option<Answer> {
     let query = session
         .get(key)
         .payload(question)

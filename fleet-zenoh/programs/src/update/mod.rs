@@ -20,10 +20,6 @@ use std::path::{Path, PathBuf};
 pub(crate) use service::{Service, restart};
 pub use settings::UpdateTable;
 
-/// The verbs that ask about the rollout, and that change it.
-pub(crate) const READ: &str = "rollout";
-pub(crate) const WRITE: &str = "update";
-
 /// Installs versions on a robot. Give your own to [`run_with_installer`](crate::robot::run_with_installer).
 ///
 /// The methods may block. `install` and `revert` run only while the robot is drained, safe and charged. Errors are shown to

@@ -6,11 +6,10 @@ use std::io::{BufWriter, Write};
 use std::path::Path;
 
 use fleet_site::events::{History, Line, LogEvent};
+use fleet_site::protocol::reopening;
 use mcap::records::MessageHeader;
 use mcap::{McapResult, Writer};
 use serde_json::{Value, json};
-
-use crate::requests::reopening;
 
 const NANOS: u64 = 1_000_000_000;
 /// Levels of `foxglove.Log`.

@@ -1,5 +1,6 @@
 //! `fleetctl events`, `report` and `replay`. They read files, and need no running fleet.
 
+mod logs;
 mod mcap;
 mod replay;
 
@@ -11,12 +12,13 @@ use fleet_files::moment::Calendar;
 use fleet_live::report::{self, Fact};
 use fleet_live::run::tell_history;
 use fleet_site::events::{self, History, ReadError};
-use serde_json::json;
+use serde::Serialize;
 
-use super::Failure;
+use super::{Failure, show};
 use crate::Wrong;
 use crate::out::outln;
 use crate::setup::{Common, Settings};
+use logs::logs;
 
 /// What to do with event logs.
 #[derive(Subcommand, Clone)]
@@ -99,11 +101,18 @@ pub(super) fn run(command: &Command, common: &Common, json: bool) -> Result<(), 
     }
 }
 
+/// A file, and the number of events that it was made from.
+#[derive(Serialize)]
+struct Written {
+    file: String,
+    events: usize,
+}
+
 /// Says what was written, and returns the damage.
 fn written(file: &Path, history: History, json: bool) -> Vec<String> {
     let (file, events) = (file.display().to_string(), history.lines.len());
     match json {
-        true => outln!("{}", json!({ "file": file, "events": events })),
+        true => show::as_json(&Written { file, events }),
         false => outln!("{file}: written from {events} events"),
     }
     history.damage
@@ -157,28 +166,4 @@ impl Selection {
             false => Ok(period),
         }
     }
-}
-
-/// Replaces each data folder by the logs in it.
-fn logs(given: &[PathBuf], settings: &Settings) -> Vec<PathBuf> {
-    let mut logs = Vec::new();
-    for path in given.iter().chain(given.is_empty().then_some(&settings.data)) {
-        let inside = path
-            .read_dir()
-            .into_iter()
-            .flatten()
-            .flatten()
-            .map(|entry| entry.path());
-        let inside: Vec<_> = inside
-            .filter(|path| path.extension().is_some_and(|end| end == "events"))
-            .collect();
-        logs.extend(if inside.is_empty() {
-            vec![path.clone()]
-        } else {
-            inside
-        });
-    }
-    logs.sort();
-    logs.dedup();
-    logs
 }

@@ -6,9 +6,10 @@ use fleet_core::Event;
 use fleet_encryption::Keys;
 use fleet_live::run::clock;
 use fleet_site::events::{self, Award, Ending, ReadError, Replayed};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::ctl::Failure;
+use crate::ctl::show::as_json;
 use crate::events::SiteNames;
 use crate::out::outln;
 use crate::setup::Settings;
@@ -43,7 +44,7 @@ impl Replay {
 
     fn runs(&self, settings: &Settings) -> Result<Vec<(PathBuf, u32)>, Failure> {
         let mut runs = Vec::new();
-        for log in super::logs(&self.logs, settings) {
+        for log in super::logs::logs(&self.logs, settings) {
             if log.is_file() {
                 return Err(Failure::Input(format!(
                     "{}: name its folder, and choose with --run",
@@ -70,17 +71,26 @@ impl Replay {
             if self.awards
                 && let Event::Awarded(award) = event
             {
-                outln!("{}", json!(Award::of(award, &SiteNames)));
+                as_json(&Award::of(award, &SiteNames));
             }
         })
     }
 }
 
+/// A replayed run, and the log that has it.
+#[derive(Serialize)]
+struct Run<'a> {
+    log: String,
+    #[serde(flatten)]
+    replayed: &'a Replayed,
+}
+
 fn show(log: &Path, replayed: &Replayed, json: bool) {
     if json {
-        let mut value = json!(replayed);
-        value["log"] = log.display().to_string().into();
-        return outln!("{value}");
+        return as_json(&Run {
+            log: log.display().to_string(),
+            replayed,
+        });
     }
     let ending = match replayed.ending {
         Ending::Stopped => "until it stopped",

@@ -9,11 +9,11 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use fleet_core::RobotId;
 use fleet_core::settings::{Change, FleetSettings, Item, Key, SettingsError, Values};
-use serde_json::{Value, json};
+use fleet_site::protocol::{Configure, GetSettings};
+use serde::Serialize;
 
 use super::{Asker, Failure, show};
 use crate::fleet_settings::text::{self, Source};
-use crate::fleet_settings::{Order, READ, State, WRITE};
 use crate::out::outln;
 use crate::{names, node};
 
@@ -127,7 +127,7 @@ pub(super) fn run(asker: Asker, command: &Command, json: bool) -> Result<(), Fai
                 fleet.values_at(*from)?,
                 fleet.values_at(to.or(Some(settings.version())))?,
             );
-            show::answer(&print::diff_json(&before, &after), json, |_| {
+            show::answer(&print::difference_list(&before, &after), json, |_| {
                 print::diff(&before, &after)
             });
         }
@@ -155,15 +155,18 @@ pub(super) fn run(asker: Asker, command: &Command, json: bool) -> Result<(), Fai
     Ok(())
 }
 
-/// Repeats `order` until a majority has stored it.
-pub(super) fn order(asker: &Asker, order: &Order) -> Result<Value, Failure> {
-    asker.seek_named(WRITE, true, &json!(order), |_| true)
+/// What came of a change.
+#[derive(Serialize)]
+struct Changed<'a> {
+    version: u64,
+    stage: Option<&'a str>,
+    changed: bool,
+    differences: Vec<print::Difference>,
 }
 
 impl Fleet {
     fn read(asker: Asker, json: bool) -> Result<Self, Failure> {
-        let answer = asker.seek_named(READ, false, &json!({}), |answer| answer["leads"] == true)?;
-        let state: State = serde_json::from_value(answer).map_err(|_| SettingsError::Unreadable)?;
+        let state = asker.ask(&GetSettings::default())?.into_inner();
         Ok(Fleet {
             asker,
             settings: FleetSettings::decode(&state.settings)?,
@@ -232,11 +235,16 @@ impl Fleet {
             if asks {
                 confirm(self.json)?;
             }
-            order(&self.asker, &Order::Change(change))?;
+            self.asker.ask(&Configure::Change(change))?;
         }
         let now = if changes { &after } else { before };
-        let diff = print::diff_json(before.values(), after.values());
-        let answer = json!({ "version": now.version(), "stage": now.stage(), "changed": changes, "differences": diff });
+        let diff = print::difference_list(before.values(), after.values());
+        let answer = Changed {
+            version: now.version(),
+            stage: now.stage(),
+            changed: changes,
+            differences: diff,
+        };
         show::answer(&answer, self.json, |_| {
             outln!(
                 "{}: {}",

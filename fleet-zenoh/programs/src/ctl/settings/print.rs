@@ -4,13 +4,47 @@ use std::collections::BTreeMap;
 
 use fleet_core::UtcTime;
 use fleet_core::settings::{FleetSettings, Parameters, Revision, Values, differences};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::ctl::show;
-use crate::fleet_settings::parameters_json;
+use crate::fleet_settings::Exported;
 use crate::fleet_settings::text::{self, from_item, from_value, show_key};
 use crate::names;
 use crate::out::outln;
+
+/// The settings at one version.
+#[derive(Serialize)]
+struct Version<'a> {
+    version: u64,
+    stage: Option<&'a String>,
+    values: BTreeMap<String, toml::Value>,
+}
+
+/// A key whose value differs between two versions.
+#[derive(Serialize)]
+pub(super) struct Difference {
+    key: String,
+    before: Option<toml::Value>,
+    after: Option<toml::Value>,
+}
+
+/// Who made a version, and why.
+#[derive(Serialize)]
+struct HistoryRow {
+    version: u64,
+    at: String,
+    who: String,
+    stage: Option<String>,
+    why: String,
+}
+
+/// The version that a robot runs, and the one that it should.
+#[derive(Serialize)]
+struct RobotRow<'a> {
+    robot: &'a str,
+    runs: Option<u64>,
+    wanted: Option<u64>,
+}
 
 pub(super) fn title(settings: &FleetSettings) -> String {
     match settings.stage() {
@@ -25,11 +59,11 @@ pub(super) fn values(settings: &FleetSettings, version: u64, values: &Values, js
         .and_then(|revision| revision.stage.as_ref());
     let items = values.iter().map(|(key, item)| (show_key(key), from_item(item)));
     if json {
-        let values: BTreeMap<_, _> = items.collect();
-        return outln!(
-            "{}",
-            json!({ "version": version, "stage": stage, "values": values })
-        );
+        return show::as_json(&Version {
+            version,
+            stage,
+            values: items.collect(),
+        });
     }
     outln!("# version {version}");
     stage.iter().for_each(|group| outln!("stage = {group:?}"));
@@ -37,7 +71,7 @@ pub(super) fn values(settings: &FleetSettings, version: u64, values: &Values, js
 }
 
 pub(super) fn parameters(parameters: &Parameters, json: bool) {
-    show::answer(&parameters_json(parameters), json, |_| {
+    show::answer(&Exported::of(parameters), json, |_| {
         outln!("version {}", parameters.version());
         let rows = parameters.iter().map(|(name, value)| {
             let layer = parameters
@@ -62,9 +96,13 @@ pub(super) fn diff(before: &Values, after: &Values) {
     }
 }
 
-pub(super) fn diff_json(before: &Values, after: &Values) -> Value {
+pub(super) fn difference_list(before: &Values, after: &Values) -> Vec<Difference> {
     differences(before, after)
-        .map(|(key, old, new)| json!({ "key": show_key(key), "before": old.map(from_item), "after": new.map(from_item) }))
+        .map(|(key, old, new)| Difference {
+            key: show_key(key),
+            before: old.map(from_item),
+            after: new.map(from_item),
+        })
         .collect()
 }
 
@@ -83,20 +121,26 @@ pub(super) fn change(before: &FleetSettings, after: &FleetSettings) {
 }
 
 pub(super) fn history(settings: &FleetSettings, json: bool) {
-    let row = |Revision {
-                   version,
-                   at,
-                   who,
-                   why,
-                   stage,
-                   ..
-               }: &Revision| {
-        let at = UtcTime::from_secs(at.as_micros() / 1_000_000).to_string();
-        json!({ "version": version, "at": at, "who": who, "stage": stage, "why": names::readable(why) })
+    let row = |revision: &Revision| HistoryRow {
+        version: revision.version,
+        at: UtcTime::from_secs(revision.at.as_micros() / 1_000_000).to_string(),
+        who: revision.who.clone(),
+        stage: revision.stage.clone(),
+        why: names::readable(&revision.why),
+    };
+    let cells = |row: HistoryRow| {
+        vec![
+            row.version.to_string(),
+            row.at,
+            row.who,
+            show::plain(&row.stage),
+            row.why,
+        ]
     };
     list(
         &["version", "at", "who", "stage", "why"],
         settings.history().iter().map(row),
+        cells,
         json,
     );
 }
@@ -106,17 +150,30 @@ pub(super) fn status(settings: &FleetSettings, robots: &BTreeMap<String, Option<
         let wanted = text::robot(name)
             .ok()
             .map(|robot| settings.version_for(robot, settings.version()));
-        json!({ "robot": name, "runs": runs, "wanted": wanted })
+        RobotRow {
+            robot: name,
+            runs: *runs,
+            wanted,
+        }
     });
-    list(&["robot", "runs", "wanted"], rows, json);
+    let cells = |row: RobotRow<'_>| {
+        vec![
+            row.robot.to_owned(),
+            show::plain(&row.runs),
+            show::plain(&row.wanted),
+        ]
+    };
+    list(&["robot", "runs", "wanted"], rows, cells, json);
 }
 
-fn list(head: &[&str], rows: impl Iterator<Item = Value>, json: bool) {
+fn list<T: Serialize>(
+    head: &[&str],
+    rows: impl Iterator<Item = T>,
+    cells: impl Fn(T) -> Vec<String>,
+    json: bool,
+) {
     match json {
-        true => outln!("{}", rows.collect::<Value>()),
-        false => show::table(
-            head,
-            rows.map(|row| head.iter().map(|field| show::plain(&row[field])).collect()),
-        ),
+        true => show::as_json(&rows.collect::<Vec<_>>()),
+        false => show::table(head, rows.map(cells)),
     }
 }

@@ -1,6 +1,7 @@
 //! Holds the programs to the transcripts in `fleet-core/site/tests/golden`. The README there explains their lines.
 
 mod mask;
+mod page;
 mod stage;
 
 use std::fs;
@@ -35,9 +36,12 @@ fn commands_that_ask_nobody_print_what_is_recorded() {
     play("files");
 }
 
+fn path(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../fleet-core/site/tests/golden/{name}.txt"))
+}
+
 fn play(name: &str) {
-    let path =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../fleet-core/site/tests/golden/{name}.txt"));
+    let path = path(name);
     let recorder = std::env::var_os("FLEET_RECORD").map(PathBuf::from);
     let mut stage = Stage::new(name, recorder.clone().map_or(Build::This, Build::Earlier));
     let text = fs::read_to_string(&path).unwrap();

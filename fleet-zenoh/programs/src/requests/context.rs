@@ -1,0 +1,86 @@
+//! What all parts of the request server share.
+
+use std::time::Duration;
+
+use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
+use fleet_files::moment::TimeZone;
+use fleet_maps::SiteMap;
+use fleet_zenoh::{FleetId, Handle, Turn};
+
+use super::audit::Scribe;
+use crate::ask::Refusal;
+use crate::links::Neighbours;
+use crate::{names, say};
+
+/// How long the node may take to answer.
+const NODE: Duration = Duration::from_secs(2);
+
+/// What a request server knows of its orchestrator.
+pub struct Identity {
+    /// The name of the orchestrator's fleet.
+    pub fleet: FleetId,
+    /// The id of the orchestrator's node.
+    pub id: NodeId,
+    /// The number of robots in the fleet, if it is known.
+    pub size: Option<usize>,
+    /// The orchestrator's restart count.
+    pub boot: u32,
+    /// The orchestrator's measured links.
+    pub neighbours: Neighbours,
+    /// The site's time zone, for moments that are written without one.
+    pub zone: TimeZone,
+}
+
+/// The orchestrator that a request server answers for.
+pub(super) struct Context {
+    pub(super) me: Identity,
+    pub(super) map: Option<SiteMap>,
+    pub(super) node: Handle,
+    pub(super) scribe: Scribe,
+}
+
+impl Context {
+    /// Asks the node.
+    pub(super) fn ask<R: Send + 'static>(
+        &self,
+        question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Result<R, Refusal> {
+        let answer = self.node.ask(question).wait(NODE);
+        answer
+            .map_err(|error| Refusal::for_now(format_args!("the orchestrator does not come to it: {error}")))
+    }
+
+    /// Why this orchestrator takes no orders now.
+    pub(super) fn not_ready(&self) -> Refusal {
+        match self.ask(|turn| turn.node.kept_out().cloned()) {
+            Ok(Some(outside)) => Refusal::for_now(say::kept_out(&names::node(self.me.id), &outside)),
+            _ => Refusal::for_now(SubmitError::NotReady),
+        }
+    }
+}
+
+/// Whether an answer may say that this orchestrator leads. Clients prefer that answer, and people take it as a sign
+/// that they may stop another orchestrator. A node that is still joining does not know yet what it has forgotten.
+pub(super) fn leads(turn: &Turn<'_>) -> bool {
+    turn.leads() && turn.node.is_ready()
+}
+
+pub(super) fn busy() -> Refusal {
+    Refusal::for_now("too many questions wait already: ask again")
+}
+
+/// The ids of the tasks in an order. Its reader has checked the names.
+pub(super) fn task_ids(list: &[String]) -> Vec<TaskId> {
+    list.iter()
+        .filter_map(|name| names::id(name).ok())
+        .map(TaskId::from_u128)
+        .collect()
+}
+
+/// The same for robots.
+pub(super) fn robot_ids(list: &[String]) -> Vec<RobotId> {
+    list.iter()
+        .filter_map(|name| names::id(name).ok())
+        .map(RobotId::from_u128)
+        .collect()
+}
