@@ -7,6 +7,7 @@ mod old_folders;
 mod program;
 mod readers;
 mod report;
+mod rooms;
 mod run;
 #[cfg(unix)]
 #[path = "program/signal.rs"]

@@ -1,39 +1,9 @@
-//! The repository holds itself to its own rules: file length, layers, what the core may not touch.
+//! The repository holds itself to its own rules: file length, links, what the core may not touch.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 const MAX_LINES: usize = 700;
-
-/// Who may import whom: a module of the core imports from its own layer and from those before it in this list.
-/// It may list modules that are still to come; one that it does not list fails the test.
-const LAYERS: &[&[&str]] = &[
-    &["limits", "invalid"],
-    &["ids", "time", "ability", "load", "place"],
-    &[
-        "task",
-        "robot",
-        "objective",
-        "standing",
-        "epoch",
-        "precedence",
-        "record",
-        "regime",
-        "planted",
-        "quorum",
-    ],
-    &["bid", "bundle", "waiting", "health"],
-    &["message", "wire", "transport", "journal"],
-    &["schedule", "urgency", "travel", "bandwidth"],
-    &["resource"],
-    &["allocate", "ledger"],
-    &["config", "pattern", "agreement", "placement"],
-    &["output", "context", "membership", "store", "settings"],
-    &["rollout"],
-    &["strategy"],
-    &["node", "drive", "sim", "recurring", "old_names"],
-];
 
 /// Words that the core may not have, and why.
 const NOT_IN_CORE: &[(&str, &str)] = &[
@@ -188,37 +158,7 @@ fn the_link_crate_is_still_needed() {
 }
 
 #[test]
-fn no_layer_imports_a_higher_one() {
-    let exports = exports();
-    let mut findings = Vec::new();
-    for path in core_files() {
-        let Some(module) = module(&path) else { continue };
-        for name in imports(&code(&path)) {
-            let exported = exports.iter().find(|(item, _)| *item == name);
-            let from = exported.map_or(name.as_str(), |(_, module)| module);
-            match (layer(&module), layer(from)) {
-                (Some(own), Some(other)) if other <= own => {}
-                (Some(_), Some(_)) => {
-                    findings.push(format!(
-                        "{}: `{module}` imports the higher `{from}`",
-                        path.display()
-                    ));
-                }
-                _ => findings.push(format!(
-                    "{}: put `{module}` and `{from}` in a layer",
-                    path.display()
-                )),
-            }
-        }
-    }
-    expect_none(findings);
-}
-
-#[test]
-fn the_readers_of_imports_and_links_read_all_forms() {
-    let code = "use crate::task::Task;\nuse crate::{node::{Node, Event}, ids, sim::*};\nlet x = crate::time::micros(y);";
-    let names: Vec<String> = imports(code).into_iter().collect();
-    assert_eq!(names, ["ids", "node", "sim", "task", "time"]);
+fn the_readers_of_code_and_links_read_all_forms() {
     assert_eq!(strip_comment("let x = 1; // crate::sim"), "let x = 1; ");
     assert_eq!(strip_comment("at(\"tcp://host\")"), "at(\"tcp://host\")");
     assert_eq!(
@@ -227,8 +167,6 @@ fn the_readers_of_imports_and_links_read_all_forms() {
     );
     let page = "# One `two`: three_3\n```sh\n# no heading\n```\n## A/B\n## A/B\n## A/B";
     assert_eq!(headings(page), ["one-two-three_3", "ab", "ab-1", "ab-2"]);
-    assert!(exports().contains(&("TaskSpec".to_owned(), "task".to_owned())));
-    assert!(layer("sim") > layer("ledger") && layer("ledger") > layer("task"));
 }
 
 /// Fails with all findings at once.
@@ -242,46 +180,6 @@ fn find(path: &Path, text: &str, word: &str, why: &str) -> Vec<String> {
     lines
         .map(|(_, number)| format!("{}:{number}: `{word}`: {why}", path.display()))
         .collect()
-}
-
-/// The parts of a coordinator, as its stages name them.
-const PARTS: &[&str] = &[
-    "self", "fleet", "awards", "lots", "market", "planner", "advisor", "tasks", "services", "posts", "timers",
-];
-
-#[test]
-fn no_two_files_of_the_coordinator_call_each_other() {
-    let files = files(&root().join("fleet-core/src/strategy/centralized"), &["rs"]);
-    let codes: Vec<String> = files.iter().map(|path| code(path)).collect();
-    let functions = |code: &str| -> BTreeSet<String> {
-        let names = code.split("fn ").skip(1);
-        names
-            .filter_map(|rest| words(rest).next().map(str::to_owned))
-            .collect()
-    };
-    let all: Vec<BTreeSet<String>> = codes.iter().map(|code| functions(code)).collect();
-    // Of names that several files have one cannot tell whose is called.
-    let home = |name: &str| {
-        let mut homes = (0..all.len()).filter(|file| all[*file].contains(name));
-        homes.next().filter(|_| homes.next().is_none())
-    };
-    let calls = |code: &str| -> BTreeSet<usize> {
-        let calls = code.match_indices('.').filter_map(|(at, _)| {
-            let part = code[..at].trim_end().rsplit(|c| !is_word(c)).next()?;
-            let name = words(&code[at..]).next()?;
-            let is_call = code[at + 1..].strip_prefix(name)?.starts_with('(');
-            home(name).filter(|_| is_call && PARTS.contains(&part))
-        });
-        calls.collect()
-    };
-    let called: Vec<BTreeSet<usize>> = codes.iter().map(|code| calls(code)).collect();
-    let name = |file: usize| files[file].file_stem().unwrap().to_string_lossy().into_owned();
-    let pairs = (0..files.len()).flat_map(|a| (0..a).map(move |b| (a, b)));
-    let both = pairs.filter(|(a, b)| called[*a].contains(b) && called[*b].contains(a));
-    expect_none(
-        both.map(|(a, b)| format!("{} and {}", name(a), name(b)))
-            .collect(),
-    );
 }
 
 #[test]
@@ -394,66 +292,6 @@ fn headings(page: &str) -> Vec<String> {
             _ => format!("{name}-{before}"),
         });
         taken.push(name);
-    }
-    names
-}
-
-fn layer(module: &str) -> Option<usize> {
-    LAYERS.iter().position(|layer| layer.contains(&module))
-}
-
-/// The top module that a file of the core belongs to; none for `lib.rs`, which may name everything.
-fn module(path: &Path) -> Option<String> {
-    let inside = path.strip_prefix(root().join("fleet-core/src")).unwrap();
-    let inside = inside.strip_prefix("domain").unwrap_or(inside);
-    let top = inside.iter().next().unwrap().to_str().unwrap();
-    let name = top.strip_suffix(".rs").unwrap_or(top);
-    (name != "lib" && name != "mod").then(|| name.to_owned())
-}
-
-/// What `lib.rs` exports, and the module that it comes from.
-fn exports() -> Vec<(String, String)> {
-    let lib = code(&root().join("fleet-core/src/lib.rs"));
-    let mut exports = Vec::new();
-    for statement in lib.split(';') {
-        let path = statement
-            .split_once("pub use ")
-            .and_then(|(_, path)| path.split_once("::"));
-        if let Some((module, items)) = path.filter(|(module, _)| *module != "domain") {
-            exports.extend(words(items).map(|item| (item.to_owned(), module.to_owned())));
-        }
-    }
-    exports
-}
-
-/// The first names after `crate::`, in imports and in paths: `b` and `c` of `crate::{b::X, c}`.
-fn imports(code: &str) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    for (at, start) in code.match_indices("crate::") {
-        let rest = &code[at + start.len()..];
-        match rest.strip_prefix('{') {
-            Some(group) => names.extend(first_names(group)),
-            None => names.extend(words(rest).next().map(str::to_owned)),
-        }
-    }
-    names
-}
-
-/// The first name of every item of a group that was just opened.
-fn first_names(group: &str) -> Vec<String> {
-    let (mut depth, mut expected, mut names) = (1, true, Vec::new());
-    for (at, c) in group.char_indices() {
-        match c {
-            '{' => depth += 1,
-            '}' if depth == 1 => break,
-            '}' => depth -= 1,
-            ',' if depth == 1 => expected = true,
-            c if expected && is_word(c) => {
-                names.extend(words(&group[at..]).next().map(str::to_owned));
-                expected = false;
-            }
-            _ => {}
-        }
     }
     names
 }

@@ -10,8 +10,8 @@ use crate::health::Restriction;
 use crate::ids::TaskId;
 use crate::time::Time;
 
-/// So many times [`Config::commit`](crate::Config::commit) a task has to be open to be anybody's, whatever cell it is left to, and to be claimed
-/// by whose choice it is, however short a time it has been that.
+/// So many times [`Config::commit`](crate::Config::commit) a task has to be open to be anybody's, whatever cell it is left
+/// to, and to be claimed by whose choice it is, however short a time it has been that.
 pub(super) const STRAY: u32 = 4;
 
 /// What a robot claims: the epoch, and whether a majority has granted it.

@@ -1,0 +1,197 @@
+//! The shape of the code: no layer imports a higher one, and no two files call each other.
+//!
+//! This needs only the standard library, so it also runs without cargo:
+//! `CARGO_MANIFEST_DIR=$PWD/examples rustc --edition 2024 --test examples/tests/rooms.rs -o target/rooms && target/rooms`
+
+#[path = "rooms/calls.rs"]
+mod calls;
+#[path = "rooms/graph.rs"]
+mod graph;
+#[path = "rooms/items.rs"]
+mod items;
+#[path = "rooms/library.rs"]
+mod library;
+#[path = "rooms/names.rs"]
+mod names;
+#[path = "rooms/samples.rs"]
+mod samples;
+#[path = "rooms/tokens.rs"]
+mod tokens;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::sync::LazyLock;
+
+use graph::Graph;
+
+/// The layers of each crate, the lowest first. A module uses only its own line and those before it. A module that no
+/// line names fails the test.
+const LAYERS: &[(&str, &[&str])] = &[
+    (
+        "fleet-core/src",
+        &[
+            "domain domain/limits domain/invalid",
+            "domain/ids domain/time domain/ability domain/load domain/place",
+            "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
+            "domain/record domain/regime domain/quorum planted",
+            "domain/bid domain/bundle domain/waiting",
+            "message wire transport journal",
+            "schedule urgency travel health bandwidth",
+            "resource",
+            "allocate ledger",
+            "config pattern agreement",
+            "output context membership store settings",
+            "rollout placement",
+            "strategy",
+            "node",
+            "drive recurring old_names",
+            "sim",
+        ],
+    ),
+    (
+        "fleet-core/site/src",
+        &[
+            "wrong names fleet_settings",
+            "tasks resources events",
+            "rounds settings protocol",
+        ],
+    ),
+    (
+        "fleet-core/maps/src",
+        &[
+            "error grid",
+            "layout",
+            "formats plane",
+            "map ways",
+            "survey",
+            "picture",
+        ],
+    ),
+    (
+        "fleet-core/live/src",
+        &[
+            "assets http origin shapes",
+            "reasons site",
+            "backend",
+            "history schedule routes report",
+            "answer",
+            "view run",
+        ],
+    ),
+    (
+        "fleet-zenoh/src",
+        &[
+            "arrivals blocklist clock quality tls_fix",
+            "key runner",
+            "access certs link presence spool",
+            "audit offload ros2 tls transport",
+            "settings",
+            "site",
+        ],
+    ),
+    (
+        "fleet-zenoh/programs/src",
+        &[
+            "access answers choices folder keys names node out stop",
+            "ask fleet_settings holds say tasks",
+            "links realtime rounds",
+            "setup settings body health map metrics page placement requests ros2 update",
+            "cli events reports traces log",
+            "manifests offload router scheduler orchestrator robot",
+            "ctl demo",
+            "deprecated",
+        ],
+    ),
+    (
+        "examples/src",
+        &[
+            "instances warehouse",
+            "readers scenario",
+            "events program run",
+            "simulate solve",
+        ],
+    ),
+];
+
+/// The pairs of files that still call each other. This list only shrinks.
+const CIRCLES: &[&str] = &[
+    "fleet-core/src: sim/astray/run.rs sim/slot.rs",
+    "fleet-core/src: sim/astray/run.rs sim/world.rs",
+    "fleet-core/src: sim/client.rs sim/world.rs",
+    "fleet-core/src: sim/operator.rs sim/world.rs",
+    "fleet-core/src: sim/resources/mod.rs sim/world.rs",
+    "fleet-core/src: sim/resources/watched.rs sim/world.rs",
+    "fleet-core/src: sim/send.rs sim/world.rs",
+    "fleet-core/src: sim/slot.rs sim/world.rs",
+];
+
+/// Every library and every program of several files, by the folder of its sources.
+static CRATES: LazyLock<BTreeMap<String, Graph>> = LazyLock::new(|| {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let mut crates = BTreeMap::new();
+    let mut folders = ["fleet-core", "fleet-zenoh", "examples"]
+        .map(str::to_owned)
+        .to_vec();
+    while let Some(folder) = folders.pop() {
+        let path = root.join(&folder);
+        if let Some(first) = ["lib.rs", "main.rs"]
+            .into_iter()
+            .find(|file| path.join(file).exists())
+        {
+            crates.insert(
+                folder,
+                Graph::read(first, &|file| fs::read_to_string(path.join(file)).ok()),
+            );
+            continue;
+        }
+        for entry in fs::read_dir(path).unwrap().map(Result::unwrap) {
+            let name = entry.file_name().into_string().unwrap();
+            // A link is no folder here: it leads to one that is read under its own name.
+            if entry.file_type().unwrap().is_dir()
+                && !name.starts_with('.')
+                && !["target", "tests"].contains(&name.as_str())
+            {
+                folders.push(format!("{folder}/{name}"));
+            }
+        }
+    }
+    crates
+});
+
+#[test]
+fn no_layer_imports_a_higher_one() {
+    let mut findings = Vec::new();
+    for (folder, layers) in LAYERS {
+        findings.extend(
+            CRATES[*folder]
+                .against(layers)
+                .iter()
+                .map(|finding| format!("{folder}/{finding}")),
+        );
+    }
+    assert!(findings.is_empty(), "\n{}", findings.join("\n"));
+}
+
+#[test]
+fn no_two_files_call_each_other() {
+    let (mut findings, mut mended) = (Vec::new(), CIRCLES.to_vec());
+    for (folder, graph) in CRATES.iter() {
+        for (a, b) in graph.circles() {
+            let pair = format!("{folder}: {a} {b}");
+            mended.retain(|known| *known != pair);
+            if !CIRCLES.contains(&pair.as_str()) {
+                let (there, back) = (graph.called(a, b), graph.called(b, a));
+                findings.push(format!(
+                    "{folder}: {a} calls {b} ({there}), which calls back ({back})"
+                ));
+            }
+        }
+    }
+    assert!(
+        findings.is_empty(),
+        "\n{}\nMove what both need to a file below them, or let one return what the other is to do next.",
+        findings.join("\n")
+    );
+    assert!(mended.is_empty(), "remove from CIRCLES: {mended:#?}");
+}
