@@ -1,5 +1,10 @@
-//! A ready-made loop around one node and one transport: [`Driver`].
+//! Ready-made loops. A [`Driver`] runs a node over a transport, and an [`Executor`] carries out the node's orders with a
+//! [`Body`]. A [`Pilot`] is both: a whole robot.
 
+mod body;
+mod executor;
+mod pilot;
+mod query;
 #[cfg(feature = "std")]
 mod start;
 #[cfg(feature = "tracing")]
@@ -8,6 +13,10 @@ mod trace;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+pub use body::{Body, Notice, Progress};
+pub use executor::Executor;
+pub use pilot::Pilot;
+pub use query::{NodeAccess, Standstill};
 #[cfg(feature = "std")]
 pub use start::StartError;
 
@@ -15,7 +24,7 @@ use crate::journal::{AppendError, CompactError, Journal, MemoryStorage, Storage,
 use crate::ledger::Entry;
 use crate::node::Node;
 use crate::node::turn::Turn;
-use crate::output::{Event, Output};
+use crate::output::{Event, Output, Outside};
 use crate::time::Time;
 use crate::transport::Transport;
 use crate::travel::Travel;
@@ -31,7 +40,10 @@ const LONG: u64 = 1 << 20;
 ///
 /// Call [`step`](Self::step) in each turn of your control loop, at the latest at the time that [`wake`](Self::wake)
 /// returns. Then do what the events from [`next_event`](Self::next_event) say, and give commands with
-/// [`turn`](Self::turn).
+/// [`turn`](Self::turn). For a robot, a [`Pilot`] does all this safely.
+///
+/// A robot and a coordinator need different numbers. If the transport [sees](Transport::claim) that they have the same,
+/// the driver that came later does nothing but report [`Outside::SameNumber`].
 ///
 /// # Example
 /// A coordinator and a robot in one thread, over the in-memory network:
@@ -86,6 +98,8 @@ pub struct Driver<T: Transport, S: Storage = MemoryStorage> {
     look_at: u64,
     failing: Option<JournalFailure<S::Error>>,
     silenced: u64,
+    /// Whether the transport has refused the node's number.
+    is_refused: bool,
 }
 
 /// Why the journal of a node fails, so that the node sends nothing.
@@ -135,8 +149,10 @@ impl<T: Transport, S: Storage> Driver<T, S> {
         Driver::build(node, transport, Some(journal))
     }
 
-    fn build(node: Node, transport: T, journal: Option<Journal<S>>) -> Self {
-        Driver {
+    fn build(node: Node, mut transport: T, journal: Option<Journal<S>>) -> Self {
+        let is_refused = !transport.claim(node.body().is_some());
+        let refusal = Event::KeptOut(Outside::SameNumber(node.id()));
+        let mut driver = Driver {
             node,
             transport,
             events: VecDeque::new(),
@@ -147,7 +163,12 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             look_at: LONG,
             failing: None,
             silenced: 0,
+            is_refused,
+        };
+        if is_refused {
+            driver.tell(refusal);
         }
+        driver
     }
 
     /// Handles the frames that have arrived, at most 1,024 of them, and the time that has passed. Then it sends the
@@ -155,6 +176,9 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     ///
     /// `now` is the time of the node's own monotonic clock. Pass the same map as `travel` in all calls.
     pub fn step(&mut self, now: Time, travel: &mut dyn Travel) {
+        if self.is_refused {
+            return;
+        }
         self.mend();
         self.flush();
         for count in 1..=FRAMES {
@@ -177,7 +201,7 @@ impl<T: Transport, S: Storage> Driver<T, S> {
     /// Returns the latest time for the next [`step`](Self::step), if no frame arrives before. `None` if the node waits
     /// only for frames.
     pub fn wake(&self) -> Option<Time> {
-        self.node.poll_timeout()
+        self.node.poll_timeout().filter(|_| !self.is_refused)
     }
 
     /// Returns the next event: something that the application must do or should know. `None` if there is none now.
@@ -243,6 +267,9 @@ impl<T: Transport, S: Storage> Driver<T, S> {
 
     fn flush(&mut self) {
         let mut outputs: Vec<Output> = core::iter::from_fn(|| self.node.poll_output()).collect();
+        if self.is_refused {
+            return;
+        }
         // Entries first, so that one sync covers all. To write early does no harm, but to speak early would.
         outputs.sort_by_key(|output| !matches!(output, Output::Store(_)));
         for output in outputs {

@@ -130,9 +130,9 @@ use domain::{
 pub use ability::{Abilities, Ability};
 pub use bid::{Bid, Decline};
 pub use config::{Config, Limits, Scheduling};
-pub use drive::Driver;
 #[cfg(feature = "std")]
 pub use drive::StartError;
+pub use drive::{Body, Driver, Pilot, Progress};
 pub use epoch::Epoch;
 pub use ids::{NodeId, RobotId, TaskId};
 pub use invalid::{Invalid, Problem};

@@ -268,6 +268,11 @@ pub enum Outside {
         /// The first setting that does not fit, and why.
         why: String,
     },
+    /// A robot and a coordinator have this number. The [`Driver`](crate::Driver) that came later never runs its node.
+    #[error(
+        "a robot and a coordinator both have the number {0}: give the coordinator a number that no robot has"
+    )]
+    SameNumber(NodeId),
 }
 
 impl Outside {

@@ -21,6 +21,7 @@ mod network;
 mod node;
 mod old_names;
 mod pattern;
+mod pilot;
 mod placement;
 mod planted;
 mod precedence;

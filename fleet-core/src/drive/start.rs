@@ -3,13 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use super::Driver;
+use crate::ids::NodeId;
 use crate::invalid::Invalid;
 use crate::journal::{FileError, FileStorage, Journal, OpenError};
 use crate::ledger::EntryError;
 use crate::node::Node;
+use crate::output::Outside;
 use crate::transport::Transport;
 
-/// Why [`Driver::open`] did not start a node. The text of this error names the file or the setting, and says what to
+/// Why [`Driver::open`] or [`Pilot::open`](super::Pilot::open) did not start a node. The text of this error names the file or the setting, and says what to
 /// do.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
@@ -37,6 +39,15 @@ pub enum StartError {
     /// The settings of the node are not valid.
     #[error("the settings of the node are not valid: {0}")]
     Settings(#[from] Invalid),
+    /// A robot and a coordinator on the same transport have this number.
+    #[error("{}", Outside::SameNumber(*.0))]
+    SameNumber(NodeId),
+    /// [`Pilot::open`](super::Pilot::open) got a robot whose number the settings give to a witness.
+    #[error(
+        "the robot has the number of the witness {0}: give the coordinator a number that no robot has, or use \
+         `Pilot::new` if this robot is meant to be that witness"
+    )]
+    Witness(NodeId),
 }
 
 /// What to do, where the error itself does not say so.
@@ -79,7 +90,8 @@ impl<T: Transport> Driver<T, FileStorage> {
     /// ```
     ///
     /// # Errors
-    /// If the file cannot be used or is damaged, or `node` returns an error. The text of the error says what to do.
+    /// If the file cannot be used or is damaged, `node` returns an error, or a robot and a coordinator have the same
+    /// number. The text of the error says what to do.
     pub fn open(
         path: impl AsRef<Path>,
         transport: T,
@@ -99,6 +111,10 @@ impl<T: Transport> Driver<T, FileStorage> {
             path: path.into(),
             source,
         })?;
-        Ok(Driver::with_journal(node, transport, journal))
+        let driver = Driver::with_journal(node, transport, journal);
+        match driver.is_refused {
+            true => Err(StartError::SameNumber(driver.node.id())),
+            false => Ok(driver),
+        }
     }
 }

@@ -25,6 +25,7 @@ mod health;
 mod hearing;
 mod mode;
 mod orders;
+mod readiness;
 mod recording;
 mod regime;
 mod register;

@@ -1,5 +1,5 @@
 use alloc::collections::{BTreeMap, VecDeque};
-use alloc::rc::Rc;
+use alloc::rc::{Rc, Weak};
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
@@ -8,6 +8,8 @@ use crate::ids::NodeId;
 
 /// Frames that one node has not received yet; more are refused, so that a node that never reads costs no memory.
 const QUEUE: usize = 65_536;
+
+type Claims = BTreeMap<(NodeId, bool), Weak<()>>;
 
 /// A network within one thread: every frame arrives at once, exactly once and in order. Each node is in direct reach of
 /// all others.
@@ -20,6 +22,8 @@ const QUEUE: usize = 65_536;
 #[derive(Clone, Debug, Default)]
 pub struct MemoryNetwork {
     queues: Rc<RefCell<BTreeMap<NodeId, VecDeque<Incoming>>>>,
+    /// The claim on each id, for a robot (`true`) or a coordinator. It ends with the transport that made it.
+    claims: Rc<RefCell<Claims>>,
 }
 
 impl MemoryNetwork {
@@ -34,6 +38,7 @@ impl MemoryNetwork {
         MemoryTransport {
             node,
             network: self.clone(),
+            alive: Rc::new(()),
         }
     }
 }
@@ -43,6 +48,7 @@ impl MemoryNetwork {
 pub struct MemoryTransport {
     node: NodeId,
     network: MemoryNetwork,
+    alive: Rc<()>,
 }
 
 impl Transport for MemoryTransport {
@@ -73,5 +79,15 @@ impl Transport for MemoryTransport {
 
     fn recv(&mut self) -> Option<Incoming> {
         self.network.queues.borrow_mut().get_mut(&self.node)?.pop_front()
+    }
+
+    fn claim(&mut self, is_robot: bool) -> bool {
+        let mut claims = self.network.claims.borrow_mut();
+        let rival = claims.get(&(self.node, !is_robot)).and_then(Weak::upgrade);
+        let is_free = rival.is_none_or(|rival| Rc::ptr_eq(&rival, &self.alive));
+        if is_free {
+            claims.insert((self.node, is_robot), Rc::downgrade(&self.alive));
+        }
+        is_free
     }
 }

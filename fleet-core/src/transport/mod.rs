@@ -87,6 +87,15 @@ pub trait Transport {
 
     /// Returns the next frame that has arrived, or `None` if there is none.
     fn recv(&mut self) -> Option<Incoming>;
+
+    /// Claims the transport's node id for a robot, or for a coordinator without one. A [`Driver`](crate::Driver) calls
+    /// this once.
+    ///
+    /// Returns `false` if a running node of the other kind has the id. The two could never hear each other, because a
+    /// node sends nothing to itself. By default a transport does not know.
+    fn claim(&mut self, _is_robot: bool) -> bool {
+        true
+    }
 }
 
 /// The reason why a transport did not take a frame.

@@ -49,6 +49,10 @@ impl<T: Transport> Transport for Metered<T> {
         self.meter.saw(incoming.from, incoming.frame.len());
         Some(incoming)
     }
+
+    fn claim(&mut self, is_robot: bool) -> bool {
+        self.transport.claim(is_robot)
+    }
 }
 
 impl<T: Arrivals> Arrivals for Metered<T> {

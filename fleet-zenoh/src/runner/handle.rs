@@ -4,12 +4,18 @@ use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, Thread};
+use std::time::Duration;
+
+use fleet_core::drive::NodeAccess;
 
 use super::Turn;
 use super::answer::{self, Answer, AskError};
 
 /// Commands that wait; more are refused.
 pub(super) const QUEUE: usize = 1_024;
+
+/// How long an executor waits for the node before it halts its body.
+const PATIENCE: Duration = Duration::from_secs(1);
 
 type Command = Box<dyn FnOnce(&mut Turn<'_>) + Send>;
 
@@ -94,12 +100,26 @@ impl Handle {
     }
 }
 
+/// Lets an [`Executor`](fleet_core::drive::Executor) on another thread use the node. Each call blocks for a second at most.
+impl NodeAccess for Handle {
+    fn with_turn<R: Send + 'static>(
+        &mut self,
+        call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Option<R> {
+        if self.mailbox.journal_fails.load(Ordering::Acquire) {
+            return None;
+        }
+        self.ask(call).wait(PATIENCE).ok()
+    }
+}
+
 /// Where commands wait for the node's thread.
 #[derive(Debug, Default)]
 pub(super) struct Mailbox {
     commands: Mutex<Commands>,
     stopping: AtomicBool,
     keep_driver: AtomicBool,
+    journal_fails: AtomicBool,
 }
 
 #[derive(Default)]
@@ -141,6 +161,10 @@ impl Mailbox {
 
     pub(super) fn is_stopping(&self) -> bool {
         self.stopping.load(Ordering::Acquire)
+    }
+
+    pub(super) fn set_journal_fails(&self, fails: bool) {
+        self.journal_fails.store(fails, Ordering::Release);
     }
 
     pub(super) fn keep_driver(&self) {

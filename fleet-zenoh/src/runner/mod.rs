@@ -234,6 +234,7 @@ where
             self.driver.step((self.clock)(), &mut self.travel);
             (self.on_step)(self.driver.transport(), began.elapsed());
             self.tell();
+            mailbox.set_journal_fails(self.driver.journal_failure().is_some());
             self.rest(mailbox);
         }
         // What was commanded before the end is done and sent.

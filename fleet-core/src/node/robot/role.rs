@@ -263,6 +263,10 @@ impl RobotRole {
         self.service.set_taking(take);
     }
 
+    pub(crate) const fn wants_tasks(&self) -> bool {
+        self.service.is_taking()
+    }
+
     pub(crate) fn moved(&mut self, pose: Pose) -> Result<(), Invalid> {
         self.work.set_pose(pose)
     }

@@ -73,6 +73,10 @@ impl Service {
         self.taking = taking;
     }
 
+    pub(super) const fn is_taking(&self) -> bool {
+        self.taking
+    }
+
     pub(super) const fn restriction(&self) -> &Restriction {
         &self.restriction
     }

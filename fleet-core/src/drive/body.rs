@@ -1,0 +1,176 @@
+//! What a robot must offer so that the library can move it: [`Body`].
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crate::epoch::Epoch;
+use crate::health::Status;
+use crate::ids::TaskId;
+use crate::output::StopReason;
+use crate::place::{Place, Pose};
+use crate::resource::Grant;
+use crate::settings::Parameters;
+use crate::task::Task;
+use crate::time::Time;
+
+/// The part of a robot that moves. Implement it, and a [`Pilot`](crate::Pilot) gives it safe commands.
+///
+/// A body follows one command at a time, and each command replaces the one before. No call may take long: a command
+/// only starts something, and [`look`](Self::look) tells how it goes.
+///
+/// **The body needs a watchdog of its own.** If the program hangs or dies, nobody calls [`halt`](Self::halt).
+pub trait Body {
+    /// Starts to drive to `to`.
+    fn drive(&mut self, to: Place);
+
+    /// Starts the work at `task.stops()[stop]`. The body is there already. After a halt the same work can start again.
+    fn work(&mut self, task: &Task, stop: usize);
+
+    /// Stops driving, working or charging in a safe way. The body may be standing already.
+    fn halt(&mut self);
+
+    /// Returns the progress of the latest command. Each step calls this before it starts a drive, work or a charge.
+    fn look(&mut self, now: Time) -> Progress;
+
+    /// Returns where the body is. Return coordinates that are NaN if it does not know: it is then halted.
+    fn pose(&self) -> Pose;
+
+    /// Returns the battery level, from 0 to 1. `None` without a battery or a reading.
+    fn battery(&self) -> Option<f64> {
+        None
+    }
+
+    /// Starts to charge, to `level` at least. The body is at the charger. Implement this if the body has a battery.
+    fn charge(&mut self, _level: f64) {}
+
+    /// The next [`drive`](Self::drive) leads through these resources. Pass slot and epoch on to their doors and lifts.
+    fn enter(&mut self, _grant: &Grant) {}
+
+    /// Gives the body the values from the [settings of the fleet](crate::settings) that it must use from now on.
+    fn configure(&mut self, _parameters: &Parameters) {}
+
+    /// Tells the body what has become of its task, for a log or to put down a load.
+    fn notice(&mut self, _notice: &Notice) {}
+
+    /// Returns how long the latest command will still take, counted from the last `look`. A body that does not know
+    /// is looked at every 50 ms.
+    fn time_left(&self) -> Option<Duration> {
+        None
+    }
+
+    /// Returns whether the body can get from one level of a site's map to another.
+    ///
+    /// Programs that know the site's map ask this. A body that cannot gets only tasks on its own level, and `drive` and
+    /// `pose` have the coordinates of that level. Otherwise they have those of the fleet's plane, as stops always do.
+    fn rides_lifts(&self) -> bool {
+        false
+    }
+
+    /// Returns new readings of the body's components, for programs that check the robot's [health](crate::health).
+    fn health(&mut self) -> Vec<Status> {
+        Vec::new()
+    }
+}
+
+/// The progress of a body with its latest command.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Progress {
+    /// The body is still carrying out the command. After a halt: it is still braking.
+    Busy,
+    /// The body has finished the command, and stands still.
+    Finished,
+    /// The body cannot carry out the command, for this reason, and stands still.
+    Failed(String),
+}
+
+/// What has become of a body's task or of its charging.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Notice {
+    /// The robot takes up a task, or takes it up again.
+    #[non_exhaustive]
+    Started {
+        /// The task.
+        task: TaskId,
+        /// The epoch of the robot's ownership. Equipment of the site can check it, and refuse a former owner.
+        epoch: Epoch,
+    },
+    /// The work at the first stop of the task begins.
+    Begun,
+    /// The work at the last stop of the task is finished.
+    Done,
+    /// The robot has left the task, and the body was halted.
+    ///
+    /// The body keeps its load after [`Later`](StopReason::Later) and [`Paused`](StopReason::Paused). After the other
+    /// reasons the plan assumes that it puts the load down.
+    #[non_exhaustive]
+    Stopped {
+        /// Why. `None` if the program ends.
+        why: Option<StopReason>,
+        /// The last time at which the node permitted the task.
+        permitted: Time,
+    },
+    /// The task has failed, for this reason. Another robot may try it.
+    Failed(String),
+    /// The program has given the task back.
+    GivenBack,
+    /// The body could not reach its charger or charge there, for this reason.
+    CannotCharge(String),
+}
+
+impl<B: Body + ?Sized> Body for Box<B> {
+    fn drive(&mut self, to: Place) {
+        (**self).drive(to);
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        (**self).work(task, stop);
+    }
+
+    fn halt(&mut self) {
+        (**self).halt();
+    }
+
+    fn look(&mut self, now: Time) -> Progress {
+        (**self).look(now)
+    }
+
+    fn pose(&self) -> Pose {
+        (**self).pose()
+    }
+
+    fn battery(&self) -> Option<f64> {
+        (**self).battery()
+    }
+
+    fn charge(&mut self, level: f64) {
+        (**self).charge(level);
+    }
+
+    fn enter(&mut self, grant: &Grant) {
+        (**self).enter(grant);
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        (**self).configure(parameters);
+    }
+
+    fn notice(&mut self, notice: &Notice) {
+        (**self).notice(notice);
+    }
+
+    fn time_left(&self) -> Option<Duration> {
+        (**self).time_left()
+    }
+
+    fn rides_lifts(&self) -> bool {
+        (**self).rides_lifts()
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        (**self).health()
+    }
+}

@@ -1,0 +1,470 @@
+//! The one robot loop: from what the node wants to what the body does, and back.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use core::time::Duration;
+
+use super::body::{Body, Notice, Progress};
+use super::query::{NodeAccess, Query, Reply, Standstill};
+use crate::epoch::Epoch;
+use crate::ids::TaskId;
+use crate::node::turn::Turn;
+use crate::node::{Report, ReportError};
+use crate::output::{Event, StopReason};
+use crate::place::Place;
+use crate::resource::{Change, Move, Purpose};
+use crate::task::Task;
+use crate::time::Time;
+
+/// The longest time between two steps.
+const LOOK: Duration = Duration::from_millis(50);
+/// Keeps a body whose `time_left` is always zero from using a whole core.
+const SHORTEST_LOOK: Duration = Duration::from_millis(1);
+/// How often the node learns pose and battery of an idle body.
+const TELL: Duration = Duration::from_millis(250);
+/// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
+const ASK_AGAIN: Duration = Duration::from_secs(1);
+
+/// Carries out a node's orders with a [`Body`]. It has no clock, no I/O and no node of its own.
+///
+/// A [`Pilot`](super::Pilot) has one. Use it directly if the node runs elsewhere, such as on a thread of its own. Pass
+/// every event of the node to [`handle_event`](Self::handle_event), in order. Then call [`step`](Self::step), and again
+/// at the time that [`wake`](Self::wake) returns. `now` is the time of any monotonic clock.
+///
+/// The executor reports pose, battery and the progress of tasks. It asks for the permit in each step, and for resources
+/// before each drive. When in doubt it halts the body and [says why](Self::standstill). It also halts the body when it is
+/// created and when it is dropped.
+#[derive(Debug)]
+pub struct Executor<B: Body> {
+    body: B,
+    goal: Goal,
+    stage: Stage,
+    /// Why the node's last reply allows no motion.
+    doubt: Option<Standstill>,
+    /// A report that the node has not answered. Nothing goes on before it has.
+    unsent: Option<(TaskId, Report)>,
+    /// The hash of a new map, until the node has it.
+    map: Option<u64>,
+    is_suspended: bool,
+    /// The epoch of the resources that the robot holds for its way.
+    grant: Option<u64>,
+    is_busy: bool,
+    stepped: Time,
+    next_tell: Time,
+}
+
+#[derive(Debug)]
+enum Goal {
+    /// The robot only leaves the resource that it is in.
+    Idle,
+    Task(Job),
+    Charger(Place),
+    Refuge(Place),
+}
+
+#[derive(Debug)]
+struct Job {
+    task: Arc<Task>,
+    epoch: Epoch,
+    stop: usize,
+    permitted: Time,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Stage {
+    /// The body stands, and the executor asks for the way in its next step.
+    Ask,
+    /// The node has told the body to wait, and is asked again at this time.
+    Wait(Time),
+    /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
+    Drive { is_last: bool, grant: Option<u64> },
+    /// The body is at its stop and may not begin, for this reason, until about this time.
+    AtStop(Standstill, Time),
+    /// The body works or charges.
+    Work,
+    /// The body is idle and in nobody's way.
+    Rest,
+}
+
+impl<B: Body> Executor<B> {
+    /// Creates an executor, and halts `body`: it may still follow a command of an earlier process.
+    pub fn new(mut body: B) -> Self {
+        body.halt();
+        Executor {
+            body,
+            goal: Goal::Idle,
+            stage: Stage::Ask,
+            doubt: None,
+            unsent: None,
+            map: None,
+            is_suspended: false,
+            grant: None,
+            is_busy: false,
+            stepped: Time::ZERO,
+            next_tell: Time::ZERO,
+        }
+    }
+
+    /// Obeys an event of the node. An order to stop reaches the body at once, all others with the next step.
+    pub fn handle_event(&mut self, now: Time, event: &Event) {
+        match event {
+            Event::Start {
+                task,
+                epoch,
+                stops_done,
+            } => self.start(now, task, *epoch, *stops_done as usize),
+            Event::Stop { task, why } if self.task() == Some(*task) => self.stop(Some(why.clone())),
+            Event::Charge { at } => self.head_for(Goal::Charger(*at)),
+            Event::Retreat { at } => self.head_for(Goal::Refuge(*at)),
+            Event::Halted
+            | Event::Resource {
+                purpose: Purpose::Way | Purpose::Charging,
+                change: Change::Lost,
+            } => match self.goal {
+                // A `Stop` follows, with the reason.
+                Goal::Task(_) => self.halt(),
+                _ => self.head_for(Goal::Idle),
+            },
+            Event::Resource {
+                purpose: Purpose::Way,
+                change: Change::Granted(_),
+            } if matches!(self.stage, Stage::Wait(_)) => self.stage = Stage::Ask,
+            // The settings of the fleet may have resources that the node did not know before.
+            Event::Joined { .. } if self.stage == Stage::Rest => self.stage = Stage::Ask,
+            Event::Together(_) if matches!(self.stage, Stage::AtStop(Standstill::Team, _)) => {
+                self.stage = Stage::AtStop(Standstill::Team, now);
+            }
+            Event::Parameters(parameters) => self.body.configure(parameters),
+            _ => {}
+        }
+    }
+
+    /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
+    pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
+        self.stepped = now;
+        // The check comes first, because a body may act while it is looked at.
+        if !matches!(self.stage, Stage::Rest | Stage::Wait(_)) || now >= self.next_tell {
+            self.check(now, node);
+        }
+        let progress = self.body.look(now);
+        self.is_busy = progress == Progress::Busy;
+        if self.is_held_back() {
+            return;
+        }
+        match (self.stage, progress) {
+            (Stage::Rest, _) => {}
+            (Stage::Wait(until), _) if now < until => {}
+            // To ask may release a resource, into which a braking body could still roll.
+            (Stage::Ask | Stage::Wait(_), Progress::Busy) if self.grant.is_some() => {}
+            (Stage::Ask | Stage::Wait(_), _) => self.ask_way(now, node),
+            (_, Progress::Busy) => {}
+            (Stage::AtStop(..), _) => self.begin(now, node),
+            (_, Progress::Failed(reason)) => self.fail(now, reason, node),
+            (Stage::Drive { is_last: false, .. }, Progress::Finished) => self.ask_way(now, node),
+            (Stage::Drive { .. }, Progress::Finished) => self.begin(now, node),
+            (Stage::Work, Progress::Finished) => self.finish(now, node),
+        }
+    }
+
+    /// Returns the latest time for the next [`step`](Self::step): at most 50 ms after the last one.
+    pub fn wake(&self) -> Time {
+        let left = self.body.time_left().unwrap_or(LOOK);
+        self.due().min(self.stepped + left.clamp(SHORTEST_LOOK, LOOK))
+    }
+
+    /// Follows a new map, which the node's [`Travel`](crate::Travel) has already. A body that drives is halted, and its
+    /// way is asked for again. The next step tells the node the pose and the [`hash`](crate::Node::set_map).
+    pub fn set_map(&mut self, now: Time, hash: u64) {
+        (self.map, self.next_tell) = (Some(hash), now);
+        if matches!(self.stage, Stage::Drive { .. } | Stage::Rest) {
+            self.halt();
+        }
+    }
+
+    /// Halts the body and gives back the task in hand, if there is one. The next step tells the node.
+    pub fn give_back(&mut self) {
+        if let Some(task) = self.task() {
+            self.end(&Notice::GivenBack);
+            self.unsent = Some((task, Report::GiveBack));
+        }
+    }
+
+    /// Halts the body and forgets its goal, because the program ends. Dropping the executor does the same.
+    pub fn shut_down(&mut self) {
+        self.stop(None);
+    }
+
+    /// Returns the task in hand.
+    pub fn task(&self) -> Option<TaskId> {
+        self.job().map(|job| job.task.id())
+    }
+
+    /// Returns whether the body has nothing to do, stands still, and is in no resource.
+    pub fn is_at_rest(&self) -> bool {
+        self.stage == Stage::Rest && !self.is_busy
+    }
+
+    /// Returns why the body must stand still. `None` if nothing keeps it.
+    pub fn standstill(&self) -> Option<Standstill> {
+        self.doubt.or(match self.stage {
+            Stage::Wait(_) => Some(Standstill::Resource),
+            Stage::AtStop(why, _) => Some(why),
+            _ => None,
+        })
+    }
+
+    /// Returns the body.
+    pub const fn body(&self) -> &B {
+        &self.body
+    }
+
+    /// Returns the body, to feed it with readings. Leave its commands to the executor.
+    pub const fn body_mut(&mut self) -> &mut B {
+        &mut self.body
+    }
+
+    /// When a step is due although the body has not finished and no event has come.
+    pub(crate) fn due(&self) -> Time {
+        match self.stage {
+            Stage::Drive { .. } | Stage::Work | Stage::Rest => Time::NEVER,
+            _ if self.is_held_back() || (self.is_busy && self.grant.is_some()) => self.stepped + ASK_AGAIN,
+            Stage::Ask => self.stepped,
+            Stage::AtStop(..) if self.is_busy => self.stepped + ASK_AGAIN,
+            Stage::Wait(until) | Stage::AtStop(_, until) => until,
+        }
+    }
+
+    const fn job(&self) -> Option<&Job> {
+        match &self.goal {
+            Goal::Task(job) => Some(job),
+            _ => None,
+        }
+    }
+
+    const fn is_charging(&self) -> bool {
+        matches!((&self.goal, self.stage), (Goal::Charger(_), Stage::Work))
+    }
+
+    /// An idle robot may ask whether it is in the way also while it may not move. Otherwise it would never be at rest.
+    const fn is_held_back(&self) -> bool {
+        match self.doubt {
+            None => false,
+            Some(Standstill::Halted | Standstill::Outside) => !matches!(self.goal, Goal::Idle),
+            Some(_) => true,
+        }
+    }
+
+    /// Halts the body. It keeps its goal, and sets out again when it may.
+    fn halt(&mut self) {
+        self.body.halt();
+        (self.stage, self.is_busy) = (Stage::Ask, false);
+    }
+
+    fn end(&mut self, notice: &Notice) {
+        self.halt();
+        (self.goal, self.doubt) = (Goal::Idle, None);
+        self.body.notice(notice);
+    }
+
+    fn stop(&mut self, why: Option<StopReason>) {
+        match self.job().map(|job| job.permitted) {
+            Some(permitted) => self.end(&Notice::Stopped { why, permitted }),
+            None => self.halt(),
+        }
+        self.goal = Goal::Idle;
+    }
+
+    fn head_for(&mut self, goal: Goal) {
+        self.stop(Some(StopReason::Revoked));
+        // The doubt may have been about the former goal. The next step checks before it moves the body.
+        (self.goal, self.doubt) = (goal, None);
+    }
+
+    fn start(&mut self, now: Time, task: &Arc<Task>, epoch: Epoch, stops_done: usize) {
+        self.head_for(Goal::Task(Job {
+            task: task.clone(),
+            epoch,
+            stop: stops_done.min(task.stops().len() - 1),
+            permitted: now,
+        }));
+        let task = task.id();
+        self.unsent.take_if(|(reported, _)| *reported == task);
+        self.body.notice(&Notice::Started { task, epoch });
+    }
+
+    /// Tells the node the state of the body, makes `call` if the node allows, and halts the body if the node has a doubt.
+    fn exchange<R: Send + 'static>(
+        &mut self,
+        now: Time,
+        node: &mut impl NodeAccess,
+        call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Option<(Reply, Option<R>)> {
+        let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
+        let query = Query {
+            pose: self.body.pose(),
+            battery: self.body.battery(),
+            map: self.map,
+            is_suspended: self.is_suspended,
+            task: self.job().map(task),
+        };
+        let Some((reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
+            self.set_doubt(Some(Standstill::Node));
+            return None;
+        };
+        (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
+        self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
+        self.set_doubt(reply.doubt);
+        if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
+            job.permitted = now;
+        }
+        Some((reply, result))
+    }
+
+    fn set_doubt(&mut self, doubt: Option<Standstill>) {
+        self.doubt = doubt;
+        // A body on its charger stands already, and should not run flat there.
+        let is_active = matches!(self.stage, Stage::Drive { .. } | Stage::AtStop(..) | Stage::Work);
+        if doubt.is_some() && is_active && !self.is_charging() {
+            self.halt();
+        }
+    }
+
+    /// The node's events stop the body in time. This check covers events that are late, and a node that hangs.
+    fn check(&mut self, now: Time, node: &mut impl NodeAccess) {
+        if self.unsent.is_some() && self.send(node).is_none() {
+            return self.set_doubt(Some(Standstill::Node));
+        }
+        let Some((reply, _)) = self.exchange(now, node, |_| ()) else {
+            return;
+        };
+        let has_lost_resource = match self.stage {
+            Stage::Drive { grant, .. } => reply.lacks_resource || (grant.is_some() && grant != self.grant),
+            Stage::Work => reply.lacks_resource,
+            _ => false,
+        };
+        if has_lost_resource {
+            self.halt();
+        }
+        // A `Stop` is usually on its way with the reason. But while the journal fails, it can overtake its `Start`.
+        if !reply.is_in_hand && self.job().is_some_and(|job| now > job.permitted + ASK_AGAIN) {
+            self.head_for(Goal::Idle);
+        }
+    }
+
+    /// Sends the unsent report. Returns whether the node took it, or `None` without an answer.
+    fn send(&mut self, node: &mut impl NodeAccess) -> Option<bool> {
+        let (task, report) = self.unsent.clone()?;
+        // The node may get a report twice. It then refuses the second.
+        let is_taken = node.with_turn(move |turn| turn.report(task, report).is_ok())?;
+        self.unsent = None;
+        Some(is_taken)
+    }
+
+    fn ask_way(&mut self, now: Time, node: &mut impl NodeAccess) {
+        let goal = match &self.goal {
+            Goal::Idle => None,
+            Goal::Task(job) => Some(job.task.stops()[job.stop].place),
+            Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
+        };
+        self.stage = Stage::Ask;
+        let Some((reply, Some(answer))) = self.exchange(now, node, move |turn| turn.next_move(goal)) else {
+            return;
+        };
+        let (to, is_last) = match (answer, goal) {
+            (Move::Direct, None) => return self.stage = Stage::Rest,
+            _ if reply.doubt.is_some() => return self.stage = Stage::Wait(now + ASK_AGAIN),
+            (Move::Direct, Some(goal)) => (goal, true),
+            (Move::Via(place), _) => (place, false),
+            (Move::Forbidden(name), _) if self.job().is_some() => {
+                return self.fail(now, format!("the robot may not use {name}"), node);
+            }
+            (Move::Wait | Move::Forbidden(_), _) => return self.stage = Stage::Wait(now + ASK_AGAIN),
+        };
+        if let Some(grant) = &reply.grant {
+            self.body.enter(grant);
+        }
+        self.body.drive(to);
+        let grant = self.grant;
+        self.stage = Stage::Drive { is_last, grant };
+    }
+
+    /// The body is at its goal.
+    fn begin(&mut self, now: Time, node: &mut impl NodeAccess) {
+        match &self.goal {
+            Goal::Task(job) => self.begin_work(now, job.task.clone(), job.stop, node),
+            Goal::Charger(_) => {
+                let reply = self.exchange(now, node, |_| ());
+                if let Some((reply, _)) = reply.filter(|_| self.doubt.is_none()) {
+                    self.body.charge(reply.charge_to);
+                    self.stage = Stage::Work;
+                }
+            }
+            Goal::Refuge(_) | Goal::Idle => self.head_for(Goal::Idle),
+        }
+    }
+
+    fn begin_work(&mut self, now: Time, task: Arc<Task>, stop: usize, node: &mut impl NodeAccess) {
+        let id = task.id();
+        let answer = self.exchange(now, node, move |turn| turn.report(id, Report::Begun));
+        let Some((reply, Some(result))) = answer.filter(|_| self.doubt.is_none()) else {
+            return;
+        };
+        self.stage = match result {
+            // After a halt of the executor's own, the node still takes the work for begun.
+            Ok(()) | Err(ReportError::OutOfOrder) if !reply.lacks_resource => {
+                if stop == 0 {
+                    self.body.notice(&Notice::Begun);
+                }
+                self.body.work(&task, stop);
+                Stage::Work
+            }
+            Err(ReportError::NotReleased) => {
+                Stage::AtStop(Standstill::Release, now + reply.until(task.release()))
+            }
+            Err(ReportError::NotTogether) => Stage::AtStop(Standstill::Team, Time::NEVER),
+            _ => Stage::Wait(now + ASK_AGAIN),
+        };
+    }
+
+    /// The body has finished its work at a stop, or has charged.
+    fn finish(&mut self, now: Time, node: &mut impl NodeAccess) {
+        let Some(task) = self.task() else {
+            // The node must see the full level before the battery loses some of it.
+            self.exchange(now, node, |_| ());
+            return self.head_for(Goal::Idle);
+        };
+        self.unsent = Some((task, Report::StopDone));
+        match (self.send(node), &mut self.goal) {
+            // The node has stopped the task at this very moment, and its event is on the way.
+            (Some(false), _) => self.halt(),
+            (_, Goal::Task(job)) if job.stop + 1 < job.task.stops().len() => {
+                job.stop += 1;
+                self.halt();
+            }
+            _ => self.end(&Notice::Done),
+        }
+    }
+
+    fn fail(&mut self, now: Time, reason: String, node: &mut impl NodeAccess) {
+        match &self.goal {
+            Goal::Task(job) => {
+                self.unsent = Some((job.task.id(), Report::Failed(reason.clone())));
+                self.end(&Notice::Failed(reason));
+                self.send(node);
+            }
+            Goal::Charger(_) => self.end(&Notice::CannotCharge(reason)),
+            Goal::Refuge(_) => self.head_for(Goal::Idle),
+            Goal::Idle => {
+                self.halt();
+                self.stage = Stage::Wait(now + ASK_AGAIN);
+            }
+        }
+    }
+}
+
+impl<B: Body> Drop for Executor<B> {
+    fn drop(&mut self) {
+        self.shut_down();
+    }
+}

@@ -1,0 +1,171 @@
+//! What an executor tells its node and asks it. Each exchange takes one turn of the node, which may be on another thread.
+
+use core::fmt;
+use core::time::Duration;
+
+use crate::epoch::Epoch;
+use crate::ids::TaskId;
+use crate::node::turn::Turn;
+use crate::place::{Place, Pose};
+use crate::resource::{Grant, Purpose};
+use crate::time::UtcTime;
+
+/// How an [`Executor`](super::Executor) reaches its node. A [`Turn`] is one way, the handle of a node's thread another.
+pub trait NodeAccess {
+    /// Runs `call` in a turn of the node, and returns its result.
+    ///
+    /// Return `None` if the node does not answer in time, or if its journal fails. `call` may still run later.
+    fn with_turn<R: Send + 'static>(
+        &mut self,
+        call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Option<R>;
+}
+
+impl NodeAccess for Turn<'_> {
+    fn with_turn<R: Send + 'static>(
+        &mut self,
+        call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Option<R> {
+        Some(call(self))
+    }
+}
+
+/// Why a body must stand still. It goes on by itself when the cause is gone.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Standstill {
+    /// The node does not answer, or its journal fails.
+    Node,
+    /// The body's pose is not valid. The robot keeps its tasks, and takes no new ones.
+    Pose,
+    /// The node has not joined its fleet yet, or is [kept out](crate::Node::kept_out).
+    Outside,
+    /// People have [halted](crate::Node::halt) the robot.
+    Halted,
+    /// The node does not [permit](crate::Node::permit) the task.
+    Permit,
+    /// The robot may not enter a [resource](crate::resource) on its way yet.
+    Resource,
+    /// The robot is at its stop, and the task is not released yet.
+    Release,
+    /// The robot is at its stop, and others of its team are not.
+    Team,
+}
+
+impl fmt::Display for Standstill {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Standstill::Node => "the node does not answer, or its journal fails",
+            Standstill::Pose => "the pose is not valid",
+            Standstill::Outside => "the robot does not take part in its fleet",
+            Standstill::Halted => "people have halted the robot",
+            Standstill::Permit => "the robot has no permit for its task",
+            Standstill::Resource => "the robot waits for a resource",
+            Standstill::Release => "the robot waits for the release of its task",
+            Standstill::Team => "the robot waits for its team",
+        })
+    }
+}
+
+/// The state of the body, as the node must know it before any question.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Query {
+    pub(super) pose: Pose,
+    pub(super) battery: Option<f64>,
+    /// The hash of a new map.
+    pub(super) map: Option<u64>,
+    /// Whether an invalid pose has kept the robot from taking tasks.
+    pub(super) is_suspended: bool,
+    /// The task in hand, and the place of its next stop.
+    pub(super) task: Option<(TaskId, Epoch, Place)>,
+}
+
+/// What the node allows at present.
+#[derive(Debug)]
+pub(super) struct Reply {
+    /// Why the body must not move. Resources are not judged here.
+    pub(super) doubt: Option<Standstill>,
+    pub(super) is_suspended: bool,
+    /// Whether the node has the task in hand too.
+    pub(super) is_in_hand: bool,
+    pub(super) lacks_resource: bool,
+    pub(super) grant: Option<Grant>,
+    pub(super) charge_to: f64,
+    pub(super) utc: UtcTime,
+}
+
+impl Query {
+    /// Tells the node the state of the body. If the node has no doubt of pose or permit, it then makes `call`.
+    pub(super) fn run<R>(
+        mut self,
+        turn: &mut Turn<'_>,
+        call: impl FnOnce(&mut Turn<'_>) -> R,
+    ) -> (Reply, Option<R>) {
+        let has_pose = self.tell(turn);
+        let may_call = has_pose && self.is_permitted(turn);
+        let result = may_call.then(|| call(turn));
+        (self.reply(turn, has_pose), result)
+    }
+
+    /// Returns whether the pose is valid.
+    fn tell(&mut self, turn: &mut Turn<'_>) -> bool {
+        let has_pose = turn.moved(self.pose).is_ok();
+        if has_pose && core::mem::take(&mut self.is_suspended) {
+            turn.node.take_tasks(true);
+        } else if !has_pose && turn.node.takes_tasks() {
+            self.is_suspended = true;
+            turn.node.take_tasks(false);
+        }
+        if let Some(hash) = self.map {
+            turn.node.set_map(hash);
+        }
+        let known = turn.node.body().and_then(|robot| robot.battery());
+        if let Some((known, level)) = known.zip(self.battery)
+            && known.level() != level
+        {
+            // The node keeps the last valid level.
+            let _ = turn.charged(level);
+        }
+        has_pose
+    }
+
+    fn is_in_hand(&self, turn: &Turn<'_>) -> bool {
+        self.task
+            .is_none_or(|(task, _, stop)| turn.node.next_stop(task) == Some(stop))
+    }
+
+    /// A robot that only lacks a resource must still be able to ask for it.
+    fn is_permitted(&self, turn: &Turn<'_>) -> bool {
+        let owns =
+            |(task, epoch, _)| turn.permit(task) == Some(epoch) || turn.node.lacks_resource(task, turn.now);
+        self.is_in_hand(turn) && self.task.is_none_or(owns)
+    }
+
+    fn reply(&self, turn: &Turn<'_>, has_pose: bool) -> Reply {
+        let (node, now) = (&*turn.node, turn.now);
+        let doubts = [
+            (!has_pose, Standstill::Pose),
+            (node.is_halted(), Standstill::Halted),
+            (!node.takes_part(), Standstill::Outside),
+            (!self.is_permitted(turn), Standstill::Permit),
+        ];
+        Reply {
+            doubt: doubts
+                .into_iter()
+                .find_map(|(holds, doubt)| holds.then_some(doubt)),
+            is_suspended: self.is_suspended,
+            is_in_hand: self.is_in_hand(turn),
+            lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
+            grant: node.resource_permit(&Purpose::Way, now).cloned(),
+            charge_to: node.config().charge_to.0,
+            utc: node.calendar_time(now),
+        }
+    }
+}
+
+impl Reply {
+    /// The time until `release`, by the node's calendar.
+    pub(super) fn until(&self, release: Option<UtcTime>) -> Duration {
+        release.map_or(Duration::ZERO, |release| release.since(self.utc))
+    }
+}
