@@ -224,6 +224,16 @@ impl<B: Body> Executor<B> {
         &mut self.body
     }
 
+    #[cfg(feature = "sim")]
+    pub(crate) const fn has_goal(&self) -> bool {
+        !matches!(self.goal, Goal::Idle)
+    }
+
+    #[cfg(feature = "sim")]
+    pub(crate) const fn needs_charger(&self) -> bool {
+        matches!(self.goal, Goal::Charger(_))
+    }
+
     /// When a step is due although the body has not finished and no event has come.
     pub(crate) fn due(&self) -> Time {
         match self.stage {

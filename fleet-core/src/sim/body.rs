@@ -1,15 +1,14 @@
 //! A robot's body: it drives along the map at its speed, works, and uses and takes up charge.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::happening::Doing;
+use crate::drive::{self, Progress};
 use crate::ids::TaskId;
 use crate::place::{Place, Point, Pose};
-use crate::resource::Move;
 use crate::robot::{Battery, Robot};
 use crate::task::Task;
-use crate::time::{Time, UtcTime};
+use crate::time::Time;
 use crate::travel::Travel;
 
 #[derive(Clone, Debug)]
@@ -20,8 +19,9 @@ pub(super) struct Body {
     battery: Option<Battery>,
     /// Seconds from empty to full.
     charging_time: f64,
+    command: Command,
+    /// What observers are told.
     doing: Doing,
-    job: Option<Job>,
     route: Vec<(Time, Point)>,
     metres: f64,
     /// When place, charge and metres were last brought up to date.
@@ -30,46 +30,19 @@ pub(super) struct Body {
     until: Time,
     /// Since when it stands still because its process does, and what it was doing until when.
     frozen: Option<(Time, Doing, Time)>,
-    /// Counts what it did, so that the end of something given up is not taken for the end of something else.
-    pub(super) turn: u64,
-    /// Only at a site with resources, where the body asks its node before it drives.
-    guidance: Option<Guidance>,
+    halts: u64,
 }
 
-/// How often a body that must wait asks again, if no grant wakes it.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
-
-#[derive(Clone, Copy, Default, Debug)]
-struct Guidance {
-    goal: Option<(Place, Doing)>,
-    /// Where the present drive ends.
-    target: Option<Place>,
-    /// Whether the node has cleared the whole way to the goal.
-    is_clear: bool,
-    is_blocked: bool,
-}
-
-#[derive(Clone, Debug)]
-struct Job {
-    task: Arc<Task>,
-    stop: usize,
-}
-
-/// What a body has come to.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Milestone {
-    /// It is at a stop, released, and begins to work.
-    AtStop(TaskId),
-    /// Its work at a stop is finished.
-    StopDone(TaskId),
-    /// It has charged enough, or all.
-    Charged,
-    /// It must ask its node how to go on.
-    Ask,
-    /// Its battery is empty.
-    Flat,
-    /// Nothing to tell.
-    None,
+/// The command that the body follows.
+#[derive(Clone, Copy, Debug)]
+enum Command {
+    Stand,
+    /// It has no route yet, because only the simulator has the map.
+    SetOut(Place),
+    Drive(Place),
+    NoWay,
+    Work(TaskId),
+    Charge,
 }
 
 impl Body {
@@ -80,73 +53,15 @@ impl Body {
             speed: robot.speed(),
             battery: robot.battery().copied(),
             charging_time: charging_time.as_secs_f64().max(1.0),
+            command: Command::Stand,
             doing: Doing::Idle,
-            job: None,
             route: Vec::new(),
             metres: 0.0,
             settled: Time::ZERO,
             until: Time::NEVER,
             frozen: None,
-            turn: 0,
-            guidance: None,
+            halts: 0,
         }
-    }
-
-    /// Makes the body ask before it drives, if the site has resources.
-    pub(super) fn at_site(mut self, config: &crate::config::Config) -> Self {
-        if !config.resources.is_empty() {
-            (self.guidance, self.until) = (Some(Guidance::default()), Time::ZERO);
-        }
-        self
-    }
-
-    pub(super) fn goal(&self) -> Option<Place> {
-        Some(self.guidance?.goal?.0)
-    }
-
-    /// Whether the body waits for a resource.
-    pub(super) fn is_blocked(&self) -> bool {
-        self.guidance.is_some_and(|guidance| guidance.is_blocked)
-    }
-
-    /// Makes a body that stands and has no clear way ask at once. Returns whether it does.
-    pub(super) fn ask_again(&mut self, now: Time) -> bool {
-        let stands = self
-            .guidance
-            .is_some_and(|guidance| !guidance.is_clear && guidance.target.is_none());
-        if stands {
-            self.become_(self.doing, now);
-        }
-        stands
-    }
-
-    /// Does what the node has answered. `false` if there is no way.
-    pub(super) fn follow(&mut self, answer: &Move, now: Time, travel: &mut dyn Travel) -> bool {
-        let goal = self.guidance.and_then(|guidance| guidance.goal);
-        let doing = goal.map_or(Doing::Retreating, |(_, doing)| doing);
-        let target = match answer {
-            Move::Direct => self.goal(),
-            Move::Via(place) => Some(*place),
-            Move::Wait | Move::Forbidden(_) => None,
-        };
-        let target = target.filter(|to| self.set_out(*to, doing, now, travel));
-        let is_clear = *answer == Move::Direct && target == self.goal();
-        let is_blocked = target.is_none() && !is_clear;
-        self.guidance = Some(Guidance {
-            goal,
-            target,
-            is_clear,
-            is_blocked,
-        });
-        if target.is_none() {
-            let standing = match doing {
-                Doing::Travelling(task) => Doing::Waiting(task),
-                Doing::ToCharger => doing,
-                _ => Doing::Idle,
-            };
-            self.become_(standing, if is_clear { Time::NEVER } else { now + ASK_AGAIN });
-        }
-        !is_blocked || *answer == Move::Wait
     }
 
     /// Its process stands still: its watchdog stops the body where it is.
@@ -154,7 +69,7 @@ impl Body {
         self.settle(now);
         if self.frozen.is_none() && self.doing != Doing::Broken {
             self.frozen = Some((now, self.doing, self.until));
-            self.become_(Doing::Idle, Time::NEVER);
+            (self.doing, self.until) = (Doing::Idle, Time::NEVER);
         }
     }
 
@@ -164,16 +79,35 @@ impl Body {
         if let Some((since, doing, until)) = self.frozen.take() {
             let pause = now.since(since);
             self.route.iter_mut().for_each(|(at, _)| *at = *at + pause);
-            self.become_(doing, until + pause);
+            (self.doing, self.until) = (doing, until + pause);
         }
     }
 
-    /// The task that it works at, even if it stands still just now.
-    pub(super) fn task(&self) -> Option<TaskId> {
-        match self.frozen.map_or(self.doing, |(_, doing, _)| doing) {
-            Doing::Travelling(task) | Doing::Waiting(task) | Doing::Working(task) => Some(task),
+    /// Whether its process is there to give it commands.
+    pub(super) fn is_running(&self) -> bool {
+        self.frozen.is_none() && self.doing != Doing::Broken
+    }
+
+    pub(super) const fn is_driving(&self) -> bool {
+        matches!(self.command, Command::Drive(_))
+    }
+
+    /// What it does, if it works or charges.
+    pub(super) const fn occupation(&self) -> Option<Doing> {
+        match self.command {
+            Command::Work(task) => Some(Doing::Working(task)),
+            Command::Charge => Some(Doing::Charging),
             _ => None,
         }
+    }
+
+    /// How often it was halted.
+    pub(super) const fn halts(&self) -> u64 {
+        self.halts
+    }
+
+    pub(super) const fn set_doing(&mut self, doing: Doing) {
+        self.doing = doing;
     }
 
     pub(super) fn doing(&self) -> Doing {
@@ -204,8 +138,8 @@ impl Body {
         self.metres
     }
 
-    /// When to call [`milestone`](Self::milestone): at the end of what it does, or when its charge runs out.
-    pub(super) fn next(&self) -> Time {
+    /// When to call [`advance`](Self::advance): at the end of what it does, or when its charge runs out.
+    pub(super) fn end(&self) -> Time {
         self.until.min(self.flat_at())
     }
 
@@ -253,193 +187,93 @@ impl Body {
         }
     }
 
-    /// Begins a task at one of its stops. `false` if there is no way.
-    pub(super) fn start(
-        &mut self,
-        task: &Arc<Task>,
-        stop: usize,
-        now: Time,
-        travel: &mut dyn Travel,
-    ) -> bool {
-        self.halt(now);
-        let Some(place) = task.stops().get(stop).map(|stop| stop.place) else {
-            return false;
-        };
-        self.job = Some(Job {
-            task: task.clone(),
-            stop,
-        });
-        self.drive(place, Doing::Travelling(task.id()), now, travel)
-    }
-
-    /// Drives to a charger. `false` if there is no way.
-    pub(super) fn charge_at(&mut self, place: Place, now: Time, travel: &mut dyn Travel) -> bool {
-        self.halt(now);
-        self.drive(place, Doing::ToCharger, now, travel)
-    }
-
-    /// Drives to where it is out of the way.
-    pub(super) fn retreat_to(&mut self, place: Place, now: Time, travel: &mut dyn Travel) {
-        self.halt(now);
-        self.drive(place, Doing::Retreating, now, travel);
-    }
-
-    /// Stands still and has nothing to do.
-    pub(super) fn halt(&mut self, now: Time) {
-        self.settle(now);
-        self.frozen = None;
-        self.route.clear();
-        self.job = None;
-        self.guidance = self.guidance.map(|_| Guidance::default());
-        self.become_(Doing::Idle, self.guidance.map_or(Time::NEVER, |_| now));
-    }
-
     /// Stands still for good, or until it is repaired.
     pub(super) fn fail(&mut self, now: Time) {
-        self.halt(now);
-        self.become_(Doing::Broken, Time::NEVER);
+        self.settle(now);
+        drive::Body::halt(self);
+        self.doing = Doing::Broken;
     }
 
-    fn become_(&mut self, doing: Doing, until: Time) {
-        (self.doing, self.until) = (doing, until);
-        self.turn += 1;
-    }
-
-    fn drive(&mut self, to: Place, doing: Doing, now: Time, travel: &mut dyn Travel) -> bool {
-        let Some(guidance) = &mut self.guidance else {
-            return self.set_out(to, doing, now, travel);
+    /// Finds the route for a drive that was just ordered.
+    pub(super) fn set_out(&mut self, travel: &mut dyn Travel) {
+        let (Command::SetOut(to), now) = (self.command, self.settled) else {
+            return;
         };
-        *guidance = Guidance {
-            goal: Some((to, doing)),
-            ..Guidance::default()
-        };
-        self.become_(doing, now);
-        true
-    }
-
-    fn set_out(&mut self, to: Place, doing: Doing, now: Time, travel: &mut dyn Travel) -> bool {
         let arrival = match travel.path(self.place, to) {
             Some(path) => {
                 self.route = timed(&path, now, self.speed);
-                self.route.last().map_or(now, |(at, _)| *at)
+                Some(self.route.last().map_or(now, |(at, _)| *at))
             }
             // Ways without a shape: it is here until it is there.
-            None => match travel.distance(self.place, to) {
-                Some(metres) => now + seconds(metres / self.speed),
-                None => return false,
-            },
+            None => travel
+                .distance(self.place, to)
+                .map(|metres| now + seconds(metres / self.speed)),
         };
-        self.become_(doing, arrival);
+        (self.command, self.until) = arrival.map_or((Command::NoWay, now), |at| (Command::Drive(to), at));
+    }
+
+    /// Finishes its command if that is due. Returns `false` if its battery is empty.
+    pub(super) fn advance(&mut self, now: Time) -> bool {
+        if now >= self.flat_at() {
+            self.fail(now);
+            return false;
+        }
+        self.settle(now);
+        if now < self.until {
+            return true;
+        }
+        match self.command {
+            Command::NoWay => return true,
+            Command::Drive(to) => self.place = to,
+            // Times are in whole microseconds; full is full.
+            Command::Charge => self.battery = self.battery.map(|battery| battery.at_level(1.0)),
+            _ => {}
+        }
+        self.follow(Command::Stand, Duration::MAX);
         true
     }
 
-    /// What it does now has come to its end: what comes next, and what to tell the node.
-    pub(super) fn milestone(&mut self, now: Time, utc: UtcTime) -> Milestone {
-        let flat = now >= self.flat_at();
-        self.settle(now);
-        if flat {
-            self.fail(now);
-            return Milestone::Flat;
-        }
-        if now < self.until {
-            return Milestone::None;
-        }
-        if let Some(guidance) = &mut self.guidance {
-            self.place = guidance.target.take().unwrap_or(self.place);
-            if !guidance.is_clear {
-                self.arrive(now);
-                return Milestone::Ask;
-            }
-        }
-        match self.doing {
-            Doing::Travelling(_) | Doing::Waiting(_) => self.at_stop(now, utc),
-            Doing::Working(task) => {
-                self.until = Time::NEVER;
-                Milestone::StopDone(task)
-            }
-            Doing::ToCharger => {
-                self.arrive(now);
-                let missing = 1.0 - self.level().unwrap_or(1.0);
-                self.become_(Doing::Charging, now + seconds(missing * self.charging_time));
-                Milestone::None
-            }
-            Doing::Retreating => {
-                self.halt(now);
-                Milestone::None
-            }
-            Doing::Charging => {
-                // Times are in whole microseconds; full is full.
-                self.battery = self.battery.map(|battery| battery.at_level(1.0));
-                self.until = Time::NEVER;
-                Milestone::Charged
-            }
-            Doing::Idle | Doing::Broken => Milestone::None,
-        }
-    }
-
-    fn at_stop(&mut self, now: Time, utc: UtcTime) -> Milestone {
-        self.arrive(now);
-        let Some(job) = &self.job else {
-            return Milestone::None;
-        };
-        let (task, stop) = (job.task.id(), job.task.stops()[job.stop]);
-        self.place = stop.place;
-        match job
-            .task
-            .release()
-            .filter(|release| job.stop == 0 && *release > utc)
-        {
-            Some(release) => {
-                self.become_(Doing::Waiting(task), now + release.since(utc));
-                Milestone::None
-            }
-            None => {
-                self.become_(Doing::Working(task), now + stop.service);
-                Milestone::AtStop(task)
-            }
-        }
-    }
-
-    /// Whether it is at the first stop of a task of a team, and may have to wait for others.
-    pub(super) fn meets_team(&self) -> bool {
-        let first = |job: &Job| job.stop == 0 && !job.task.team().is_empty();
-        self.job.as_ref().is_some_and(first)
-    }
-
-    /// The others of its team are not all there: it waits.
-    pub(super) fn wait_for_team(&mut self) {
-        if let Doing::Working(task) = self.doing {
-            self.become_(Doing::Waiting(task), Time::NEVER);
-        }
-    }
-
-    /// All of its team are there. Whether it waited for that.
-    pub(super) fn go_on(&mut self, task: TaskId, now: Time) -> bool {
-        let waits = self.doing == Doing::Waiting(task) && self.until == Time::NEVER;
-        if waits {
-            self.become_(Doing::Waiting(task), now);
-        }
-        waits
-    }
-
-    fn arrive(&mut self, now: Time) {
-        self.settle(now);
+    fn follow(&mut self, command: Command, lasts: Duration) {
         self.route.clear();
+        (self.command, self.until) = (command, self.settled + lasts);
+    }
+}
+
+/// The body is [settled](Body::settle) before each command.
+impl drive::Body for Body {
+    fn drive(&mut self, to: Place) {
+        self.follow(Command::SetOut(to), Duration::MAX);
     }
 
-    /// The stop is done: on to the next one of the task. `None` if that was the last, `Some(false)` if there is no
-    /// way.
-    pub(super) fn next_stop(&mut self, now: Time, travel: &mut dyn Travel) -> Option<bool> {
-        let job = self.job.as_mut()?;
-        job.stop += 1;
-        let (task, stop) = (job.task.id(), job.task.stops().get(job.stop).copied());
-        match stop {
-            Some(stop) => Some(self.drive(stop.place, Doing::Travelling(task), now, travel)),
-            None => {
-                self.halt(now);
-                None
-            }
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.follow(Command::Work(task.id()), task.stops()[stop].service);
+    }
+
+    /// It charges until it is full, or gets a task.
+    fn charge(&mut self, _level: f64) {
+        let missing = 1.0 - self.level().unwrap_or(1.0);
+        self.follow(Command::Charge, seconds(missing * self.charging_time));
+    }
+
+    fn halt(&mut self) {
+        (self.frozen, self.halts) = (None, self.halts + 1);
+        self.follow(Command::Stand, Duration::MAX);
+    }
+
+    fn look(&mut self, _now: Time) -> Progress {
+        match self.command {
+            Command::Stand => Progress::Finished,
+            Command::NoWay => Progress::Failed("there is no way to it".into()),
+            _ => Progress::Busy,
         }
+    }
+
+    fn pose(&self) -> Pose {
+        Body::pose(self)
+    }
+
+    fn battery(&self) -> Option<f64> {
+        self.level()
     }
 }
 

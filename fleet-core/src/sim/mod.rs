@@ -3,8 +3,10 @@
 //! [`Sim`] runs a [`Setup`] of your own. [`trial`] runs a [`Storm`], a fleet with faults drawn from a seed, and checks
 //! the promises of the library.
 //!
-//! The nodes run the same code as on real robots. Only the network, the clocks and the bodies of the robots are
-//! simulated. All random choices come from the seed of the [`Setup`], so you can repeat a run message by message. Two
+//! The nodes and the [robot loop](crate::drive::Executor) are the same code as on real robots. Only the network, the
+//! clocks and the bodies of the robots are simulated.
+//!
+//! All random choices come from the seed of the [`Setup`], so you can repeat a run message by message. Two
 //! runs are the same if their [`Fingerprint`]s are equal.
 //!
 //! Robots pass through each other: their own navigation or a traffic manager keeps them apart, not this library.
@@ -22,6 +24,7 @@ mod mishap;
 mod network;
 mod operator;
 mod parts;
+mod piloted;
 mod recording;
 mod resources;
 mod send;

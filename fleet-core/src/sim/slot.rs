@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::body::Body;
 use super::clock::Clock;
 use super::happening::{Happening, Observer};
 use super::mishap::{DiskFault, Trouble};
+use super::piloted::Piloted;
 use super::world::{Sim, SimEvent};
 use crate::config::Config;
 use crate::ids::{NodeId, scramble};
@@ -38,7 +38,7 @@ pub(super) struct Slot {
     pub(super) node: Node,
     /// The earliest wake on the agenda, in real time.
     pub(super) wake: Time,
-    pub(super) body: Option<Body>,
+    pub(super) body: Option<Piloted>,
     pub(super) up: bool,
     /// How often the node has been started, as its folder has it.
     pub(super) boot: u32,
@@ -64,7 +64,7 @@ pub(super) struct Slot {
 }
 
 impl Slot {
-    pub(super) fn new(node: Node, body: Option<Body>, clock: Clock, journals: bool) -> Self {
+    pub(super) fn new(node: Node, body: Option<Piloted>, clock: Clock, journals: bool) -> Self {
         let opened = journals
             .then(|| Journal::open(MemoryStorage::new()).ok())
             .flatten();
@@ -263,7 +263,7 @@ impl Sim {
         (place.node, place.up, place.wake) = (node, true, Time::NEVER);
         (place.calendar, place.failing) = (Time::NEVER, None);
         if let Some(body) = &mut place.body {
-            body.halt(self.now);
+            body.restart(self.now);
         }
         self.network.set_up(slot, true);
         self.tell_trouble(
@@ -312,15 +312,9 @@ impl Sim {
         };
         self.tell_trouble(slot, what, false, observer);
         // The first thing that a process does: it looks at its clock, and asks whether it may go on.
-        let (now, shown) = (self.now, self.slots[slot].clock.show(self.now));
-        let place = &mut self.slots[slot];
-        if let Some(body) = &mut place.body {
-            match body.task() {
-                // Without a resource the body waits on, or the timeout below stops it.
-                Some(task) if place.node.lacks_resource(task, shown) => body.thaw(now),
-                Some(task) if place.node.permit(task, shown).is_none() => body.halt(now),
-                _ => body.thaw(now),
-            }
+        if let Some(body) = &mut self.slots[slot].body {
+            body.thaw(self.now);
+            self.step_body(slot, observer);
         }
         self.show(slot, observer);
         self.with(slot, observer, |node, now, travel| {

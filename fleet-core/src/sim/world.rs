@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use super::agenda::Agenda;
 use super::astray::Plight;
-use super::body::{Body, Milestone};
 use super::client::Client;
 use super::clock::Clock;
 use super::happening::{Doing, Happening, Observer};
 use super::mishap::{Command, Mishap, Trouble, Wish};
 use super::network::{Faults, Network, Topology};
 use super::operator::Operator;
+use super::piloted::Piloted;
 use super::setup::{Arrivals, Breakdown, Setup, SetupError};
 use super::slot::Slot;
 use crate::config::Config;
@@ -20,7 +20,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::TaskRecord;
 use crate::message::KINDS;
-use crate::node::{Node, Report, ReportError};
+use crate::node::Node;
 use crate::output::{Event, Output};
 use crate::place::Place;
 use crate::planted::{self, Bug};
@@ -182,7 +182,7 @@ impl Sim {
             }
         }
         for robot in robots {
-            let body = Body::new(&robot, charging_time).at_site(&sim.config);
+            let body = Piloted::new(&robot, charging_time, &sim.config);
             let node = Node::robot(sim.config.clone(), robot, 1)?;
             sim.add(node, Some(body), &clocks);
         }
@@ -222,7 +222,7 @@ impl Sim {
         Ok(sim)
     }
 
-    fn add(&mut self, node: Node, body: Option<Body>, clocks: &BTreeMap<NodeId, Clock>) {
+    fn add(&mut self, node: Node, body: Option<Piloted>, clocks: &BTreeMap<NodeId, Clock>) {
         let (slot, id) = (self.slots.len(), node.id());
         self.index.insert(id, slot);
         self.network.join(id);
@@ -321,7 +321,7 @@ impl Sim {
     /// Returns the totals of each robot up to now, in the order of the setup.
     pub fn robots(&self) -> impl Iterator<Item = RobotTotals> + '_ {
         self.slots.iter().filter_map(|slot| {
-            let mut body = slot.body.clone()?;
+            let mut body = slot.body.as_deref()?.clone();
             body.settle(self.now);
             let robot = slot.node.id().robot();
             Some(RobotTotals {
@@ -430,6 +430,18 @@ impl Sim {
         observer: &mut dyn Observer,
         act: impl FnOnce(&mut Node, Time, &mut dyn Travel) -> R,
     ) -> Option<R> {
+        let result = self.call(slot, observer, |node, _, now, travel| act(node, now, travel))?;
+        self.perform(slot, observer);
+        Some(result)
+    }
+
+    /// Like [`with`](Self::with), but the node's outputs wait.
+    fn call<R>(
+        &mut self,
+        slot: usize,
+        observer: &mut dyn Observer,
+        act: impl FnOnce(&mut Node, Option<&mut Piloted>, Time, &mut dyn Travel) -> R,
+    ) -> Option<R> {
         let (now, travel) = (self.now, &mut *self.travel);
         let Slot {
             node,
@@ -459,9 +471,8 @@ impl Sim {
                 let _ = node.charged(shown, level, travel);
             }
         }
-        let result = act(node, shown, travel);
+        let result = act(node, body.as_mut(), shown, travel);
         observer.leave(node.id());
-        self.perform(slot, observer);
         Some(result)
     }
 
@@ -511,48 +522,31 @@ impl Sim {
 
     /// What the application around a node does when it is told something.
     fn obey(&mut self, slot: usize, event: &Event, observer: &mut dyn Observer) {
-        let (now, travel) = (self.now, &mut *self.travel);
-        let body = self.slots[slot].body.as_mut();
-        match (event, body) {
-            (Event::Start { task, stops_done, .. }, Some(body)) => {
-                if body.start(task, *stops_done as usize, now, travel) {
-                    self.show(slot, observer);
-                } else {
-                    self.no_way(slot, task.id(), observer);
-                }
-            }
-            (Event::Stop { .. }, Some(body)) => {
-                body.halt(now);
+        if let Some(body) = &mut self.slots[slot].body {
+            let next = body.next();
+            if body.obey(self.now, event) {
+                self.set_out(slot);
                 self.show(slot, observer);
+            } else if body.next() != next {
+                self.plan_milestone(slot);
             }
-            (Event::Together(task), Some(_)) => self.go_on(slot, *task, observer),
-            (Event::Charge { at }, Some(body)) => {
-                body.charge_at(*at, now, travel);
-                self.show(slot, observer);
-            }
-            (Event::Retreat { at }, Some(body)) => {
-                body.retreat_to(*at, now, travel);
-                self.show(slot, observer);
-            }
-            (Event::Task { task, phase, .. }, _) if phase.is_terminal() => self.ended(*task),
-            (Event::Resource { purpose, change }, _) => self.obey_resource(slot, purpose, change, observer),
-            (Event::Accepted(task), _) => self.client.acknowledged(*task),
-            (Event::Recalled { .. }, _) => self.submit_lost(slot),
+        }
+        match event {
+            Event::Task { task, phase, .. } if phase.is_terminal() => self.ended(*task),
+            Event::Accepted(task) => self.client.acknowledged(*task),
+            Event::Recalled { .. } => self.submit_lost(slot),
             _ => {}
         }
     }
 
-    pub(super) fn no_way(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
-        self.slots[slot]
-            .body
-            .as_mut()
-            .into_iter()
-            .for_each(|body| body.halt(self.now));
-        self.show(slot, observer);
-        let report = Report::Failed("there is no way to it".into());
-        self.with(slot, observer, |node, now, travel| {
-            node.report(now, task, report, travel).is_ok()
-        });
+    /// A body with a new goal drives off at once, if it need not ask for resources.
+    fn set_out(&mut self, slot: usize) {
+        let Slot {
+            node, body, clock, ..
+        } = &mut self.slots[slot];
+        if let Some(body) = body.as_mut().filter(|body| body.can_set_out(self.now)) {
+            body.step(self.now, &mut node.turn(clock.show(self.now), &mut *self.travel));
+        }
     }
 
     /// A body has begun to do something else: tells the observer, and enters when that will end.
@@ -570,87 +564,53 @@ impl Sim {
         self.plan_milestone(slot);
     }
 
+    /// Enters when the body in this place needs its next step.
+    fn plan_milestone(&mut self, robot: usize) {
+        let Some(body) = &mut self.slots[robot].body else {
+            return;
+        };
+        body.turn += 1;
+        let (at, turn) = (body.next().max(self.now), body.turn);
+        if at < Time::NEVER {
+            self.agenda.enter(at, SimEvent::Body { robot, turn });
+        }
+    }
+
     fn milestone(&mut self, slot: usize, turn: u64, observer: &mut dyn Observer) {
-        let now = self.now;
         let Some(body) = self.slots[slot].body.as_mut().filter(|body| body.turn == turn) else {
             return;
         };
-        match body.milestone(now, utc(now)) {
-            Milestone::AtStop(task) if body.meets_team() => self.meet_team(slot, task, observer),
-            Milestone::AtStop(task) => {
-                self.show(slot, observer);
-                self.report(slot, task, Report::Begun, observer);
-            }
-            Milestone::StopDone(task) => self.stop_done(slot, task, observer),
-            Milestone::Charged => {
-                self.slots[slot]
-                    .body
-                    .as_mut()
-                    .into_iter()
-                    .for_each(|body| body.halt(now));
-                self.show(slot, observer);
-                self.with(slot, observer, |_, _, _| ());
-            }
-            Milestone::Ask => self.guide(slot, observer),
-            Milestone::Flat => self.go_down(slot, observer),
-            Milestone::None => self.show(slot, observer),
+        if !body.advance(self.now) {
+            return self.go_down(slot, observer);
         }
-    }
-
-    /// All of its team are there: a body that waited for that begins.
-    fn go_on(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
-        let now = self.now;
-        let body = self.slots[slot].body.as_mut();
-        if body.is_some_and(|body| body.go_on(task, now)) {
-            self.show(slot, observer);
-        }
-    }
-
-    /// A body is where a task of a team begins: it is seen to work only if it may begin.
-    fn meet_team(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
-        let turn = self.turn(slot);
-        if self.report(slot, task, Report::Begun, observer) && self.turn(slot) == turn {
-            self.show(slot, observer);
-        }
-    }
-
-    fn stop_done(&mut self, slot: usize, task: TaskId, observer: &mut dyn Observer) {
-        // The body asks before the work counts: its lease may have run out meanwhile.
-        if !self.report(slot, task, Report::StopDone, observer) {
-            return;
-        }
-        let at_it = |body: &&mut Body| matches!(body.doing(), Doing::Working(at) if at == task);
-        let (now, travel) = (self.now, &mut *self.travel);
-        let Some(body) = self.slots[slot].body.as_mut().filter(at_it) else {
-            return;
+        let before = (body.is_blocked(), body.doing());
+        self.step_body(slot, observer);
+        let state = |sim: &Sim| {
+            let body = sim.slots[slot].body.as_ref();
+            body.map(|body| (body.turn, body.is_blocked(), body.doing()))
         };
-        match body.next_stop(now, travel) {
-            Some(false) => self.no_way(slot, task, observer),
-            _ => self.show(slot, observer),
+        // Observers see work begin before the frames that tell of it.
+        if matches!(state(self), Some((.., Doing::Working(_)))) {
+            self.show(slot, observer);
+        }
+        self.perform(slot, observer);
+        match state(self) {
+            // The body was shown already, or an event has given it another order.
+            Some((latest, ..)) if latest != turn => {}
+            Some((_, true, doing)) if before == (true, doing) => self.plan_milestone(slot),
+            _ => {
+                self.set_out(slot);
+                self.show(slot, observer);
+            }
         }
     }
 
-    /// Counts what a body does.
-    fn turn(&self, slot: usize) -> Option<u64> {
-        self.slots[slot].body.as_ref().map(|body| body.turn)
-    }
-
-    /// Tells a node of its body's task. A body whose task is no longer its own stops; one whose team is not there waits.
-    fn report(&mut self, slot: usize, task: TaskId, report: Report, observer: &mut dyn Observer) -> bool {
-        let turn = self.turn(slot);
-        let told = self.with(slot, observer, |node, now, travel| {
-            node.report(now, task, report, travel)
+    /// One step of the robot loop. The node's outputs wait.
+    pub(super) fn step_body(&mut self, slot: usize, observer: &mut dyn Observer) {
+        let now = self.now;
+        self.call(slot, observer, |node, body, shown, travel| {
+            body.map(|body| body.step(now, &mut node.turn(shown, travel)))
         });
-        let body = self.slots[slot].body.as_mut();
-        let body = body.filter(|body| Some(body.turn) == turn);
-        match (told, body) {
-            (Some(Ok(())), _) => return true,
-            (_, None) => return false,
-            (Some(Err(ReportError::NotTogether)), Some(body)) => body.wait_for_team(),
-            (_, Some(body)) => body.halt(self.now),
-        }
-        self.show(slot, observer);
-        false
     }
 
     pub(super) fn go_down(&mut self, slot: usize, observer: &mut dyn Observer) {

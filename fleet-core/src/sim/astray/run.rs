@@ -6,10 +6,10 @@ use std::time::Duration;
 use super::{Astray, Incident, Slip};
 use crate::ids::{NodeId, scramble};
 use crate::node::Node;
-use crate::sim::body::Body;
 use crate::sim::happening::Observer;
 use crate::sim::invariants::Process;
 use crate::sim::mishap::Trouble;
+use crate::sim::piloted::Piloted;
 use crate::sim::setup::SetupError;
 use crate::sim::slot::{Program, Slot};
 use crate::sim::world::{Sim, SimEvent};
@@ -92,8 +92,7 @@ impl Sim {
         let (first, second) = (self.index[&node], self.slots.len());
         let robots = &astray.storm.robots;
         let robot = robots.iter().find(|robot| robot.id().node() == node);
-        let body =
-            robot.map(|robot| Body::new(robot, astray.storm.setup().charging_time).at_site(&self.config));
+        let body = robot.map(|robot| Piloted::new(robot, astray.storm.setup().charging_time, &self.config));
         let is_witness = self.config.is_witness(node);
         // A robot's second process is on a machine of its own, with a link of its own. Of two of a witness others hear both.
         let machine = match is_witness {
