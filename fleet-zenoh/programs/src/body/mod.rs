@@ -1,6 +1,7 @@
 //! What a robot's node moves: [`Simulated`] needs no robot, and [`Ros2`] drives one of ROS 2. Other robots need a [`Body`] of
 //! their own.
 
+mod adapter;
 mod on_map;
 mod ros2;
 mod simulated;
@@ -12,11 +13,14 @@ use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
 use fleet_core::{Place, Pose, Stop, Task};
 
+pub(crate) use adapter::Adapter;
 pub(crate) use on_map::OnMap;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 
-/// A robot's body. It does one thing at a time, and no call may take long.
+/// A robot's body for [`robot::run`](crate::robot::run). It does one thing at a time, and no call may take long.
+///
+/// This is [`fleet_core::Body`] with the times of the system. The same loop moves both.
 pub trait Body: Send {
     /// Starts to drive to the place `to`.
     fn drive(&mut self, to: Place, now: Instant);

@@ -1,13 +1,13 @@
 //! Between the fleet's plane, in which all levels lie side by side, and the coordinates of a body's own level.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use fleet_core::drive::Notice;
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Place, Pose, Stop, Task};
+use fleet_core::{Body, Place, Pose, Progress, Task, Time};
 use tracing::warn;
 
-use super::{Body, Doing};
 use crate::map::RobotMap;
 
 /// Time between two checks that the body is on the map.
@@ -18,7 +18,7 @@ pub(crate) struct OnMap<B> {
     map: RobotMap,
     /// Whether the body was last sent to a level that it cannot reach.
     refused: bool,
-    checked: Instant,
+    checked: Option<Time>,
     is_off_map: bool,
 }
 
@@ -29,7 +29,7 @@ impl<B: Body> OnMap<B> {
             body,
             map,
             refused: false,
-            checked: Instant::now(),
+            checked: None,
             is_off_map: false,
         }
     }
@@ -59,12 +59,12 @@ impl<B: Body> OnMap<B> {
 }
 
 impl<B: Body> Body for OnMap<B> {
-    fn drive(&mut self, to: Place, now: Instant) {
+    fn drive(&mut self, to: Place) {
         let to = self.for_body(to);
         self.refused = to.is_none();
         match to {
-            Some(to) => self.body.drive(to, now),
-            None => self.body.halt(now),
+            Some(to) => self.body.drive(to),
+            None => self.body.halt(),
         }
     }
 
@@ -72,29 +72,29 @@ impl<B: Body> Body for OnMap<B> {
         self.body.enter(grant);
     }
 
-    fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
-        self.body.execute(task, stop, now);
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.body.work(task, stop);
     }
 
-    fn charge(&mut self, to: f64, now: Instant) {
-        self.body.charge(to, now);
+    fn charge(&mut self, level: f64) {
+        self.body.charge(level);
     }
 
-    fn halt(&mut self, now: Instant) {
+    fn halt(&mut self) {
         self.refused = false;
-        self.body.halt(now);
+        self.body.halt();
     }
 
-    fn look(&mut self, now: Instant) -> Doing {
-        let doing = self.body.look(now);
-        if now >= self.checked + CHECK {
-            self.checked = now;
+    fn look(&mut self, now: Time) -> Progress {
+        let progress = self.body.look(now);
+        if now >= *self.checked.get_or_insert(now) + CHECK {
+            self.checked = Some(now);
             self.check_position();
         }
         if self.refused {
-            Doing::Failed("the place is not on the robot's level".into())
+            Progress::Failed("the place is not on the robot's level".into())
         } else {
-            doing
+            progress
         }
     }
 
@@ -104,6 +104,14 @@ impl<B: Body> Body for OnMap<B> {
 
     fn configure(&mut self, parameters: &Parameters) {
         self.body.configure(parameters);
+    }
+
+    fn notice(&mut self, notice: &Notice) {
+        self.body.notice(notice);
+    }
+
+    fn rides_lifts(&self) -> bool {
+        self.body.rides_lifts()
     }
 
     fn pose(&self) -> Pose {

@@ -1,6 +1,5 @@
 //! A robot: its node, and the body that the node moves.
 
-mod guided;
 mod uplink;
 mod work;
 
@@ -9,12 +8,12 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
 use fleet_core::drive::Driver;
-use fleet_core::{Event, Node, NodeId, Place, Report};
+use fleet_core::{Event, Node, NodeId, Place};
 use fleet_zenoh::link::Metered;
 use fleet_zenoh::{Runner, Seat, Turn, ZenohTransport, monotonic};
 
 use crate::access::AccessList;
-use crate::body::{Body, OnMap};
+use crate::body::Body;
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -137,9 +136,9 @@ fn take_part<B: Body>(
     log.process("up");
     let mut work = Work::new(
         runner.handle(),
-        OnMap::new(body(Instant::now()), map.clone()),
+        body(Instant::now()),
+        map.clone(),
         log,
-        settings.config.charge_to.0,
         monitoring.counters(),
     );
     let (mut drain, mut is_ready) = (Drain::default(), false);
@@ -147,7 +146,9 @@ fn take_part<B: Body>(
     let mut following = Following::new(neighbours);
     let (mut follower, mut has_map) = (Follower::new(map, &session, settings, id), Ok(()));
     while has_map.is_ok() {
-        match told.recv_timeout(work.pause()) {
+        let event = told.recv_timeout(work.pause());
+        event.iter().for_each(|event| work.obey(event));
+        match event {
             Ok(Event::Joined { boot, .. }) => {
                 work.join(&links);
                 map.warn_if_missing();
@@ -158,10 +159,8 @@ fn take_part<B: Body>(
             Ok(event) if map::is_about_map(&event) => follower.wake(),
             Ok(Event::Parameters(parameters)) => {
                 crate::fleet_settings::export(&parameters, &settings.data, &name);
-                work.obey(Event::Parameters(parameters));
             }
-            Ok(event) => work.obey(event),
-            Err(RecvTimeoutError::Timeout) => {}
+            Ok(_) | Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => break,
         }
         work.go_on();
@@ -246,7 +245,7 @@ impl Drain {
         }
         if since.elapsed() >= within && !self.given_back {
             self.given_back = true;
-            work.report_current(Report::GiveBack);
+            work.give_back();
         }
         work.is_clear() || since.elapsed() >= within + NOTED
     }

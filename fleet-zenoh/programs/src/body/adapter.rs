@@ -1,0 +1,77 @@
+//! Lets the library's robot loop move a [`Body`] of the programs.
+
+use std::sync::mpsc::Sender;
+use std::time::{Duration, Instant};
+
+use fleet_core::drive::Notice;
+use fleet_core::health::Status;
+use fleet_core::resource::Grant;
+use fleet_core::settings::Parameters;
+use fleet_core::{Place, Pose, Progress, Task, Time};
+
+use super::{Body, Doing};
+
+pub(crate) struct Adapter<B> {
+    pub(crate) body: B,
+    /// For the execution log.
+    pub(crate) notices: Sender<Notice>,
+}
+
+impl<B: Body> fleet_core::Body for Adapter<B> {
+    fn drive(&mut self, to: Place) {
+        self.body.drive(to, Instant::now());
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.body.execute(task, &task.stops()[stop], Instant::now());
+    }
+
+    fn halt(&mut self) {
+        self.body.halt(Instant::now());
+    }
+
+    fn look(&mut self, _now: Time) -> Progress {
+        match self.body.look(Instant::now()) {
+            Doing::Busy => Progress::Busy,
+            Doing::Finished => Progress::Finished,
+            Doing::Failed(reason) => Progress::Failed(reason),
+        }
+    }
+
+    fn pose(&self) -> Pose {
+        self.body.pose()
+    }
+
+    fn battery(&self) -> Option<f64> {
+        self.body.battery()
+    }
+
+    fn charge(&mut self, level: f64) {
+        self.body.charge(level, Instant::now());
+    }
+
+    fn enter(&mut self, grant: &Grant) {
+        self.body.enter(grant);
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        self.body.configure(parameters);
+    }
+
+    fn notice(&mut self, notice: &Notice) {
+        // The log is closed when the program ends.
+        let _ = self.notices.send(notice.clone());
+    }
+
+    fn time_left(&self) -> Option<Duration> {
+        self.body.time_left()
+    }
+
+    fn rides_lifts(&self) -> bool {
+        self.body.rides_lifts()
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        self.body.health()
+    }
+}
