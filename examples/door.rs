@@ -5,10 +5,11 @@
 
 use std::error::Error;
 
-use fleet_core::resource::{Fence, Grant, Kind, Move, Purpose, Region, Resource};
+use fleet_core::resource::{Fence, Grant, Kind, Region, Resource};
 use fleet_core::{
-    Config, Driver, Euclidean, MemoryNetwork, Node, NodeId, Place, Point, Robot, RobotId, RobotSpec, Time,
+    Body, Config, Driver, Euclidean, MemoryNetwork, Node, NodeId, Pilot, Place, Point, Pose, Progress,
 };
+use fleet_core::{Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time, UtcTime};
 
 const DOOR: &str = "cold-store";
 
@@ -27,6 +28,34 @@ impl Door {
     }
 }
 
+/// A body that needs no time to drive or work. It keeps the grant that it must show to the door.
+struct Visitor {
+    at: Place,
+    grant: Option<Grant>,
+}
+
+impl Body for Visitor {
+    fn enter(&mut self, grant: &Grant) {
+        self.grant = Some(grant.clone());
+    }
+
+    fn drive(&mut self, to: Place) {
+        self.at = to;
+    }
+
+    fn work(&mut self, _: &Task, _: usize) {}
+
+    fn halt(&mut self) {}
+
+    fn look(&mut self, _: Time) -> Progress {
+        Progress::Finished
+    }
+
+    fn pose(&self) -> Pose {
+        self.at.into()
+    }
+}
+
 fn main() -> Result<(), Box<dyn Error>> {
     let (witness, network) = (NodeId::from_u128(100), MemoryNetwork::new());
     let mut resource = Resource::new(DOOR, Kind::Door);
@@ -41,29 +70,28 @@ fn main() -> Result<(), Box<dyn Error>> {
         Node::coordinator(config.clone(), witness, 1)?,
         network.join(witness),
     );
+    let behind_the_door = TaskSpec::new(TaskId::from_u128(7), vec![Stop::at(Place::at(9.0, 0.0))]);
+    server
+        .turn(Time::ZERO, &mut Euclidean)
+        .submit(Task::new(behind_the_door)?)?;
     let (mut door, mut grants) = (Door::default(), Vec::new());
-    let mut clock = (0..600).map(|tick| Time::from_micros(tick * 100_000));
+    let mut clock = (0..600).map(|tick| tick * 100_000);
 
     for number in [1, 2] {
-        let id = RobotId::from_u128(number as u128);
-        let body = Robot::new(RobotSpec::new(id, Place::at(0.0, 0.0)))?;
-        let mut robot = Driver::new(Node::robot(config.clone(), body, 1)?, network.join(id.node()));
-        let may_drive = |now: &Time| {
-            server.step(*now, &mut Euclidean);
-            robot.step(*now, &mut Euclidean);
-            robot
-                .turn(*now, &mut Euclidean)
-                .next_move(Some(Place::at(9.0, 0.0)))
-                != Move::Wait
-        };
-        let now = clock.find(may_drive).ok_or("no grant within a minute")?;
+        let (id, at) = (RobotId::from_u128(number as u128), Place::at(0.0, 0.0));
+        let node = Node::robot(config.clone(), Robot::new(RobotSpec::new(id, at))?, 1)?;
+        let driver = Driver::new(node, network.join(id.node()));
+        let mut pilot = Pilot::new(driver, Euclidean, Visitor { at, grant: None });
+        let granted = clock.find_map(|micros: u32| {
+            let now = Time::from_micros(micros.into());
+            server.step(now, &mut Euclidean);
+            pilot.step(|| now, UtcTime::from_micros(micros.into()));
+            Some((now, pilot.body().grant.clone()?))
+        });
+        let (now, grant) = granted.ok_or("no grant within a minute")?;
         println!("robot {number} holds the door after {:.1} s", now.as_secs_f64());
-        let grant = robot
-            .node()
-            .resource_permit(&Purpose::Way, now)
-            .ok_or("no lease")?;
-        assert!(door.obey(number, "open", grant));
-        grants.push(grant.clone());
+        assert!(door.obey(number, "open", &grant));
+        grants.push(grant);
         // From here on this robot is not stepped, as if its process hung.
     }
     assert!(!door.obey(1, "close", &grants[0]));

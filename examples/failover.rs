@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
+use fleet_core::drive::Notice;
 use fleet_core::{
-    Config, Driver, Euclidean, Event, FileStorage, MemoryNetwork, MemoryTransport, Node, NodeId, Phase,
-    Place, Report, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
+    Body, Config, Driver, Euclidean, Event, FileStorage, MemoryNetwork, MemoryTransport, Node, NodeId, Phase,
+    Pilot, Place, Pose, Progress, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time, UtcTime,
 };
 
 /// Time between two turns of every loop.
@@ -27,10 +27,13 @@ const ROBOTS: u128 = 4;
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 type Replica = Driver<MemoryTransport, FileStorage>;
 
-/// A robot: its node, and what its body does until when.
+/// A body that needs no time to drive.
 struct Worker {
-    driver: Driver<MemoryTransport>,
-    work: Option<(Arc<Task>, Time)>,
+    at: Place,
+    now: Time,
+    works_until: Time,
+    task: Option<TaskId>,
+    finished: Vec<TaskId>,
 }
 
 struct Fleet {
@@ -38,13 +41,11 @@ struct Fleet {
     folder: PathBuf,
     network: MemoryNetwork,
     replicas: BTreeMap<NodeId, Replica>,
-    workers: Vec<Worker>,
+    workers: Vec<Pilot<Worker, Euclidean, MemoryTransport>>,
     now: Time,
     submitted: u128,
     /// Tasks without an acknowledgement: they are submitted again, to whichever replica is there.
     waiting: BTreeMap<TaskId, Task>,
-    /// How often each task was finished by a body.
-    finished: BTreeMap<TaskId, u32>,
 }
 
 impl Fleet {
@@ -52,11 +53,18 @@ impl Fleet {
         let mut config = Config::new(REPLICAS[0]);
         config.witnesses = REPLICAS.to_vec();
         let network = MemoryNetwork::new();
-        let worker = |k| -> Result<Worker> {
+        let worker = |k| -> Result<_> {
             let robot = Robot::new(RobotSpec::new(RobotId::from_u128(k), Place::at(k as f64, 0.0)))?;
+            let body = Worker {
+                at: robot.pose().place,
+                now: Time::ZERO,
+                works_until: Time::ZERO,
+                task: None,
+                finished: Vec::new(),
+            };
             let transport = network.join(robot.id().node());
             let driver = Driver::new(Node::robot(config.clone(), robot, 1)?, transport);
-            Ok(Worker { driver, work: None })
+            Ok(Pilot::new(driver, Euclidean, body))
         };
         let mut fleet = Fleet {
             workers: (1..=ROBOTS).map(worker).collect::<Result<_>>()?,
@@ -67,7 +75,6 @@ impl Fleet {
             now: Time::from_secs(1),
             submitted: 0,
             waiting: BTreeMap::new(),
-            finished: BTreeMap::new(),
         };
         REPLICAS.into_iter().try_for_each(|id| fleet.start(id))?;
         Ok(fleet)
@@ -140,8 +147,9 @@ impl Fleet {
                     }
                 }
             }
+            let utc = UtcTime::from_micros(0) + self.now.since(Time::ZERO);
             for worker in &mut self.workers {
-                worker.turn(self.now, &mut self.finished)?;
+                worker.step(|| self.now, utc);
             }
         }
         Ok(())
@@ -164,28 +172,36 @@ impl Fleet {
     }
 }
 
-impl Worker {
-    fn turn(&mut self, now: Time, finished: &mut BTreeMap<TaskId, u32>) -> Result<()> {
-        let mut map = Euclidean;
-        self.driver.step(now, &mut map);
-        while let Some(event) = self.driver.next_event() {
-            match event {
-                Event::Start { task, .. } => {
-                    let until = now + task.service();
-                    let mut turn = self.driver.turn(now, &mut map);
-                    turn.report(task.id(), Report::Begun)?;
-                    self.work = Some((task, until));
-                }
-                Event::Stop { .. } => self.work = None,
-                _ => {}
-            }
+impl Body for Worker {
+    fn drive(&mut self, to: Place) {
+        self.at = to;
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        (self.task, self.works_until) = (Some(task.id()), self.now + task.stops()[stop].service);
+    }
+
+    fn halt(&mut self) {
+        self.works_until = self.now;
+    }
+
+    fn look(&mut self, now: Time) -> Progress {
+        self.now = now;
+        if now < self.works_until {
+            Progress::Busy
+        } else {
+            Progress::Finished
         }
-        if let Some((task, _)) = self.work.take_if(|(_, until)| *until <= now) {
-            let mut turn = self.driver.turn(now, &mut map);
-            turn.report(task.id(), Report::StopDone)?;
-            *finished.entry(task.id()).or_default() += 1;
+    }
+
+    fn pose(&self) -> Pose {
+        self.at.into()
+    }
+
+    fn notice(&mut self, notice: &Notice) {
+        if *notice == Notice::Done {
+            self.finished.extend(self.task);
         }
-        Ok(())
     }
 }
 
@@ -238,7 +254,11 @@ fn play(folder: &Path) -> Result<()> {
     REPLICAS.into_iter().try_for_each(|id| fleet.start(id))?;
     let all = fleet.submitted as usize;
     fleet.run(|fleet| fleet.done() == all)?;
-    let twice = fleet.finished.values().filter(|times| **times > 1).count();
+    let mut finished = BTreeMap::<TaskId, u32>::new();
+    for task in fleet.workers.iter().flat_map(|worker| &worker.body().finished) {
+        *finished.entry(*task).or_default() += 1;
+    }
+    let twice = finished.values().filter(|times| **times > 1).count();
     println!(
         "{:?} {} of {all} tasks are done, says each replica; {twice} were done twice",
         fleet.now,

@@ -1,16 +1,21 @@
-//! A robot's control loop, and a coordinator beside it, in one thread: what an application writes to take part.
+//! A robot and a coordinator in one thread: what an application writes to take part.
 //!
-//! `cargo run --example embed_robot`. Network, clock and body are simulated here. The control loop is the one of
-//! `docs/src/embedding.md`, and stays as it is on a real robot. With `--features tracing` the nodes also tell what happens.
+//! `cargo run --example embed_robot`. Network, clock and body are simulated here. The body is the one of
+//! `docs/src/embedding.md`. With `--features tracing` the nodes also tell what happens.
 
 mod cart;
 
 use std::error::Error;
+use std::time::{Duration, SystemTime};
 
-use cart::{Cart, TICK};
-use fleet_core::{Euclidean, MemoryNetwork, RobotId, RobotSpec, Stop, TaskSpec};
+use cart::Cart;
+use fleet_core::{
+    Config, Driver, Euclidean, Event, MemoryNetwork, Node, NodeId, Pilot, Place, Time, UtcTime,
+};
+use fleet_core::{Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec};
 
-include!("control.rs");
+/// Time between two turns of the control loop.
+const TICK: Duration = Duration::from_millis(100);
 
 fn main() -> Result<(), Box<dyn Error>> {
     #[cfg(feature = "tracing")]
@@ -19,26 +24,27 @@ fn main() -> Result<(), Box<dyn Error>> {
         .init();
     let folder = std::env::temp_dir().join(format!("embed-robot-{}", std::process::id()));
     std::fs::create_dir_all(&folder)?;
-    let (network, id, mut map) = (MemoryNetwork::new(), NodeId::from_u128(1), Euclidean);
+    let (network, id, mut map) = (MemoryNetwork::new(), NodeId::from_u128(100), Euclidean);
+    let (config, start) = (Config::new(id), UtcTime::from(SystemTime::now()));
     let mut chief = Driver::open(folder.join("coordinator.journal"), network.join(id), |boot| {
-        Node::coordinator(Config::new(id), id, boot)
+        Node::coordinator(config.clone(), id, boot)
     })?;
     let mut first = chief.turn(Time::ZERO, &mut map);
-    first.set_utc(SystemTime::now().into());
+    first.set_utc(start);
     for (id, from, to) in [(7, 3.0, 6.0), (8, 2.0, 0.0)] {
         let stops = [from, to].map(|x| Stop::at(Place::at(x, 0.0))).to_vec();
         first.submit(Task::new(TaskSpec::new(TaskId::from_u128(id), stops))?)?;
     }
-    let robot = Robot::new(RobotSpec::new(RobotId::from_u128(7), Place::at(0.0, 0.0)))?;
-    let link = network.join(robot.id().node());
-    let mut fleet = join(robot, link, &folder.join("robot.journal"), Time::ZERO)?;
-    let (mut cart, mut now, mut ended) = (Cart::at(0.0), Time::ZERO, 0);
+
+    let robot = Robot::new(RobotSpec::new(RobotId::from_u128(1), Place::at(0.0, 0.0)))?;
+    let (journal, link) = (folder.join("robot.journal"), network.join(robot.id().node()));
+    let process = start.as_micros().unsigned_abs(); // a real robot draws this at random
+    let mut pilot = Pilot::open(journal, config, robot, process, link, Euclidean, Cart::default())?;
+
+    let (mut now, mut ended) = (Time::ZERO, 0);
     while ended < 2 && now < Time::from_secs(120) {
         chief.step(now, &mut map);
-        turn(&mut cart, &mut fleet, &mut map, || now)?;
-        for note in cart.notes.drain(..) {
-            println!("{now:?} robot: {note}");
-        }
+        pilot.step(|| now, start + now.since(Time::ZERO));
         while let Some(event) = chief.next_event() {
             if let Event::Task { task, phase, .. } = event {
                 println!("{now:?} coordinator: {task} is {phase:?}");
@@ -47,7 +53,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         now = now + TICK;
     }
-    drop((fleet, chief)); // they have their journals open
+    drop((pilot, chief)); // they have their journals open
     std::fs::remove_dir_all(folder)?;
     println!("{ended} of 2 tasks ended");
     Ok(())

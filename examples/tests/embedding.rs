@@ -14,8 +14,30 @@ fn said(name: &str) -> String {
 fn a_robot_does_its_tasks() {
     let said = said("embed_robot");
     assert!(said.ends_with("2 of 2 tasks ended\n"), "{said}");
-    assert_eq!(said.matches("robot: reports StopDone").count(), 4, "{said}");
+    for metres in [3, 6, 2, 0] {
+        let line = format!("robot: works at {metres} m\n");
+        assert_eq!(said.matches(&line).count(), 1, "{said}");
+    }
     assert_eq!(said.matches("is Done").count(), 2, "{said}");
+}
+
+#[test]
+fn the_manual_shows_the_body_that_is_run_here() {
+    let body = include_str!("../embed_robot/cart.rs").replace("pub(crate) ", "");
+    assert!(
+        include_str!("../../docs/src/embedding.md").contains(&body),
+        "copy examples/embed_robot/cart.rs into docs/src/embedding.md, or the other way round"
+    );
+}
+
+#[test]
+fn a_door_refuses_a_robot_that_has_lost_its_turn() {
+    let said = said("door");
+    let refused: Vec<&str> = said.lines().filter(|line| line.ends_with("refused")).collect();
+    assert!(
+        matches!(refused[..], [line] if line.starts_with("robot 1")),
+        "{said}"
+    );
 }
 
 #[test]

@@ -8,46 +8,70 @@
 //! thread and has no hidden randomness.
 //!
 //! # How to use it
-//! Most programs need a [`Driver`], which runs one member of the fleet: a robot, a coordinator, or both. Call
-//! [`Driver::step`] in your control loop, do what each [`Event`] says, and give commands with [`Driver::turn`].
-//! [`Driver::open`] starts a driver with a journal on disk.
+//! Implement [`Body`] for your robot, and call [`Pilot::step`] in your control loop. The pilot joins the fleet, does the
+//! robot's tasks, waits for doors and lifts, and charges. When in doubt, it halts the body.
 //!
-//! A driver does the following with a [`Node`]. You can also do it yourself: give the node frames and the time, and do
-//! what [`poll_output`](Node::poll_output) returns.
+//! ```no_run
+//! use fleet_core::{Body, Config, Euclidean, MemoryNetwork, NodeId, Pilot, Place, Pose, Progress};
+//! use fleet_core::{Robot, RobotId, RobotSpec, Task, Time};
 //!
-//! ```
-//! use fleet_core::{Config, Euclidean, Event, MemoryNetwork, Node, NodeId, Output, Place, Robot, RobotId, RobotSpec};
-//! use fleet_core::{Time, Transport};
+//! /// A cart on a rail, which drives 1 m/s. Your body calls its navigation and its gripper.
+//! #[derive(Default)]
+//! struct Cart {
+//!     x: f64,
+//!     goal: f64,
+//!     now: Time,
+//!     works_until: Time,
+//! }
 //!
-//! let robot = Robot::new(RobotSpec::new(RobotId::from_u128(1), Place::at(0.0, 0.0)))?;
-//! let mut network = MemoryNetwork::new().join(robot.id().node()); // or your own `Transport`
-//! let mut node = Node::robot(Config::new(NodeId::from_u128(100)), robot, 1)?;
-//!
-//! for tick in 0..100 {
-//!     let now = Time::from_micros(tick * 20_000); // your monotonic clock
-//!     while let Some(incoming) = network.recv() {
-//!         node.handle_frame(now, incoming.from, &incoming.frame, &mut Euclidean);
+//! impl Body for Cart {
+//!     fn drive(&mut self, to: Place) {
+//!         self.goal = to.point().expect("a site without numbered places").x();
 //!     }
-//!     if node.poll_timeout().is_some_and(|timeout| timeout <= now) {
-//!         node.handle_timeout(now, &mut Euclidean);
+//!
+//!     fn work(&mut self, task: &Task, stop: usize) {
+//!         println!("robot: works at {} m", self.x);
+//!         self.works_until = self.now + task.stops()[stop].service;
 //!     }
-//!     while let Some(output) = node.poll_output() {
-//!         match output {
-//!             Output::Send(outgoing) => drop(network.send(outgoing)),
-//!             Output::Event(Event::Start { task, .. }) => println!("go to {:?}", task.stops()[0].place),
-//!             Output::Event(event) => println!("{event:?}"),
-//!             _ => {}
+//!
+//!     fn halt(&mut self) {
+//!         (self.goal, self.works_until) = (self.x, self.now);
+//!     }
+//!
+//!     fn look(&mut self, now: Time) -> Progress {
+//!         let metres = now.since(self.now).as_secs_f64();
+//!         (self.x, self.now) = (self.goal.clamp(self.x - metres, self.x + metres), now);
+//!         match self.x == self.goal && now >= self.works_until {
+//!             true => Progress::Finished,
+//!             false => Progress::Busy,
 //!         }
 //!     }
+//!
+//!     fn pose(&self) -> Pose {
+//!         Place::at(self.x, 0.0).into()
+//!     }
 //! }
-//! # Ok::<(), fleet_core::Invalid>(())
+//!
+//! # let (clock, random) = (|| Time::ZERO, 7);
+//! let robot = Robot::new(RobotSpec::new(RobotId::from_u128(1), Place::at(0.0, 0.0)))?;
+//! let config = Config::new(NodeId::from_u128(100)); // the coordinator
+//! let link = MemoryNetwork::new().join(robot.id().node()); // or your own `Transport`
+//! let mut pilot = Pilot::open("robot.journal", config, robot, random, link, Euclidean, Cart::default())?;
+//! loop {
+//!     pilot.step(&clock, std::time::SystemTime::now().into()); // `clock` is monotonic
+//!     std::thread::sleep(pilot.wake().since(clock()));
+//! }
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! A coordinator has no body, and runs on a [`Driver`]. Below both is the [`Node`], which you can also drive yourself.
 //!
 //! # Modules
 //! | module | content |
 //! |---|---|
-//! | this page | [`Task`], [`Robot`], [`Config`], [`Driver`], [`Node`], [`Turn`], [`Event`] and their parts |
+//! | this page | [`Pilot`], [`Body`], [`Task`], [`Robot`], [`Config`], [`Driver`], [`Node`], [`Turn`], [`Event`] and their parts |
 //! | [`travel`] | maps, for the distance between two places: straight lines, matrix, road map, grid map |
+//! | [`resource`] | doors, lifts, bays and chargers that robots take turns at |
 //! | [`pattern`] | ready-made settings: where the witnesses are, and timings that suit the links |
 //! | [`placement`] | where software runs: robot, edge or cloud, with fallbacks |
 //! | [`urgency`] | how urgent a task is, so that no task starves |
@@ -58,7 +82,7 @@
 //! | [`settings`], [`store`] | the settings of a working fleet, and the versioned documents that hold them |
 //! | [`rollout`] | staged updates of the robots |
 //! | [`journal`] | the file with everything that a node must not forget |
-//! | [`node`], [`output`], [`drive`] | the state machine, what it wants done, and a loop around it |
+//! | [`node`], [`output`], [`drive`] | the state machine, what it wants done, and the loops around it |
 //! | `sim` | the simulator (feature `sim`) |
 //!
 //! # Features

@@ -4,22 +4,21 @@
 
 use std::error::Error;
 use std::process::ExitCode;
-use std::sync::{Arc, Mutex};
-use std::thread;
+use std::sync::mpsc::channel;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use fleet_core::drive::Driver;
+use fleet_core::drive::{Driver, Executor, Notice};
 use fleet_core::pattern::LinkBudget;
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    BatterySpec, Config, Event, Invalid, Node, NodeId, Place, Point, Pose, Report, Robot, RobotId, RobotSpec,
+    BatterySpec, Body, Config, Invalid, Node, NodeId, Place, Point, Pose, Progress, Robot, RobotId, RobotSpec,
 };
-use fleet_core::{Task, TaskId, Time, UtcTime};
+use fleet_core::{Task, Time, UtcTime};
 use fleet_zenoh::link::{LinkSettings, Links, Metered};
 use fleet_zenoh::ros2::{
     FleetReport, RequestLog, Ros2Fleet, Ros2Node, Ros2Settings, TASK_REQUESTS, TaskRequests, link_status,
 };
-use fleet_zenoh::{FleetId, Handle, Mode, Runner, Seat, Turn, ZenohSettings, ZenohTransport, monotonic};
+use fleet_zenoh::{FleetId, Handle, Mode, Runner, Seat, ZenohSettings, ZenohTransport, monotonic};
 
 const HELP: &str = "\
 A simulated robot whose state ROS 2 shows, and to which ROS 2 gives tasks.
@@ -36,7 +35,6 @@ const ROBOT: RobotId = RobotId::from_u128(1);
 const NAME: &str = "robot_1";
 /// Metres a second.
 const SPEED: f64 = 0.5;
-const TICK: Duration = Duration::from_millis(100);
 /// Of the topics.
 const PERIOD: Duration = Duration::from_secs(1);
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -124,11 +122,11 @@ fn run(args: Args) -> Result<(), Box<dyn Error>> {
     }
     let transport = ZenohTransport::join(&session, Seat::robot(name, ROBOT))?;
     let driver = Driver::new(node()?, Metered::new(transport, links.meter()));
-    let body = Arc::new(Mutex::new(Body::default()));
-    let own = body.clone();
+    let (tell, events) = channel();
     let runner = Runner::spawn(driver, Euclidean, monotonic(), move |event, _| {
-        own.lock().expect("no thread panics").hear(event);
+        drop(tell.send(event))
     })?;
+    let (mut executor, clock) = (Executor::new(Cart::default()), monotonic());
     let requests = TaskRequests::hear(fleet.node(), TASK_REQUESTS, submit_to(runner.handle()))?;
     println!("publishes /diagnostics, /fleet/task_states and /{NAME}/..., hears {TASK_REQUESTS}");
     let end = args
@@ -143,16 +141,17 @@ fn run(args: Args) -> Result<(), Box<dyn Error>> {
     };
     let mut told = None::<Instant>;
     while end.is_none_or(|end| Instant::now() < end) {
-        let body = body.clone();
-        teller
-            .handle
-            .post(move |turn| body.lock().expect("no thread panics").tick(turn))?;
+        let first = events.recv_timeout(executor.wake().since(clock())).ok();
+        for event in first.into_iter().chain(events.try_iter()) {
+            executor.handle_event(clock(), &event);
+        }
+        executor.step(clock(), &mut teller.handle);
         if told.is_none_or(|told| told.elapsed() >= PERIOD) {
             told = Some(Instant::now());
             teller.tell()?;
         }
-        thread::sleep(TICK);
     }
+    executor.shut_down();
     runner.stop(PATIENCE)?;
     Ok(())
 }
@@ -219,87 +218,60 @@ fn utc() -> UtcTime {
 
 /// Drives in straight lines, and works at each stop for as long as the task says.
 #[derive(Default)]
-struct Body {
+struct Cart {
     at: Point,
+    goal: Point,
     metres: f64,
-    ticks: u32,
-    /// And which of its stops is next.
-    task: Option<(Arc<Task>, usize)>,
-    /// Ticks of work that are left at this stop, once it has begun.
-    work: Option<u128>,
+    now: Time,
+    works_until: Time,
 }
 
-impl Body {
-    fn hear(&mut self, event: Event) {
-        match event {
-            Event::Start { task, stops_done, .. } => {
-                println!("starts {}", task.id());
-                (self.task, self.work) = (Some((task, stops_done as usize)), None);
-            }
-            Event::Stop { task, why } => {
-                println!("stops {task}: {why:?}");
-                self.task = None;
-            }
-            _ => {}
+impl Body for Cart {
+    /// Numbered places are nowhere here, and reached at once.
+    fn drive(&mut self, to: Place) {
+        self.goal = to.point().unwrap_or(self.at);
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.works_until = self.now + task.stops()[stop].service;
+    }
+
+    fn halt(&mut self) {
+        (self.goal, self.works_until) = (self.at, self.now);
+    }
+
+    fn look(&mut self, now: Time) -> Progress {
+        let (left, step) = (
+            self.at.distance(self.goal),
+            SPEED * now.since(self.now).as_secs_f64(),
+        );
+        (self.now, self.metres) = (now, self.metres + step.min(left));
+        if left > step {
+            let between = |from: f64, to: f64| from + (to - from) * step / left;
+            self.at = Point::new(
+                between(self.at.x(), self.goal.x()),
+                between(self.at.y(), self.goal.y()),
+            );
+            return Progress::Busy;
+        }
+        self.at = self.goal;
+        if now < self.works_until {
+            Progress::Busy
+        } else {
+            Progress::Finished
         }
     }
 
-    fn tick(&mut self, turn: &mut Turn<'_>) {
-        self.ticks += 1;
-        if let Some((task, next)) = self.task.clone()
-            && turn.permit(task.id()).is_some()
-        {
-            self.go_on(&task, next, turn);
-        }
-        let used =
-            self.metres * BATTERY.per_metre + f64::from(self.ticks) * TICK.as_secs_f64() * BATTERY.per_second;
-        let level = (1.0 - used / BATTERY.capacity).max(0.0);
-        let told = turn.moved(Pose::new(self.at.into(), 0.0));
-        if let Err(why) = told.and_then(|()| turn.charged(level)) {
-            println!("{why}");
-        }
+    fn pose(&self) -> Pose {
+        Pose::new(self.at.into(), 0.0)
     }
 
-    /// Moves or works, and reports.
-    fn go_on(&mut self, task: &Arc<Task>, next: usize, turn: &mut Turn<'_>) {
-        let stop = task.stops()[next];
-        match self.work {
-            None => {
-                if self.drive(stop.place) {
-                    self.work = Some(stop.service.as_millis() / TICK.as_millis());
-                    self.report(turn, task.id(), Report::Begun);
-                }
-            }
-            Some(0) => {
-                let last = next + 1 == task.stops().len();
-                (self.task, self.work) = ((!last).then(|| (task.clone(), next + 1)), None);
-                if last {
-                    println!("has done {}", task.id());
-                }
-                self.report(turn, task.id(), Report::StopDone);
-            }
-            Some(left) => self.work = Some(left - 1),
-        }
+    fn battery(&self) -> Option<f64> {
+        let used = self.metres * BATTERY.per_metre + self.now.as_secs_f64() * BATTERY.per_second;
+        Some((1.0 - used / BATTERY.capacity).max(0.0))
     }
 
-    /// Whether it is there. Numbered places are nowhere here, and reached at once.
-    fn drive(&mut self, to: Place) -> bool {
-        let Some(to) = to.point() else { return true };
-        let (left, step) = (self.at.distance(to), SPEED * TICK.as_secs_f64());
-        if left <= step {
-            (self.at, self.metres) = (to, self.metres + left);
-            return true;
-        }
-        let between = |from: f64, to: f64| from + (to - from) * step / left;
-        self.at = Point::new(between(self.at.x(), to.x()), between(self.at.y(), to.y()));
-        self.metres += step;
-        false
-    }
-
-    fn report(&mut self, turn: &mut Turn<'_>, task: TaskId, report: Report) {
-        if let Err(why) = turn.report(task, report) {
-            println!("{task}: {why}");
-            self.task = None;
-        }
+    fn notice(&mut self, notice: &Notice) {
+        println!("{notice:?}");
     }
 }

@@ -1,10 +1,8 @@
-//! The control loop of the manual, as it is printed there, with robots that wait, a team, and a lost lease.
+//! A hand-written control loop over a `Driver`, with robots that wait, a team, and a lost lease.
 
-#[path = "../../embed_robot/cart.rs"]
 mod cart;
 
 use std::cell::Cell;
-use std::fs;
 use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
@@ -16,7 +14,7 @@ use fleet_core::{RobotId, RobotSpec, Stop, TaskSpec, UtcTime};
 
 use crate::program::folder;
 
-include!("../../embed_robot/control.rs");
+include!("control_loop/control.rs");
 
 const CHIEF: NodeId = NodeId::from_u128(1);
 
@@ -40,7 +38,7 @@ impl Transport for Link {
     }
 }
 
-/// A robot that runs the control loop of the manual.
+/// A robot that runs the hand-written loop.
 struct Member {
     cart: Cart,
     fleet: Fleet<Link>,
@@ -137,18 +135,6 @@ impl Corridor {
             assert!(!halted, "{:?}", robot.cart.notes);
         }
     }
-}
-
-#[test]
-fn the_manual_has_the_loop_that_is_tested_here() {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/src/embedding.md");
-    let code = include_str!("../../embed_robot/control.rs");
-    assert!(
-        fs::read_to_string(page)
-            .unwrap()
-            .contains(&format!("```rust\n{code}```\n")),
-        "copy examples/embed_robot/control.rs into docs/src/embedding.md, or the other way round"
-    );
 }
 
 #[test]
