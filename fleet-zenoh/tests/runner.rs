@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use fleet_core::drive::Driver;
+use fleet_core::drive::{Driver, NodeAccess};
 use fleet_core::journal::{FileStorage, Journal, MemoryStorage};
 use fleet_core::travel::Euclidean;
 use fleet_core::{Config, Event, Node, NodeId, Place, Report, Robot, RobotId, RobotSpec};
@@ -234,4 +234,22 @@ fn it_runs_within_a_runtime_of_several_threads() {
 #[test]
 fn it_runs_within_a_runtime_of_one_thread() {
     within(&Builder::new_current_thread().build().unwrap());
+}
+
+#[test]
+fn an_executor_gets_no_turn_of_a_node_whose_journal_fails() {
+    let (session, _) = listening(&[]);
+    let transport = ZenohTransport::join(&session, Seat::node(new_fleet(), CHIEF)).unwrap();
+    let (mut journal, _) = Journal::open(MemoryStorage::new()).unwrap();
+    let written = journal.storage_mut().written().len();
+    journal.storage_mut().set_capacity(Some(written + 200));
+    let driver = Driver::with_journal(Node::coordinator(config(), CHIEF, 1).unwrap(), transport, journal);
+    let runner = Runner::spawn(driver, Euclidean, monotonic(), |_, _| {}).unwrap();
+    let handle = runner.handle();
+    let has_turn = || handle.clone().with_turn(|_| ()).is_some();
+    until("the node answers", has_turn);
+    let fill = handle.ask(|turn| (1..50).try_for_each(|k| turn.submit(task(k))));
+    fill.wait(LONG).unwrap().unwrap();
+    until("the journal fails", || !has_turn());
+    assert_eq!(handle.ask(|_| ()).wait(LONG), Ok(()), "the node itself goes on");
 }
