@@ -1,51 +1,22 @@
 //! The people who submit tasks and order things, at whatever witness is there.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::happening::{Happening, Observer};
 use super::mishap::Wish;
+use super::submissions::Submission;
 use super::world::{Sim, SimEvent};
 use crate::ids::TaskId;
 use crate::ledger::TaskRecord;
 use crate::node::Node;
 use crate::strategy::SubmitError;
-use crate::task::{Task, TaskSpec};
+use crate::task::Task;
 
 /// How long they wait for an acknowledgement before they submit again, elsewhere.
 const PATIENCE: Duration = Duration::from_secs(2);
 /// How often they submit after a predecessor that some witness does not know yet.
 const TRIES: u32 = 20;
-
-/// One task that is being submitted.
-#[derive(Debug)]
-struct Submission {
-    task: Task,
-    tries: u32,
-    /// Whether any witness has taken it: then it may be accepted at any time.
-    taken: bool,
-}
-
-/// Tasks that were submitted and not acknowledged.
-#[derive(Debug, Default)]
-pub(super) struct Client {
-    waiting: BTreeMap<TaskId, Submission>,
-    /// Those that were acknowledged and have not ended, as far as people know.
-    accepted: BTreeMap<TaskId, Task>,
-}
-
-impl Client {
-    pub(super) fn acknowledged(&mut self, task: TaskId) {
-        if let Some(submission) = self.waiting.remove(&task) {
-            self.accepted.insert(task, submission.task);
-        }
-    }
-
-    pub(super) fn ended(&mut self, task: TaskId) {
-        self.accepted.remove(&task);
-    }
-}
 
 impl Sim {
     /// Submits a task now that is not in the setup. The `observer` learns if a witness
@@ -65,28 +36,6 @@ impl Sim {
         let (tries, taken) = (0, false);
         self.client.waiting.insert(id, Submission { task, tries, taken });
         self.submit_again(id, observer);
-    }
-
-    /// The only witness has lost its memory and learnt what robots know: people submit again what it does not know.
-    pub(super) fn submit_lost(&mut self, witness: usize) {
-        if self.config.witnesses.len() > 1 {
-            return;
-        }
-        let node = &self.slots[witness].node;
-        let accepted = std::mem::take(&mut self.client.accepted);
-        let (known, lost): (BTreeMap<_, _>, BTreeMap<_, _>) = accepted
-            .into_iter()
-            .partition(|(task, _)| node.record(*task).is_some());
-        self.client.accepted = known;
-        for (id, task) in lost {
-            let mut spec = TaskSpec::from(task);
-            // What has ended is not submitted again, and this witness does not know of it.
-            spec.after.retain(|before| self.live.contains(before));
-            let Ok(task) = Task::new(spec) else { continue };
-            let (tries, taken) = (0, true);
-            self.client.waiting.insert(id, Submission { task, tries, taken });
-            self.agenda.enter(self.now, SimEvent::SubmitAgain(id));
-        }
     }
 
     /// Submits a task at the next witness, unless it has been acknowledged meanwhile.

@@ -1,13 +1,11 @@
-//! A node in its place: with a clock, a disk and perhaps a body; and what happens to it.
+//! A node in its place: with a clock, a disk and perhaps a body.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::clock::Clock;
-use super::happening::{Happening, Observer};
-use super::mishap::{DiskFault, Trouble};
+use super::mishap::DiskFault;
 use super::piloted::Piloted;
-use super::world::{Sim, SimEvent};
 use crate::config::Config;
 use crate::ids::{NodeId, scramble};
 use crate::invalid::Invalid;
@@ -17,8 +15,6 @@ use crate::node::Node;
 use crate::robot::Robot;
 use crate::time::Time;
 
-/// Frames that wait for a process that stands still; more are lost.
-const WAITING: usize = 4_096;
 /// A journal longer than this may be worth writing anew.
 const LONG: u64 = 1 << 18;
 
@@ -60,7 +56,7 @@ pub(super) struct Slot {
     /// How long it was when it was last looked through.
     looked_at: u64,
     /// When the process that failed is started again, because of its disk.
-    failing: Option<Duration>,
+    pub(super) failing: Option<Duration>,
 }
 
 impl Slot {
@@ -129,7 +125,7 @@ impl Slot {
         true
     }
 
-    fn break_disk(&mut self, fault: DiskFault, restart: Duration) {
+    pub(super) fn break_disk(&mut self, fault: DiskFault, restart: Duration) {
         let Some(journal) = &mut self.journal else {
             return;
         };
@@ -198,130 +194,5 @@ impl Slot {
         let _ = robot.moved(body.pose());
         let _ = robot.charged(body.level().unwrap_or(1.0));
         Some(robot)
-    }
-}
-
-impl Sim {
-    pub(super) fn trouble(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
-        if !self.slots[slot].up {
-            return;
-        }
-        if let Some(what) = self.bearable(slot, what) {
-            self.befall(slot, what, observer);
-        }
-    }
-
-    /// This happens to a process that is up, whether or not the fleet can bear it.
-    pub(super) fn befall(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
-        self.tell_trouble(slot, what, true, observer);
-        match what {
-            Trouble::Crash { restart, memory } => self.crash(slot, restart, memory, observer),
-            Trouble::Pause(span) => self.pause(slot, what, span, observer),
-            Trouble::Disk { restart, fault } => self.slots[slot].break_disk(fault, restart),
-        }
-    }
-
-    fn tell_trouble(&self, slot: usize, what: Trouble, begins: bool, observer: &mut dyn Observer) {
-        let node = self.slots[slot].node.id();
-        self.tell(slot, &Happening::Trouble { node, what, begins }, observer);
-    }
-
-    /// The process of a node dies.
-    pub(super) fn crash(
-        &mut self,
-        slot: usize,
-        restart: Option<Duration>,
-        memory: bool,
-        observer: &mut dyn Observer,
-    ) {
-        if let Some(after) = restart {
-            self.agenda
-                .enter(self.now + after, SimEvent::Restart { slot, memory });
-        }
-        self.slots[slot].asleep = None;
-        if let Some(body) = &mut self.slots[slot].body {
-            body.fail(self.now);
-        }
-        self.go_down(slot, observer);
-    }
-
-    /// The disk of a node has failed it: it dies before it says what it could not write down.
-    pub(super) fn die_of_disk(&mut self, slot: usize, observer: &mut dyn Observer) {
-        while self.slots[slot].node.poll_output().is_some() {}
-        let restart = self.slots[slot].failing.take();
-        self.crash(slot, restart, true, observer);
-    }
-
-    pub(super) fn restart(&mut self, slot: usize, memory: bool, observer: &mut dyn Observer) {
-        if self.slots[slot].up || self.slots[slot].gone {
-            return;
-        }
-        let Ok(node) = self.slots[slot].next_start(&self.config, memory) else {
-            return;
-        };
-        let place = &mut self.slots[slot];
-        (place.node, place.up, place.wake) = (node, true, Time::NEVER);
-        (place.calendar, place.failing) = (Time::NEVER, None);
-        if let Some(body) = &mut place.body {
-            body.restart(self.now);
-        }
-        self.network.set_up(slot, true);
-        self.tell_trouble(
-            slot,
-            Trouble::Crash {
-                restart: None,
-                memory,
-            },
-            false,
-            observer,
-        );
-        self.show(slot, observer);
-        self.with(slot, observer, |node, now, travel| {
-            node.handle_timeout(now, travel)
-        });
-    }
-
-    fn pause(&mut self, slot: usize, what: Trouble, span: Duration, observer: &mut dyn Observer) {
-        let place = &mut self.slots[slot];
-        if place.asleep.is_some() {
-            return;
-        }
-        place.asleep = Some(Vec::new());
-        if let Some(body) = &mut place.body {
-            body.freeze(self.now);
-        }
-        self.show(slot, observer);
-        self.agenda
-            .enter(self.now + span, SimEvent::Resume { slot, what });
-    }
-
-    /// Keeps a frame for a process that stands still. Whether it does.
-    pub(super) fn keep_waiting(&mut self, slot: usize, from: NodeId, frame: &Arc<[u8]>) -> bool {
-        let Some(waiting) = &mut self.slots[slot].asleep else {
-            return false;
-        };
-        if waiting.len() < WAITING {
-            waiting.push((from, frame.clone()));
-        }
-        true
-    }
-
-    pub(super) fn resume(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
-        let Some(waiting) = self.slots[slot].asleep.take() else {
-            return;
-        };
-        self.tell_trouble(slot, what, false, observer);
-        // The first thing that a process does: it looks at its clock, and asks whether it may go on.
-        if let Some(body) = &mut self.slots[slot].body {
-            body.thaw(self.now);
-            self.step_body(slot, observer);
-        }
-        self.show(slot, observer);
-        self.with(slot, observer, |node, now, travel| {
-            node.handle_timeout(now, travel)
-        });
-        for (from, frame) in waiting {
-            self.deliver(from, slot, &frame, observer);
-        }
     }
 }

@@ -1,33 +1,28 @@
-//! The loop that drives nodes, network and bodies through virtual time.
+//! A simulated fleet: its nodes, network and bodies, and what observers see of them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-use std::time::Duration;
 
 use super::agenda::Agenda;
 use super::astray::Plight;
-use super::client::Client;
 use super::clock::Clock;
-use super::happening::{Doing, Happening, Observer};
+use super::happening::{Happening, Observer};
 use super::mishap::{Command, Mishap, Trouble, Wish};
 use super::network::{Faults, Network, Topology};
 use super::operator::Operator;
 use super::piloted::Piloted;
 use super::setup::{Arrivals, Breakdown, Setup, SetupError};
 use super::slot::Slot;
+use super::submissions::Client;
 use crate::config::Config;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::TaskRecord;
-use crate::message::KINDS;
 use crate::node::Node;
-use crate::output::{Event, Output};
 use crate::place::Place;
-use crate::planted::{self, Bug};
 use crate::task::Task;
-use crate::time::{Time, UtcTime};
+use crate::time::Time;
 use crate::travel::Travel;
-use crate::wire;
 
 /// Something that is to happen.
 #[derive(Debug)]
@@ -120,7 +115,7 @@ pub struct Sim {
     pub(super) coming: VecDeque<(Time, Task)>,
     pub(super) client: Client,
     pub(super) operator: Operator,
-    pool: bool,
+    pub(super) pool: bool,
     /// Tasks submitted and not ended.
     pub(super) live: BTreeSet<TaskId>,
     pub(super) plight: Plight,
@@ -333,220 +328,12 @@ impl Sim {
         })
     }
 
-    /// Runs until the simulated time `until`, or until [all tasks have ended](Self::is_over). Returns whether they
-    /// have.
-    pub fn run(&mut self, until: Time, observer: &mut dyn Observer) -> bool {
-        while !self.is_over() && self.step(until, observer) {}
-        self.is_over()
-    }
-
-    /// Handles the next thing that happens and returns `true`, if it is due by `until`. Otherwise sets the simulated
-    /// time to `until` and returns `false`.
-    pub fn step(&mut self, until: Time, observer: &mut dyn Observer) -> bool {
-        if self.agenda.next_at().is_none_or(|at| at > until) {
-            self.now = self.now.max(until);
-            return false;
-        }
-        let Some((at, event)) = self.agenda.pop() else {
-            return false;
-        };
-        self.now = at;
-        match event {
-            SimEvent::Wake(slot) => self.wake(slot, observer),
-            SimEvent::Frame { from, to, frame } => self.deliver(from, to, &frame, observer),
-            SimEvent::Body { robot, turn } => self.milestone(robot, turn, observer),
-            SimEvent::Submit => self.submit(observer),
-            SimEvent::SubmitAgain(task) => self.submit_again(task, observer),
-            SimEvent::Command(what) => self.command(what, observer),
-            SimEvent::LookAgain(what) => self.look_again(what, observer),
-            SimEvent::Settings => self.operate(observer),
-            SimEvent::Watched(sighting) => self.hold_for(&sighting, observer),
-            SimEvent::Trouble { slot, what } => self.trouble(slot, what, observer),
-            SimEvent::Restart { slot, memory } => self.restart(slot, memory, observer),
-            SimEvent::Resume { slot, what } => self.resume(slot, what, observer),
-            SimEvent::Partition { number, begins } => {
-                observer.observe(self.now, &Happening::Partition { number, begins });
-            }
-            SimEvent::Incident(number) => self.incident(number, observer),
-            SimEvent::EndTwin(number) => self.end_twin(number, observer),
-        }
-        true
-    }
-
-    fn wake(&mut self, slot: usize, observer: &mut dyn Observer) {
-        if self.slots[slot].wake != self.now {
-            return;
-        }
-        self.slots[slot].wake = Time::NEVER;
-        self.with(slot, observer, |node, now, travel| {
-            node.handle_timeout(now, travel)
-        });
-    }
-
-    pub(super) fn deliver(
-        &mut self,
-        from: NodeId,
-        to: usize,
-        frame: &Arc<[u8]>,
-        observer: &mut dyn Observer,
-    ) {
-        if self.slots[to].up && self.understands(to, frame) && !self.keep_waiting(to, from, frame) {
-            let id = self.slots[to].node.id();
-            self.tell(to, &Happening::Delivered { from, to: id, frame }, observer);
-            self.with(to, observer, |node, now, travel| {
-                node.handle_frame(now, from, frame, travel)
-            });
-        }
-    }
-
-    /// Whether the program there knows such frames.
-    fn understands(&self, slot: usize, frame: &[u8]) -> bool {
-        let is_new = |kind: usize| ["introduction", "recall"].contains(&KINDS[kind]);
-        let knows_all = !self.plight.asks || self.slots[slot].program.asks;
-        knows_all || !wire::kind(frame).is_some_and(is_new)
-    }
-
     /// Tells of something that the process in this place did, or that was done to it.
     pub(super) fn tell(&self, slot: usize, happening: &Happening<'_>, observer: &mut dyn Observer) {
         if self.slots[slot].number > 0 {
             observer.process(self.slots[slot].number);
         }
         observer.observe(self.now, happening);
-    }
-
-    /// A task has ended, or was never taken.
-    pub(super) fn ended(&mut self, task: TaskId) {
-        self.client.ended(task);
-        if self.live.remove(&task) && self.pool && !self.coming.is_empty() {
-            self.agenda.enter(self.now, SimEvent::Submit);
-        }
-    }
-
-    /// Lets a node that is up do something, after telling it where its body is, and does what it wants done.
-    /// `None` from a node that is down.
-    pub(super) fn with<R>(
-        &mut self,
-        slot: usize,
-        observer: &mut dyn Observer,
-        act: impl FnOnce(&mut Node, Time, &mut dyn Travel) -> R,
-    ) -> Option<R> {
-        let result = self.call(slot, observer, |node, _, now, travel| act(node, now, travel))?;
-        self.perform(slot, observer);
-        Some(result)
-    }
-
-    /// Like [`with`](Self::with), but the node's outputs wait.
-    fn call<R>(
-        &mut self,
-        slot: usize,
-        observer: &mut dyn Observer,
-        act: impl FnOnce(&mut Node, Option<&mut Piloted>, Time, &mut dyn Travel) -> R,
-    ) -> Option<R> {
-        let (now, travel) = (self.now, &mut *self.travel);
-        let Slot {
-            node,
-            body,
-            up,
-            clock,
-            calendar,
-            asleep,
-            ..
-        } = &mut self.slots[slot];
-        if !*up || asleep.is_some() {
-            return None;
-        }
-        observer.enter(node.id());
-        let shown = clock.show(now);
-        // The site's clock sets all calendars: those of robots always, those of coordinators now and then.
-        let due = body.is_some() || *calendar > now || now.since(*calendar) >= Duration::from_secs(1);
-        if *clock != Clock::default() && due {
-            *calendar = now;
-            node.set_utc(shown, utc(now));
-        }
-        if let Some(body) = body {
-            body.settle(now);
-            // A body is always at a finite pose with a charge from 0 to 1.
-            let _ = node.moved(body.pose());
-            if let Some(level) = body.level() {
-                let _ = node.charged(shown, level, travel);
-            }
-        }
-        let result = act(node, body.as_mut(), shown, travel);
-        observer.leave(node.id());
-        Some(result)
-    }
-
-    /// Does what a node wants done: what it says, and what it tells its application, only when all that it wanted
-    /// written down before is durable.
-    fn perform(&mut self, slot: usize, observer: &mut dyn Observer) {
-        let mut unsynced = false;
-        let hasty = planted::is(Bug::AckBeforeSync);
-        while let Some(output) = self.slots[slot].node.poll_output() {
-            if let Output::Store(entry) = output {
-                self.slots[slot].append(&entry);
-                unsynced = true;
-                continue;
-            }
-            if unsynced && !hasty {
-                unsynced = false;
-                if !self.slots[slot].sync() {
-                    return self.die_of_disk(slot, observer);
-                }
-            }
-            match output {
-                Output::Send(outgoing) => self.send(slot, outgoing, observer),
-                Output::Event(event) => {
-                    let node = self.slots[slot].node.id();
-                    self.tell(slot, &Happening::Event { node, event: &event }, observer);
-                    self.obey(slot, &event, observer);
-                }
-                Output::Store(_) => {}
-            }
-        }
-        if unsynced && !self.slots[slot].sync() {
-            return self.die_of_disk(slot, observer);
-        }
-        self.see_memory(slot);
-        let Slot {
-            node, wake, clock, ..
-        } = &mut self.slots[slot];
-        if let Some(timeout) = node
-            .poll_timeout()
-            .map(|timeout| clock.when(timeout).max(self.now))
-            .filter(|at| at < wake)
-        {
-            *wake = timeout;
-            self.agenda.enter(timeout, SimEvent::Wake(slot));
-        }
-    }
-
-    /// What the application around a node does when it is told something.
-    fn obey(&mut self, slot: usize, event: &Event, observer: &mut dyn Observer) {
-        if let Some(body) = &mut self.slots[slot].body {
-            let next = body.next();
-            if body.obey(self.now, event) {
-                self.set_out(slot);
-                self.show(slot, observer);
-            } else if body.next() != next {
-                self.plan_milestone(slot);
-            }
-        }
-        match event {
-            Event::Task { task, phase, .. } if phase.is_terminal() => self.ended(*task),
-            Event::Accepted(task) => self.client.acknowledged(*task),
-            Event::Recalled { .. } => self.submit_lost(slot),
-            _ => {}
-        }
-    }
-
-    /// A body with a new goal drives off at once, if it need not ask for resources.
-    fn set_out(&mut self, slot: usize) {
-        let Slot {
-            node, body, clock, ..
-        } = &mut self.slots[slot];
-        if let Some(body) = body.as_mut().filter(|body| body.can_set_out(self.now)) {
-            body.step(self.now, &mut node.turn(clock.show(self.now), &mut *self.travel));
-        }
     }
 
     /// A body has begun to do something else: tells the observer, and enters when that will end.
@@ -565,7 +352,7 @@ impl Sim {
     }
 
     /// Enters when the body in this place needs its next step.
-    fn plan_milestone(&mut self, robot: usize) {
+    pub(super) fn plan_milestone(&mut self, robot: usize) {
         let Some(body) = &mut self.slots[robot].body else {
             return;
         };
@@ -575,52 +362,4 @@ impl Sim {
             self.agenda.enter(at, SimEvent::Body { robot, turn });
         }
     }
-
-    fn milestone(&mut self, slot: usize, turn: u64, observer: &mut dyn Observer) {
-        let Some(body) = self.slots[slot].body.as_mut().filter(|body| body.turn == turn) else {
-            return;
-        };
-        if !body.advance(self.now) {
-            return self.go_down(slot, observer);
-        }
-        let before = (body.is_blocked(), body.doing());
-        self.step_body(slot, observer);
-        let state = |sim: &Sim| {
-            let body = sim.slots[slot].body.as_ref();
-            body.map(|body| (body.turn, body.is_blocked(), body.doing()))
-        };
-        // Observers see work begin before the frames that tell of it.
-        if matches!(state(self), Some((.., Doing::Working(_)))) {
-            self.show(slot, observer);
-        }
-        self.perform(slot, observer);
-        match state(self) {
-            // The body was shown already, or an event has given it another order.
-            Some((latest, ..)) if latest != turn => {}
-            Some((_, true, doing)) if before == (true, doing) => self.plan_milestone(slot),
-            _ => {
-                self.set_out(slot);
-                self.show(slot, observer);
-            }
-        }
-    }
-
-    /// One step of the robot loop. The node's outputs wait.
-    pub(super) fn step_body(&mut self, slot: usize, observer: &mut dyn Observer) {
-        let now = self.now;
-        self.call(slot, observer, |node, body, shown, travel| {
-            body.map(|body| body.step(now, &mut node.turn(shown, travel)))
-        });
-    }
-
-    pub(super) fn go_down(&mut self, slot: usize, observer: &mut dyn Observer) {
-        self.slots[slot].up = false;
-        self.network.set_up(slot, false);
-        self.show(slot, observer);
-    }
-}
-
-/// The calendar of a simulation starts with its clock.
-fn utc(now: Time) -> UtcTime {
-    UtcTime::from_micros(i64::try_from(now.as_micros()).unwrap_or(i64::MAX))
 }

@@ -1,6 +1,7 @@
 //! Storms in which processes, folders and settings are not as they should be.
 
 mod draw;
+mod plight;
 mod run;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +15,7 @@ use crate::ids::NodeId;
 use crate::ledger::LeaseTerms;
 use crate::time::Time;
 
-pub(super) use run::Plight;
+pub(super) use plight::Plight;
 
 /// A storm in which people also make mistakes: they lose data folders, start a process twice, change the settings of a
 /// node, or mix versions. The nodes [ask](crate::Node::joining) the others before they take part.

@@ -1,52 +1,17 @@
 //! What people do to nodes, done: folders that are lost, programs that are replaced, names that two processes have.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use super::plight::Twin;
 use super::{Astray, Incident, Slip};
 use crate::ids::{NodeId, scramble};
-use crate::node::Node;
 use crate::sim::happening::Observer;
-use crate::sim::invariants::Process;
 use crate::sim::mishap::Trouble;
 use crate::sim::piloted::Piloted;
 use crate::sim::setup::SetupError;
 use crate::sim::slot::{Program, Slot};
 use crate::sim::world::{Sim, SimEvent};
 use crate::time::Time;
-
-/// What a simulation keeps of what goes astray in it; empty in a usual one.
-#[derive(Debug, Default)]
-pub(in crate::sim) struct Plight {
-    /// Whether nodes ask before they take part.
-    pub(in crate::sim) asks: bool,
-    incidents: Vec<Incident>,
-    /// The second processes, by the numbers of their incidents.
-    twins: BTreeMap<usize, Twin>,
-    /// Witnesses that have lost their memory, or may have, and did not get it back.
-    forgetful: BTreeSet<NodeId>,
-    befell: BTreeMap<&'static str, u64>,
-}
-
-/// Two processes of one name, by their slots.
-#[derive(Clone, Copy, Debug)]
-struct Twin {
-    first: usize,
-    second: usize,
-    /// Whether both may run.
-    begun: bool,
-    /// Until when words of the one that was stopped may be under way.
-    heard_until: Time,
-    /// Whether the second one took part when no node could tell it of the first one. That breaks A9.
-    unanswered: bool,
-}
-
-impl Twin {
-    /// Whether both run, or words of the one that was stopped may be under way.
-    fn lasts(&self, now: Time) -> bool {
-        self.begun || self.heard_until > now
-    }
-}
 
 /// No frame is under way for longer.
 const UNDER_WAY: Duration = Duration::from_secs(10);
@@ -125,16 +90,6 @@ impl Sim {
             unanswered: false,
         };
         self.plight.twins.insert(number, twin);
-    }
-
-    /// The other slots of the same name.
-    pub(in crate::sim) fn namesakes(&self, slot: usize) -> impl Iterator<Item = usize> + '_ {
-        let twins = self.plight.twins.values();
-        twins.filter_map(move |twin| match slot {
-            _ if slot == twin.first => Some(twin.second),
-            _ if slot == twin.second => Some(twin.first),
-            _ => None,
-        })
     }
 
     /// How often people did what.
@@ -248,110 +203,6 @@ impl Sim {
         // What the first process accepted meanwhile is lost with its journal, and the second one has ended its recall.
         if worked_apart && self.slots[stays].node.has_memory() {
             self.submit_lost(stays);
-        }
-    }
-
-    /// Whether this node may lose its memory now: of the witnesses fewer than a majority may be without it at a time. Of a
-    /// single witness robots know most, and people the rest.
-    fn may_forget(&mut self, node: NodeId) -> bool {
-        let witnesses = self.config.witnesses.len();
-        if !self.plight.asks || !self.config.is_witness(node) {
-            return true;
-        }
-        let is_blank = self.slots[self.index[&node]].node.lacks_memory();
-        let others = self.plight.forgetful.iter().filter(|other| **other != node);
-        let may = is_blank || witnesses == 1 || others.count() < witnesses / 2;
-        if may {
-            self.plight.forgetful.insert(node);
-        }
-        may
-    }
-
-    /// Whether a second process of this node may be started: of the witnesses fewer than half run twice at a time. Two of one
-    /// name may each tell the other that it does not know all.
-    fn may_begin_twice(&self, node: NodeId) -> bool {
-        let witnesses = self.config.witnesses.len();
-        if !self.config.is_witness(node) || witnesses == 1 {
-            return true;
-        }
-        let is_another = |twin: &&Twin| {
-            let other = self.slots[twin.first].node.id();
-            twin.lasts(self.now) && other != node && self.config.is_witness(other)
-        };
-        let others = self.plight.twins.values().filter(is_another).count();
-        (others + 1) * 2 < witnesses
-    }
-
-    /// A process has done something: perhaps it has its memory back, or was told that it does not know all.
-    pub(in crate::sim) fn see_memory(&mut self, slot: usize) {
-        if !self.plight.asks {
-            return;
-        }
-        for twin in self.plight.twins.values_mut().filter(|twin| twin.second == slot) {
-            twin.unanswered |= self.slots[slot].node.works_unanswered();
-        }
-        let node = self.slots[slot].node.id();
-        if self.slots[slot].node.lacks_memory() {
-            self.plight.forgetful.insert(node);
-        }
-        if !self.plight.forgetful.contains(&node) || !self.slots[slot].node.has_memory() {
-            return;
-        }
-        let twice = |twin: &Twin| twin.lasts(self.now) && (twin.first == slot || twin.second == slot);
-        // Who has heard a second process of its name will tell it that it does not know all.
-        let one = &self.slots[slot].node;
-        let mut others = self
-            .slots
-            .iter()
-            .filter(|other| other.up && other.node.id() != node);
-        if !self.plight.twins.values().any(twice) && !others.any(|other| other.node.knows_another(one)) {
-            self.plight.forgetful.remove(&node);
-        }
-    }
-
-    /// What happens to a node, if the fleet can bear it: nothing is lost for good while another witness asks for its memory.
-    pub(in crate::sim) fn bearable(&mut self, slot: usize, what: Trouble) -> Option<Trouble> {
-        let node = self.slots[slot].node.id();
-        if !self.plight.asks || !self.config.is_witness(node) {
-            return Some(what);
-        }
-        match what {
-            Trouble::Crash { restart: None, .. } => self.plight.forgetful.is_empty().then_some(what),
-            Trouble::Crash {
-                restart,
-                memory: false,
-            } => {
-                let memory = !self.may_forget(node);
-                Some(Trouble::Crash { restart, memory })
-            }
-            _ => Some(what),
-        }
-    }
-
-    /// The processes that are up and do not take part, though they have the fleet's settings and their names for themselves.
-    pub(in crate::sim) fn outsiders(&self) -> impl Iterator<Item = usize> + '_ {
-        (0..self.slots.len()).filter(|slot| {
-            let place = &self.slots[*slot];
-            let is_rival = |other: usize| self.slots[other].up;
-            place.up
-                && !place.node.takes_part()
-                && place.program.settings.is_none()
-                && !self.namesakes(*slot).any(is_rival)
-        })
-    }
-
-    /// The node of a robot's process, if that is up.
-    pub(in crate::sim) fn process(&self, process: Process) -> Option<&Node> {
-        let up = (0..self.slots.len()).filter(|slot| self.slots[*slot].up);
-        let found = up.into_iter().find(|slot| self.process_at(*slot) == process);
-        found.map(|slot| &self.slots[slot].node)
-    }
-
-    /// Which process is in this place.
-    pub(in crate::sim) fn process_at(&self, slot: usize) -> Process {
-        Process {
-            robot: self.slots[slot].node.id().robot(),
-            number: self.slots[slot].number,
         }
     }
 }

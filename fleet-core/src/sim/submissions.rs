@@ -1,0 +1,68 @@
+//! What people remember of the tasks that they have submitted.
+
+use std::collections::BTreeMap;
+
+use super::world::{Sim, SimEvent};
+use crate::ids::TaskId;
+use crate::task::{Task, TaskSpec};
+
+/// One task that is being submitted.
+#[derive(Debug)]
+pub(super) struct Submission {
+    pub(super) task: Task,
+    pub(super) tries: u32,
+    /// Whether any witness has taken it: then it may be accepted at any time.
+    pub(super) taken: bool,
+}
+
+/// Tasks that were submitted and not acknowledged.
+#[derive(Debug, Default)]
+pub(super) struct Client {
+    pub(super) waiting: BTreeMap<TaskId, Submission>,
+    /// Those that were acknowledged and have not ended, as far as people know.
+    accepted: BTreeMap<TaskId, Task>,
+}
+
+impl Client {
+    pub(super) fn acknowledged(&mut self, task: TaskId) {
+        if let Some(submission) = self.waiting.remove(&task) {
+            self.accepted.insert(task, submission.task);
+        }
+    }
+
+    fn ended(&mut self, task: TaskId) {
+        self.accepted.remove(&task);
+    }
+}
+
+impl Sim {
+    /// A task has ended, or was never taken.
+    pub(super) fn ended(&mut self, task: TaskId) {
+        self.client.ended(task);
+        if self.live.remove(&task) && self.pool && !self.coming.is_empty() {
+            self.agenda.enter(self.now, SimEvent::Submit);
+        }
+    }
+
+    /// The only witness has lost its memory and learnt what robots know: people submit again what it does not know.
+    pub(super) fn submit_lost(&mut self, witness: usize) {
+        if self.config.witnesses.len() > 1 {
+            return;
+        }
+        let node = &self.slots[witness].node;
+        let accepted = std::mem::take(&mut self.client.accepted);
+        let (known, lost): (BTreeMap<_, _>, BTreeMap<_, _>) = accepted
+            .into_iter()
+            .partition(|(task, _)| node.record(*task).is_some());
+        self.client.accepted = known;
+        for (id, task) in lost {
+            let mut spec = TaskSpec::from(task);
+            // What has ended is not submitted again, and this witness does not know of it.
+            spec.after.retain(|before| self.live.contains(before));
+            let Ok(task) = Task::new(spec) else { continue };
+            let (tries, taken) = (0, true);
+            self.client.waiting.insert(id, Submission { task, tries, taken });
+            self.agenda.enter(self.now, SimEvent::SubmitAgain(id));
+        }
+    }
+}

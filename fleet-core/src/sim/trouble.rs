@@ -1,0 +1,96 @@
+//! What befalls a process: it crashes, stands still or loses its disk, and comes back.
+
+use std::time::Duration;
+
+use super::happening::{Happening, Observer};
+use super::mishap::Trouble;
+use super::world::{Sim, SimEvent};
+use crate::time::Time;
+
+impl Sim {
+    pub(super) fn trouble(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
+        if !self.slots[slot].up {
+            return;
+        }
+        if let Some(what) = self.bearable(slot, what) {
+            self.befall(slot, what, observer);
+        }
+    }
+
+    /// This happens to a process that is up, whether or not the fleet can bear it.
+    pub(super) fn befall(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
+        self.tell_trouble(slot, what, true, observer);
+        match what {
+            Trouble::Crash { restart, memory } => self.crash(slot, restart, memory, observer),
+            Trouble::Pause(span) => self.pause(slot, what, span, observer),
+            Trouble::Disk { restart, fault } => self.slots[slot].break_disk(fault, restart),
+        }
+    }
+
+    fn tell_trouble(&self, slot: usize, what: Trouble, begins: bool, observer: &mut dyn Observer) {
+        let node = self.slots[slot].node.id();
+        self.tell(slot, &Happening::Trouble { node, what, begins }, observer);
+    }
+
+    pub(super) fn restart(&mut self, slot: usize, memory: bool, observer: &mut dyn Observer) {
+        if self.slots[slot].up || self.slots[slot].gone {
+            return;
+        }
+        let Ok(node) = self.slots[slot].next_start(&self.config, memory) else {
+            return;
+        };
+        let place = &mut self.slots[slot];
+        (place.node, place.up, place.wake) = (node, true, Time::NEVER);
+        (place.calendar, place.failing) = (Time::NEVER, None);
+        if let Some(body) = &mut place.body {
+            body.restart(self.now);
+        }
+        self.network.set_up(slot, true);
+        self.tell_trouble(
+            slot,
+            Trouble::Crash {
+                restart: None,
+                memory,
+            },
+            false,
+            observer,
+        );
+        self.show(slot, observer);
+        self.with(slot, observer, |node, now, travel| {
+            node.handle_timeout(now, travel)
+        });
+    }
+
+    fn pause(&mut self, slot: usize, what: Trouble, span: Duration, observer: &mut dyn Observer) {
+        let place = &mut self.slots[slot];
+        if place.asleep.is_some() {
+            return;
+        }
+        place.asleep = Some(Vec::new());
+        if let Some(body) = &mut place.body {
+            body.freeze(self.now);
+        }
+        self.show(slot, observer);
+        self.agenda
+            .enter(self.now + span, SimEvent::Resume { slot, what });
+    }
+
+    pub(super) fn resume(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
+        let Some(waiting) = self.slots[slot].asleep.take() else {
+            return;
+        };
+        self.tell_trouble(slot, what, false, observer);
+        // The first thing that a process does: it looks at its clock, and asks whether it may go on.
+        if let Some(body) = &mut self.slots[slot].body {
+            body.thaw(self.now);
+            self.step_body(slot, observer);
+        }
+        self.show(slot, observer);
+        self.with(slot, observer, |node, now, travel| {
+            node.handle_timeout(now, travel)
+        });
+        for (from, frame) in waiting {
+            self.deliver(from, slot, &frame, observer);
+        }
+    }
+}
