@@ -114,18 +114,6 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// The pairs of files that still call each other. This list only shrinks.
-const CIRCLES: &[&str] = &[
-    "fleet-core/src: sim/astray/run.rs sim/slot.rs",
-    "fleet-core/src: sim/astray/run.rs sim/world.rs",
-    "fleet-core/src: sim/client.rs sim/world.rs",
-    "fleet-core/src: sim/operator.rs sim/world.rs",
-    "fleet-core/src: sim/resources/mod.rs sim/world.rs",
-    "fleet-core/src: sim/resources/watched.rs sim/world.rs",
-    "fleet-core/src: sim/send.rs sim/world.rs",
-    "fleet-core/src: sim/slot.rs sim/world.rs",
-];
-
 /// Every library and every program of several files, by the folder of its sources.
 static CRATES: LazyLock<BTreeMap<String, Graph>> = LazyLock::new(|| {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
@@ -175,17 +163,13 @@ fn no_layer_imports_a_higher_one() {
 
 #[test]
 fn no_two_files_call_each_other() {
-    let (mut findings, mut mended) = (Vec::new(), CIRCLES.to_vec());
+    let mut findings = Vec::new();
     for (folder, graph) in CRATES.iter() {
         for (a, b) in graph.circles() {
-            let pair = format!("{folder}: {a} {b}");
-            mended.retain(|known| *known != pair);
-            if !CIRCLES.contains(&pair.as_str()) {
-                let (there, back) = (graph.called(a, b), graph.called(b, a));
-                findings.push(format!(
-                    "{folder}: {a} calls {b} ({there}), which calls back ({back})"
-                ));
-            }
+            let (there, back) = (graph.called(a, b), graph.called(b, a));
+            findings.push(format!(
+                "{folder}: {a} calls {b} ({there}), which calls back ({back})"
+            ));
         }
     }
     assert!(
@@ -193,5 +177,4 @@ fn no_two_files_call_each_other() {
         "\n{}\nMove what both need to a file below them, or let one return what the other is to do next.",
         findings.join("\n")
     );
-    assert!(mended.is_empty(), "remove from CIRCLES: {mended:#?}");
 }
