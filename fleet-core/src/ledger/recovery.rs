@@ -55,6 +55,11 @@ impl Witness {
         }
     }
 
+    /// Whether a majority of the witnesses remembered nothing when this start of the witness asked them.
+    pub(crate) const fn found_fleet_new(&self) -> bool {
+        self.counts_on_robots
+    }
+
     /// Whether it matters what robots know: not if other witnesses have told what the fleet has agreed on. Robots may
     /// not have heard that a task has ended, and witnesses forget that in the end.
     pub(crate) fn minds_robots(&self) -> bool {

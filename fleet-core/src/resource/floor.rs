@@ -1,7 +1,7 @@
 //! How a witness learns an epoch that is at least as high as all that it has forgotten, or missed before a change of
 //! the witnesses. Until then it renews leases, but grants no new ones.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use core::time::Duration;
 
 use super::Stored;
@@ -16,8 +16,10 @@ pub(crate) struct Floor {
     epoch: u64,
     /// Since when this witness asks.
     since: Option<Time>,
-    /// The witnesses that were heard, and whether each had its memory.
+    /// The witnesses that have answered, and whether each had its memory.
     heard: BTreeMap<NodeId, bool>,
+    /// The witnesses that have asked without memory. Such a question may be old, and tells no epoch.
+    askers: BTreeSet<NodeId>,
 }
 
 impl Floor {
@@ -53,6 +55,16 @@ impl Floor {
         self.epoch = self.epoch.max(highest);
         // In a new fleet, the witness that finishes first must still count as new for the second one.
         *self.heard.entry(from).or_insert(remembers) &= remembers;
+    }
+
+    /// Notes the question of a witness without memory.
+    pub(crate) fn hear_question(&mut self, from: NodeId) {
+        self.askers.insert(from);
+    }
+
+    /// Counts those questions as answers. That is safe only in a fleet that is known to be new.
+    pub(crate) fn count_questions(&mut self) {
+        self.heard.extend(self.askers.iter().map(|asker| (*asker, false)));
     }
 
     /// Ends the asking if enough witnesses were heard, and returns whether they were.

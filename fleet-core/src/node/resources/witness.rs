@@ -89,7 +89,7 @@ impl Witness {
             }
             Message::AskFloor { boot, remembers } if from_witness => {
                 if is_asking && !remembers {
-                    self.floor.hear(from, false, 0);
+                    self.floor.hear_question(from);
                 }
                 let (remembers, highest) = (self.floor.remembers(), self.highest());
                 send(
@@ -245,6 +245,9 @@ impl Witness {
     fn ask_floor(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
         let (me, boot) = (coordinator.witness().id(), coordinator.witness().boot());
         let quorum = cx.config.quorum();
+        if coordinator.witness().found_fleet_new() {
+            self.floor.count_questions();
+        }
         if self.floor.finish(me, &quorum, cx.config.suspicion, cx.now.time) {
             return store(self.floor.stored(), cx);
         }
