@@ -131,7 +131,7 @@ impl Parts<'_> {
                     coordinator.learn_halts(from, halts, cx);
                 }
             }
-            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between) => {}
+            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between, cx) => {}
             Message::Witness(edition, between) => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.handle_witness(from, edition, between, cx);

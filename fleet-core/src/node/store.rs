@@ -47,7 +47,7 @@ impl Parts<'_> {
     }
 
     /// Whether a witness asks for its memory, and must copy the documents first.
-    pub(super) fn lacks_documents(&mut self, witness: NodeId, message: &Between) -> bool {
-        matches!(message, Between::Recover { boot, .. } if !self.extensions.store.lets_recover(witness, *boot))
+    pub(super) fn lacks_documents(&mut self, witness: NodeId, message: &Between, cx: &Context<'_>) -> bool {
+        matches!(message, Between::Recover { boot, .. } if !self.extensions.store.lets_recover(witness, *boot, cx))
     }
 }

@@ -12,6 +12,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
+use crate::time::Time;
 
 /// A witness that asks so often for its memory and never sends a summary is of an earlier build, without a store.
 const REQUESTS: u32 = 240;
@@ -33,6 +34,8 @@ struct Recovering {
     /// What this witness had at the first request. Later writes do not count, or a busy store would never be copied.
     needs: Summary,
     requests: u32,
+    /// Until then a further request is a repetition by the network, and does not count.
+    next: Time,
 }
 
 fn covers(has: &Summary, needs: &Summary) -> bool {
@@ -83,7 +86,7 @@ impl Store {
     ///
     /// The answer waits until that witness has copied the documents. So a witness that has its tasks back can vote on
     /// documents too, and a fleet without documents needs no further message.
-    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32) -> bool {
+    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32, cx: &Context<'_>) -> bool {
         if self.registers.is_empty() || planted::is(Bug::NoDocumentCatchUp) {
             return true;
         }
@@ -94,9 +97,13 @@ impl Store {
                 boot,
                 needs,
                 requests: 0,
+                next: Time::ZERO,
             };
         }
-        recovering.requests = recovering.requests.saturating_add(1);
+        if recovering.next <= cx.now.time {
+            recovering.requests = recovering.requests.saturating_add(1);
+            recovering.next = cx.now.time + cx.config.retry / 2;
+        }
         match self.peers.summaries.get(&witness).filter(|(of, _)| *of == boot) {
             Some((_, has)) => covers(has, &recovering.needs),
             None => recovering.requests > REQUESTS,
