@@ -179,3 +179,6 @@ impl Store {
         self.share_changes(host, cx);
     }
 }
+
+#[cfg(test)]
+mod tests;
