@@ -545,3 +545,6 @@ struct Parts<'a> {
     drops: &'a mut DropCounts,
     extensions: &'a mut extensions::Extensions,
 }
+
+#[cfg(test)]
+mod model;

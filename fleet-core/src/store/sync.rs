@@ -101,7 +101,7 @@ impl Store {
             };
         }
         if recovering.next <= cx.now.time {
-            recovering.requests = recovering.requests.saturating_add(1);
+            recovering.requests = REQUESTS.min(recovering.requests) + 1;
             recovering.next = cx.now.time + cx.config.retry / 2;
         }
         match self.peers.summaries.get(&witness).filter(|(of, _)| *of == boot) {

@@ -1,0 +1,130 @@
+//! A small world: its nodes, the frames that its network carries, and what else happens in it.
+
+use std::time::Duration;
+
+use crate::config::Config;
+use crate::ids::NodeId;
+use crate::ledger::LeaseTerms;
+use crate::message::{Between, Message};
+use crate::place::Place;
+use crate::resource::{self, Kind, Resource};
+use crate::store::{self, StoreMessage};
+use crate::time::Time;
+use crate::wire;
+
+/// Seconds of real time after which a lease has ended at the robot, and its guard at the witness.
+pub(super) const LEASE: u64 = 8;
+pub(super) const DOCUMENT: &str = "shared/text";
+pub(super) const RESOURCE: &str = "door";
+
+/// The place of a node in its world. The witnesses come first.
+pub(super) type Index = usize;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Input {
+    /// A witness adds this letter to the version of the document that it knows.
+    Write(char),
+    /// A robot asks for the resource, and asks again whenever it loses it.
+    Ask,
+    Release,
+    Restart,
+    LoseDisk,
+    /// So many seconds of real time pass, and the node does what is due.
+    Wait(u64),
+}
+
+/// One step of a script.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Step {
+    At(Index, Input),
+    /// So many seconds of real time pass for all nodes.
+    Wait(u64),
+    /// In a prelude: these nodes hear what they have sent to each other, and the answers. The frames may still arrive again.
+    Deliver(&'static [Index]),
+    /// No frame that was sent so far arrives any more.
+    DropFrames,
+}
+
+/// The content of a frame.
+#[derive(Debug)]
+pub(super) enum Content {
+    Store(StoreMessage),
+    Resource(resource::Message),
+    /// A witness asks for its memory, or gets it.
+    Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
+}
+
+impl Content {
+    /// `None` for the frames that no world carries. Without signs of life, each witness leads after `suspicion`.
+    pub(super) fn of(frame: &[u8]) -> Option<Content> {
+        Some(match wire::extension(frame) {
+            Some(store::KIND) => Content::Store(wire::decode_extension(frame, usize::MAX).unwrap()),
+            Some(_) => {
+                let (_, message): (u32, _) = wire::decode_extension(frame, usize::MAX).unwrap();
+                Content::Resource(message)
+            }
+            None => match wire::decode(frame, usize::MAX).unwrap() {
+                Message::Witness(_, between @ (Between::Recover { .. } | Between::Memory { .. })) => {
+                    Content::Recovery(between.into())
+                }
+                _ => return None,
+            },
+        })
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct World {
+    pub(super) name: &'static str,
+    pub(super) witnesses: usize,
+    pub(super) robots: usize,
+    /// The capacity of the resource. With 0 the site has none.
+    pub(super) capacity: u32,
+    /// Whether a frame from the first node to the second can arrive.
+    pub(super) carries: fn(Index, Index, &Content) -> bool,
+    /// What has happened before the search begins.
+    pub(super) prelude: Vec<Step>,
+    /// Each script keeps its own order. The search mixes them in every way.
+    pub(super) scripts: Vec<Vec<Step>>,
+    /// What must happen in some order of events, or the world is too small to prove anything.
+    pub(super) shows: Vec<&'static str>,
+}
+
+impl World {
+    pub(super) const fn nodes(&self) -> usize {
+        self.witnesses + self.robots
+    }
+
+    pub(super) fn config(&self) -> Config {
+        let mut config = Config::new(id(0));
+        config.witnesses = (0..self.witnesses).map(id).collect();
+        // A millisecond less than `LEASE` by the slowest clock, so that the guard too ends within `LEASE`.
+        config.lease = LeaseTerms::new(Duration::from_millis(750 * LEASE - 1), 0.25).unwrap();
+        config.stopping = Duration::from_millis(100);
+        config.suspicion = Duration::from_secs(20);
+        if self.capacity > 0 {
+            let mut door = Resource::new(RESOURCE, Kind::Door);
+            (door.capacity, door.stops) = (self.capacity, vec![Place::at(9.0, 9.0)]);
+            config.resources = vec![door];
+        }
+        config
+    }
+
+    /// Reads the clock of a node after so many `seconds` of real time.
+    ///
+    /// Witnesses run as fast as is allowed and robots as slowly, which is the worst for a lease. Later nodes are behind,
+    /// so that a higher ballot can have an earlier date.
+    pub(super) fn clock(&self, node: Index, seconds: u64) -> Time {
+        let rate = if node < self.witnesses { 1_250 } else { 750 };
+        Time::from_secs(100 * (self.nodes() - node) as u64) + Duration::from_millis(rate * seconds)
+    }
+}
+
+pub(super) const fn id(node: Index) -> NodeId {
+    NodeId::from_u128(node as u128 + 1)
+}
+
+/// Whether the larger worlds are searched too.
+pub(super) fn is_full() -> bool {
+    std::env::var("FLEET_MODEL").is_ok_and(|value| value == "full")
+}
