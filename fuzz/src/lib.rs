@@ -1,5 +1,6 @@
 //! What the targets share.
 
+pub mod cluster;
 mod input;
 mod solve;
 

@@ -1,0 +1,214 @@
+//! Three witnesses and two robots, for the targets of the parts that have frames of their own.
+//!
+//! The input is a sequence of steps: a byte that says what happens and at which node, and what that needs. Messages of
+//! the fuzzer's making come in the name of any other node. What the nodes say to each other arrives as well.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use fleet_core::resource::{Kind, Region, Resource};
+use fleet_core::transport::Destination;
+use fleet_core::wire::VERSION;
+use fleet_core::{BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point};
+use fleet_core::{Robot, RobotSpec, Time};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::Input;
+
+/// The witnesses, the robots, and two strangers.
+const IDS: [u128; 7] = [1, 2, 3, 4, 5, 0, 6];
+const WITNESSES: usize = 3;
+const NODES: usize = 5;
+/// Frames that may follow from one step at most.
+const ANSWERS: usize = 10_000;
+/// Calls that a node may want at one moment.
+const CALLS: usize = 100;
+
+/// A part of a node with its own kind of frame.
+pub trait Part {
+    /// The second byte of its frames.
+    const KIND: u8;
+    /// Whether a node may refuse a well-formed message for its content.
+    const MAY_REFUSE: bool = false;
+    /// The content of a frame. The library keeps its type private, so the target has a copy. Every frame that a node
+    /// sends must make a round trip through the copy.
+    type Message: Serialize + DeserializeOwned;
+
+    /// Makes a message.
+    fn message(input: &mut Input<'_>) -> Option<Self::Message> {
+        input.value()
+    }
+
+    /// Gives a command of the application to a node.
+    fn command(node: &mut Node, now: Time, input: &mut Input<'_>) -> Option<()>;
+
+    /// Asserts what must hold at a node after each step.
+    fn check(node: &Node, now: Time);
+}
+
+/// Runs the steps in `bytes`.
+pub fn run<P: Part>(bytes: &[u8]) {
+    let (mut cluster, mut input) = (Cluster::new(), Input::new(bytes, &IDS));
+    cluster.wait(Duration::ZERO);
+    cluster.settle::<P>();
+    while let Some(step) = input.byte() {
+        cluster.step::<P>(step, &mut input);
+        cluster.settle::<P>();
+    }
+}
+
+struct Cluster {
+    now: Time,
+    boot: u32,
+    nodes: [Node; NODES],
+    journals: [Vec<Vec<u8>>; NODES],
+    /// The nodes whose own frames are lost, in both directions.
+    is_cut_off: [bool; NODES],
+}
+
+fn id(k: usize) -> NodeId {
+    NodeId::from_u128(IDS[k])
+}
+
+/// The names of the resources are texts that [`Input`] often makes.
+fn config() -> Config {
+    let mut config = Config::new(id(0));
+    config.witnesses = (0..WITNESSES).map(id).collect();
+    config.limits.robots = NODES;
+    config.limits.search = 10; // an input is to take milliseconds
+    let [mut door, mut bay, mut near, mut far] = [
+        ("a", Kind::Door),
+        ("b", Kind::Bay),
+        ("c", Kind::Charger),
+        ("d", Kind::Charger),
+    ]
+    .map(|(name, kind)| Resource::new(name, kind));
+    door.regions = vec![Region::between(Point::new(10.0, -5.0), Point::new(12.0, 5.0))];
+    bay.regions = vec![Region::between(Point::new(12.0, -5.0), Point::new(20.0, 5.0))];
+    bay.capacity = 2;
+    (near.stops, far.stops) = (vec![Place::at(5.0, 0.0)], vec![Place::at(30.0, 0.0)]);
+    config.resources = vec![door, bay, near, far];
+    config
+}
+
+fn start(k: usize, boot: u32, journal: &[Vec<u8>]) -> Node {
+    let node = if k < WITNESSES {
+        Node::coordinator(config(), id(k), boot)
+    } else {
+        let mut spec = RobotSpec::new(id(k).robot(), Place::at(k as f64, 0.0));
+        spec.battery = Some(BatterySpec {
+            capacity: 100.0,
+            level: 1.0,
+            reserve: 0.1,
+            per_metre: 0.1,
+            per_second: 0.01,
+        });
+        Node::robot(config(), Robot::new(spec).expect("a valid robot"), boot)
+    };
+    let node = node.expect("valid settings").with_memory(journal);
+    node.expect("a node can read its own journal")
+}
+
+impl Cluster {
+    fn new() -> Self {
+        Cluster {
+            now: Time::ZERO,
+            boot: 1,
+            nodes: std::array::from_fn(|k| start(k, 1, &[])),
+            journals: Default::default(),
+            is_cut_off: [false; NODES],
+        }
+    }
+
+    fn step<P: Part>(&mut self, step: u8, input: &mut Input<'_>) -> Option<()> {
+        let (now, which) = (self.now, usize::from(step / 8));
+        let at = which % NODES;
+        let from = (at + 1 + which / NODES % (NODES - 1)) % NODES;
+        match step % 8 {
+            0 | 1 => {
+                let frame = postcard::to_extend(&P::message(input)?, vec![VERSION, P::KIND]).ok()?;
+                let is_read = self.hear(from, at, &frame);
+                assert!(
+                    is_read || P::MAY_REFUSE,
+                    "the target's type differs from the library's"
+                );
+            }
+            2 => drop(self.hear(from, at, &[&[VERSION, P::KIND], input.frame(1)?].concat())),
+            3 | 4 => P::command(&mut self.nodes[at], now, input)?,
+            5 | 6 => self.wait(Duration::from_millis(50 * u64::from(input.byte()?))),
+            _ => match input.byte()? % 4 {
+                0 => self.is_cut_off[at] ^= true,
+                1 => self.restart(at, self.journals[at].clone()),
+                2 => self.restart(at, self.nodes[at].memory().collect()),
+                _ => self.restart(at, Vec::new()),
+            },
+        }
+        Some(())
+    }
+
+    /// Returns whether the node could read the frame.
+    fn hear(&mut self, from: usize, to: usize, frame: &[u8]) -> bool {
+        let dropped = self.nodes[to].dropped();
+        self.nodes[to].handle_frame(self.now, id(from), frame, &mut Euclidean);
+        self.nodes[to].dropped() == dropped
+    }
+
+    fn restart(&mut self, k: usize, journal: Vec<Vec<u8>>) {
+        self.boot += 1;
+        self.nodes[k] = start(k, self.boot, &journal);
+        self.journals[k] = journal;
+    }
+
+    /// Calls each node as a driver does: again, until the next moment is to come.
+    fn wait(&mut self, span: Duration) {
+        self.now = self.now + span;
+        for node in &mut self.nodes {
+            let is_done = (0..CALLS).any(|_| {
+                node.handle_timeout(self.now, &mut Euclidean);
+                node.poll_timeout().is_none_or(|next| next > self.now)
+            });
+            assert!(is_done, "{:?} is never done with {:?}", node.id(), self.now);
+        }
+    }
+
+    /// Delivers what the nodes say to each other.
+    fn settle<P: Part>(&mut self) {
+        let mut frames = VecDeque::new();
+        (0..NODES).for_each(|from| self.collect::<P>(from, &mut frames));
+        for _ in 0..ANSWERS {
+            let Some((from, to, frame)) = frames.pop_front() else {
+                return self.nodes.iter().for_each(|node| P::check(node, self.now));
+            };
+            assert!(self.hear(from, to, &frame), "{from} sent what {to} cannot read");
+            self.collect::<P>(to, &mut frames);
+        }
+        panic!("the nodes talk without end");
+    }
+
+    fn collect<P: Part>(&mut self, from: usize, frames: &mut VecDeque<(usize, usize, Vec<u8>)>) {
+        while let Some(output) = self.nodes[from].poll_output() {
+            match output {
+                Output::Store(entry) => self.journals[from].push(entry.encode()),
+                Output::Send(outgoing) => {
+                    if let Some(bytes) = outgoing.frame.strip_prefix(&[VERSION, P::KIND]) {
+                        let message: P::Message = postcard::from_bytes(bytes).expect("the target's type");
+                        assert_eq!(postcard::to_allocvec(&message).as_deref(), Ok(bytes));
+                    }
+                    let hears = |to: &usize| match outgoing.to {
+                        _ if *to == from || self.is_cut_off[from] || self.is_cut_off[*to] => false,
+                        Destination::Node(node) => node == id(*to),
+                        Destination::Robots => *to >= WITNESSES,
+                        _ => true,
+                    };
+                    frames.extend(
+                        (0..NODES)
+                            .filter(hears)
+                            .map(|to| (from, to, outgoing.frame.to_vec())),
+                    );
+                }
+                _ => {}
+            }
+        }
+    }
+}
