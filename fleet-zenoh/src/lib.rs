@@ -19,6 +19,8 @@ pub mod quality;
 pub mod ros2;
 mod runner;
 mod settings;
+#[cfg(feature = "site")]
+pub mod site;
 #[cfg(feature = "spool")]
 pub mod spool;
 #[cfg(feature = "tls")]

@@ -13,7 +13,6 @@
 
 #![forbid(unsafe_code)]
 
-mod access;
 pub mod answers;
 pub mod ask;
 pub mod body;
@@ -26,14 +25,12 @@ mod fleet_settings;
 mod folder;
 mod health;
 mod holds;
-mod keys;
 pub mod links;
 pub mod log;
 pub mod manifests;
 pub mod map;
 mod metrics;
 pub mod names;
-pub mod node;
 pub mod offload;
 pub mod orchestrator;
 mod out;
@@ -55,6 +52,8 @@ pub mod update;
 
 pub use deprecated::{choices, settings};
 pub use fleet_site::{Wrong, tasks};
+pub use fleet_zenoh::site::node;
+use fleet_zenoh::site::shared::{access, keys};
 
 #[doc(hidden)]
 #[deprecated(note = "use `requests`")]

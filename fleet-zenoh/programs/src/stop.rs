@@ -11,14 +11,7 @@ use std::thread;
 /// # Errors
 /// If the system lets nobody listen.
 pub fn when_told(with_parent: bool) -> Result<Arc<AtomicBool>, String> {
-    let stop = Arc::new(AtomicBool::new(false));
-    let seen = stop.clone();
-    ctrlc::set_handler(move || {
-        if seen.swap(true, Ordering::Relaxed) {
-            std::process::exit(130);
-        }
-    })
-    .map_err(|error| format!("signals cannot be heard: {error}"))?;
+    let stop = fleet_zenoh::site::stop_on_signal()?;
     if with_parent {
         let seen = stop.clone();
         let watch = move || {

@@ -7,14 +7,14 @@ use fleet_core::drive::Notice;
 use fleet_core::health::Status;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Place, Pose, Progress, Task, Time};
+use fleet_core::{Place, Pose, Progress, Task, Time, UtcTime};
 
 use super::{Body, Doing};
 
 pub(crate) struct Adapter<B> {
     pub(crate) body: B,
-    /// For the execution log.
-    pub(crate) notices: Sender<Notice>,
+    /// For the execution log, each with its moment.
+    pub(crate) notices: Sender<(UtcTime, Notice)>,
 }
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
@@ -60,7 +60,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn notice(&mut self, notice: &Notice) {
         // The log is closed when the program ends.
-        let _ = self.notices.send(notice.clone());
+        let _ = self.notices.send((crate::node::utc(), notice.clone()));
     }
 
     fn time_left(&self) -> Option<Duration> {

@@ -2,7 +2,6 @@
 //! their own.
 
 mod adapter;
-mod on_map;
 mod ros2;
 mod simulated;
 mod way;
@@ -14,11 +13,10 @@ use fleet_core::settings::Parameters;
 use fleet_core::{Place, Pose, Stop, Task};
 
 pub(crate) use adapter::Adapter;
-pub(crate) use on_map::OnMap;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 
-/// A robot's body for [`robot::run`](crate::robot::run). It does one thing at a time, and no call may take long.
+/// A robot's body for [`robot::serve`](crate::robot::serve). It does one thing at a time, and no call may take long.
 ///
 /// This is [`fleet_core::Body`] with the times of the system. The same loop moves both.
 pub trait Body: Send {

@@ -81,16 +81,17 @@ impl Simulated {
 
     /// On a new map the body goes to its start, unless it has driven to a place that is still free.
     fn follow_map(&mut self) {
-        let Some((map, seen)) = self.map.as_mut().filter(|(map, seen)| map.hash() != *seen) else {
+        let Some((map, seen)) = self.map.as_mut().filter(|(map, seen)| map.0.hash() != *seen) else {
             return;
         };
-        if let Some(placed) = map
-            .placed()
-            .filter(|placed| self.way.is_none() || placed.map.check(self.place).is_err())
+        if let Some((_, start)) = map
+            .0
+            .with_start()
+            .filter(|(map, _)| self.way.is_none() || map.check(self.place).is_err())
         {
-            self.place = placed.start.into();
+            self.place = start.into();
         }
-        *seen = map.hash();
+        *seen = map.0.hash();
         if matches!(self.doing, Act::Driving) {
             self.way = None;
         }

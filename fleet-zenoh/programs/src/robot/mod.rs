@@ -1,38 +1,33 @@
-//! A robot: its node, and the body that the node moves.
+//! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
+mod notices;
 mod uplink;
-mod work;
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::time::{Duration, Instant};
+use std::sync::mpsc::channel;
+use std::time::Instant;
 
-use fleet_core::drive::Driver;
-use fleet_core::{Event, Node, NodeId, Place};
-use fleet_zenoh::link::Metered;
-use fleet_zenoh::{Runner, Seat, Turn, ZenohTransport, monotonic};
+use fleet_core::resource::{Change, Purpose};
+use fleet_core::{Body as _, Event, NodeId, Turn};
+use fleet_zenoh::site::Joiner;
+use tracing::warn;
 
-use crate::access::AccessList;
-use crate::body::Body;
+use crate::body::{Adapter, Body};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
-use crate::links::{Following, Neighbours};
+use crate::links::Neighbours;
 use crate::log::Log;
-use crate::map::{self, Follower, Planner, RobotMap};
-use crate::node::Calendar;
+use crate::map::{self, RobotMap};
 use crate::page::{ScheduleServer, SharedReasons};
 use crate::reports::Reports;
 use crate::ros2::{Announcer, Topics};
-use crate::setup::{Settings, warn_of_missing_address};
+use crate::setup::Settings;
 use crate::traces::Tracer;
 use crate::update::{self, Installer};
-use crate::{links, names, node, say};
+use crate::{names, say};
+use notices::Notices;
 use uplink::Uplink;
-use work::Work;
-
-/// How long the witnesses are waited for, when all is given back, until they have noted it.
-const NOTED: Duration = Duration::from_secs(5);
 
 /// Runs until `stop`; then the robot takes no more tasks, gives back what it has not begun, finishes what it is at, and
 /// leaves when the witnesses have noted that.
@@ -66,187 +61,108 @@ fn take_part<B: Body>(
     mut updates: Option<&mut update::Service>,
     stop: &AtomicBool,
 ) -> Result<(), String> {
-    map.get().iter().for_each(map::announce);
-    let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
-    let (id, name) = (robot.id(), names::robot(robot.id()));
+    let id = settings.as_robot()?.id();
+    let name = names::robot(id);
     let placement = crate::placement::Following::prepare(settings)?;
     let topics = Topics::of_robot(settings, id.node())?;
     let tracer = Tracer::start(settings, "robot", &name)?;
-    let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
-    let boot = kept.boot;
+    if settings.reports.is_some() && settings.robot.log.is_none() {
+        return Err("robot.log: is missing, and reports are of it: give --log, or ROBOT_LOG".into());
+    }
+    let joiner = Joiner::new(settings, &map.0)?;
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
-    let clock = monotonic();
-    let config = match settings.config.is_witness(id.node()) {
-        true => settings.witness_config(map.get().as_ref())?,
-        false => settings.config.clone(),
+    let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), joiner.tls())?;
+    let (mut teller, mut reader) = say::channel();
+    let (counters, reasons) = (monitoring.counters(), SharedReasons::default());
+    let noted = reasons.clone();
+    let on_event = move |event: &Event, turn: &mut Turn<'_>| {
+        counters.count(event, turn);
+        if !map::is_about_map(event) {
+            teller.tell(event, turn);
+        }
+        noted.note(event, turn);
     };
-    let machine = Node::robot(config, robot, boot);
-    let mut machine = node::restored(machine, kept.entries, clock())?;
-    if !settings.names_orchestrators {
-        machine = machine.newcomer(node::process());
-    }
-    machine.set_map(map.hash());
-    if let Some(placed) = map.placed() {
-        machine
-            .moved(Place::Point(placed.start).into())
-            .map_err(|invalid| invalid.to_string())?;
-    }
-    let session = settings.session_of_robot(id.node())?;
-    let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), session.tls.as_ref())?;
-    let access = AccessList::new(session.tls.clone());
-    warn_of_missing_address(&session);
-    let session = links::open(&session, stop)?;
+    let (notices, noticed) = channel();
+    let body = || Adapter {
+        body: body(Instant::now()),
+        notices,
+    };
+    let joiner = joiner.observed(on_event, monitoring.counters().on_step());
+    let mut robot = joiner.start(body, stop)?;
+    let (session, node) = (robot.session().clone(), robot.node());
     let _placement = placement
         .map(|prepared| prepared.start(settings, &session))
         .transpose()?;
-    let witnesses = settings.config.witnesses.iter().copied();
-    let neighbours = Neighbours::of(&session, &settings.fleet, id.node(), witnesses)?;
-    let links = neighbours.clone();
-    let reports = reports(settings, id.node(), &neighbours)?;
-    let transport = ZenohTransport::join(&session, Seat::robot(settings.fleet.clone(), id))
-        .map_err(|error| error.to_string())?;
-    let transport = transport.with_blocklist(access.revoked.clone());
-    let transport = Metered::new(transport, neighbours.meter());
-    // The node tells no more than a few things for each task that it takes, which are few.
-    let (tell, told) = channel();
-    let driver = Driver::with_journal(machine, transport, journal);
-    let (mut teller, mut reader) = say::channel();
-    let planner = Planner::of_robot(map.clone());
-    let counters = monitoring.counters();
-    let reasons = SharedReasons::default();
-    let noted = reasons.clone();
-    let on_event = move |event: Event, turn: &mut Turn<'_>| {
-        counters.count(&event, turn);
-        if !map::is_about_map(&event) {
-            teller.tell(&event, turn);
-        }
-        noted.note(&event, turn);
-        access.follow(&event, turn.node);
-        drop(tell.send(event));
-    };
-    let runner = Runner::spawn_observed(driver, planner, clock, on_event, monitoring.counters().on_step());
-    let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
-    monitoring.watch(runner.handle(), neighbours.clone(), None)?;
+    let reports = reports(settings, id.node(), robot.neighbours())?;
+    monitoring.watch(node.clone(), robot.neighbours().clone(), None)?;
     monitoring.report(&session)?;
     let topics = topics
-        .map(|topics| topics.start(&session, runner.handle(), monitoring.state()))
+        .map(|topics| topics.start(&session, node.clone(), monitoring.state()))
         .transpose()?;
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
-    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, runner.handle(), reasons)?;
+    let _schedule = ScheduleServer::start(&session, &settings.fleet, id, node.clone(), reasons)?;
     log.process("up");
-    let mut work = Work::new(
-        runner.handle(),
-        body(Instant::now()),
-        map.clone(),
-        log,
-        monitoring.counters(),
-    );
-    let (mut drain, mut is_ready) = (Drain::default(), false);
-    let mut calendar = Calendar::default();
-    let mut following = Following::new(neighbours);
-    let (mut follower, mut has_map) = (Follower::new(map, &session, settings, id), Ok(()));
-    while has_map.is_ok() {
-        let event = told.recv_timeout(work.pause());
-        event.iter().for_each(|event| work.obey(event));
-        match event {
-            Ok(Event::Joined { boot, .. }) => {
-                work.join(&links);
-                map.warn_if_missing();
-                if !std::mem::replace(&mut is_ready, true) {
+    let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
+    while let Some(events) = robot.step() {
+        notices.write(&robot);
+        notices.warn_of_fault(&robot);
+        for event in events {
+            match event {
+                Event::Joined { boot, .. } if !is_ready => {
+                    is_ready = true;
                     say::milestone(format_args!("{name}: ready, start {boot}"));
                 }
+                Event::Parameters(parameters) => {
+                    crate::fleet_settings::export(&parameters, &settings.data, &name)
+                }
+                Event::Resource {
+                    purpose: Purpose::Way | Purpose::Charging,
+                    change: Change::Lost,
+                } => warn!("the lease on a resource has run out: the robot stops"),
+                _ => {}
             }
-            Ok(event) if map::is_about_map(&event) => follower.wake(),
-            Ok(Event::Parameters(parameters)) => {
-                crate::fleet_settings::export(&parameters, &settings.data, &name);
-            }
-            Ok(_) | Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => break,
         }
-        work.go_on();
-        work.report_health(monitoring.checks());
+        for status in robot.body_mut().health() {
+            monitoring.checks().observe(status);
+        }
         monitoring.follow(stop);
-        match follower.keep(&runner.handle()) {
-            Ok(true) => work.change_map(map.hash()),
-            Ok(false) => {}
-            Err(error) => has_map = Err(error),
-        }
-        current.announce(work.task());
-        reader.say(&runner.handle());
-        calendar.keep(&runner.handle());
-        following.keep(&runner.handle());
+        current.announce(robot.task());
+        reader.say(&node);
+        let is_stopping = stop.load(Ordering::Relaxed);
         if let Some(updates) = &mut updates {
-            updates.keep(
-                &runner.handle(),
-                monitoring.checks(),
-                work.is_at_rest() && !stop.load(Ordering::Relaxed),
-            );
+            updates.keep(&node, monitoring.checks(), robot.is_at_rest() && !is_stopping);
             if updates.successor.is_some() {
                 break;
             }
         }
-        if stop.load(Ordering::Relaxed) && drain.is_over(&name, &mut work, drain_within) {
-            break;
-        }
-    }
-    let (clear, ended) = (work.is_clear(), runner.handle().is_stopped());
-    reader.end(&runner.handle());
-    work.leave();
-    drop(topics);
-    monitoring.end(stop);
-    let node = node::end(runner);
-    tracer.iter().for_each(Tracer::close);
-    if let Some(reports) = reports {
-        reports.end();
-    }
-    node.and(has_map)?;
-    match (ended, clear) {
-        (true, _) => Err("the node has ended by itself".to_owned()),
-        (false, false) => Err(format!(
-            "{name}: stopped, but the orchestrators have not noted all: they wait for its leases to run out"
-        )),
-        (false, true) => {
-            say::milestone(format_args!("{name}: drained and stopped"));
-            Ok(())
-        }
-    }
-}
-
-/// Reports of the execution log, if there are to be any. They wait while the links to the orchestrators are bad.
-fn reports(settings: &Settings, node: NodeId, links: &Neighbours) -> Result<Option<Reports>, String> {
-    if settings.reports.is_none() {
-        return Ok(None);
-    }
-    let log = settings.robot.log.as_deref();
-    let log = log.ok_or("robot.log: is missing, and reports are of it: give --log, or ROBOT_LOG")?;
-    let uplink = Uplink::new(links.clone(), &settings.config);
-    let name = names::node(node);
-    Reports::open(settings, &name, "log", log, move || uplink.is_good())
-}
-
-/// Leaving in good order.
-#[derive(Default)]
-struct Drain {
-    since: Option<Instant>,
-    given_back: bool,
-}
-
-impl Drain {
-    /// The next step of it.
-    fn is_over<B: Body>(&mut self, name: &str, work: &mut Work<B>, within: Duration) -> bool {
-        let first = self.since.is_none();
-        let since = *self.since.get_or_insert_with(Instant::now);
-        let given = work.give_back_what_waits();
-        if first {
-            let at_it = work.task().map_or("nothing".to_owned(), names::task);
+        if is_stopping && let Some(given) = robot.drain() {
+            let at_it = robot.task().map_or("nothing".to_owned(), names::task);
             say::milestone(format_args!(
                 "{name}: drains: gives back {given}, finishes {at_it}"
             ));
         }
-        if since.elapsed() >= within && !self.given_back {
-            self.given_back = true;
-            work.give_back();
-        }
-        work.is_clear() || since.elapsed() >= within + NOTED
     }
+    robot.shut_down();
+    notices.write(&robot);
+    notices.log.process("down");
+    reader.end(&node);
+    drop(topics);
+    monitoring.end(stop);
+    let ended = robot.end();
+    tracer.iter().for_each(Tracer::close);
+    if let Some(reports) = reports {
+        reports.end();
+    }
+    ended?;
+    say::milestone(format_args!("{name}: drained and stopped"));
+    Ok(())
+}
+
+/// Reports of the execution log, if there are to be any. They wait while the links to the orchestrators are bad.
+fn reports(settings: &Settings, node: NodeId, links: &Neighbours) -> Result<Option<Reports>, String> {
+    let Some(log) = &settings.robot.log else {
+        return Ok(None);
+    };
+    let uplink = Uplink::new(links.clone(), &settings.config);
+    Reports::open(settings, &names::node(node), "log", log, move || uplink.is_good())
 }

@@ -11,7 +11,7 @@ mod pen;
 
 use std::fmt;
 use std::str::FromStr;
-use std::sync::{Once, OnceLock};
+use std::sync::OnceLock;
 
 use clap::{Args, ValueEnum};
 use fleet_zenoh::audit::Watch;
@@ -170,12 +170,6 @@ pub fn milestone(line: fmt::Arguments<'_>) {
         Format::Json => tracing::info!("{line}"),
     }
     flush();
-}
-
-/// Says, once, that the program cannot go on without a link to one of these.
-pub(crate) fn wait_for(endpoints: &[String]) {
-    static SAID: Once = Once::new();
-    SAID.call_once(|| tracing::warn!("waits for a link: nobody answers at {}", endpoints.join(", ")));
 }
 
 /// Says why the program ends, and waits a moment until all is written.

@@ -1,69 +1,13 @@
-//! From the settings to a session: the one place where links are set up.
+//! The session of each kind of program.
 
 use fleet_core::NodeId;
-use fleet_site::settings::{LinkTable, Mode, span};
+use fleet_site::settings::Mode;
 use fleet_zenoh::certs::Role;
+use fleet_zenoh::site::shared::session::{self, certificate, check_holder, zenoh};
 use fleet_zenoh::{Tls, ZenohSettings};
 
 use super::Settings;
-use crate::{Wrong, names, node};
-
-/// Returns the settings of a session that connects to `connect`.
-pub(super) fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
-    let mut settings = ZenohSettings::default();
-    settings.mode = match table.mode {
-        Some(Mode::Client) => fleet_zenoh::Mode::Client,
-        Some(Mode::Router) => fleet_zenoh::Mode::Router,
-        _ => fleet_zenoh::Mode::Peer,
-    };
-    settings.listen.clone_from(&table.listen);
-    settings.connect = connect.to_vec();
-    if let Some(retry) = table.retry {
-        settings.retry = span("link.retry", retry)?;
-    }
-    if let Some(lease) = table.lease {
-        settings.lease = span("link.lease", lease)?;
-    }
-    (settings.multicast, settings.gossip) = (table.multicast, table.gossip);
-    (settings.send_buffer, settings.batch) = (table.send_buffer, table.batch);
-    settings.receive_buffer = table.receive_buffer;
-    settings.tls = tls;
-    // Says which field no session would take.
-    settings.config().map_err(|error| match error {
-        fleet_zenoh::SettingsError::TooShort { field, least, is } => Wrong::new(
-            format!("link.{field}"),
-            format_args!("is at least {least:?}, not {is:?}"),
-        ),
-        fleet_zenoh::SettingsError::Protocol {
-            field, protocol, is, ..
-        } => {
-            let hint = match protocol {
-                "tcp" => ", or give a certificate: tls.folder, --certs, FLEET_CERTS",
-                _ => "",
-            };
-            let message = format!("takes {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
-            Wrong::new(format!("link.{field}"), message)
-        }
-        error => Wrong::new("link", error),
-    })?;
-    Ok(settings)
-}
-
-/// Warns if the programs that find this one by gossip or multicast will refuse its certificate. It is no error, as links by
-/// `connect` still work.
-pub(crate) fn warn_of_missing_address(link: &ZenohSettings) {
-    let is_address = |endpoint: &String| {
-        let address = endpoint.split(['/', '#', '?']).nth(1);
-        address.is_some_and(|address| address.parse::<std::net::SocketAddr>().is_ok())
-    };
-    let is_found_by_address = (link.gossip || link.multicast) && link.listen.iter().any(is_address);
-    if is_found_by_address && link.tls.as_ref().is_some_and(|tls| !tls.names_address()) {
-        tracing::warn!(
-            "tls.folder: the certificate names no IP address, so programs that find this one by gossip or multicast \
-             cannot connect: issue one with --host ADDRESS"
-        );
-    }
-}
+use crate::Wrong;
 
 impl Settings {
     /// Returns the Zenoh settings for the robot `id`.
@@ -71,9 +15,7 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn session_of_robot(&self, id: NodeId) -> Result<ZenohSettings, Wrong> {
-        let tls = self.certificate()?;
-        Self::is_of(tls.as_ref(), Role::Robot, id)?;
-        zenoh(&self.link, &self.link.connect, tls)
+        session::of_robot(self, id)
     }
 
     /// Returns the Zenoh settings for the client of an operator or an observer.
@@ -81,7 +23,7 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn session_of_people(&self) -> Result<ZenohSettings, Wrong> {
-        let tls = self.certificate()?;
+        let tls = certificate(self)?;
         if let Some(tls) = &tls
             && !matches!(tls.identity().role(), Role::Operator | Role::Observer)
         {
@@ -108,8 +50,8 @@ impl Settings {
             true => &self.link.connect[..at],
             false => &self.link.connect[..],
         };
-        let tls = self.certificate()?;
-        Self::is_of(tls.as_ref(), Role::Orchestrator, id)?;
+        let tls = certificate(self)?;
+        check_holder(tls.as_ref(), Role::Orchestrator, id)?;
         let mut settings = zenoh(&self.link, connect, tls)?;
         if self.link.mode.is_none()
             && self.config.strategy != fleet_core::Strategy::Centralized
@@ -129,7 +71,7 @@ impl Settings {
             let missing = "is missing: give --connect, or FLEET_CONNECT, with all orchestrators";
             return Err(Wrong::new("link.connect", missing));
         }
-        let tls = self.certificate()?;
+        let tls = certificate(self)?;
         if let Some(is) = tls
             .as_ref()
             .map(Tls::identity)
@@ -155,8 +97,8 @@ impl Settings {
                 "is missing: give --listen, or --connect with a router",
             ));
         }
-        let tls = self.certificate()?;
-        Self::is_of(tls.as_ref(), Role::Orchestrator, id)?;
+        let tls = certificate(self)?;
+        check_holder(tls.as_ref(), Role::Orchestrator, id)?;
         zenoh(&self.link, &self.link.connect, tls)
     }
 
@@ -172,7 +114,7 @@ impl Settings {
         if !matches!(self.link.mode, None | Some(Mode::Router)) {
             return Err(Wrong::new("link.mode", "is 'router' for a router"));
         }
-        let tls = self.certificate()?;
+        let tls = certificate(self)?;
         if let Some(tls) = &tls
             && tls.identity().role() != Role::Router
         {
@@ -183,30 +125,5 @@ impl Settings {
         let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
         settings.mode = fleet_zenoh::Mode::Router;
         Ok(settings)
-    }
-
-    /// The certificate of this program, if it is to have one.
-    fn certificate(&self) -> Result<Option<Tls>, Wrong> {
-        let Some(table) = &self.tls else { return Ok(None) };
-        let tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
-        if *tls.fleet() != self.fleet {
-            let message = format!("is of the fleet {}, and this is {}", tls.fleet(), self.fleet);
-            return Err(Wrong::new("tls.folder", message));
-        }
-        Ok(Some(tls))
-    }
-
-    /// Nobody would hear a node with another's certificate.
-    fn is_of(tls: Option<&Tls>, role: Role, id: NodeId) -> Result<(), Wrong> {
-        match tls.map(Tls::identity) {
-            Some(is) if is.role() != role || is.node() != Some(id) => {
-                let name = names::node(id);
-                let message = format!(
-                    "has the certificate of {is}, and this is {name}: fleetctl certs issue {role} {name}"
-                );
-                Err(Wrong::new("tls.folder", message))
-            }
-            _ => Ok(()),
-        }
     }
 }

@@ -17,11 +17,12 @@ pub use args::Common;
 pub use events::{EventsArgs, EventsTable, TracesArgs};
 pub use fleet_site::settings::BodyKind;
 use fleet_site::settings::{self as site, SettingsFile};
-pub(crate) use fleet_site::settings::{RobotTable, Strategy, span};
+pub(crate) use fleet_site::settings::{Strategy, span};
 use fleet_zenoh::FleetId;
+use fleet_zenoh::site::shared::session;
+pub(crate) use fleet_zenoh::site::shared::session::warn_of_missing_address;
 pub use health::{HealthTable, MonitorArgs};
 pub(crate) use health::{Source, Tier};
-pub(crate) use link::warn_of_missing_address;
 pub(crate) use reports::{ReportSettings, ReportsTable};
 pub use ros2::{Ros2Args, Ros2Table};
 use serde::Deserialize;
@@ -119,7 +120,7 @@ impl Settings {
             reports.rate = reports.rate.min(bulk.get());
         }
         if settings.tls.is_none() {
-            link::zenoh(&settings.link, &[], None)?; // with certificates, when they are read
+            session::zenoh(&settings.link, &[], None)?; // with certificates, when they are read
         }
         Ok(settings)
     }

@@ -8,6 +8,7 @@ mod demo;
 #[cfg(target_os = "linux")]
 mod doctor;
 mod drains;
+mod embedded;
 mod encryption;
 mod events;
 mod fleet_settings;

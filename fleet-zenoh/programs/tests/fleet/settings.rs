@@ -166,3 +166,33 @@ fn the_defaults_in_the_manual_change_nothing() {
     }
     assert!(tried > 25, "{tried} defaults");
 }
+
+#[test]
+#[allow(deprecated)]
+fn the_deprecated_types_lose_no_setting() {
+    use fleet_deploy::settings::{self as frozen, File, MonitorArgs};
+
+    let text = "fleet = 'hall'\nsize = 3\nstrategy = 'hybrid'\nalgorithm = 'plan-based'\npriority = 'slack'\n\
+        orchestrators = ['a', 'b', 'c']\norchestrator = 'b'\ndata = 'kept'\nkey_file = 'keys'\nzone = 'Asia/Tokyo'\n\
+        map = 'hall.yaml'\nchargers = [[1, 2]]\nrefuges = [[3, 4]]\nbandwidth.bulk = 900\ntiming.lease = 9.0\n\
+        metrics = '127.0.0.1:9100'\ntls.folder = 'certs'\nevents.log = true\nplacement.machine = 'm'\n\
+        health.cell = 'north'\nros2.domain = 4\nupdate.source = 'usb'\nreports = { to = 'out', every = 5.0 }\n\
+        round = [{ name = 'patrol', when = '0 6 * * *', tasks = 'patrol.csv' }]\n\
+        resources = [{ name = 'door', kind = 'door', regions = [[1, 2, 3, 4]] }]\n\
+        [link]\nmode = 'client'\nlisten = ['tls/127.0.0.1:1']\nconnect = ['tls/127.0.0.1:2']\nretry = 2.0\nlease = 4.0\n\
+        multicast = true\ngossip = true\nsend_buffer = 5000\nreceive_buffer = 6000\nbatch = 7000\n\
+        assumed = { round_trip = 0.4, outage = 1.0, loss = 0.1 }\n\
+        [robot]\nid = 'r'\nbody = 'ros2'\nspeed = 2.0\nat = [5, 6]\nlevel = 'upper'\nsite = 'dock'\nabilities = ['lift']\n\
+        capacity = [8]\ncharging_time = 9.0\nlog = 'log'\ndrain_within = 10.0\n\
+        battery = { capacity = 1e6, level = 0.5, reserve = 0.0, per_metre = 1.0, per_second = 0.0 }";
+    let working = format!("{:#?}", Settings::parse(text).unwrap());
+    let mut settings = File::parse(text).and_then(frozen::Settings::of).unwrap();
+    // This converts the settings to the working type, as the entry functions do, and back.
+    MonitorArgs::default().apply(&mut settings);
+    // The two types nest and order their fields differently.
+    let lines = |text: &str| BTreeSet::from_iter(text.lines().map(|line| line.trim().to_owned()));
+    let (working, frozen) = (lines(&working), lines(&format!("{settings:#?}")));
+    let only_working = Vec::from_iter(working.difference(&frozen));
+    assert_eq!(only_working, ["fleet: \"hall\",", "site: Settings {"]);
+    assert_eq!(frozen.difference(&working).next(), None);
+}

@@ -7,14 +7,15 @@ use fleet_maps::{MapTravel, SiteMap};
 use super::RobotMap;
 
 /// Ways on the map, or straight lines without one.
-pub(crate) struct Planner {
+pub struct Planner {
     travel: Option<MapTravel>,
     /// A robot's map can change. With it: the hash that `travel` is for, and whether it has lifts.
     robot: Option<(RobotMap, (u64, bool))>,
 }
 
 impl Planner {
-    pub(crate) fn new(map: Option<&SiteMap>) -> Self {
+    /// Plans by a map that never changes.
+    pub fn new(map: Option<&SiteMap>) -> Self {
         Planner {
             travel: map.map(SiteMap::travel),
             robot: None,

@@ -6,18 +6,17 @@ use std::time::{Duration, Instant};
 use fleet_core::output::Outside;
 use fleet_core::{Event, RobotId};
 use fleet_maps::SiteMap;
-use fleet_zenoh::{FleetId, Handle};
 use tracing::{info, warn};
 use zenoh::Session;
 
 use super::{RobotMap, transfer};
-use crate::setup::Settings;
+use crate::{FleetId, Handle};
 
 /// Time between two tries, and how long the node may take to answer.
 const RETRY: Duration = Duration::from_secs(1);
 
 /// Whether the event says that the orchestrators have another map.
-pub(crate) fn is_about_map(event: &Event) -> bool {
+pub fn is_about_map(event: &Event) -> bool {
     matches!(event, Event::KeptOut(Outside::Settings { differences, .. }) if differences.iter().all(|one| one.key == "map"))
 }
 
@@ -26,8 +25,6 @@ pub(crate) struct Follower {
     session: Session,
     fleet: FleetId,
     robot: RobotId,
-    /// Whether the robot's settings name a map.
-    has_own: bool,
     /// When to ask the node for the fleet's map; `None` while the maps are the same.
     due: Option<Instant>,
     fetching: Option<JoinHandle<Result<SiteMap, String>>>,
@@ -36,26 +33,28 @@ pub(crate) struct Follower {
 }
 
 impl Follower {
-    pub(crate) fn new(map: &RobotMap, session: &Session, settings: &Settings, robot: RobotId) -> Self {
+    pub(crate) fn new(map: &RobotMap, session: &Session, fleet: &FleetId, robot: RobotId) -> Self {
         Follower {
             map: map.clone(),
             session: session.clone(),
-            fleet: settings.fleet.clone(),
+            fleet: fleet.clone(),
             robot,
-            has_own: settings.map.is_some(),
             due: None,
             fetching: None,
             warned: String::new(),
         }
     }
 
-    /// The node has noticed that the orchestrators have another map.
-    pub(crate) fn wake(&mut self) {
-        self.due = Some(Instant::now());
+    pub(crate) fn handle_event(&mut self, event: &Event) {
+        if is_about_map(event) {
+            self.due = Some(Instant::now());
+        } else if matches!(event, Event::Joined { .. }) {
+            self.map.warn_if_missing();
+        }
     }
 
-    /// Takes the next step. Returns whether the robot now has another map, which its node must be told.
-    pub(crate) fn keep(&mut self, node: &Handle) -> Result<bool, String> {
+    /// Takes the next step. If the robot now has another map, returns its hash, which the node must be told.
+    pub(crate) fn keep(&mut self, node: &Handle) -> Result<Option<u64>, String> {
         if let Some(thread) = self.fetching.take_if(|thread| thread.is_finished()) {
             match thread
                 .join()
@@ -68,13 +67,13 @@ impl Follower {
             }
         }
         if self.fetching.is_some() || self.due.is_none_or(|due| Instant::now() < due) {
-            return Ok(false);
+            return Ok(None);
         }
         self.due = Some(Instant::now() + RETRY);
         match node.ask(|turn| turn.node.fleet_map()).wait(RETRY).ok().flatten() {
             None => {}
             Some(hash) if hash == self.map.hash() => self.due = None,
-            Some(0) if self.has_own => {
+            Some(0) if self.map.has_own() => {
                 self.warn("this robot has a map and the orchestrators have none, so it takes no tasks: start them with --map".to_owned());
             }
             Some(0) => return self.adopt(None),
@@ -86,20 +85,20 @@ impl Follower {
                 self.fetching = Some(thread.map_err(|error| format!("no thread could be started: {error}"))?);
             }
         }
-        Ok(false)
+        Ok(None)
     }
 
-    fn adopt(&mut self, map: Option<SiteMap>) -> Result<bool, String> {
+    fn adopt(&mut self, map: Option<SiteMap>) -> Result<Option<u64>, String> {
         self.map.adopt(map)?;
         match self.map.hash() {
             0 => info!("map: the orchestrators have none, so this robot plans in straight lines"),
-            hash if self.has_own => {
+            hash if self.map.has_own() => {
                 warn!("map: plans by the orchestrators' map {hash:016x}, in place of its own")
             }
             hash => info!("map: plans by the orchestrators' map {hash:016x}"),
         }
         self.warned.clear();
-        Ok(true)
+        Ok(Some(self.map.hash()))
     }
 
     fn warn(&mut self, text: String) {

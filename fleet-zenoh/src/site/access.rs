@@ -8,35 +8,39 @@ use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
 use fleet_core::{Event, Node, UtcTime};
-use fleet_zenoh::access::SignedAccess;
-use fleet_zenoh::{Blocklist, Tls};
 use tracing::{info, warn};
 
+use crate::access::SignedAccess;
+use crate::{Blocklist, Tls};
+
 /// The name of the signed list in the store.
-pub(crate) const DOCUMENT: &str = "shared/access";
+pub const DOCUMENT: &str = "shared/access";
 
 /// The certificates that a program started with, and the holders that were revoked since. Clones share the latter.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct AccessList {
+pub struct AccessList {
     tls: Option<Tls>,
-    pub(crate) revoked: Blocklist,
+    /// The holders that were revoked since the start.
+    pub revoked: Blocklist,
 }
 
 impl AccessList {
-    pub(crate) fn new(tls: Option<Tls>) -> Self {
+    /// Starts with the list that `tls` has.
+    pub fn new(tls: Option<Tls>) -> Self {
         AccessList {
             tls,
             revoked: Blocklist::default(),
         }
     }
 
-    pub(crate) fn verify(&self, signed: &[u8]) -> Result<SignedAccess, String> {
+    /// Checks that the authority has signed a list.
+    pub fn verify(&self, signed: &[u8]) -> Result<SignedAccess, String> {
         let tls = self.tls.as_ref().ok_or("the fleet runs without certificates")?;
         tls.verify_access(signed).map_err(|error| error.to_string())
     }
 
     /// Takes over the list if `event` tells of a new one.
-    pub(crate) fn follow(&self, event: &Event, node: &Node) {
+    pub fn follow(&self, event: &Event, node: &Node) {
         if matches!(event, Event::Document { name, .. } if name == DOCUMENT)
             && let (Some(tls), Some(document)) = (&self.tls, node.document(DOCUMENT))
             && let Err(error) = self.adopt(tls, document.value())

@@ -8,9 +8,10 @@ use std::{fs, io};
 use fleet_core::journal::{FileError, FileStorage, Journal, Recovered, Storage};
 use fleet_core::{Invalid, Node, Time, UtcTime};
 use fleet_encryption::{Encrypted, KeyError, Keys, StorageError};
-use fleet_zenoh::link::Metered;
-use fleet_zenoh::{Handle, Runner, ZenohTransport};
 use tracing::{error, info};
+
+use crate::link::Metered;
+use crate::{Handle, Runner, ZenohTransport};
 
 /// A node that runs on its own thread, over Zenoh and with a journal on disk.
 pub type Running = Runner<Metered<ZenohTransport>, Disk>;

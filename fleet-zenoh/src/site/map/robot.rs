@@ -7,11 +7,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use fleet_core::{Place, Point};
 use fleet_maps::SiteMap;
+use fleet_site::settings::{RobotTable, Settings};
+use fleet_site::{Wrong, names};
 use tracing::warn;
-
-use crate::body::Target;
-use crate::setup::{RobotTable, Settings};
-use crate::{Wrong, names};
 
 /// The map of a robot. It changes when the orchestrators have another one. Clones see the same map.
 #[derive(Clone, Debug)]
@@ -20,6 +18,8 @@ pub struct RobotMap(Arc<Shared>);
 #[derive(Debug)]
 struct Shared {
     table: RobotTable,
+    /// Whether the settings name a map.
+    has_own: bool,
     /// Where the orchestrators' map is kept for the next start.
     kept: PathBuf,
     current: Mutex<Option<Placed>>,
@@ -48,7 +48,7 @@ impl RobotMap {
     ///
     /// # Errors
     /// If the map of the settings cannot be read, or lacks the robot's `site` or `level`.
-    pub fn of(settings: &Settings) -> Result<Self, Wrong> {
+    pub fn open(settings: &Settings) -> Result<Self, Wrong> {
         let table = settings.robot.clone();
         if table.site.is_some() && (table.at.is_some() || table.level.is_some()) {
             return Err(Wrong::new("robot.site", "goes without robot.at and robot.level"));
@@ -59,6 +59,7 @@ impl RobotMap {
         let (current, hash, rides_lifts) = Default::default();
         let map = RobotMap(Arc::new(Shared {
             table,
+            has_own: settings.map.is_some(),
             kept,
             current,
             hash,
@@ -83,15 +84,21 @@ impl RobotMap {
         self.placed().map(|placed| placed.map)
     }
 
-    /// Returns the position and the heading for a place that [`Body::drive`](crate::body::Body::drive) has named to a body
-    /// that stays on its level. `None` without a map.
-    pub fn target(&self, place: Place) -> Option<Target> {
+    /// Returns the position, and the heading if the map has one, of a place that [`Body::drive`](fleet_core::Body::drive) has
+    /// named to a body that stays on its level. `None` without a map.
+    pub fn target(&self, place: Place) -> Option<(Point, Option<f64>)> {
         let (placed, point) = (self.placed()?, place.point()?);
-        let heading = placed
-            .map
-            .locate(placed.map.point(placed.level(), point).ok()?)
-            .heading;
-        Some(Target { point, heading })
+        let in_plane = placed.map.point(placed.level(), point).ok()?;
+        Some((point, placed.map.locate(in_plane).heading))
+    }
+
+    /// Returns the map, and where the robot starts on it in the fleet's plane, if the robot has a map now.
+    pub fn with_start(&self) -> Option<(SiteMap, Point)> {
+        self.placed().map(|placed| (placed.map, placed.start))
+    }
+
+    pub(super) fn has_own(&self) -> bool {
+        self.0.has_own
     }
 
     /// Warns if the settings place the robot on a map that it does not have.
@@ -109,7 +116,8 @@ impl RobotMap {
             .clone()
     }
 
-    pub(crate) fn hash(&self) -> u64 {
+    /// Returns the hash of the map, by which nodes compare their maps. It is 0 without a map.
+    pub fn hash(&self) -> u64 {
         self.0.hash.load(Ordering::Acquire)
     }
 

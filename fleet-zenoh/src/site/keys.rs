@@ -7,14 +7,14 @@ use std::{env, fmt};
 
 use fleet_encryption::Keys;
 use fleet_files::text;
-
-use crate::Wrong;
+use fleet_site::Wrong;
 
 /// There is no flag for the keys themselves, because all users of a machine can see a command line.
 const VARIABLE: &str = "FLEET_KEY";
 const MAX_FILE: usize = 1 << 20;
 
-pub(crate) fn read(file: Option<&Path>) -> Result<Keys, Wrong> {
+/// Reads the keys from `file` or `FLEET_KEY`. Without either, there are none.
+pub fn read(file: Option<&Path>) -> Result<Keys, Wrong> {
     match (file, env::var_os(VARIABLE)) {
         (Some(_), Some(_)) => Err(Wrong::new(
             "key_file",
@@ -27,7 +27,7 @@ pub(crate) fn read(file: Option<&Path>) -> Result<Keys, Wrong> {
 }
 
 /// Returns the keys of a file, and its text.
-pub(crate) fn read_file(path: &Path) -> Result<(Keys, String), Wrong> {
+pub fn read_file(path: &Path) -> Result<(Keys, String), Wrong> {
     // The error below would print the key.
     if parse(&path.to_string_lossy()).is_ok() && !path.exists() {
         return Err(Wrong::new(

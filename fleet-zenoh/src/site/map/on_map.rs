@@ -8,13 +8,13 @@ use fleet_core::settings::Parameters;
 use fleet_core::{Body, Place, Pose, Progress, Task, Time};
 use tracing::warn;
 
-use crate::map::RobotMap;
+use super::RobotMap;
 
 /// Time between two checks that the body is on the map.
 const CHECK: Duration = Duration::from_secs(3);
 
 pub(crate) struct OnMap<B> {
-    body: B,
+    pub(crate) body: B,
     map: RobotMap,
     /// Whether the body was last sent to a level that it cannot reach.
     refused: bool,

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use fleet_core::RobotId;
 use fleet_maps::SiteMap;
-use fleet_zenoh::FleetId;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::query::{ConsolidationMode, Query, Queryable};
 use zenoh::{Session, Wait};
+
+use crate::FleetId;
 
 /// Bytes of a piece; a shorter one is the last. Pieces are small so that heartbeats get through on a slow link.
 const PIECE: usize = 16 << 10;
@@ -17,7 +18,7 @@ const PIECES: usize = 8_192;
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Hands out `map` until the result is dropped.
-pub(crate) fn serve(session: &Session, fleet: &FleetId, map: &SiteMap) -> Result<Queryable<()>, String> {
+pub fn serve(session: &Session, fleet: &FleetId, map: &SiteMap) -> Result<Queryable<()>, String> {
     let packed = map.pack();
     let answer = move |query: Query| {
         if let Some(number) = query

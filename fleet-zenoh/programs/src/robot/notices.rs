@@ -1,0 +1,79 @@
+//! Writes the execution log from what the robot loop tells the body.
+
+use std::sync::mpsc::Receiver;
+
+use fleet_core::drive::{Notice, Standstill};
+use fleet_core::{Body, Epoch, TaskId, UtcTime};
+use fleet_zenoh::site::Member;
+use tracing::warn;
+
+use crate::log::Log;
+use crate::metrics::Counters;
+use crate::node;
+
+pub(super) struct Notices {
+    notices: Receiver<(UtcTime, Notice)>,
+    /// The task that the notices are about.
+    started: Option<(TaskId, Epoch)>,
+    standstill: Option<Standstill>,
+    pub(super) log: Log,
+    counters: Counters,
+}
+
+impl Notices {
+    pub(super) const fn new(notices: Receiver<(UtcTime, Notice)>, log: Log, counters: Counters) -> Self {
+        Notices {
+            notices,
+            started: None,
+            standstill: None,
+            log,
+            counters,
+        }
+    }
+
+    /// Warns when a fault has begun to keep the body. The node's events tell of the other causes.
+    pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>) {
+        let is_fault = |why: &Standstill| {
+            *why == Standstill::Pose || (*why == Standstill::Node && robot.task().is_some())
+        };
+        let standstill = robot.standstill().filter(is_fault);
+        if let Some(why) = standstill.filter(|_| standstill != self.standstill) {
+            warn!("the robot stands still: {why}");
+        }
+        self.standstill = standstill;
+    }
+
+    /// Writes a line for each new notice.
+    pub(super) fn write(&mut self, robot: &Member<impl Body>) {
+        while let Ok((mut at, notice)) = self.notices.try_recv() {
+            let (what, why) = match notice {
+                Notice::Started { task, epoch, .. } => {
+                    self.started = Some((task, epoch));
+                    ("start", String::new())
+                }
+                Notice::Begun => ("begin", String::new()),
+                Notice::Done => ("end", String::new()),
+                Notice::GivenBack => ("back", String::new()),
+                Notice::Stopped { why, permitted, .. } => {
+                    at = node::utc() - robot.now().since(permitted);
+                    (
+                        "stop",
+                        why.map_or("the process ends".into(), |why| format!("{why:?}")),
+                    )
+                }
+                Notice::Failed(reason) => {
+                    self.counters.failed_attempts.inc();
+                    ("failed", reason)
+                }
+                Notice::CannotCharge(reason) => {
+                    warn!("cannot charge: {reason}");
+                    continue;
+                }
+                _ => continue,
+            };
+            if let Some((task, epoch)) = self.started {
+                self.log.task(at, what, task, epoch, &why);
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! From the settings to a running robot.
+
+use std::sync::atomic::AtomicBool;
+use std::sync::mpsc::channel;
+use std::time::Duration;
+
+use fleet_core::journal::Journal;
+use fleet_core::{Body, Driver, Event, Node, Place, RobotId, Turn};
+use fleet_site::settings::Settings;
+use fleet_site::{Wrong, names};
+
+use super::access::AccessList;
+use super::links::Neighbours;
+use super::map::{self, Follower, OnMap, Planner, RobotMap};
+use super::member::{Member, Network};
+use super::node::{self, Disk};
+use super::{Error, keys, session};
+use crate::link::Metered;
+use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
+
+type OnEvent = Box<dyn FnMut(&Event, &mut Turn<'_>) + Send>;
+type OnStep = Box<dyn FnMut(&Metered<ZenohTransport>, Duration) + Send>;
+
+/// A robot that has read its settings, its certificate and its journal, and has opened no link yet.
+///
+/// ```no_run
+/// use std::sync::atomic::Ordering;
+///
+/// use fleet_zenoh::site::{Error, Joiner, RobotMap, Settings, stop_on_signal};
+///
+/// fn run(body: impl fleet_core::Body) -> Result<(), Error> {
+///     let (settings, stop) = (Settings::read("robot.toml")?, stop_on_signal()?);
+///     let map = RobotMap::open(&settings)?; // a body that needs the map gets a clone
+///     let mut robot = Joiner::new(&settings, &map)?.start(|| body, &stop)?;
+///     while let Some(events) = robot.step() {
+///         events.iter().for_each(|event| println!("{event:?}"));
+///         if stop.load(Ordering::Relaxed) {
+///             robot.drain();
+///         }
+///     }
+///     robot.end()
+/// }
+/// ```
+pub struct Joiner {
+    id: RobotId,
+    fleet: FleetId,
+    link: ZenohSettings,
+    map: RobotMap,
+    node: Node,
+    journal: Journal<Disk>,
+    clock: Box<dyn FnMut() -> fleet_core::Time + Send>,
+    drain_within: Duration,
+    on_event: OnEvent,
+    on_step: OnStep,
+}
+
+impl Joiner {
+    /// Checks the settings and the certificate, and restores the robot's node from its journal.
+    ///
+    /// # Errors
+    /// Names the setting that is wrong. Also if another process has the journal.
+    pub fn new(settings: &Settings, map: &RobotMap) -> Result<Self, Error> {
+        map.get().iter().for_each(map::announce);
+        let fleet = settings
+            .fleet
+            .parse()
+            .map_err(|error| Wrong::new("fleet", error))?;
+        let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
+        let id = robot.id();
+        let config = match settings.config.is_witness(id.node()) {
+            true => settings.witness_config(map.get().as_ref())?,
+            false => settings.config.clone(),
+        };
+        let link = session::of_robot(settings, id.node())?;
+        let keys = keys::read(settings.key_file.as_deref())?;
+        let (journal, kept) = node::journal_with_keys(&settings.data, &names::robot(id), keys)?;
+        let clock = monotonic();
+        let mut node = node::restored(Node::robot(config, robot, kept.boot), kept.entries, clock())?;
+        if !settings.names_orchestrators {
+            node = node.newcomer(node::process());
+        }
+        node.set_map(map.hash());
+        if let Some((_, start)) = map.with_start() {
+            node.moved(Place::Point(start).into())
+                .map_err(|invalid| invalid.to_string())?;
+        }
+        Ok(Joiner {
+            id,
+            fleet,
+            link,
+            map: map.clone(),
+            node,
+            journal,
+            clock: Box::new(clock),
+            drain_within,
+            on_event: Box::new(|_, _| {}),
+            on_step: Box::new(|_, _| {}),
+        })
+    }
+
+    /// Returns the robot's certificate, if it has one.
+    pub const fn tls(&self) -> Option<&Tls> {
+        self.link.tls.as_ref()
+    }
+
+    /// Lets the node's thread call `on_event` and `on_step`, as [`Runner::spawn_observed`] does. Keep both short.
+    #[must_use]
+    pub fn observed(
+        mut self,
+        on_event: impl FnMut(&Event, &mut Turn<'_>) + Send + 'static,
+        on_step: impl FnMut(&Metered<ZenohTransport>, Duration) + Send + 'static,
+    ) -> Self {
+        (self.on_event, self.on_step) = (Box::new(on_event), Box::new(on_step));
+        self
+    }
+
+    /// Opens the links, starts the node on a thread of its own, and then makes the body. The node joins the fleet as soon
+    /// as an orchestrator answers. With `link.mode = "client"` this call waits for the first link, until `stop` is set.
+    ///
+    /// # Errors
+    /// If the session cannot be opened, or the system gives no thread.
+    pub fn start<B: Body>(self, body: impl FnOnce() -> B, stop: &AtomicBool) -> Result<Member<B>, Error> {
+        let (id, fleet, map, mut on_event) = (self.id, self.fleet, self.map, self.on_event);
+        let access = AccessList::new(self.link.tls.clone());
+        session::warn_of_missing_address(&self.link);
+        let session = session::open(&self.link, stop)?;
+        let witnesses = self.node.config().witnesses.iter().copied();
+        let neighbours = Neighbours::of(&session, &fleet, id.node(), witnesses)?;
+        let transport = ZenohTransport::join(&session, Seat::robot(fleet.clone(), id));
+        let transport = transport.map_err(|error| error.to_string())?;
+        let transport = Metered::new(
+            transport.with_blocklist(access.revoked.clone()),
+            neighbours.meter(),
+        );
+        let driver = Driver::with_journal(self.node, transport, self.journal);
+        // The node has only a few events for each of its tasks, which are few.
+        let (tell, events) = channel();
+        let measured = neighbours.clone();
+        let on_event = move |event: Event, turn: &mut Turn<'_>| {
+            on_event(&event, turn);
+            access.follow(&event, turn.node);
+            if matches!(event, Event::Joined { .. }) {
+                // A newcomer has only now learned who the orchestrators are.
+                measured.name(&turn.node.config().witnesses);
+            }
+            drop(tell.send(event));
+        };
+        let planner = Planner::of_robot(map.clone());
+        let runner = Runner::spawn_observed(driver, planner, self.clock, on_event, self.on_step);
+        let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
+        let follower = Follower::new(&map, &session, &fleet, id);
+        let network = Network {
+            runner,
+            events,
+            neighbours,
+            session,
+        };
+        let body = OnMap::new(body(), map);
+        Ok(Member::new(id, body, follower, network, self.drain_within))
+    }
+}

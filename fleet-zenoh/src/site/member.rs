@@ -1,0 +1,252 @@
+//! A running robot: its body, its node's thread, and how it leaves.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::time::Duration;
+
+use fleet_core::drive::{Executor, NodeAccess, Standstill};
+use fleet_core::{Body, Event, Report, RobotId, TaskId, Time};
+use fleet_site::names;
+use tracing::{error, info, warn};
+use zenoh::Session;
+
+use super::Error;
+use super::links::{Following, Neighbours};
+use super::map::{self, Follower, OnMap};
+use super::node::{self, Calendar, Running};
+use crate::{Handle, monotonic};
+
+/// How long a robot that has given all back waits until the witnesses have noted that.
+const NOTED: Duration = Duration::from_secs(5);
+
+/// The node's thread, and the session that it uses.
+pub(super) struct Network {
+    pub(super) runner: Running,
+    pub(super) events: Receiver<Event>,
+    pub(super) neighbours: Neighbours,
+    pub(super) session: Session,
+}
+
+/// A robot that takes part in a site. [`Joiner`](super::Joiner) makes one, and shows the loop.
+///
+/// The node has a thread of its own. The body is used only within the calls of this type, so call [`step`](Self::step) again
+/// at once. Dropping a member halts the body.
+pub struct Member<B: Body> {
+    // The first field is dropped first: the body stands before the node ends.
+    executor: Executor<OnMap<B>>,
+    name: String,
+    clock: Box<dyn Fn() -> Time + Send>,
+    follower: Follower,
+    following: Following,
+    calendar: Calendar,
+    network: Network,
+    drain_within: Duration,
+    /// When the robot must give back the task in hand. `None` until it drains.
+    deadline: Option<Time>,
+    failure: Option<String>,
+}
+
+impl<B: Body> Member<B> {
+    pub(super) fn new(
+        id: RobotId,
+        body: OnMap<B>,
+        follower: Follower,
+        network: Network,
+        drain_within: Duration,
+    ) -> Self {
+        Member {
+            executor: Executor::new(body),
+            name: names::robot(id),
+            clock: Box::new(monotonic()),
+            follower,
+            following: Following::new(network.neighbours.clone()),
+            calendar: Calendar::default(),
+            network,
+            drain_within,
+            deadline: None,
+            failure: None,
+        }
+    }
+
+    /// Waits for the node, for 50 ms at most, and then moves the body on. Returns the node's events, which are obeyed already.
+    ///
+    /// Returns `None` when the robot has drained or cannot go on. Call [`end`](Self::end) then.
+    pub fn step(&mut self) -> Option<Vec<Event>> {
+        if self.failure.is_some() || self.has_drained() {
+            return None;
+        }
+        let (pause, told) = (self.executor.wake().since(self.now()), &self.network.events);
+        let events: Vec<Event> = match told.recv_timeout(pause) {
+            Err(RecvTimeoutError::Disconnected) => return None,
+            first => first.into_iter().chain(told.try_iter()).collect(),
+        };
+        for event in &events {
+            self.executor.handle_event(self.now(), event);
+            self.follower.handle_event(event);
+        }
+        let mut node = self.node();
+        match self.follower.keep(&node) {
+            Ok(Some(hash)) => {
+                let now = self.now();
+                self.executor.set_map(now, hash);
+                // A body that follows the map finds its place on the new one, before the node is told its pose.
+                self.executor.body_mut().look(now);
+            }
+            Ok(None) => {}
+            Err(error) => self.failure = Some(error),
+        }
+        self.executor.step(self.now(), &mut node);
+        self.calendar.keep(&node);
+        self.following.keep(&node);
+        Some(events)
+    }
+
+    /// Begins to leave: the robot takes no more tasks, and gives back those that wait. It has `robot.drain_within` to finish
+    /// the task in hand, and gives that back too afterwards. Go on calling [`step`](Self::step).
+    ///
+    /// Returns how many tasks it gave back at once. Returns `None`, and does nothing, if the robot drains already.
+    pub fn drain(&mut self) -> Option<usize> {
+        if self.deadline.is_some() {
+            return None;
+        }
+        self.deadline = Some(self.now() + self.drain_within);
+        Some(self.give_back_what_waits())
+    }
+
+    /// Steps and logs until `stop` is set, then drains and ends.
+    ///
+    /// # Errors
+    /// As [`end`](Self::end).
+    pub fn run(mut self, stop: &AtomicBool) -> Result<(), Error> {
+        let (name, mut standstill) = (self.name.clone(), None);
+        while let Some(events) = self.step() {
+            events.iter().for_each(|event| log(&name, event));
+            if self.standstill() != standstill {
+                standstill = self.standstill();
+                standstill.inspect(|why| info!("{name} stands still: {why}"));
+            }
+            if stop.load(Ordering::Relaxed)
+                && let Some(given) = self.drain()
+            {
+                let current = self.task().map_or("nothing".to_owned(), names::task);
+                info!("{name}: drains: gives back {given}, finishes {current}");
+            }
+        }
+        self.end().inspect(|()| info!("{name}: drained and stopped"))
+    }
+
+    /// Halts the body and forgets its task, for a program that has more to close before it calls [`end`](Self::end).
+    pub fn shut_down(&mut self) {
+        self.executor.shut_down();
+    }
+
+    /// Halts the body, and stops the node.
+    ///
+    /// # Errors
+    /// If the node has ended by itself, the orchestrators' map lacks the robot's `site` or `level`, or the robot leaves with
+    /// something that the orchestrators have not noted.
+    pub fn end(mut self) -> Result<(), Error> {
+        self.shut_down();
+        let (is_clear, has_ended) = (self.is_clear(), self.node().is_stopped());
+        node::end(self.network.runner)?;
+        let failure = match self.failure {
+            Some(failure) => failure,
+            None if has_ended => "the node has ended by itself".to_owned(),
+            None if is_clear => return Ok(()),
+            None => format!(
+                "{}: stopped, but the orchestrators have not noted all: they wait for its leases to run out",
+                self.name
+            ),
+        };
+        Err(failure.into())
+    }
+
+    /// Returns the time by the clock that the body gets in `look` and in notices.
+    pub fn now(&self) -> Time {
+        (self.clock)()
+    }
+
+    /// Returns the task in hand.
+    pub fn task(&self) -> Option<TaskId> {
+        self.executor.task()
+    }
+
+    /// Returns whether the body has nothing to do, stands still, and is in no resource.
+    pub fn is_at_rest(&self) -> bool {
+        self.executor.is_at_rest()
+    }
+
+    /// Returns why the body must stand still. `None` if nothing keeps it.
+    pub fn standstill(&self) -> Option<Standstill> {
+        self.executor.standstill()
+    }
+
+    /// Returns the body, to feed it with readings. Leave its commands to this type.
+    pub const fn body_mut(&mut self) -> &mut B {
+        &mut self.executor.body_mut().body
+    }
+
+    /// Returns a handle that gives commands to the robot's node.
+    pub fn node(&self) -> Handle {
+        self.network.runner.handle()
+    }
+
+    /// Returns the robot's session, for topics of your own.
+    pub const fn session(&self) -> &Session {
+        &self.network.session
+    }
+
+    /// Returns the measured links to the orchestrators.
+    pub const fn neighbours(&self) -> &Neighbours {
+        &self.network.neighbours
+    }
+
+    /// Takes the next step of leaving, and returns whether it was the last.
+    fn has_drained(&mut self) -> bool {
+        let Some(deadline) = self.deadline else {
+            return false;
+        };
+        // The node refuses to give back a task that is not granted yet, so the robot tries again.
+        self.give_back_what_waits();
+        let now = self.now();
+        if now >= deadline {
+            self.executor.give_back();
+        }
+        (self.task().is_none() && self.is_clear()) || now >= deadline + NOTED
+    }
+
+    fn give_back_what_waits(&mut self) -> usize {
+        let current = self.task();
+        let given = self.node().with_turn(move |turn| {
+            turn.node.take_tasks(false);
+            let planned: BTreeSet<TaskId> = turn.node.plan().map(|(task, _)| task).collect();
+            let waiting = planned.into_iter().filter(|task| Some(*task) != current);
+            waiting
+                .filter(|task| turn.report(*task, Report::GiveBack).is_ok())
+                .count()
+        });
+        given.unwrap_or_default()
+    }
+
+    fn is_clear(&self) -> bool {
+        self.node().with_turn(|turn| turn.node.is_clear()) == Some(true)
+    }
+}
+
+/// Logs what people must know to get a robot into its fleet.
+fn log(name: &str, event: &Event) {
+    match event {
+        Event::Joined { heard, .. } if heard.is_empty() => warn!(
+            "{name}: no orchestrator has answered yet: check link.connect, and that their access.json lists this robot"
+        ),
+        Event::Joined { boot, .. } => info!("{name} takes part in the fleet, start {boot}"),
+        Event::KeptOut(why) if !map::is_about_map(event) => {
+            error!(
+                "{name} is kept out of the fleet: {}",
+                names::readable(&why.to_string())
+            );
+        }
+        _ => {}
+    }
+}

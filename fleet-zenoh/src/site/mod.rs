@@ -1,0 +1,128 @@
+//! Joins a site from a settings file.
+//!
+//! [`join`] is a whole robot program. It does what the program `robot` does to be safe, with the same code:
+//!
+//! - It reads the settings and the certificate, and follows the fleet's access list.
+//! - It keeps a journal in the data folder, encrypted if the settings name keys.
+//! - It takes the orchestrators' map and settings, and takes no task before it has them.
+//! - It moves the [`Body`] only with a permit, waits for doors and other resources, and obeys halts.
+//! - When it is told to stop, it gives back the tasks that wait and finishes the current one.
+//!
+//! The [crate's page](crate) shows such a robot. For a loop of your own, or to see the node's events and the map, use [`Joiner`] and [`Member`].
+
+mod access;
+mod error;
+mod joiner;
+mod keys;
+pub mod links;
+mod map;
+mod member;
+pub mod node;
+mod session;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+pub use error::Error;
+use fleet_core::Body;
+use fleet_site::Wrong;
+pub use fleet_site::settings::Settings;
+use fleet_site::settings::SettingsFile;
+pub use joiner::Joiner;
+pub use map::RobotMap;
+pub use member::Member;
+use tracing::level_filters::LevelFilter;
+use tracing::warn;
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::layer::SubscriberExt;
+
+/// What the other programs of a site share with a robot. Only they may use it: it changes without notice.
+#[doc(hidden)]
+pub mod shared {
+    pub mod access {
+        pub use crate::site::access::{AccessList, DOCUMENT};
+    }
+    pub mod keys {
+        pub use crate::site::keys::{read, read_file};
+    }
+    pub mod map {
+        pub use crate::site::map::{Planner, announce, hash, is_about_map, serve};
+    }
+    pub mod session {
+        pub use crate::site::session::{
+            certificate, check_holder, of_robot, open, warn_of_missing_address, zenoh,
+        };
+    }
+}
+
+/// Runs `body` as a robot of the site that the file `settings` describes, until Ctrl-C or SIGTERM.
+///
+/// This call takes over the signals of the process, as [`stop_on_signal`] does. It also logs to the standard error, unless
+/// the program has set a subscriber of `tracing`. [`join_until`] does neither.
+///
+/// # Errors
+/// As [`join_until`], or if the program handles signals already.
+pub fn join(settings: impl AsRef<Path>, body: impl Body) -> Result<(), Error> {
+    // Zenoh warns of each attempt to connect. The robot's own lines say what matters.
+    let levels = Targets::new()
+        .with_default(LevelFilter::INFO)
+        .with_target("zenoh", LevelFilter::ERROR);
+    let lines = tracing_subscriber::fmt::layer()
+        .with_writer(std::io::stderr)
+        .with_ansi(false)
+        .with_target(false);
+    // This fails if the program has a log of its own, which then gets the lines.
+    let _ = tracing::subscriber::set_global_default(tracing_subscriber::registry().with(lines).with(levels));
+    join_until(settings, body, &*stop_on_signal()?)
+}
+
+/// Runs `body` as a robot of the site that the file `settings` describes, until `stop` is set. The robot then
+/// [drains](Member::drain) and leaves.
+///
+/// # Errors
+/// If the settings, the certificate or the journal cannot be used, or as [`Member::end`].
+pub fn join_until(settings: impl AsRef<Path>, body: impl Body, stop: &AtomicBool) -> Result<(), Error> {
+    let file = SettingsFile::read(settings)?;
+    if file.robot.id.is_none() {
+        return Err(Wrong::new(
+            "robot.id",
+            "is missing: write the robot's name into the settings file",
+        )
+        .into());
+    }
+    for key in file.keys_of_programs() {
+        warn!("{key}: has no effect here: only the programs of a site use it");
+    }
+    let settings = Settings::of(file)?;
+    let (link, id) = (&settings.link, settings.as_robot()?.id());
+    if link.connect.is_empty()
+        && link.listen.is_empty()
+        && !link.multicast
+        && !settings.config.is_witness(id.node())
+    {
+        return Err(Wrong::new(
+            "link.connect",
+            "is missing: list the addresses of the orchestrators",
+        )
+        .into());
+    }
+    let map = RobotMap::open(&settings)?;
+    Joiner::new(&settings, &map)?.start(|| body, stop)?.run(stop)
+}
+
+/// Returns a flag that SIGINT, SIGTERM and SIGHUP set. A second signal ends the process at once, with the code 130.
+///
+/// # Errors
+/// If the program handles these signals already.
+pub fn stop_on_signal() -> Result<Arc<AtomicBool>, Error> {
+    let stop = Arc::new(AtomicBool::new(false));
+    let seen = stop.clone();
+    ctrlc::set_handler(move || {
+        if seen.swap(true, Ordering::Relaxed) {
+            std::process::exit(130);
+        }
+    })
+    .map_err(|error| format!("signals cannot be heard: {error}"))?;
+    Ok(stop)
+}

@@ -1,0 +1,116 @@
+//! From the settings to a session.
+
+use std::sync::Once;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use fleet_core::NodeId;
+use fleet_site::settings::{LinkTable, Mode, Settings, span};
+use fleet_site::{Wrong, names};
+use zenoh::Session;
+
+use super::node;
+use crate::certs::Role;
+use crate::{Tls, ZenohSettings};
+
+/// Opens a session. A client waits for its first link, and says so, until `stop` is set.
+pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
+    static SAID: Once = Once::new();
+    let session = link.open_unless(|| {
+        SAID.call_once(|| tracing::warn!("waits for a link: nobody answers at {}", link.connect.join(", ")));
+        stop.load(Ordering::Relaxed)
+    });
+    session.map_err(|error| format!("link: {error}"))
+}
+
+/// Returns the settings of the session of the robot `id`.
+pub fn of_robot(settings: &Settings, id: NodeId) -> Result<ZenohSettings, Wrong> {
+    let tls = certificate(settings)?;
+    check_holder(tls.as_ref(), Role::Robot, id)?;
+    zenoh(&settings.link, &settings.link.connect, tls)
+}
+
+/// Returns the settings of a session that connects to `connect`.
+pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<ZenohSettings, Wrong> {
+    let mut settings = ZenohSettings {
+        mode: match table.mode {
+            Some(Mode::Client) => crate::Mode::Client,
+            Some(Mode::Router) => crate::Mode::Router,
+            _ => crate::Mode::Peer,
+        },
+        listen: table.listen.clone(),
+        connect: connect.to_vec(),
+        ..ZenohSettings::default()
+    };
+    if let Some(retry) = table.retry {
+        settings.retry = span("link.retry", retry)?;
+    }
+    if let Some(lease) = table.lease {
+        settings.lease = span("link.lease", lease)?;
+    }
+    (settings.multicast, settings.gossip) = (table.multicast, table.gossip);
+    (settings.send_buffer, settings.batch) = (table.send_buffer, table.batch);
+    settings.receive_buffer = table.receive_buffer;
+    settings.tls = tls;
+    // Says which field no session would take.
+    settings.config().map_err(|error| match error {
+        crate::SettingsError::TooShort { field, least, is } => Wrong::new(
+            format!("link.{field}"),
+            format_args!("is at least {least:?}, not {is:?}"),
+        ),
+        crate::SettingsError::Protocol {
+            field, protocol, is, ..
+        } => {
+            let hint = match protocol {
+                "tcp" => ", or give a certificate: tls.folder, --certs, FLEET_CERTS",
+                _ => "",
+            };
+            let message = format!("takes {protocol}/HOST:PORT with these settings, not '{is}'{hint}");
+            Wrong::new(format!("link.{field}"), message)
+        }
+        error => Wrong::new("link", error),
+    })?;
+    Ok(settings)
+}
+
+/// Warns if the programs that find this one by gossip or multicast will refuse its certificate. It is no error, as links by
+/// `connect` still work.
+pub fn warn_of_missing_address(link: &ZenohSettings) {
+    let is_address = |endpoint: &String| {
+        let address = endpoint.split(['/', '#', '?']).nth(1);
+        address.is_some_and(|address| address.parse::<std::net::SocketAddr>().is_ok())
+    };
+    let is_found_by_address = (link.gossip || link.multicast) && link.listen.iter().any(is_address);
+    if is_found_by_address && link.tls.as_ref().is_some_and(|tls| !tls.names_address()) {
+        tracing::warn!(
+            "tls.folder: the certificate names no IP address, so programs that find this one by gossip or multicast \
+             cannot connect: issue one with --host ADDRESS"
+        );
+    }
+}
+
+/// Reads the certificate that the settings name, if they name one.
+pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
+    let Some(table) = &settings.tls else {
+        return Ok(None);
+    };
+    let tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
+    if tls.fleet().to_string() != settings.fleet {
+        let message = format!("is of the fleet {}, and this is {}", tls.fleet(), settings.fleet);
+        return Err(Wrong::new("tls.folder", message));
+    }
+    Ok(Some(tls))
+}
+
+/// Checks that the certificate is that of `id`. Nobody would hear a node with another's certificate.
+pub fn check_holder(tls: Option<&Tls>, role: Role, id: NodeId) -> Result<(), Wrong> {
+    match tls.map(Tls::identity) {
+        Some(is) if is.role() != role || is.node() != Some(id) => {
+            let name = names::node(id);
+            let message = format!(
+                "has the certificate of {is}, and this is {name}: fleetctl certs issue {role} {name}"
+            );
+            Err(Wrong::new("tls.folder", message))
+        }
+        _ => Ok(()),
+    }
+}
