@@ -1,5 +1,6 @@
 //! Processes that ask before they take part: copied files, lost folders, settings that differ, nodes that do not ask.
 
+mod absence;
 mod memory;
 mod names;
 mod restart;

@@ -261,8 +261,11 @@ impl Node {
     /// nobody have anything before it knows. `hears`: it is somebody's frame that arrives now.
     pub(super) fn see_absence(&mut self, now: Time, hears: bool) {
         let was_alone = hears && self.gate.hear(now, &self.config);
-        let was_away = was_alone || self.gate.has_slept(now, &self.config);
-        if was_away && self.config.is_witness(self.id) {
+        let has_slept = self.gate.has_slept(now, &self.config);
+        if (was_alone || has_slept) && self.config.is_witness(self.id) {
+            if has_slept {
+                self.gate.wake(now, &self.config);
+            }
             let robots = self.coordinator.as_ref().map_or(0, Coordinator::robots);
             self.gate.ask_again(now, robots);
         }

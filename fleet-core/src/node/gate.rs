@@ -50,6 +50,8 @@ pub(super) struct Gate {
     /// Whether it stood still for so long that another process may have taken its place, and nobody has said yet that
     /// none has; and how many robots there were.
     unsure: Option<usize>,
+    /// Until when consent does not count: it may have waited in a queue while the process stood still.
+    stale_until: Time,
     /// When it last heard anybody.
     heard: Option<Time>,
     /// Whether it does not know yet who the witnesses are.
@@ -85,6 +87,7 @@ impl Gate {
             process: None,
             inside: true,
             unsure: None,
+            stale_until: Time::ZERO,
             heard: None,
             is_newcomer: false,
             copied: false,
@@ -154,6 +157,12 @@ impl Gate {
         self.answers.clear();
     }
 
+    /// The process goes on after it stood still. Answers do not say which question they answer, and the first ones are
+    /// from before.
+    pub(super) fn wake(&mut self, now: Time, config: &Config) {
+        self.stale_until = now + config.retry;
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         self.asks().then_some(self.next)
     }
@@ -210,7 +219,8 @@ impl Gate {
         let met = self.register.meet(from, other, now, config);
         // One that names a lower restart count answers what this process said under an earlier one.
         let is_new = |answer: &Admission| Some(answer.process) == self.process && answer.boot >= boot;
-        let answer = other.answer.filter(is_new);
+        let is_fresh = |answer: &Admission| now >= self.stale_until || answer.rival.is_some();
+        let answer = other.answer.filter(is_new).filter(is_fresh);
         // Of two processes of one name only that one has a say which works under it: else the two could contradict each
         // other.
         if let Some(answer) = answer.filter(|_| met.admission.rival.is_none()) {
@@ -428,5 +438,46 @@ impl Node {
     /// Whether the gate lets this node talk to the others.
     pub(super) fn is_admitted(&self) -> bool {
         self.takes_part() && !self.gate.is_unsure()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use super::*;
+
+    const ROBOT: NodeId = NodeId::from_u128(7);
+    const WITNESS: NodeId = NodeId::from_u128(1);
+    const NOW: Time = Time::from_secs(9);
+
+    /// Process 9 of the robot is in its third start. Each answer comes from a process of the witness, names a restart
+    /// count, and may object. Returns whether the robot stays out.
+    fn stays_out(answers: &[(u64, u32, bool)]) -> bool {
+        let config = Config::new(WITNESS);
+        let mut gate = Gate::closed(9, false);
+        for (process, boot, objects) in answers.iter().copied() {
+            let answer = Admission {
+                process: 9,
+                boot,
+                rival: objects.then_some(Duration::ZERO),
+            };
+            let mut other = Gate::closed(process, false).introduction((1, 0), false, &config, Some(answer));
+            other.inside = true;
+            gate.meet(WITNESS, &other, 3, NOW, &config);
+        }
+        matches!(gate.look(ROBOT, 3, NOW, &config), Step::Stay(_))
+    }
+
+    #[test]
+    fn an_objection_to_an_earlier_start_does_not_count() {
+        assert!(stays_out(&[(5, 3, true)]));
+        assert!(!stays_out(&[(5, 2, true)]));
+    }
+
+    #[test]
+    fn of_two_processes_of_a_witness_only_the_one_that_has_the_name_may_object() {
+        assert!(stays_out(&[(5, 3, false), (5, 3, true)]));
+        assert!(!stays_out(&[(5, 3, false), (8, 3, true)]));
     }
 }

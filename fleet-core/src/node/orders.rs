@@ -101,6 +101,8 @@ impl Node {
         travel: &mut dyn Travel,
         order: impl FnOnce(&mut Coordinator, &mut Context<'_>) -> Result<R, SubmitError>,
     ) -> Result<R, SubmitError> {
+        // An order may be the first call after the process stood still.
+        self.see_absence(now, false);
         let takes_part = self.takes_part() && !self.gate.is_unsure();
         self.with(now, travel, |parts, cx| match &mut parts.coordinator {
             Some(_) if !takes_part => Err(SubmitError::NotReady),

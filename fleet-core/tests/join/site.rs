@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use fleet_core::ledger::Phase;
+use fleet_core::message::KINDS;
 use fleet_core::output::Outside;
 use fleet_core::transport::Destination;
 use fleet_core::travel::Euclidean;
@@ -28,6 +29,8 @@ pub(crate) struct Site {
     pub(crate) now: Time,
     processes: Vec<Process>,
     queue: VecDeque<(usize, Destination, Vec<u8>)>,
+    /// The last frame of each kind that each process has sent.
+    last: BTreeMap<(usize, &'static str), Vec<u8>>,
     pub(crate) journals: BTreeMap<usize, Vec<Vec<u8>>>,
     pub(crate) told: Vec<(usize, Event)>,
     /// Moments at which two processes were at one task.
@@ -54,6 +57,7 @@ impl Site {
             now: Time::from_secs(100),
             processes: Vec::new(),
             queue: VecDeque::new(),
+            last: BTreeMap::new(),
             journals: BTreeMap::new(),
             told: Vec::new(),
             doubles: Vec::new(),
@@ -109,6 +113,14 @@ impl Site {
     /// Whether the others have let it in.
     pub(crate) fn is_inside(&self, place: usize) -> bool {
         self.processes[place].node.takes_part()
+    }
+
+    pub(crate) fn is_ready(&self, place: usize) -> bool {
+        self.processes[place].node.is_ready()
+    }
+
+    pub(crate) fn last_frame(&self, place: usize, kind: &'static str) -> Vec<u8> {
+        self.last[&(place, kind)].clone()
     }
 
     pub(crate) fn at_work(&self, place: usize) -> Option<TaskId> {
@@ -179,6 +191,9 @@ impl Site {
             let Some((from, to, frame)) = self.queue.pop_front() else {
                 return;
             };
+            if let Some(kind) = wire::kind(&frame) {
+                self.last.insert((from, KINDS[kind]), frame.clone());
+            }
             for k in 0..self.processes.len() {
                 if self.hears(from, k, to, &frame) {
                     let (id, now) = (self.processes[from].node.id(), self.now);
@@ -197,7 +212,7 @@ impl Site {
             Destination::Robots => process.node.body().is_some(),
             _ => true,
         };
-        let kind = wire::kind(frame).map(|kind| fleet_core::message::KINDS[kind]);
+        let kind = wire::kind(frame).map(|kind| KINDS[kind]);
         let unknown = process.old && matches!(kind, Some("introduction" | "recall"));
         let linked = process.up && !process.cut && !sender.cut;
         // A transport does not give a node what is from its own name.
