@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::ledger::Entry;
-use fleet_core::planted::{Bug, plant};
+use fleet_core::planted::Bug;
 use fleet_core::resource::{Kind, Move, Purpose, Region, Resource};
 use fleet_core::sim::trial::run_storm;
 use fleet_core::sim::{Scale, Storm};
@@ -13,6 +13,8 @@ use fleet_core::{
     Ability, BatterySpec, Config, Euclidean, Node, NodeId, Output, Place, Point, Priority, Report,
     ReportError, Robot, RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, Turn, UtcTime,
 };
+
+use crate::planted::search;
 
 const WITNESSES: [u128; 3] = [101, 102, 103];
 const IN_BAY: Place = Place::at(3.0, 0.0);
@@ -468,30 +470,25 @@ fn a_robot_gives_up_a_charger_that_it_may_not_drive_to() {
 
 #[test]
 fn storms_find_the_planted_bugs() {
-    let found = [(7, "R1"), (2, "R2"), (1, "R1"), (2, "R2"), (1, "R3"), (5, "R4")];
-    for (bug, (seed, promise)) in Bug::OF_RESOURCES.into_iter().zip(found) {
-        plant(Some(bug));
-        let violation = run_storm(&Storm::draw(seed, Scale::SMALL).with_resources()).violation;
-        assert_eq!(
-            violation.map(|violation| violation.promise),
-            Some(promise),
-            "{bug:?}"
-        );
+    let promises = ["R1", "R2", "R1", "R2", "R3", "R4"];
+    for (bug, promise) in Bug::OF_RESOURCES.into_iter().zip(promises) {
+        search(bug, promise, |seed| {
+            run_storm(&Storm::draw(seed, Scale::SMALL).with_resources()).violation
+        });
     }
 }
 
 #[test]
 fn storms_find_overtaking_at_chargers_and_in_resources_for_several() {
-    plant(Some(Bug::UnfairQueue));
-    for (seed, name, capacity) in [(13, "charger-0", 1), (60, "zone-4", 2)] {
-        let storm = Storm::draw(seed, Scale::SMALL).with_resources();
-        let mut resources = storm.config.resources.iter();
-        assert!(resources.any(|it| it.name == name && it.capacity == capacity));
-        let violation = run_storm(&storm).violation.unwrap();
-        assert!(
-            violation.promise == "R4" && violation.what.contains(name),
-            "{violation:?}"
-        );
+    for (kind, capacity) in [("charger", 1), ("zone", 2)] {
+        search(Bug::UnfairQueue, "R4", |seed| {
+            let storm = Storm::draw(seed, Scale::SMALL).with_resources();
+            let is_sought = |it: &&Resource| it.name.starts_with(kind) && it.capacity == capacity;
+            let sought: Vec<&Resource> = storm.config.resources.iter().filter(is_sought).collect();
+            sought.first()?;
+            let violation = run_storm(&storm).violation;
+            violation.filter(|broken| sought.iter().any(|it| broken.what.contains(&it.name)))
+        });
     }
 }
 

@@ -109,16 +109,13 @@ fn storms_lose_and_mix_no_settings() {
 
 #[test]
 fn storms_find_planted_bugs() {
-    // Each search begins at a seed that is known to show the bug.
-    for (bug, first, promise) in [
-        (Bug::LateCopyWins, 4, "C2"),
-        (Bug::BrokenPromise, 23, "C1"),
-        (Bug::BlindWrite, 57, "C1"),
-        (Bug::VoteNotStored, 74, "C1"),
+    for (bug, promise) in [
+        (Bug::LateCopyWins, "C2"),
+        (Bug::BrokenPromise, "C1"),
+        (Bug::BlindWrite, "C1"),
+        (Bug::VoteNotStored, "C1"),
     ] {
-        plant(Some(bug));
-        let found = (first..500).find_map(|seed| storm(seed).0);
-        assert_eq!(found.map(|violation| violation.promise), Some(promise), "{bug:?}");
+        crate::planted::search(bug, promise, |seed| storm(seed).0);
     }
 }
 

@@ -22,20 +22,26 @@ fn a_mistake_is_found_made_smaller_and_replayed() {
         assert_eq!((ended.code, ended.err.as_str()), (Some(1), ""), "{arguments:?}");
         serde_json::from_str::<Value>(&ended.out).expect("JSON")
     };
-    // Some failures hang on which messages are lost, and each part that is left out changes that. This one does not.
-    let options = [
-        "--plant",
-        "grant-without-majority",
-        "--stop-at-failure",
-        "--from",
-        "10",
-    ];
-    let found = told(&options);
-    assert_eq!(found["plant"], "grant-without-majority");
+    // Some failures hang on which messages are lost, and each part that is left out changes that. So the search goes on
+    // until a failure loses most of its parts.
+    let mut from = 0;
+    let shrunk = (0..20).find_map(|_| {
+        let first = from.to_string();
+        let found = told(&[
+            "--plant",
+            "grant-without-majority",
+            "--stop-at-failure",
+            "--from",
+            &first,
+        ]);
+        assert_eq!(found["plant"], "grant-without-majority");
+        from = found["failures"][0]["seed"].as_u64().expect("a seed") + 1;
+        let count = |parts: &str| found["smaller"][0][parts].as_array().map_or(0, Vec::len);
+        let (left, left_out) = (count("parts"), count("left_out"));
+        (0 < left && left < left_out).then_some(found)
+    });
+    let found = shrunk.expect("one of 20 failures needs less than half of its parts");
     let (failure, smaller) = (&found["failures"][0], &found["smaller"][0]);
-    let all = smaller["left_out"].as_array().map_or(0, Vec::len);
-    let left = smaller["parts"].as_array().map_or(0, Vec::len);
-    assert!(0 < left && left < all, "{left} parts are left, {all} are not");
     for told_so in [failure, smaller] {
         let command = told_so["replay"].as_str().expect("a command");
         let (cargo, options) = command.split_once(" -- ").expect("its options");

@@ -18,14 +18,9 @@ fn rollouts_keep_their_promises() {
 #[cfg(debug_assertions)]
 #[test]
 fn planted_bugs_are_found() {
-    use fleet_core::planted::{Bug, plant};
+    use fleet_core::planted::Bug;
 
     for (bug, promise) in Bug::OF_UPDATES.into_iter().zip(["U1", "U2", "U3", "U4", "U5"]) {
-        plant(Some(bug));
-        let is_found = (0..300)
-            .filter_map(|seed| storm(seed).0)
-            .any(|violation| violation.promise == promise);
-        plant(None);
-        assert!(is_found, "{bug:?}");
+        crate::planted::search(bug, promise, |seed| storm(seed).0);
     }
 }
