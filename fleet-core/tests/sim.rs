@@ -8,6 +8,7 @@ mod determinism;
 mod large;
 pub(crate) mod one_frame;
 mod regressions;
+mod script;
 mod single_loss;
 mod steady;
 mod survival;
@@ -19,9 +20,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use fleet_core::Strategy;
 use fleet_core::sim::trial::run_storm_with;
 use fleet_core::sim::{Astray, Scale, Storm};
+use fleet_core::{Scheduling, Strategy};
 
 use trace::Trace;
 
@@ -106,6 +107,15 @@ fn run_astray(scale: Scale, seed: u64) {
 fn run_shortlisted(scale: Scale, seed: u64) {
     let mut storm = Storm::draw(seed, scale);
     storm.config.limits.invited = 3;
+    if let Some(violation) = run_storm_with(&storm, &mut Trace).violation {
+        panic!("{violation}");
+    }
+}
+
+/// The same in a fleet whose coordinator gives tasks by a plan.
+fn run_by_plan(scale: Scale, seed: u64) {
+    let mut storm = Storm::draw(seed, scale);
+    storm.config.scheduling = Scheduling::PlanBased;
     if let Some(violation) = run_storm_with(&storm, &mut Trace).violation {
         panic!("{violation}");
     }
@@ -204,6 +214,11 @@ fn robots_with_shortlists_keep_the_promises() {
     for (scale, _) in [SEEDS[3], SEEDS[7]] {
         every_seed_of(run_shortlisted, scale, 12);
     }
+}
+
+#[test]
+fn a_fleet_that_works_by_a_plan_keeps_the_promises() {
+    every_seed_of(run_by_plan, Scale::SMALL, 40);
 }
 
 #[test]

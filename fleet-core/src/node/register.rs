@@ -527,13 +527,11 @@ mod tests {
         };
         register.meet(ROBOT, &new, now, &config);
         let later = now + config.suspicion * 9;
-        assert!(
-            register
-                .meet(ROBOT, &introduction(5, 0), later, &config)
-                .admission
-                .rival
-                .is_some()
-        );
+        // The second time, the process that has the name has left a question unanswered for long.
+        for at in [now + config.suspicion * 2, later] {
+            let met = register.meet(ROBOT, &introduction(5, 0), at, &config);
+            assert!(met.admission.rival.is_some());
+        }
         let met = register.meet(ROBOT, &new, later, &config);
         assert_eq!((met.admission.rival, met.admission.boot), (None, 4));
     }
@@ -574,5 +572,44 @@ mod tests {
             pass(first_ask(6), 4, later + config.suspicion * 2),
             Passage::Successor
         );
+    }
+
+    #[test]
+    fn a_robot_under_the_count_of_another_process_has_to_ask_until_the_leases_of_that_one_have_ended() {
+        let config = Config::new(NodeId::from_u128(1));
+        let (mut register, now) = (Register::new(), Time::from_secs(9));
+        register.pass(ROBOT, &heartbeat(17, 3), now, &config);
+        let mut pass = |now| register.pass(ROBOT, &heartbeat(first_ask(5), 3), now, &config);
+        assert_eq!(pass(now + config.suspicion), Passage::Stranger);
+        // A witness of the first version never gets its introduction.
+        assert_eq!(pass(now + config.lease.guard() * 2), Passage::Free);
+    }
+
+    #[test]
+    fn a_robot_with_a_new_count_is_not_kept_out_by_its_own_late_heartbeats() {
+        let config = Config::new(NodeId::from_u128(1));
+        let (mut register, now) = (Register::new(), Time::from_secs(9));
+        register.pass(ROBOT, &heartbeat(first_ask(5) + 1, 2), now, &config);
+        let met = register.meet(ROBOT, &introduction(5, first_ask(5) + 9), now, &config);
+        assert_eq!((met.admission.rival, met.admission.boot), (None, 3));
+    }
+
+    #[test]
+    fn late_words_of_a_process_do_not_outdate_the_one_that_was_started_after_it() {
+        let config = Config::new(NodeId::from_u128(1));
+        let (mut register, mut now) = (Register::new(), Time::from_secs(9));
+        register.meet(ROBOT, &introduction(5, 0), now, &config);
+        let next = Introduction {
+            boot: 4,
+            inside: false,
+            ..introduction(8, 0)
+        };
+        for _ in 0..2 {
+            now = now + config.suspicion * 2;
+            register.meet(ROBOT, &next, now, &config);
+        }
+        assert!(!register.meet(ROBOT, &introduction(5, 0), now, &config).replaced);
+        let met = register.meet(ROBOT, &next, now, &config);
+        assert_eq!((met.admission.rival, met.admission.boot), (None, 4));
     }
 }

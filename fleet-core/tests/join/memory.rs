@@ -168,3 +168,20 @@ fn a_witness_with_a_copied_journal_takes_part_as_one_that_lost_its_memory() {
     site.run(20.0); // it waits for what may have been granted before
     assert!(site.node(copy).is_ready());
 }
+
+#[test]
+fn a_witness_that_does_not_know_all_still_knows_what_has_ended() {
+    let config = config(3);
+    let mut site = Site::of(&config, 1);
+    site.submit(0, 1, 0.0, 1);
+    site.wait(5.0, |site| site.at_work(3).is_some());
+    site.finish(3);
+    site.run(2.0);
+    let memory: Vec<Vec<u8>> = site.node(0).memory().collect();
+    site.kill(0);
+    let copy = Node::coordinator(config, CHIEF, 2).unwrap();
+    let copy = site.start(copy.with_memory(memory).unwrap().joining(9).copied());
+    site.wait(15.0, |site| site.is_inside(copy));
+    assert!(!site.is_ready(copy));
+    assert_eq!(site.phase(copy, 1), Some(Phase::Done));
+}

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use fleet_core::Node;
+use fleet_core::ledger::{Entry, LeaseTerms};
 
-use crate::join::site::{CHIEF, Site, config, task_id};
+use crate::join::site::{CHIEF, Site, config, robot, task_id};
 
 #[test]
 fn work_goes_on_while_the_only_orchestrator_is_started_again() {
@@ -27,4 +28,21 @@ fn work_goes_on_while_the_only_orchestrator_is_started_again() {
         site.run(10.0);
         assert_eq!(site.at_work(1), Some(task_id(1)), "{pause}");
     }
+}
+
+/// It numbers its messages from one again: under its former count, others would take them for old ones.
+#[test]
+fn a_robot_that_leaves_and_comes_back_has_a_new_restart_count_in_its_journal() {
+    let fleet = config(1);
+    let mut site = Site::of(&fleet, 0);
+    let mut own = fleet.clone();
+    own.lease = LeaseTerms::new(Duration::from_secs(30), 0.001).unwrap();
+    let place = site.start(Node::robot(own, robot(1, 0.0), 1).unwrap().joining(1));
+    site.cut(place, true);
+    site.wait(5.0, |site| site.is_inside(place));
+    site.cut(place, false);
+    site.run(10.0); // it leaves to take over the lease of its fleet
+    assert_eq!(site.node(place).config().lease, fleet.lease);
+    assert_eq!(site.node(place).boot(), 2);
+    assert_eq!(site.journals.get(&place), Some(&vec![Entry::Started(2).encode()]));
 }

@@ -1,11 +1,11 @@
 //! What a witness without memory must not spoil: majorities that it was part of before its restart, and that still form.
 
 use fleet_core::Epoch;
-use fleet_core::ledger::{Phase, Said};
+use fleet_core::ledger::{Entry, Phase, Said, Witness};
 use fleet_core::message::News;
 
 use crate::ledger::amnesia::{accepted, claim, first, is_ready, promise};
-use crate::ledger::fleet::{Fleet, id, millis, robot, secs, terms};
+use crate::ledger::fleet::{Fleet, id, millis, robot, rules, secs, terms, witness};
 
 /// A grant from before the restart, and one that is on its way, are a majority whose promise nobody tells of if the
 /// witness asks too early.
@@ -115,4 +115,15 @@ fn it_asks_everybody_who_may_count_on_what_it_said_before_its_restart() {
     fleet.heal();
     fleet.run(secs(20));
     assert!((0..5).all(|k| fleet.state(k, id(0)).unwrap().settled));
+}
+
+/// A torn write has left the record of a higher epoch in the journal, and not the promise.
+#[test]
+fn an_end_below_the_epoch_of_the_record_is_late_though_the_promise_is_lost() {
+    let fleet = accepted(3, 1);
+    let mut record = fleet.at(0).ledger().get(id(0)).unwrap().record.clone();
+    record.state.epoch = first().next(1, witness(1));
+    let mut torn = Witness::recovered(witness(0), 2, rules(3), [Entry::Record(record)]);
+    let said = torn.report(robot(0), id(0), first(), &News::Done, fleet.now);
+    assert_eq!(said, Said::Late);
 }

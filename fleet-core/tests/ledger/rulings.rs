@@ -215,3 +215,21 @@ fn two_decisions_at_once_never_both_hold() {
     }
     assert!(ends.iter().all(|count| *count > 20), "one always wins: {ends:?}");
 }
+
+#[test]
+fn a_decision_to_open_a_task_ends_when_others_have_gone_on() {
+    let mut fleet = accepted(3);
+    fleet.side = vec![0, 1, 1];
+    fleet.rule(0, id(0), Phase::Open);
+    assert!(fleet.at(0).is_ruling(id(0)));
+    let later = fleet
+        .at(0)
+        .ledger()
+        .get(id(0))
+        .unwrap()
+        .promise
+        .epoch
+        .next(1, witness(1));
+    fleet.with(0, |witness, now| witness.holds(robot(0), id(0), later, None, now));
+    assert!(!fleet.at(0).is_ruling(id(0)));
+}

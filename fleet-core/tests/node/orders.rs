@@ -8,7 +8,7 @@ use fleet_core::travel::Euclidean;
 use fleet_core::{Event, NodeId, Place, Pose, Report, SubmitError};
 
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
-use crate::node::witnesses::witness;
+use crate::node::witnesses::{settings, witness};
 
 const LONE: NodeId = witness(2);
 
@@ -106,4 +106,26 @@ fn a_witness_without_memory_takes_no_orders() {
     assert_eq!(cancelled, Err(SubmitError::NotReady));
     let paused = fleet.node(LONE).pause(now, task_id(1), true, &mut Euclidean);
     assert_eq!(paused, Err(SubmitError::NotReady));
+}
+
+#[test]
+fn the_later_order_holds_though_it_was_given_where_nobody_knew_of_the_earlier_ones() {
+    let mut fleet = Fleet::with(settings(3), []);
+    fleet.submit(task(1, 0.0));
+    fleet.run(1.0);
+    fleet.lose = Box::new(|from, to, _| from == witness(2) || to == witness(2));
+    for (k, paused) in [(2, true), (2, true), (0, false)] {
+        let now = fleet.now;
+        let node = fleet.node(witness(k));
+        node.pause(now, task_id(1), paused, &mut Euclidean).unwrap();
+        fleet.run(1.0);
+    }
+    fleet.heal();
+    fleet.run(5.0);
+    for k in 0..3 {
+        assert!(
+            !fleet.node(witness(k)).record(task_id(1)).unwrap().order.paused,
+            "{k}"
+        );
+    }
 }

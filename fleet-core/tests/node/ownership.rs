@@ -6,7 +6,7 @@ use fleet_core::ledger::{LeaseTerms, Phase};
 use fleet_core::message::{Forfeit, Heard, Message, News, Refusal};
 use fleet_core::output::{Reopened, StopReason};
 use fleet_core::travel::Euclidean;
-use fleet_core::{Assurance, Event, NodeId, Report, ReportError, Time};
+use fleet_core::{Assurance, Epoch, Event, NodeId, Report, ReportError, TaskSpec, Time};
 
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
 use crate::node::witnesses::{settings, witness};
@@ -249,24 +249,21 @@ fn a_heartbeat_that_leases_hang_on_is_repeated_soon_if_it_is_not_answered() {
     assert_eq!(beats(&mut busy), 2);
 }
 
-#[test]
-fn a_claim_that_a_witness_will_never_grant_is_given_up_before_a_lease_has_passed() {
-    let mut config = settings(3);
-    config.lease = LeaseTerms::new(Duration::from_secs(60), 0.001).unwrap();
-    let mut fleet = Fleet::with(config, [robot(1, 0.0)]);
-    fleet.lose = Box::new(|_, _, message| matches!(message, Message::Heard(_)));
-    fleet.submit(task(1, 0.0));
-    fleet.wait(1.0, |fleet| fleet.count("accept") == 1);
+/// Robot 1 hears from one witness of three that it has promised a higher epoch for task `k`. Returns that epoch.
+fn bar(fleet: &mut Fleet, k: u128) -> Epoch {
     let asked = fleet.said.iter().rev().find_map(|(_, message)| match message {
-        Message::Heartbeat(beat) => Some((beat.ask, beat.claims.first()?.epoch)),
+        Message::Heartbeat(beat) => {
+            let claim = beat.claims.iter().find(|claim| claim.task == task_id(k))?;
+            Some((beat.ask, claim.epoch))
+        }
         _ => None,
     });
     let (ask, epoch) = asked.unwrap();
-    let never = Refusal::Stale(epoch.next(1, witness(2)));
+    let higher = epoch.next(1, witness(2));
     let heard = Heard {
         boot: 1,
         ask,
-        refused: vec![(task_id(1), epoch, never)],
+        refused: vec![(task_id(k), epoch, Refusal::Stale(higher))],
         noted: Vec::new(),
         orders: Vec::new(),
         drain: (0, None),
@@ -276,5 +273,49 @@ fn a_claim_that_a_witness_will_never_grant_is_given_up_before_a_lease_has_passed
         fellows: Vec::new(),
     };
     fleet.deliver(witness(2), robot_id(1).node(), &Message::Heard(heard));
-    fleet.wait(5.0, |fleet| fleet.count("refuse") == 1);
+    higher
+}
+
+#[test]
+fn a_claim_that_a_witness_will_never_grant_is_given_up_before_a_lease_has_passed() {
+    for assurance in [Assurance::Exclusive, Assurance::BestEffort] {
+        let mut config = settings(3);
+        config.lease = LeaseTerms::new(Duration::from_secs(60), 0.001).unwrap();
+        let mut fleet = Fleet::with(config, [robot(1, 0.0)]);
+        fleet.lose = Box::new(|_, _, message| matches!(message, Message::Heard(_)));
+        fleet.submit(TaskSpec {
+            assurance,
+            ..task(1, 0.0)
+        });
+        fleet.wait(1.0, |fleet| fleet.count("accept") == 1);
+        let higher = bar(&mut fleet, 1);
+        fleet.wait(5.0, |fleet| fleet.count("refuse") == 1);
+        // The next award has to be above that epoch.
+        let told = fleet.said.iter().find_map(|(_, message)| match message {
+            Message::Refuse { known, .. } => Some(*known),
+            _ => None,
+        });
+        assert_eq!(told, Some(Some(higher)), "{assurance:?}");
+    }
+}
+
+/// No majority may ever refuse the task, and other robots would leave it to this one.
+#[test]
+fn a_best_effort_task_that_waits_is_given_up_when_its_lease_has_lapsed_and_a_witness_bars_it() {
+    let mut fleet = Fleet::with(settings(3), [robot(1, 0.0)]);
+    let assurance = Assurance::BestEffort;
+    for k in [1, 2] {
+        fleet.submit(TaskSpec {
+            assurance,
+            ..task(k, 10.0 * k as f64)
+        });
+        fleet.wait(2.0, |fleet| fleet.owner(k) == Some(1));
+    }
+    fleet.cut_off(1);
+    fleet.run(20.0);
+    assert!(fleet.permit(1, 2).is_some());
+    bar(&mut fleet, 2);
+    fleet.run(2.0);
+    assert_eq!(fleet.permit(1, 2), None);
+    assert!(fleet.permit(1, 1).is_some());
 }
