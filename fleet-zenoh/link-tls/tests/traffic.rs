@@ -1,7 +1,6 @@
 //! What a link carries, whatever happens to it and to those who use it.
 
 #[allow(dead_code)]
-#[allow(dead_code)]
 #[path = "../../tests/loopback/relay.rs"]
 mod relay;
 
