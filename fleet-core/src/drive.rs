@@ -25,6 +25,7 @@ use crate::ledger::Entry;
 use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::{Event, Output, Outside};
+use crate::resource::{Change, Purpose};
 use crate::time::Time;
 use crate::transport::Transport;
 use crate::travel::Travel;
@@ -280,9 +281,15 @@ impl<T: Transport, S: Storage> Driver<T, S> {
                 }
                 Output::Send(_) => self.silenced += 1,
                 // To stop is never too early.
-                Output::Event(event @ (Event::Stop { .. } | Event::Retreat { .. } | Event::Halted)) => {
-                    self.tell(event);
-                }
+                Output::Event(
+                    event @ (Event::Stop { .. }
+                    | Event::Retreat { .. }
+                    | Event::Halted
+                    | Event::Resource {
+                        purpose: Purpose::Way | Purpose::Charging,
+                        change: Change::Lost,
+                    }),
+                ) => self.tell(event),
                 Output::Event(event) if self.is_durable() => self.tell(event),
                 Output::Event(event) => self.held.push_back(event),
             }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use fleet_core::drive::{Executor, NodeAccess, Notice, Standstill};
 use fleet_core::journal::MemoryStorage;
 use fleet_core::output::Outside;
-use fleet_core::resource::Kind;
+use fleet_core::resource::{Change, Kind};
 use fleet_core::{
     Config, Driver, Euclidean, Event, Journal, MemoryNetwork, Node, Pilot, Place, RobotId, StartError,
     StopReason, TaskId, Time, Turn,
@@ -64,6 +64,68 @@ fn a_braking_robot_keeps_its_door() {
     site.wait(2);
     assert_eq!(site.holders(), 1);
     site.until("the door is free", |site| site.holders() == 0);
+}
+
+#[test]
+fn a_robot_that_rolls_into_a_bay_while_it_brakes_leaves_it() {
+    let mut config = config();
+    config.resources = vec![door()];
+    config.resources[0].kind = Kind::Bay;
+    let mut site = Site::new(config, [Cart::at(0.0)]);
+    site.submit(task(1, &[3.0]));
+    site.until("it is on its way", |site| site.cart(0).x > 1.0);
+    site.cart_mut(0).brakes_for = Duration::from_secs(3);
+    site.chief_turn().cancel(TaskId::from_u128(1)).unwrap();
+    site.wait(2);
+    site.cart_mut(0).x = 5.5;
+    site.until("it has left", |site| !(5.0..=6.0).contains(&site.cart(0).x));
+}
+
+#[test]
+fn a_lost_door_is_told_while_the_journal_fails() {
+    let mut site = Site::with_door([Cart::at(0.0)]);
+    site.submit(task(1, &[9.0]));
+    site.until("it is in the door", |site| site.cart(0).x > 5.2);
+    site.disk(0).set_capacity(Some(0));
+    site.halt(0, true);
+    let mut events = Vec::new();
+    for _ in 0..300 {
+        let now = site.now;
+        site.chief.step(now, &mut Euclidean);
+        events.extend(site.robots[0].pilot.step(|| now, utc(now)));
+        site.now = now + TICK;
+    }
+    assert!(site.robots[0].pilot.driver().journal_failure().is_some());
+    let is_lost = |event: &Event| {
+        matches!(
+            event,
+            Event::Resource {
+                change: Change::Lost,
+                ..
+            }
+        )
+    };
+    assert!(events.iter().any(is_lost), "{events:?}");
+}
+
+#[test]
+fn a_robot_takes_tasks_again_although_the_node_answered_late_while_it_had_no_pose() {
+    let id = RobotId::from_u128(10);
+    let node = Node::robot(Config::new(id.node()), robot(10, &Cart::at(0.0)), 1).unwrap();
+    let mut driver = Driver::new(node, MemoryNetwork::new().join(id.node()));
+    let (mut executor, mut map) = (Executor::new(Cart::at(0.0)), Euclidean);
+    for (is_lost, answers) in [(true, 0), (false, usize::MAX)] {
+        executor.body_mut().is_lost = is_lost;
+        let turn = driver.turn(Time::ZERO, &mut map);
+        executor.step(Time::ZERO, &mut Remote { turn, answers });
+    }
+    let task = fleet_core::Task::new(task(1, &[3.0])).unwrap();
+    driver.turn(Time::ZERO, &mut map).submit(task).unwrap();
+    for tick in 0..100 {
+        driver.step(Time::ZERO + TICK * tick, &mut map);
+    }
+    let mut events = std::iter::from_fn(|| driver.next_event());
+    assert!(events.any(|event| matches!(event, Event::Start { .. })));
 }
 
 #[test]

@@ -319,6 +319,8 @@ impl<B: Body> Executor<B> {
             task: self.job().map(task),
         };
         let Some((reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
+            // The query may still run, and suspend the robot.
+            self.is_suspended |= query.pose.check().is_err();
             self.set_doubt(Some(Standstill::Node));
             return None;
         };
@@ -382,6 +384,8 @@ impl<B: Body> Executor<B> {
             return;
         };
         let (to, is_last) = match (answer, goal) {
+            // A body that still brakes may roll into a resource, which it must then leave.
+            (Move::Direct, None) if self.is_busy => return self.stage = Stage::Wait(now + LOOK),
             (Move::Direct, None) => return self.stage = Stage::Rest,
             _ if reply.doubt.is_some() => return self.stage = Stage::Wait(now + ASK_AGAIN),
             (Move::Direct, Some(goal)) => (goal, true),
