@@ -17,7 +17,8 @@ use fleet_examples::report::{
 };
 use fleet_examples::run::{self, Choices, Recorder, Summary};
 use fleet_examples::scenario::Scenario;
-use proptest::prelude::*;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
 
 const HOSTILE: &str = r#"</script><img src=x onerror="document.title='owned'"> & 'it' {{data}}"#;
 
@@ -263,15 +264,22 @@ fn a_report_is_replaced_whole_or_not_at_all() {
     assert!(write("/", &sample()).is_err());
 }
 
-proptest! {
-    #[test]
-    fn any_text_survives(title in any::<String>()) {
+#[test]
+fn any_text_survives() {
+    const RISKY: [char; 9] = ['<', '>', '&', '\u{2028}', '\u{2029}', '"', '\\', '{', '}'];
+    let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+    for length in (0..32).cycle().take(256) {
+        let mut character = || match random.random_range(0..3) {
+            0 => RISKY[random.random_range(0..RISKY.len())],
+            1 => random.random_range('\0'..='\x7f'),
+            _ => random.random(),
+        };
+        let title: String = (0..length).map(|_| character()).collect();
         let page = render(&Report::new(title.clone()));
         let data = embedded(&page);
-        let safe = !data.contains(['<', '>', '&', '\u{2028}', '\u{2029}']);
-        prop_assert!(safe, "{}", data);
+        assert!(!data.contains(['<', '>', '&', '\u{2028}', '\u{2029}']), "{data}");
         let back: Report = serde_json::from_str(data).expect("valid JSON");
-        prop_assert_eq!(back.title, title);
+        assert_eq!(back.title, title);
     }
 }
 
