@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Holds the manual to the project: runs its commands as written, and looks for flags and files that do not exist.
 
-Run this after `cargo build --release --examples` and `cargo test --workspace --no-run`, as .ci/run does. It also lists, as
+Run this after `cargo test --workspace --no-run`, as .ci/run does. It also lists, as
 warnings, long sentences, long pages, and flags that the manual does not mention.
 """
 
@@ -41,7 +41,7 @@ LONG_SENTENCE = 35  # words
 ELSEWHERE = {
     r"\bcargo (test|fmt|bench|install)|^bash |--features planted": "has a step of its own in .ci/run or .ci/release",
     r"^export": "sets a variable",
-    r"^cargo (build [^&]*|run --example .*)$": "builds for minutes what the tests build and run too",
+    r"^cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
     r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by fleet-zenoh/programs/tests/fleet/astray.rs",
     r"/10\.0\.0\.|/var/fleet|--config |depot\.yaml": "needs a site",
     r"^ros2|--ros2|--body ros2": "needs ROS 2",
@@ -103,10 +103,11 @@ def commands(block: str) -> Iterator[str]:
 
 def run(command: str, scratch: Path) -> str | None:
     """Runs a command, and returns what went wrong."""
-    # The programs are there: built by themselves, they would have Zenoh built anew with other features.
+    # The programs are there: built by themselves, they would be compiled anew, with other features or another profile.
     command = command.replace("cargo build -p fleet-deploy && ", "").replace("target/debug", str(TARGET / "debug"))
-    path = f"{TARGET / 'release/examples'}:{TARGET / 'debug'}:{os.environ['PATH']}"
-    of_root = re.match(r"cargo |examples/", command)
+    of_root = re.match(r"cargo |examples/|fleet-(core|zenoh)/", command)
+    command = re.sub(r"cargo run (?:--release )?--example (\w+)(?: --(?= ))?", rf"{TARGET}/debug/examples/\1", command)
+    path = f"{TARGET / 'debug/examples'}:{TARGET / 'debug'}:{os.environ['PATH']}"
     process = subprocess.Popen(
         ["bash", "-ec", command],
         cwd=ROOT if of_root else scratch,
@@ -205,7 +206,7 @@ def over_budget(texts: dict[Path, str]) -> Iterator[str]:
 def main() -> int:
     """Prints what is wrong, and what reads badly. The exit code is 1 if anything is wrong."""
     texts = {page.relative_to(ROOT): page.read_text(encoding="utf-8") for page in pages()}
-    programs = {name: str(TARGET / "release/examples" / name) for name in EXAMPLES}
+    programs = {name: str(TARGET / "debug/examples" / name) for name in EXAMPLES}
     programs |= {name: str(TARGET / "debug" / name) for name in PROGRAMS}
     known = set().union(*map(flags_of, programs.values()))
     wrong = []
