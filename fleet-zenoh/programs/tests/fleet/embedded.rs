@@ -203,6 +203,9 @@ fn the_manual_and_the_readme_show_the_whole_robot_in_40_lines() {
         readme.contains(EXAMPLE),
         "copy the example into fleet-zenoh/README.md"
     );
+    let (_, code) = EXAMPLE.split_once("\n\n").unwrap();
+    let readme = fs::read_to_string(checkout().join("README.md")).unwrap();
+    assert!(readme.contains(code), "copy the example into README.md");
 }
 
 #[test]
