@@ -17,28 +17,28 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from crates import ROOT, Compiled, Json, Workspace, library_target, output
-from rustdoc import is_frozen, public_items, with_reexports
+from rustdoc import is_frozen, joined, public_items
 
 KNOWN = ".ci/semver-breaks.txt"
 CHECK = ["rustc", "--emit=metadata"]
 DOCUMENT = ["rustdoc", "-Zunstable-options", "--output-format=json", "--document-private-items", "--document-hidden-items"]
 
 
-def describe(workspace: Workspace, out: Path) -> dict[str, Json]:
-    """The API of each published package, by the package's name."""
-    crates = {}
-    for name, package in workspace.published().items():
+def describe(workspace: Workspace, out: Path) -> Json:
+    """The API of all libraries."""
+    crates = []
+    for name, package in workspace.libraries().items():
         library = library_target(package)
         # An earlier library needs the other libraries of its own commit.
         for tool in [DOCUMENT] if workspace.root == ROOT else [DOCUMENT, CHECK]:
             if not workspace.compile(tool, package, library, out):
                 sys.exit(f"error: {name} in {workspace.root} does not compile")
-        crates[name] = json.loads((out / f"{library['name']}.json").read_bytes())
-    return {name: with_reexports(name, crates) for name in crates}
+        crates.append(json.loads((out / f"{library['name']}.json").read_bytes()))
+    return joined(crates)
 
 
-def breaks(name: str, old: Json, new: Json, scratch: Path) -> set[str]:
-    """What cargo-semver-checks finds, as lines of crate, rule and item."""
+def breaks(old: Json, new: Json, scratch: Path) -> set[str]:
+    """What cargo-semver-checks finds, as lines of rule and item."""
     command = ["cargo", "semver-checks", "--color=never", "--release-type=minor"]
     for side, crate in (("baseline", old), ("current", new)):
         (file := scratch / f"{side}.json").write_text(json.dumps(crate), encoding="utf-8")
@@ -47,28 +47,26 @@ def breaks(name: str, old: Json, new: Json, scratch: Path) -> set[str]:
     found = set()
     for rule, items in re.findall(r"^--- failure (\w+).*?^Failed in:\n((?:  [^\n]*\n)+)", ended.stdout, re.MULTILINE | re.DOTALL):
         for item in items.splitlines():
-            found.add(
-                f"{name.replace('-', '_')} {rule}: " + re.sub(r",? (previously )?(in|at) (file )?\S+:\d+", "", item.strip())
-            )
+            found.add(f"{rule}: " + re.sub(r",? (previously )?(in|at) (file )?\S+:\d+", "", item.strip()))
     if not found:
         ended.check_returncode()
     return found
 
 
 def listed(text: str) -> set[str]:
-    """The lines of a list of known breaks."""
-    return {line for line in text.splitlines() if line and not line.startswith("#")}
+    """The lines of a list of known breaks, without their first word, the crate."""
+    return {line.partition(" ")[2] for line in text.splitlines() if line and not line.startswith("#")}
 
 
-def new_frozen_types(old: dict[str, Json], new: dict[str, Json]) -> Iterator[str]:
+def new_frozen_types(old: Json, new: Json) -> Iterator[str]:
     """The types that cannot grow, unless they were so already under one of their paths."""
-    frozen = {path for crate in old.values() for path, item in public_items(crate) if is_frozen(crate, item)}
-    paths: dict[str, set[str]] = {}
-    for crate in new.values():
-        for path, item in public_items(crate):
-            if is_frozen(crate, item):
-                paths.setdefault("::".join(crate["paths"][str(item["id"])]["path"]), set()).add(path)
-    return (name for name, all_paths in paths.items() if not all_paths & frozen)
+    frozen = {path for path, item in public_items(old) if is_frozen(old, item)}
+    paths: dict[int, set[str]] = {}
+    for path, item in public_items(new):
+        if is_frozen(new, item):
+            paths.setdefault(item["id"], set()).add(path)
+    print(f"{len(paths)} public types cannot grow")
+    return (min(all_paths).removeprefix("all::") for all_paths in paths.values() if not all_paths & frozen)
 
 
 def not_compiling(earlier: Workspace, scratch: Path) -> list[str]:
@@ -89,7 +87,8 @@ def not_compiling(earlier: Workspace, scratch: Path) -> list[str]:
 def faults(commits: list[str], scratch: Path) -> Iterator[str]:
     """All that is wrong with the API."""
     compiled = Compiled()
-    today = describe(Workspace(ROOT, compiled), scratch / "today")
+    workspace = Workspace(ROOT, compiled)
+    today = describe(workspace, scratch / "today")
     known = listed((ROOT / KNOWN).read_text(encoding="utf-8"))
     grown = known - listed(output("git", "show", f"{commits[-1]}:{KNOWN}").decode())
     yield from (f"{KNOWN} never grows, but has: {line}" for line in grown)
@@ -97,13 +96,13 @@ def faults(commits: list[str], scratch: Path) -> Iterator[str]:
         (root := scratch / commit).mkdir()
         subprocess.run(["tar", "-x", "-C", root], input=output("git", "archive", commit), check=True)
         earlier = Workspace(root, compiled)
-        if gone := set(earlier.published()) - set(today):
+        if gone := set(earlier.libraries()) - set(workspace.libraries()):
             yield from (f"the package {name} of {commit:.7} is gone" for name in gone)
             continue
         then = describe(earlier, root / "out")
-        found = {line for name in then for line in breaks(name, then[name], today[name], scratch)}
+        found = breaks(then, today, scratch)
         accepted = known if commit == commits[0] else set()
-        print(f"against {commit:.7}: {len(then)} packages, {len(found & accepted)} known breaks, {len(found - accepted)} others")
+        print(f"against {commit:.7}: {len(found & accepted)} known breaks, {len(found - accepted)} others")
         yield from (f"break against {commit:.7}: {line}" for line in found - accepted)
         yield from (f"mended, so remove it from {KNOWN}: {line}" for line in accepted - found)
         if commit == commits[-1]:

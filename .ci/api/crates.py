@@ -15,6 +15,8 @@ from typing import Any
 Json = dict[str, Any]
 
 ROOT = Path(__file__).resolve().parent.parent.parent
+# Only the benches use the first, and only Zenoh the second.
+WITHOUT_API = {"fleet-benches", "zenoh-link-tls"}
 
 
 def output(*command: str, cwd: Path = ROOT) -> bytes:
@@ -71,9 +73,9 @@ class Workspace:
         # Each package comes after its dependencies.
         self.members = [self.packages[member] for member in TopologicalSorter(own).static_order() if member in own]
 
-    def published(self) -> dict[str, Json]:
+    def libraries(self) -> dict[str, Json]:
         """The packages that users can depend on, by name."""
-        return {package["name"]: package for package in self.members if package["publish"] != []}
+        return {package["name"]: package for package in self.members if package["name"] not in WITHOUT_API}
 
     def needed(self, package: str, tests: bool) -> Iterator[Json]:
         """The dependencies of a package; with `tests` also those of its tests, examples and benches."""

@@ -18,20 +18,25 @@ def shifted(value: Any, by: int, is_id: bool = False) -> Any:
     return value + by if is_id and isinstance(value, int) else value
 
 
-def with_reexports(name: str, crates: dict[str, Json]) -> Json:
-    """The crate `name`, in which what it re-exports from the other `crates` stands as if it were its own.
+def joined(crates: list[Json]) -> Json:
+    """One crate that has these as its modules.
 
-    Rustdoc only names such items. cargo-semver-checks would take them for missing, and would not see their changes.
+    Rustdoc only names what a crate re-exports from another one. cargo-semver-checks would take such items for missing, and
+    would not see their changes.
     """
-    whole: Json = crates[name] | {"index": {}, "paths": {}}
+    root = crates[0]["index"][str(crates[0]["root"])] | {"id": 0, "name": "all", "links": {}}
+    root["inner"] = {"module": {"is_crate": True, "items": [], "is_stripped": False}}
+    whole: Json = crates[0] | {"root": 0, "index": {"0": root}, "paths": {}}
     defined = {}
-    for other in [name, *sorted(set(crates) - {name})]:
-        by = max(map(int, [*whole["index"], *whole["paths"]]), default=-1) + 1
+    for crate in crates:
+        by = max(map(int, [*whole["index"], *whole["paths"]])) + 1
         for table in ("index", "paths"):
-            whole[table] |= {str(int(key) + by): shifted(entry, by) for key, entry in crates[other][table].items()}
-        for key, path in crates[other]["paths"].items():
+            whole[table] |= {str(int(key) + by): shifted(entry, by) for key, entry in crate[table].items()}
+        for key, path in crate["paths"].items():
             if path["crate_id"] == 0:
                 defined[(path["kind"], *path["path"])] = int(key) + by
+        whole["index"][str(crate["root"] + by)]["inner"]["module"]["is_crate"] = False
+        root["inner"]["module"]["items"].append(crate["root"] + by)
     for item in whole["index"].values():
         use = item["inner"].get("use")
         if use and (path := whole["paths"].get(str(use["id"]))):

@@ -37,12 +37,8 @@ pub type Ros2Table = setup::Ros2Table;
 /// The former name of [`setup::TracesArgs`].
 #[deprecated(note = "use `setup::TracesArgs`")]
 pub type TracesArgs = setup::TracesArgs;
-/// The former name of [`fleet_site::resources::ResourceTable`].
-#[deprecated(note = "use `fleet_site::resources::ResourceTable`")]
-pub type ResourceTable = fleet_site::resources::ResourceTable;
-/// The former name of [`fleet_site::rounds::RoundTable`].
-#[deprecated(note = "use `fleet_site::rounds::RoundTable`")]
-pub type RoundTable = fleet_site::rounds::RoundTable;
+pub use fleet_site::resources::ResourceTable;
+pub use fleet_site::rounds::RoundTable;
 
 /// The checked settings of one program, from its file, environment and flags.
 #[derive(Clone, Debug)]
