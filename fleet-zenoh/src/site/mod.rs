@@ -6,6 +6,7 @@
 //! - It keeps a journal in the data folder, encrypted if the settings name keys.
 //! - It takes the orchestrators' map and settings, and takes no task before it has them.
 //! - It moves the [`Body`] only with a permit, waits for doors and other resources, and obeys halts.
+//! - It gives up its tasks while the body reports an error of its component `safety`.
 //! - When it is told to stop, it gives back the tasks that wait and finishes the current one.
 //!
 //! The [crate's page](crate) shows such a robot. For a loop of your own, or to see the node's events and the map, use [`Joiner`] and [`Member`].
@@ -18,8 +19,10 @@ pub mod links;
 mod map;
 mod member;
 pub mod node;
+mod safety;
 mod session;
 
+use std::env;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,7 +31,7 @@ pub use error::Error;
 use fleet_core::Body;
 use fleet_site::Wrong;
 pub use fleet_site::settings::Settings;
-use fleet_site::settings::SettingsFile;
+use fleet_site::settings::{SettingsFile, TlsTable};
 pub use joiner::Joiner;
 pub use map::RobotMap;
 pub use member::Member;
@@ -63,7 +66,8 @@ pub mod shared {
 ///
 /// # Errors
 /// As [`join_until`], or if the program handles signals already.
-pub fn join(settings: impl AsRef<Path>, body: impl Body) -> Result<(), Error> {
+pub fn join(settings: impl AsRef<Path>, mut body: impl Body) -> Result<(), Error> {
+    body.halt();
     // Zenoh warns of each attempt to connect. The robot's own lines say what matters.
     let levels = Targets::new()
         .with_default(LevelFilter::INFO)
@@ -78,12 +82,16 @@ pub fn join(settings: impl AsRef<Path>, body: impl Body) -> Result<(), Error> {
 }
 
 /// Runs `body` as a robot of the site that the file `settings` describes, until `stop` is set. The robot then
-/// [drains](Member::drain) and leaves.
+/// [drains](Member::drain) and leaves. The variables `FLEET_CERTS` and `FLEET_KEY_FILE` override the file.
 ///
 /// # Errors
 /// If the settings, the certificate or the journal cannot be used, or as [`Member::end`].
-pub fn join_until(settings: impl AsRef<Path>, body: impl Body, stop: &AtomicBool) -> Result<(), Error> {
-    let file = SettingsFile::read(settings)?;
+pub fn join_until(settings: impl AsRef<Path>, mut body: impl Body, stop: &AtomicBool) -> Result<(), Error> {
+    // The body may still follow a command of an earlier process, and the start can fail or wait.
+    body.halt();
+    let mut file = SettingsFile::read(settings)?;
+    file.key_file = env::var_os("FLEET_KEY_FILE").map(Into::into).or(file.key_file);
+    file.tls = env::var_os("FLEET_CERTS").map(TlsTable::new).or(file.tls);
     if file.robot.id.is_none() {
         return Err(Wrong::new(
             "robot.id",

@@ -3,7 +3,11 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use fleet_core::health::{Level, Status};
+use fleet_core::{Body, Place, Pose, Progress, Task, Time};
 use serde_json::Value;
 
 use crate::processes::{Process, err, folder, free_port, out, outside_of_fleets, path, until, until_ok};
@@ -175,6 +179,79 @@ fn the_robot_of_the_manual_joins_gets_the_map_and_waits_at_a_held_door() {
     site.edit_robot("key_file = 'keys.txt'", "");
     assert_ne!(site.start_robot().end().0, Some(0));
     site.until_robot_says("to --key-file or FLEET_KEY"); // the journal is encrypted
+}
+
+/// A body that never arrives.
+#[derive(Clone, Default)]
+struct Treadmill {
+    drives: Arc<AtomicBool>,
+    is_unsafe: Arc<AtomicBool>,
+}
+
+impl Body for Treadmill {
+    fn drive(&mut self, _: Place) {
+        self.drives.store(true, Relaxed);
+    }
+
+    fn work(&mut self, _: &Task, _: usize) {}
+
+    fn halt(&mut self) {
+        self.drives.store(false, Relaxed);
+    }
+
+    fn look(&mut self, _: Time) -> Progress {
+        match self.drives.load(Relaxed) {
+            true => Progress::Busy,
+            false => Progress::Finished,
+        }
+    }
+
+    fn pose(&self) -> Pose {
+        Place::at(-3.0, -2.0).into()
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        let level = if self.is_unsafe.load(Relaxed) {
+            Level::Error
+        } else {
+            Level::Ok
+        };
+        vec![Status::new("safety", level, "")]
+    }
+}
+
+#[test]
+fn a_body_is_halted_also_if_its_robot_cannot_start() {
+    let body = Treadmill::default();
+    body.drives.store(true, Relaxed);
+    let missing = folder("embedded-missing").join("robot.toml");
+    assert!(fleet_zenoh::site::join_until(missing, body.clone(), &AtomicBool::new(false)).is_err());
+    assert!(!body.drives.load(Relaxed));
+}
+
+#[test]
+fn a_robot_stands_while_its_body_reports_an_error_of_safety() {
+    let site = Site::new("embedded-safety");
+    let data = site.folder.join("robot-data");
+    site.edit_robot(
+        "robot.id",
+        &format!("data = {data:?}\nrobot.drain_within = 0.1\nrobot.id"),
+    );
+    let _orchestrators = site.start_orchestrators();
+    let (body, stop) = (Treadmill::default(), Arc::new(AtomicBool::new(false)));
+    let (file, lent, seen) = (site.folder.join("robot.toml"), body.clone(), stop.clone());
+    let robot = std::thread::spawn(move || fleet_zenoh::site::join_until(file, lent, &seen));
+    site.run(blocks("sh")[2].lines().nth(1).unwrap());
+    until("it drives", || body.drives.load(Relaxed).then_some(()));
+    body.is_unsafe.store(true, Relaxed);
+    until("it has given up its task", || {
+        (site.ask("explain behind")["phase"] == "open").then_some(())
+    });
+    assert!(!body.drives.load(Relaxed));
+    body.is_unsafe.store(false, Relaxed);
+    until("it drives again", || body.drives.load(Relaxed).then_some(()));
+    stop.store(true, Relaxed);
+    robot.join().unwrap().unwrap();
 }
 
 #[test]
