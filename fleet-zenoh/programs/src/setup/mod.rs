@@ -39,7 +39,7 @@ use crate::update::UpdateTable;
 pub struct Settings {
     pub(crate) site: site::Settings,
     /// The fleet's name, checked for use in keys.
-    pub(crate) fleet: FleetId,
+    pub fleet: FleetId,
     /// Where an orchestrator serves the live page.
     pub page: PageArgs,
     /// How ROS 2 is reached, if it is used.
