@@ -232,7 +232,9 @@ fn a_body_is_halted_also_if_its_robot_cannot_start() {
 #[test]
 fn a_robot_stands_while_its_body_reports_an_error_of_safety() {
     let site = Site::new("embedded-safety");
-    let data = site.folder.join("robot-data");
+    // This robot runs in the test's process, whose working folder is another one.
+    let (data, certs) = (site.folder.join("robot-data"), site.folder.join("certs/cart-1"));
+    site.edit_robot("\"certs/cart-1\"", &format!("{certs:?}"));
     site.edit_robot(
         "robot.id",
         &format!("data = {data:?}\nrobot.drain_within = 0.1\nrobot.id"),
