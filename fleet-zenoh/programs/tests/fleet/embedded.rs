@@ -276,7 +276,7 @@ fn a_robot_that_cannot_join_names_the_setting() {
 #[test]
 fn the_manual_and_the_readme_show_the_whole_robot_in_40_lines() {
     assert!(EXAMPLE.lines().count() <= 40);
-    assert_eq!(blocks("rust"), [EXAMPLE]);
+    assert_eq!(blocks("rust,ignore"), [EXAMPLE]);
     let readme = fs::read_to_string(checkout().join("fleet-zenoh/README.md")).unwrap();
     assert!(
         readme.contains(EXAMPLE),
