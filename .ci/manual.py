@@ -43,6 +43,7 @@ ELSEWHERE = {
     r"^export": "sets a variable",
     r"^cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
     r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by fleet-zenoh/programs/tests/fleet/astray.rs",
+    r"^simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"/10\.0\.0\.|/var/fleet|--config |depot\.yaml": "needs a site",
     r"^ros2|--ros2|--body ros2": "needs ROS 2",
     r"\.txt|FOLDER|^pip ": "needs published problems, or packages",
