@@ -246,6 +246,7 @@ fn a_robot_stands_while_its_body_reports_an_error_of_safety() {
     site.run(blocks("sh")[2].lines().nth(1).unwrap());
     until("it drives", || body.drives.load(Relaxed).then_some(()));
     body.is_unsafe.store(true, Relaxed);
+    until("it stands", || (!body.drives.load(Relaxed)).then_some(()));
     until("it has given up its task", || {
         (site.ask("explain behind")["phase"] == "open").then_some(())
     });
