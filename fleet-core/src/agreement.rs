@@ -11,13 +11,13 @@ use serde::de::DeserializeOwned;
 
 use crate::config::Config;
 use crate::ids::NodeId;
-use crate::invalid::{Invalid, Problem};
+use crate::invalid::{Invalid, Problem, at_most};
 use crate::message::Setting;
 
 /// A setting that has different values on two nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Difference {
-    /// The name of the setting: a field of [`Config`], or `map`.
+    /// The name of the setting: a field of [`Config`], `map`, or a key [of the application](crate::Node::agree_on).
     pub key: String,
     /// The value on this node.
     pub here: String,
@@ -108,12 +108,12 @@ const NO_RESOURCES: (&str, &[u8]) = ("resources", &[0]);
 /// Times are added up: whatever another node says, that must have a result.
 const LONGEST: Duration = Duration::from_secs(1 << 40);
 
-fn encode(value: &impl Serialize) -> Vec<u8> {
+pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
     // Settings are plain data in memory: serialising them into a growing vector cannot fail.
     postcard::to_allocvec(value).expect("settings are serialisable")
 }
 
-fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     match postcard::take_from_bytes(bytes) {
         Ok((value, [])) => Some(value),
         _ => None,
@@ -163,6 +163,47 @@ pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Diff
         here: show(here),
         there: show(there),
     })
+}
+
+/// How the keys of the application's settings begin, so that they never meet a field of [`Config`].
+const OF_APPLICATION: &str = "application.";
+
+/// The settings of the application that witnesses must share.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Agreed(Vec<Setting>);
+
+impl Agreed {
+    const KEYS: usize = 16;
+    const BYTES: usize = 256;
+
+    pub(crate) const fn new() -> Self {
+        Agreed(Vec::new())
+    }
+
+    pub(crate) fn set(&mut self, key: &str, value: &str) -> Result<(), Invalid> {
+        at_most(key, key.len() + value.len(), Self::BYTES)?;
+        let (key, value) = (format!("{OF_APPLICATION}{key}"), encode(&value));
+        self.0.retain(|setting| setting.key != key);
+        at_most("keys", self.0.len() + 1, Self::KEYS)?;
+        self.0.push(Setting { key, value });
+        Ok(())
+    }
+
+    pub(crate) fn settings(&self) -> &[Setting] {
+        &self.0
+    }
+
+    /// The keys under which `theirs` have another value.
+    pub(crate) fn conflicts(&self, theirs: &[Setting]) -> impl Iterator<Item = Difference> {
+        self.0.iter().filter_map(|ours| {
+            let other = theirs.iter().find(|other| other.key == ours.key)?;
+            Some(Difference {
+                key: ours.key.strip_prefix(OF_APPLICATION)?.to_string(),
+                here: decode(&ours.value)?,
+                there: decode(&other.value).filter(|_| other.value != ours.value)?,
+            })
+        })
+    }
 }
 
 /// What `theirs` says under `key`, if this version knows it.

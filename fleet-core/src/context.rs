@@ -16,11 +16,16 @@ pub(crate) struct Moment {
     pub(crate) utc: UtcTime,
 }
 
+/// Calendars agree if they differ by at most so many microseconds.
+pub(crate) const CALENDARS_AGREE: u64 = 2_000_000;
+
 /// The calendar, as this node's clock leads to it.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Calendar {
-    /// What to add to this node's clock to get the calendar.
-    ahead: i64,
+    /// What to add to this node's clock to get the calendar of its machine.
+    pub(crate) own: i64,
+    /// The same for the calendar of the fleet, if that is another one.
+    pub(crate) fleet: Option<i64>,
     is_set: bool,
     /// Whether it was needed before it was set.
     is_missed: bool,
@@ -28,7 +33,7 @@ pub(crate) struct Calendar {
 
 impl Calendar {
     pub(crate) fn set(&mut self, now: Time, utc: UtcTime) {
-        self.ahead = utc.as_micros().saturating_sub(clamp(now));
+        self.own = ahead_of(now, utc);
         self.is_set = true;
     }
 
@@ -41,12 +46,27 @@ impl Calendar {
         !self.is_set && !core::mem::replace(&mut self.is_missed, true)
     }
 
+    /// How far the calendar that this node goes by is ahead of its clock.
+    pub(crate) fn ahead(self) -> i64 {
+        self.fleet.unwrap_or(self.own)
+    }
+
     pub(crate) fn at(self, time: Time) -> Moment {
         Moment {
             time,
-            utc: UtcTime::from_micros(clamp(time).saturating_add(self.ahead)),
+            utc: UtcTime::from_micros(clamp(time).saturating_add(self.ahead())),
         }
     }
+
+    /// The time by the calendar of this node's machine.
+    pub(crate) fn own_at(self, time: Time) -> UtcTime {
+        UtcTime::from_micros(clamp(time).saturating_add(self.own))
+    }
+}
+
+/// The microseconds by which a calendar that shows `utc` at `time` is ahead of this node's clock.
+pub(crate) fn ahead_of(time: Time, utc: UtcTime) -> i64 {
+    utc.as_micros().saturating_sub(clamp(time))
 }
 
 fn clamp(time: Time) -> i64 {

@@ -1,6 +1,6 @@
 //! The messages that nodes send to each other.
 //!
-//! No message contains a reading of a node's monotonic clock. A message that is lost, repeated or late does no harm:
+//! No node compares its monotonic clock with another node's. A message that is lost, repeated or late does no harm:
 //! nodes repeat what matters until the receiver has confirmed it.
 
 mod shortlist;

@@ -159,6 +159,15 @@ pub enum Event {
     /// Without it the node's calendar begins in 1970, and a task that is released today waits for decades. The node
     /// reports this once after each start.
     CalendarUnset(TaskId),
+    /// The calendar of this node's machine is wrong, and the node goes by that of the fleet. Correct the machine's clock.
+    /// The node reports this again when the error changes, and with two equal times when it is gone.
+    #[non_exhaustive]
+    CalendarCorrected {
+        /// The time by the calendar that [`set_utc`](crate::Node::set_utc) has given.
+        own: UtcTime,
+        /// The time by the calendar of the fleet.
+        fleet: UtcTime,
+    },
     /// A majority of the witnesses has this task in its journal, so the task cannot be lost. This acknowledges
     /// [`submit`](crate::Node::submit). Every witness that knows the task reports it.
     Accepted(TaskId),

@@ -1,6 +1,7 @@
 //! Processes that ask before they take part: copied files, lost folders, settings that differ, nodes that do not ask.
 
 mod absence;
+mod calendars;
 mod memory;
 mod names;
 mod restart;

@@ -1,6 +1,6 @@
 //! Rounds: tasks that are submitted by a calendar.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -86,6 +86,7 @@ pub struct Round {
     labels: BTreeMap<TaskId, String>,
     due_within: Option<Duration>,
     deadline_within: Option<Duration>,
+    content: String,
 }
 
 impl Round {
@@ -122,6 +123,7 @@ impl Round {
         let lines = read_tasks(table, settings, map)
             .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
         let round = Round {
+            content: content(table, catch_up, &lines),
             name: table.name.clone(),
             catch_up,
             missed: table.missed,
@@ -143,6 +145,12 @@ impl Round {
     /// Returns the round's name.
     pub fn name(&self) -> &str {
         &self.name
+    }
+
+    /// Returns a text that is the same wherever the round has the same name, times and tasks, however its files are laid
+    /// out.
+    pub fn content(&self) -> &str {
+        &self.content
     }
 
     /// Returns how late a round is still submitted.
@@ -218,6 +226,14 @@ impl Timetable for Round {
             .filter_map(|task| self.copy(task, moment).ok())
             .collect()
     }
+}
+
+fn content(table: &RoundTable, catch_up: Duration, lines: &[(usize, Task)]) -> String {
+    let when: Vec<&str> = table.when.split_whitespace().collect();
+    let except: BTreeSet<String> = table.except.iter().map(date_text).collect();
+    let tasks: BTreeMap<TaskId, &Task> = lines.iter().map(|(_, task)| (task.id(), task)).collect();
+    let limits = (catch_up, table.missed, table.due_within, table.deadline_within);
+    serde_json::to_string(&(&table.name, when, except, limits, tasks)).expect("plain data")
 }
 
 /// Returns the tasks of a round's file, each with its line.

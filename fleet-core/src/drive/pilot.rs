@@ -90,7 +90,7 @@ impl<B: Body, M: Travel, T: Transport, S: Storage> Pilot<B, M, T, S> {
         let (now, mut events) = (clock(), Vec::new());
         let node = self.driver.node_mut();
         let is_right = |shown: UtcTime| shown.since(utc).max(utc.since(shown)) <= CALENDAR_ERROR;
-        if !node.utc(now).is_some_and(is_right) {
+        if !node.own_utc(now).is_some_and(is_right) {
             node.set_utc(now, utc);
         }
         // The node must not bid from an old place. The executor deals with a pose that is not valid.

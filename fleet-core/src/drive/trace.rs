@@ -136,6 +136,12 @@ impl<'a> Line<'a> {
             Event::CalendarUnset(task) => {
                 Line::error("the task has a time, and the node was not told the time").task(*task)
             }
+            Event::CalendarCorrected { own, fleet } if own == fleet => {
+                Line::info("the calendar is right again")
+            }
+            Event::CalendarCorrected { fleet, .. } => {
+                Line::warn("the calendar is wrong: the node goes by the fleet's").detail(fleet)
+            }
             Event::Document { name, .. } => Line::debug("a document has a new version").detail(name),
             Event::Parameters(values) => Line::info("the settings of the fleet have changed").detail(values),
             Event::Accepted(task) => Line::debug("a majority has stored the task").task(*task),

@@ -1,10 +1,11 @@
 //! What time it is for people, which a node must be told.
 
+use super::clocks::Reading;
 use super::recording::Input;
 use super::{Node, Parts};
-use crate::context::Context;
-use crate::ids::TaskId;
-use crate::message::{Between, Message};
+use crate::context::{CALENDARS_AGREE, Calendar, Context};
+use crate::ids::{NodeId, TaskId};
+use crate::message::{Between, Introduction, Message};
 use crate::output::Event;
 use crate::task::Task;
 use crate::time::{Time, UtcTime};
@@ -15,17 +16,94 @@ impl Node {
     ///
     /// Without this call the node's calendar begins in 1970, and a task that is released today waits for decades.
     /// [`Event::CalendarUnset`] tells when that matters.
+    ///
+    /// Nodes that [ask](Self::joining) compare their calendars. One that is more than 2 s off goes by that of the fleet,
+    /// and reports [`Event::CalendarCorrected`].
     pub fn set_utc(&mut self, now: Time, utc: UtcTime) {
         self.note(|| Input::Utc(now, utc));
+        let before = self.calendar;
         self.calendar.set(now, utc);
-        if let Some(coordinator) = &mut self.coordinator {
-            coordinator.handle_calendar(self.calendar.at(now));
+        if !self.clocks.is_empty() {
+            self.vote_on_calendar(now, before);
+            if before.own.abs_diff(self.calendar.own) > CALENDARS_AGREE {
+                // The calendars of the others may have been set too.
+                self.gate.introduce_soon(now);
+                let witnesses = self.config.quorum().all().to_vec();
+                self.introduce(now, &witnesses, None);
+            }
+        }
+        self.follow_calendar(now);
+    }
+
+    /// Returns the calendar time that this node goes by at `now`. `None` if [`set_utc`](Self::set_utc) was never called.
+    pub fn utc(&self, now: Time) -> Option<UtcTime> {
+        self.calendar.is_set().then(|| self.calendar.at(now).utc)
+    }
+
+    /// Returns the time at `now` by the calendar that [`set_utc`](Self::set_utc) has given, even if the fleet has
+    /// outvoted it. `None` if that was never called.
+    pub fn own_utc(&self, now: Time) -> Option<UtcTime> {
+        self.calendar.is_set().then(|| self.calendar.own_at(now))
+    }
+
+    /// What this node tells others of its calendar, in answer to `question` if there is one.
+    pub(super) fn reading(&self, now: Time, question: Option<&Introduction>) -> Option<Reading> {
+        let question = question.and_then(|other| Reading::among(&other.settings));
+        Some(Reading {
+            own: self.own_utc(now)?,
+            fleet: self.utc(now)?,
+            sent: now.as_micros(),
+            asked: question.map(|question| question.sent),
+        })
+    }
+
+    /// Takes note of the calendar that another node tells.
+    pub(super) fn hear_calendar(&mut self, now: Time, from: NodeId, other: &Introduction) {
+        let listens = self.gate.asks() && self.calendar.is_set();
+        let Some(reading) = Reading::among(&other.settings).filter(|_| listens) else {
+            return;
+        };
+        let shown = match (self.config.is_witness(self.id), other.inside) {
+            (true, _) => reading.own,
+            (false, true) => reading.fleet,
+            // A witness that is still at the gate has not compared its calendar.
+            (false, false) => return,
+        };
+        // An answer to another process of this name repeats a time of another clock.
+        let asked = reading.asked.filter(|_| self.gate.is_answered_by(other));
+        let seen = (shown, asked.map(Time::from_micros));
+        let before = self.calendar;
+        let heard = self.clocks.hear(from, seen, before.ahead(), now, &self.config);
+        if heard.must_ask {
+            self.introduce(now, &[from], None);
+        }
+        if heard.is_news {
+            self.vote_on_calendar(now, before);
+        }
+        if self.calendar != before {
+            self.follow_calendar(now);
         }
     }
 
-    /// Returns the calendar time of this node at `now`. `None` if [`set_utc`](Self::set_utc) was never called.
-    pub fn utc(&self, now: Time) -> Option<UtcTime> {
-        self.calendar.is_set().then(|| self.calendar.at(now).utc)
+    /// Makes the node go by the calendar that wins. Until now it had `before`.
+    fn vote_on_calendar(&mut self, now: Time, before: Calendar) {
+        let own = self.calendar.own;
+        let verdict = self.clocks.vote(self.id, own, before.ahead(), &self.config);
+        (self.calendar.fleet, self.gate.doubts_calendar) = (verdict.ahead, verdict.is_doubtful);
+        let error = |calendar: Calendar| calendar.own.saturating_sub(calendar.ahead());
+        if error(before).abs_diff(error(self.calendar)) > CALENDARS_AGREE {
+            let (own, fleet) = (self.calendar.own_at(now), self.calendar.at(now).utc);
+            self.out.event(Event::CalendarCorrected { own, fleet });
+        }
+        if before.ahead().abs_diff(self.calendar.ahead()) > CALENDARS_AGREE {
+            self.gate.introduce_soon(now); // robots follow a witness
+        }
+    }
+
+    fn follow_calendar(&mut self, now: Time) {
+        if let Some(coordinator) = &mut self.coordinator {
+            coordinator.handle_calendar(self.calendar.at(now));
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use super::robot::RobotRole;
 use super::{Node, Parts};
 use crate::agreement;
 use crate::ids::{NodeId, RobotId};
+use crate::invalid::Invalid;
 use crate::ledger::Entry;
 use crate::message::{Admission, Introduction, Message};
 use crate::output::{Event, Outside};
@@ -80,6 +81,19 @@ impl Node {
             recorder.map = Some(hash);
         }
         self.gate.map = Some(hash);
+    }
+
+    /// Tells a witness a setting of the application that all witnesses must share, such as a timetable. Call this after
+    /// [`joining`](Self::joining). People read `value`, so give a name or a hash for anything long.
+    ///
+    /// The witness is [kept out](Self::kept_out) while most others have another value under `key`. One that was never
+    /// told the key agrees with all.
+    ///
+    /// # Errors
+    /// If key and value together have more than 256 bytes, or the node has 16 other keys.
+    pub fn agree_on(&mut self, key: &str, value: &str) -> Result<(), Invalid> {
+        self.note(|| Input::Agree(key, value));
+        self.gate.agreed.set(key, value)
     }
 
     /// Returns the [hash of the map](Self::set_map) that a robot needs to take part. `None` if no witness has told one.
@@ -165,12 +179,12 @@ impl Node {
         match passage {
             Passage::Free if self.must_learn(from, message) => {
                 let answer = self.gate.register.admission(from);
-                self.introduce(&[from], answer);
+                self.introduce(now, &[from], answer);
                 return false;
             }
             Passage::Free => {}
             // It answers, and is told that the name is in use.
-            Passage::Stranger => self.introduce(&[from], None),
+            Passage::Stranger => self.introduce(now, &[from], None),
             Passage::Successor => self.replaced(now, from, travel),
         }
         passage != Passage::Stranger
@@ -219,6 +233,10 @@ impl Node {
             return; // robots have no say among themselves
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
+        // Of two processes of one name, only the one that works has a vote.
+        if met.admission.rival.is_none() {
+            self.hear_calendar(now, from, other);
+        }
         if let Some(rival) = self
             .gate
             .hears_of_rival(from, other, now, &self.config)
@@ -230,14 +248,14 @@ impl Node {
                 boot: self.boot,
                 rival: Some(core::time::Duration::ZERO),
             };
-            self.introduce(&[from], Some(admission));
+            self.introduce(now, &[from], Some(admission));
         }
         if planted::is(Bug::NoNameCheck) {
             (met.admission.rival, met.doubt) = (None, false);
         }
         let Admission { rival, boot, .. } = met.admission;
         if met.doubt && self.gate.register.may_contradict(from, now, &self.config) {
-            self.introduce(&[from], None); // the former process answers, if it is there
+            self.introduce(now, &[from], None); // the former process answers, if it is there
         }
         if met.replaced && self.takes_part() {
             self.replaced(now, from, travel);
@@ -249,7 +267,8 @@ impl Node {
         let asks = other.answer.is_none();
         let due = asks || (objects && self.gate.register.may_contradict(from, now, &self.config));
         if other.process.is_some() && due {
-            self.introduce(&[from], Some(met.admission));
+            let answer = self.introduction(now, false, Some(met.admission), Some(other));
+            self.out.send_each(&[from], Class::Control, answer);
         }
         if other.blank && is_witness && self.takes_part() {
             self.with(now, travel, |parts, cx| parts.tell_all(from, cx));
@@ -369,7 +388,7 @@ impl Node {
         (self.gate.next, self.gate.next_round) = (now, now);
         let heard = self.gate.heard(&self.config);
         let witnesses = self.config.quorum().all().to_vec();
-        self.introduce(&witnesses, None);
+        self.introduce(now, &witnesses, None);
         self.out.event(Event::Joined { boot, heard });
         let strategy = self.regime.strategy;
         self.with(now, travel, |parts, cx| {
@@ -436,16 +455,16 @@ impl Node {
         let config = &self.config;
         if !self.gate.inside {
             self.gate.next = now + config.retry;
-            return self.introduce_round(config.quorum().all().to_vec());
+            return self.introduce_round(now, config.quorum().all().to_vec());
         }
-        let asked = self.ask_robots();
+        let asked = self.ask_robots(now);
         if now >= self.gate.next_round {
             let pace = match self.gate.is_unsure() || self.gate.is_doubted(now, &self.config) {
                 true => self.config.retry,
                 false => self.config.heartbeat * SELDOM,
             };
             self.gate.next_round = now + pace;
-            self.introduce_round(self.gate.silent(&self.config, self.id).collect());
+            self.introduce_round(now, self.gate.silent(&self.config, self.id).collect());
         }
         let soon = now + self.config.heartbeat;
         // A witness looks often enough to notice that it stood still.
@@ -456,27 +475,27 @@ impl Node {
     }
 
     /// A witness tells all, others these witnesses; a newcomer, who does not know them, all neighbours.
-    fn introduce_round(&mut self, witnesses: Vec<NodeId>) {
+    fn introduce_round(&mut self, now: Time, witnesses: Vec<NodeId>) {
         if self.config.is_witness(self.id) {
             let others: Vec<NodeId> = self.config.quorum().all().to_vec();
-            self.introduce(&others, None);
-            let message = self.introduction(false, None);
+            self.introduce(now, &others, None);
+            let message = self.introduction(now, false, None, None);
             self.out.robots(Class::Control, &message);
         } else {
-            self.introduce(&witnesses, None);
+            self.introduce(now, &witnesses, None);
         }
         if self.gate.is_newcomer {
-            let message = self.introduction(false, None);
+            let message = self.introduction(now, false, None, None);
             self.out.neighbours(Class::Control, &message);
         }
     }
 
     /// Asks the robots that may know what this witness has forgotten; whether there are any.
-    fn ask_robots(&mut self) -> bool {
+    fn ask_robots(&mut self, now: Time) -> bool {
         let untold = self.coordinator.as_mut().map(Coordinator::ask_untold);
         let untold: Vec<NodeId> = untold.into_iter().flatten().map(RobotId::node).collect();
         if !untold.is_empty() {
-            let message = self.introduction(true, None);
+            let message = self.introduction(now, true, None, None);
             self.out.send_each(&untold, Class::Control, message);
         }
         !untold.is_empty()
@@ -491,20 +510,30 @@ impl Node {
         }
     }
 
-    fn introduction(&self, blank: bool, answer: Option<Admission>) -> Message {
+    fn introduction(
+        &self,
+        now: Time,
+        blank: bool,
+        answer: Option<Admission>,
+        question: Option<&Introduction>,
+    ) -> Message {
         let ask = self
             .robot
             .as_ref()
             .map_or(0, |robot| robot.last_ask().max(self.gate.first_ask()));
-        let introduction = self
+        let mut introduction = self
             .gate
             .introduction((self.boot, ask), blank, &self.config, answer);
+        let reading = self.reading(now, question);
+        introduction
+            .settings
+            .extend(reading.map(|reading| reading.setting()));
         Message::Introduction(introduction)
     }
 
-    fn introduce(&mut self, to: &[NodeId], answer: Option<Admission>) {
+    pub(super) fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
         let to: Vec<NodeId> = to.iter().copied().filter(|node| *node != self.id).collect();
-        let message = self.introduction(false, answer);
+        let message = self.introduction(now, false, answer, None);
         self.out.send_each(&to, Class::Control, message);
     }
 

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use super::Node;
 use super::register::{Met, Register, first_ask, patience};
-use crate::agreement::{self, Difference};
+use crate::agreement::{self, Agreed, Difference};
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::message::{Admission, Introduction, Setting};
@@ -60,6 +60,10 @@ pub(super) struct Gate {
     pub(super) copied: bool,
     /// The hash of its map, if the application has told it.
     pub(super) map: Option<u64>,
+    /// The application's settings that witnesses must share.
+    pub(super) agreed: Agreed,
+    /// Whether it is not clear yet whose calendar is right.
+    pub(super) doubts_calendar: bool,
     /// When it began to ask; `None` before its first moment.
     begun: Option<Time>,
     /// Since when nobody has objected.
@@ -92,6 +96,8 @@ impl Gate {
             is_newcomer: false,
             copied: false,
             map: None,
+            agreed: Agreed::new(),
+            doubts_calendar: false,
             begun: None,
             calm: None,
             objected: None,
@@ -163,6 +169,19 @@ impl Gate {
         self.stale_until = now + config.retry;
     }
 
+    /// The others have to hear this process anew.
+    pub(super) fn introduce_soon(&mut self, now: Time) {
+        // A look that is overdue must stay so: it shows that the process stood still.
+        (self.next, self.next_round) = (self.next.min(now), now);
+    }
+
+    /// Whether `other` answers this process, and not another one of its name.
+    pub(super) fn is_answered_by(&self, other: &Introduction) -> bool {
+        other
+            .answer
+            .is_some_and(|answer| Some(answer.process) == self.process)
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         self.asks().then_some(self.next)
     }
@@ -189,6 +208,7 @@ impl Gate {
     ) -> Introduction {
         let mut settings = agreement::settings(config);
         settings.extend(self.map.map(agreement::map_setting));
+        settings.extend_from_slice(self.agreed.settings());
         Introduction {
             process: self.process,
             boot,
@@ -371,7 +391,9 @@ impl Gate {
         // Of the only witness robots have to say that they know of no other process; most of them, if it knows how many
         // there are.
         let knows = !alone || self.answers.len() > self.unsure.unwrap_or(0) / 2;
-        let enough = config.quorum().is_majority(agrees) && !self.is_newcomer && knows;
+        // A task that fails by a wrong calendar has failed for good, so the other nodes get time to outvote it.
+        let knows_time = self.inside || !self.doubts_calendar;
+        let enough = config.quorum().is_majority(agrees) && !self.is_newcomer && knows && knows_time;
         // Witnesses of the first version do not answer: a newcomer gives others more time.
         let patience = if self.is_newcomer { patience * 2 } else { patience };
         match (enough || now >= calm + patience, self.inside) {
@@ -417,6 +439,7 @@ impl Gate {
                 self.map,
                 agreement::map_of(&known.settings),
             ));
+            conflicts.extend(self.agreed.conflicts(&known.settings));
             match conflicts.is_empty() {
                 true => agree.push(*node),
                 false => against.push((*node, conflicts)),

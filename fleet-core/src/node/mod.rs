@@ -13,6 +13,7 @@
 
 mod calendar;
 mod change;
+mod clocks;
 mod dispatch;
 mod documents;
 mod drops;
@@ -120,6 +121,8 @@ pub struct Node {
     id: NodeId,
     config: Config,
     calendar: Calendar,
+    /// The calendars of the other nodes.
+    clocks: clocks::Clocks,
     robot: Option<RobotRole>,
     coordinator: Option<Coordinator>,
     /// Its part in the distributed strategy, once that is or was in use.
@@ -258,6 +261,7 @@ impl Node {
         Ok(Node {
             id,
             calendar: Calendar::default(),
+            clocks: clocks::Clocks::default(),
             robot: None,
             coordinator: None,
             distributed: None,

@@ -120,6 +120,7 @@ impl Replay {
             Input::Joining(process) => *node = Some(node.take()?.joining(process)),
             Input::Copied => *node = Some(node.take()?.copied()),
             Input::Map(hash) => node.as_mut()?.set_map(hash),
+            Input::Agree(key, value) => _ = node.as_mut()?.agree_on(key, value),
             Input::Frame(now, from, frame) => node.as_mut()?.handle_frame(now, from, frame, travel),
             Input::Timeout(now) => node.as_mut()?.handle_timeout(now, travel),
             Input::LinkDown(now, other) => node.as_mut()?.link_down(now, other, travel),

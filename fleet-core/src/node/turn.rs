@@ -214,6 +214,11 @@ impl Turn<'_> {
         self.node.set_utc(self.now, utc);
     }
 
+    /// Returns the calendar time that the node goes by. It is that of the fleet, even if this machine's is wrong.
+    pub fn utc(&self) -> UtcTime {
+        self.node.calendar_time(self.now)
+    }
+
     /// Changes the strategy of the whole fleet. Any node takes this command, and the nodes tell each other. Robots keep
     /// the tasks that they own.
     pub fn set_strategy(&mut self, strategy: Strategy) {

@@ -4,15 +4,48 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::recurring::Recurring;
-use fleet_core::{Turn, UtcTime};
+use fleet_core::{Node, Turn, UtcTime};
 pub(crate) use fleet_site::rounds::Round;
 use fleet_zenoh::Handle;
+use ring::digest;
 use tracing::{info, warn};
 
-use crate::node;
+use crate::setup::Settings;
 
 /// The time between two looks at the calendar.
 const LOOK: Duration = Duration::from_secs(1);
+
+/// So many rounds are named when orchestrators differ.
+const NAMED: usize = 5;
+
+/// Makes `node` compare the site's zone and its `rounds` with the other orchestrators'. Whichever leads would submit
+/// other tasks, or the same ones at other times.
+pub(crate) fn agree(node: &mut Node, settings: &Settings, rounds: &[Round]) -> Result<(), String> {
+    let zone = settings.zone.iana_name().filter(|_| settings.names_zone);
+    node.agree_on("zone", zone.unwrap_or("not set"))
+        .and_then(|()| node.agree_on("round", &summary(rounds)))
+        .map_err(|invalid| invalid.to_string())
+}
+
+fn summary(rounds: &[Round]) -> String {
+    let mut rounds: Vec<&Round> = rounds.iter().collect();
+    rounds.sort_by_key(|round| round.name());
+    let mut hash = digest::Context::new(&digest::SHA256);
+    for round in &rounds {
+        hash.update(round.content().as_bytes());
+    }
+    let hash = hash.finish();
+    let hash: String = hash.as_ref()[..8]
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect();
+    let names: Vec<&str> = rounds.iter().take(NAMED).map(|round| round.name()).collect();
+    match rounds.len() {
+        0 => "not set".to_owned(),
+        1..=NAMED => format!("[{}] with the hash {hash}", names.join(", ")),
+        count => format!("{count} rounds with the hash {hash}"),
+    }
+}
 
 /// The rounds of an orchestrator.
 pub(crate) struct Rounds {
@@ -57,7 +90,7 @@ impl Rounds {
 
 impl Running {
     fn submit(&mut self, turn: &mut Turn<'_>) {
-        for round in self.recurring.submit_due(turn, node::utc()) {
+        for round in self.recurring.submit_due(turn, turn.utc()) {
             let (name, moment) = (self.recurring.timetable().name(), round.moment);
             match round.refused.first() {
                 None => info!("round {name} of {moment} is submitted"),

@@ -21,7 +21,7 @@ impl Calendar {
             return;
         }
         let expected = self.set.map(|(at, utc)| utc + now.since(at));
-        if node.utc(now) != expected {
+        if node.own_utc(now) != expected {
             self.next = Time::NEVER; // the application knows better
             return;
         }

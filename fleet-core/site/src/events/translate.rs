@@ -91,6 +91,13 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
             ),
         ),
         Event::Duplicated { task, .. } => (true, format!("two robots worked on {}", names.task(*task))),
+        Event::CalendarCorrected { own, fleet, .. } => match own == fleet {
+            true => (false, "the clock of this machine is right again".to_owned()),
+            false => (
+                true,
+                format!("the clock of this machine shows {own}, and the fleet's {fleet}"),
+            ),
+        },
         Event::Drained(robot) => (false, format!("{} is drained", names.robot(*robot))),
         _ => return None,
     };

@@ -57,6 +57,8 @@ pub struct Settings {
     pub key_file: Option<PathBuf>,
     /// The site's time zone, for moments that are written without one.
     pub zone: TimeZone,
+    /// Whether the zone is named. Otherwise it is that of the machine.
+    pub names_zone: bool,
     /// The file of the site's map, if there is one.
     pub map: Option<PathBuf>,
     /// Which orchestrator this is, if it is one.
@@ -96,6 +98,7 @@ impl Settings {
             fleet: file.fleet.unwrap_or(default.fleet),
             size: file.size,
             names_orchestrators: !file.orchestrators.is_empty(),
+            names_zone: file.zone.is_some(),
             rounds: file.round,
             resources: file.resources,
             link: file.link,
@@ -123,6 +126,7 @@ impl Settings {
             data: "fleet-data".into(),
             key_file: None,
             zone,
+            names_zone: false,
             map: None,
             orchestrator: None,
             robot: RobotTable::default(),

@@ -220,6 +220,9 @@ impl Settings {
         let from = self.clone();
         let mut site = site::Settings::new(from.config, from.zone);
         site.fleet = from.fleet.to_string();
+        // These settings do not keep whether the file has named the zone.
+        site.names_zone =
+            !from.rounds.is_empty() || fleet_files::moment::zone(None).is_ok_and(|own| own != site.zone);
         copy!(from => site: size names_orchestrators rounds resources link data key_file map orchestrator robot);
         copy!(from => site, optional: tls);
         setup::Settings {

@@ -25,6 +25,8 @@ const OFFSETS: usize = 8;
 pub(crate) struct Board {
     entries: Arc<Mutex<BTreeMap<String, Latest>>>,
     offset_limits: Option<Threshold>,
+    /// The seconds by which this machine's clock is ahead of the fleet's, if the fleet has outvoted it.
+    own_error: Arc<Mutex<Option<f64>>>,
 }
 
 struct Latest {
@@ -68,9 +70,9 @@ impl Board {
         let has_room = entries.len() < PROGRAMS;
         if has_room && !report.last {
             let offset = report.sent - (node::utc() - heard.elapsed()).as_secs_f64();
-            report
-                .checks
-                .extend(self.offset_limits.map(|limits| clock.observe(offset, limits)));
+            let own_error = *lock(&self.own_error);
+            let check = |limits| clock.observe(offset, own_error, limits);
+            report.checks.extend(self.offset_limits.map(check));
             entries.insert(
                 name,
                 Latest {
@@ -84,8 +86,10 @@ impl Board {
         has_room
     }
 
-    /// Notes which robots the orchestrator's node hears.
-    pub(super) fn follow_heartbeats(&self, turn: &Turn<'_>) {
+    /// Notes which robots the orchestrator's node hears, and which time it goes by.
+    pub(super) fn follow_node(&self, turn: &Turn<'_>) {
+        let own = turn.node.own_utc(turn.now).filter(|own| *own != turn.utc());
+        *lock(&self.own_error) = own.map(|own| own.as_secs_f64() - turn.utc().as_secs_f64());
         let mut entries = lock(&self.entries);
         for member in turn.node.members() {
             if let Some(entry) = entries.get_mut(&names::robot(member.robot().id())) {
@@ -152,11 +156,12 @@ impl Latest {
 }
 
 impl Clock {
-    fn observe(&mut self, offset: f64, limits: Threshold) -> Status {
+    fn observe(&mut self, offset: f64, own_error: Option<f64>, limits: Threshold) -> Status {
         self.offsets.push_front(offset);
         self.offsets.truncate(OFFSETS);
         // A delay in the network makes the sender's clock seem late. So the fastest report is the most accurate.
-        let ahead = self.offsets.iter().copied().fold(offset, f64::max);
+        let ahead = self.offsets.iter().copied().fold(offset, f64::max) + own_error.unwrap_or(0.0);
+        let reference = own_error.map_or("the orchestrator", |_| "the rest of the fleet");
         let (size, direction) = (
             rounded(ahead.abs(), 2),
             if ahead > 0.0 { "ahead of" } else { "behind" },
@@ -165,7 +170,7 @@ impl Clock {
         let mut status = Status::new(
             "clock-offset",
             self.level,
-            format!("{size} s {direction} the orchestrator"),
+            format!("{size} s {direction} {reference}"),
         );
         status.value = Some(size);
         status

@@ -118,7 +118,7 @@ impl Reporter {
             self.heartbeats_due = Instant::now() + HEARTBEATS;
             let board = self.state.board.clone();
             // If the node's queue is full, its last answer stays in effect.
-            let _ = node.post(move |turn| board.follow_heartbeats(turn));
+            let _ = node.post(move |turn| board.follow_node(turn));
         }
     }
 

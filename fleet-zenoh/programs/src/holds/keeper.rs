@@ -12,7 +12,6 @@ use fleet_core::{Event, Turn};
 use fleet_zenoh::Handle;
 
 use super::{DOCUMENT, Hold, List};
-use crate::node;
 
 /// The time between two looks at the holds, while there are any.
 const LOOK: Duration = Duration::from_secs(1);
@@ -62,7 +61,7 @@ impl Keeper {
     }
 
     fn follow(&self, turn: &mut Turn<'_>) {
-        let now = node::utc().as_secs_f64();
+        let now = turn.utc().as_secs_f64();
         let Some(List { mut holds, .. }) = List::of(turn.node, now) else {
             return;
         };

@@ -21,7 +21,7 @@ use crate::node::{Calendar, Running};
 use crate::page::{Page, Peers, SharedHistory, Views};
 use crate::requests::{self, Identity, RequestServer};
 use crate::ros2::Topics;
-use crate::rounds::{Round, Rounds};
+use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::traces::OrchestratorSpans;
 use crate::{holds, names, node, say, scheduler};
@@ -44,11 +44,12 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let map = map.as_ref();
     let settings = &settings.with_resources(map)?;
     map.map_or(Ok(()), |map| settings.check_places(map))?;
-    let rounds = Rounds::new(Round::all(settings, map)?);
+    let rounds = Round::all(settings, map)?;
     let link = settings.session_of_orchestrator(at, id)?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());
-    let (restored, records) = storage::open(settings, id, map, tls, &clock)?;
+    let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
+    rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
     let network = Network::open(settings, &link, id, map, stop)?;
@@ -70,7 +71,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map(|topics| topics.start(session, node.runner.handle(), health))
         .transpose()?;
 
-    orchestrator.work(&mut node, &page, rounds, stop);
+    orchestrator.work(&mut node, &page, Rounds::new(rounds), stop);
     drop((page, topics));
     orchestrator.end(node, stop)
 }

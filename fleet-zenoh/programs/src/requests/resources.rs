@@ -7,9 +7,9 @@ use fleet_site::protocol::{Held, Hold as Order, Verb};
 use fleet_zenoh::Turn;
 
 use super::context::Context;
+use crate::Wrong;
 use crate::ask::Refusal;
 use crate::holds::{DOCUMENT, Hold, List};
-use crate::{Wrong, node};
 
 /// A forgotten hold ends after a day at the latest.
 const LONGEST: u64 = 86_400;
@@ -47,7 +47,7 @@ pub(super) fn hold(context: &Context, caller: &str, order: Order) -> Result<Held
 }
 
 fn apply(order: Order, turn: &mut Turn<'_>) -> Result<Progress, Refusal> {
-    let now = node::utc().as_secs_f64();
+    let now = turn.utc().as_secs_f64();
     let unreadable = || {
         Wrong::new(
             "",

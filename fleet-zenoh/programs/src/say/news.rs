@@ -82,6 +82,7 @@ impl Teller {
             | Event::Majority(_)
             | Event::Mode { .. }
             | Event::Strategy(_)
+            | Event::CalendarCorrected { .. }
             | Event::CalendarUnset(_) => about_fleet(event, turn),
             Event::Joined { .. }
             | Event::KeptOut(_)
@@ -271,6 +272,18 @@ fn about_fleet(event: &Event, turn: &Turn<'_>) -> Option<Line> {
             "changes of the strategy",
             format!("the strategy is {} now", strategy_name(*strategy)),
         ),
+        Event::CalendarCorrected { own, fleet, .. } if own == fleet => line(
+            Level::INFO,
+            "changes of the clock",
+            "the clock of this machine is right again",
+        ),
+        Event::CalendarCorrected { own, fleet, .. } => {
+            let text = format!(
+                "the clock of this machine shows {own}, and the fleet's {fleet}: {} goes by the fleet's. Set the clock, or check NTP",
+                names::node(turn.node.id())
+            );
+            line(Level::WARN, "changes of the clock", text)
+        }
         Event::CalendarUnset(task) => {
             let text = format!(
                 "{} has a time, and this node was not told what time it is",

@@ -18,7 +18,7 @@ fn said(path: &Path) -> String {
 }
 
 #[track_caller]
-fn says(path: &Path, words: &str) {
+pub(crate) fn says(path: &Path, words: &str) {
     until_ok(&format!("{} says '{words}'", path.display()), || {
         let said = said(path);
         said.contains(words).then_some(()).ok_or(said)
@@ -26,7 +26,7 @@ fn says(path: &Path, words: &str) {
 }
 
 /// Starts a program that is set up by a file with this text; what it says is in the file beside.
-fn start(name: &str, folder: &Path, file: &str, text: &str, more: &[&str]) -> (Process, PathBuf) {
+pub(crate) fn start(name: &str, folder: &Path, file: &str, text: &str, more: &[&str]) -> (Process, PathBuf) {
     let (config, said) = (
         folder.join(format!("{file}.toml")),
         folder.join(format!("{file}.err")),

@@ -5,9 +5,16 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 
+use fleet_core::UtcTime;
+use serde_json::{Value, json};
+
+use crate::astray::{says, start};
 use crate::chaos::{ORCHESTRATORS, fleet_of, orchestrator, robot};
-use crate::processes::{folder, leave_out, until};
+use crate::processes::{
+    Fleet, Process, err, fed, folder, leave_out, out, program, three_orchestrators, until, until_ok,
+};
 
 /// How far the clock of each robot is ahead, in seconds.
 fn ahead(name: &str) -> f64 {
@@ -21,7 +28,28 @@ fn ahead(name: &str) -> f64 {
 fn library() -> Option<PathBuf> {
     let libraries = fs::read_dir("/usr/lib").ok()?.flatten().map(|entry| entry.path());
     let mut found = libraries.map(|folder| folder.join("faketime/libfaketime.so.1"));
-    found.find(|path| path.exists())
+    let found = found.find(|path| path.exists());
+    if found.is_none() {
+        leave_out(
+            "FLEET_REQUIRE_FAKETIME",
+            "no libfaketime: apt-get install faketime",
+        );
+    }
+    found
+}
+
+/// The environment of a program whose calendar is an hour ahead.
+fn an_hour_ahead() -> Option<[(&'static str, String); 3]> {
+    Some([
+        ("LD_PRELOAD", library()?.display().to_string()),
+        ("FAKETIME", "+1h".to_owned()),
+        ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
+    ])
+}
+
+fn in_minutes(minutes: u64) -> String {
+    let now: UtcTime = fleet_deploy::node::utc();
+    (now + std::time::Duration::from_secs(minutes * 60)).to_string()
 }
 
 /// From now on the program whose file this is has a clock that is ahead by so many seconds.
@@ -33,13 +61,7 @@ fn set(file: &Path, seconds: f64) {
 
 #[test]
 fn clocks_that_are_wrong_or_set_cost_no_task_and_give_none_to_two() {
-    let Some(library) = library() else {
-        leave_out(
-            "FLEET_REQUIRE_FAKETIME",
-            "no libfaketime: apt-get install faketime",
-        );
-        return;
-    };
+    let Some(library) = library() else { return };
     let folder = folder("clocks-of");
     let file = |name: &str| folder.join(name);
     let fleet = fleet_of("clocks", ORCHESTRATORS, |member| {
@@ -72,4 +94,108 @@ fn clocks_that_are_wrong_or_set_cost_no_task_and_give_none_to_two() {
         at.parse::<f64>().unwrap() > now + 80_000.0,
         "its clock was not ahead"
     );
+}
+
+#[test]
+fn a_robot_whose_clock_is_ahead_begins_no_task_before_its_release() {
+    let Some(ahead) = an_hour_ahead() else { return };
+    let (fleet, said) = (
+        Fleet::new("robot-ahead", 0),
+        folder("robot-ahead-says").join("err"),
+    );
+    let mut robot = fleet.command("robot");
+    robot.args(["--id", "r1"]).envs(ahead);
+    let _robot = Process(robot.stderr(fs::File::create(&said).unwrap()).spawn().unwrap());
+    until("the robot is there", || (fleet.alive() == 1).then_some(()));
+    let stop = |x: f64| json!([{ "x": x, "y": 0 }]);
+    // A robot that takes the first task for released does it first: it is more urgent, and on the way.
+    let tasks = json!([
+        { "id": "later", "priority": "critical", "release": in_minutes(30), "stops": stop(1.0) },
+        { "id": "now", "deadline": in_minutes(10), "stops": stop(20.0) },
+    ]);
+    assert!(fleet.ctl_with(&["submit"], &tasks.to_string()).status.success());
+    until("a task is done", || {
+        let mut phases = ["later", "now"].into_iter().map(|task| fleet.task(task).0);
+        phases.any(|phase| phase == "done").then_some(())
+    });
+    assert_ne!(fleet.task("later").0, "done");
+    says(&said, "r1 goes by the fleet's");
+}
+
+#[test]
+fn a_leader_whose_clock_is_ahead_fails_no_task_and_is_the_one_that_health_names() {
+    let Some(ahead) = an_hour_ahead() else { return };
+    let folder = folder("leader-ahead");
+    let (endpoints, text) = three_orchestrators("leader-ahead", &folder);
+    let file = folder.join("fleet.toml");
+    fs::write(&file, text).unwrap();
+    let command = |name: &str, arguments: &[&str]| {
+        let mut command = program(name);
+        command.arg("--config").arg(&file).args(arguments);
+        command
+    };
+    let begin = |(k, name): (usize, &str)| {
+        let mut command = command("orchestrator", &["--id", name, "--listen", &endpoints[k]]);
+        command.envs(ahead.clone().into_iter().filter(|_| k == 0));
+        Process(command.stderr(Stdio::null()).spawn().unwrap())
+    };
+    let _orchestrators: Vec<Process> = ["o1", "o2", "o3"].into_iter().enumerate().map(begin).collect();
+    let mut robot = command("robot", &["--id", "r1", "--speed", "20"]);
+    let _robot = Process(robot.stderr(Stdio::null()).spawn().unwrap());
+    let ask = |arguments: &[&str]| -> Value {
+        let output = command("fleetctl", arguments).arg("--json").output().unwrap();
+        serde_json::from_str(&out(&output)).unwrap_or_default()
+    };
+    until("the first orchestrator leads", || {
+        let status = ask(&["status"]);
+        let leader = status
+            .as_array()?
+            .iter()
+            .find(|one| fleet_deploy::answers::leads(one))?;
+        (leader["orchestrator"] == "o1").then_some(())
+    });
+    let task = json!({ "id": "soon", "deadline": in_minutes(10), "stops": [{ "x": 1, "y": 0 }] });
+    let output = fed(
+        &mut command("fleetctl", &["submit", "--timeout", "20"]),
+        &task.to_string(),
+    );
+    assert!(output.status.success(), "{}", err(&output));
+    let end = until("the task ends", || {
+        Some(ask(&["explain", "soon"])["phase"].clone()).filter(|phase| phase == "done" || phase == "failed")
+    });
+    assert_eq!(end, "done");
+    until_ok("health names the wrong clock only", || {
+        let health = ask(&["health"]);
+        let is_wrong = |check: &Value| check["name"] == "clock-offset" && check["level"] == "ERROR";
+        let nodes = health["nodes"].as_array().into_iter().flatten();
+        let wrong = nodes.filter(|node| fleet_deploy::answers::items(&node["checks"]).any(is_wrong));
+        let wrong: Vec<&Value> = wrong.map(|node| &node["node"]).collect();
+        (wrong == ["o1"]).then_some(()).ok_or_else(|| health.clone())
+    });
+}
+
+#[test]
+fn an_orchestrator_without_the_rounds_of_the_others_is_kept_out_and_the_rounds_run() {
+    let folder = folder("other-rounds");
+    let (endpoints, plain) = three_orchestrators("other-rounds", &folder);
+    // The same tasks, saved in two ways.
+    fs::write(folder.join("o2.csv"), "id,x,y\ngate,1,0\n").unwrap();
+    fs::write(folder.join("o3.csv"), "y;x;id\r\n0;1.0;gate\r\n").unwrap();
+    let begin = |k: usize, name: &str| {
+        let round = format!(
+            "zone = 'Asia/Tokyo'\nround = [{{ name = 'patrol', when = '* * * * * *', tasks = '{name}.csv' }}]"
+        );
+        let text = plain.clone() + if k == 0 { "" } else { &round };
+        start(
+            "orchestrator",
+            &folder,
+            name,
+            &text,
+            &["--id", name, "--listen", &endpoints[k]],
+        )
+    };
+    let [(_first, said), _second, _third] = [begin(0, "o1"), begin(1, "o2"), begin(2, "o3")];
+    says(&said, "zone is not set in o1, Asia/Tokyo in o");
+    says(&said, "round is not set in o1, [patrol] with the hash");
+    says(&folder.join("o2.err"), "round patrol of");
 }
