@@ -402,7 +402,8 @@ fn a_browser_shows_it() {
         shown.contains(r#"data-width="380""#) && shown.contains(r#"data-fits="true""#),
         "{shown}"
     );
-    let sentence = "Lifter 2 won with 12.5: 9.3 travel + 3.3 flowtime; next best Lifter 1 with 20.3.";
+    let sentence =
+        "Lifter 2 won with 12.5 points: 9.3 travel + 3.3 flowtime; next best Lifter 1 with 20.3 points.";
     assert!(dom.contains(sentence), "the panel does not say why");
     assert!(
         dom.contains("1 declined: &lt;/script&gt;&lt;img"),

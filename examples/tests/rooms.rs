@@ -35,7 +35,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "domain/ids domain/time domain/ability domain/load domain/place",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
             "domain/record domain/regime domain/quorum planted",
-            "domain/bid domain/bundle domain/waiting",
+            "domain/bid domain/bundle domain/condition domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",
             "resource",

@@ -148,11 +148,13 @@ pub mod wire;
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
 use domain::{
-    bid, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task, time, waiting,
+    bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
+    time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
 pub use bid::{Bid, Decline};
+pub use condition::{Awaited, Condition, Occupant};
 pub use config::{Config, Limits, Scheduling};
 #[cfg(feature = "std")]
 pub use drive::StartError;

@@ -1,5 +1,7 @@
 //! Resources: nodes on a perfect network, step by step, and storms.
 
+mod conditions;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -317,9 +319,9 @@ fn a_robot_is_free_only_after_it_has_charged() {
     site.at(2).moved(Place::at(0.0, 40.0).into()).unwrap();
     site.at(2).charged(0.2).unwrap();
     site.run(4);
-    // The rest of a usual hold of 70 s, 10 s to the charger, and 70 s there.
+    // The 95 s that are left of the hold, 10 s to the charger, and 70 s there.
     assert!(
-        matches!(site.free(2), (place, 138..152) if place == charger),
+        matches!(site.free(2), (place, 170..180) if place == charger),
         "{:?}",
         site.free(2)
     );

@@ -150,9 +150,9 @@ test("the page says when the server is gone, and reconnects", async () => {
 test("resources show who holds them and who waits", async () => {
   const lifts = await open(await simulate("--scenario", "lifts", "--speed", "10").url());
   await lifts.shows('#resources [data-key="charger-1"]', "Held by");
-  await lifts.shows('#resources [data-key="charger-1"]', "Waiting up to");
+  await lifts.shows('#resources [data-key="charger-1"]', "Waiting:");
   await lifts.shows('#resources [data-key="bay"]', "of 2");
-  await lifts.shows("#table", /robot waits for \S+, held by/);
+  await lifts.shows("#table", /robot \S+ waits for \S+, held by/);
   await lifts.button("Robots").click();
-  await lifts.shows("#table", "Waits for ");
+  await lifts.shows("#table", /Waiting.*Waits for /);
 });

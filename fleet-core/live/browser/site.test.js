@@ -109,6 +109,8 @@ test("a follower takes orders, and shows the leader's auction and the robot's sc
   await page.button("Halt").click();
   await page.shows("#inspector .chip", "Halted");
   await page.shows("#table", "is halted");
+  await page.shows("#legend", /Idle\s*1Travelling\s*0Working\s*0Halted\s*1/);
+  await page.shows("#alerts", "Halted robots: robot-");
   await page.close();
 });
 

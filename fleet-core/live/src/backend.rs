@@ -106,6 +106,18 @@ pub struct TaskFilter {
     pub(crate) page: usize,
 }
 
+impl dyn Names + '_ {
+    /// The name of a robot or witness, for the sentences of the core.
+    pub(crate) fn of_node(&self, id: u128) -> String {
+        self.node(NodeId::from_u128(id))
+    }
+
+    /// The same for a task, which may have the id of a node.
+    pub(crate) fn of_task(&self, id: u128) -> String {
+        self.task(TaskId::from_u128(id))
+    }
+}
+
 /// The names that people use for ids.
 pub trait Names {
     /// Returns the name of a task.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fleet_core::output::{Awarded, Reopened};
 use fleet_core::{Decline, Event, Phase, RobotId, TaskId, Terms, UtcTime};
+use fleet_site::protocol::reopening;
 
 use crate::Names;
 use crate::shapes::{self, Decliners, Happening};
@@ -121,15 +122,15 @@ fn describe(event: &Event, names: &dyn Names) -> Option<(&'static str, String, S
             reopened: Some(why),
             ..
         } => {
-            let why = match why {
-                Reopened::Forfeited(why) => why.to_string(),
-                Reopened::Failed(why) => why.clone(),
-                _ => "its robot did not answer".to_owned(),
-            };
+            let why = reopening(why);
             ("task", names.task(*task), format!("is open again: {why}"))
         }
-        Event::RobotLost(robot) => ("robot", names.robot(*robot), "is lost".into()),
-        Event::Drained(robot) => ("robot", names.robot(*robot), "is drained".into()),
+        Event::RobotLost(robot) => (
+            "robot",
+            names.robot(*robot),
+            "is silent, and counts as lost".into(),
+        ),
+        Event::Drained(robot) => ("robot", names.robot(*robot), "is out of service".into()),
         Event::Leader(Some(node)) => ("node", names.node(*node), "leads".into()),
         Event::WitnessSilent(node) => ("node", names.node(*node), "fell silent".into()),
         Event::WitnessHeard(node) => ("node", names.node(*node), "is back".into()),
@@ -201,10 +202,7 @@ impl Auction {
                 terms.named().map(|(_, value)| value).into(),
             )
         };
-        let reason = |why: &Decline| match why {
-            Decline::Needs(need) if need.robot().is_some() => "the task is for another robot".to_owned(),
-            why => why.to_string(),
-        };
+        let reason = |why: &Decline| why.describe(&|id| names.of_node(id.as_u128()));
         let group = |(why, count, robots): &(Option<Decline>, usize, Vec<RobotId>)| Decliners {
             reason: why.as_ref().map(reason),
             total: *count,

@@ -52,6 +52,9 @@ pub(crate) struct Fleet {
     pub(crate) alerts: Vec<Alert>,
     pub(crate) rollout: Option<Rollout>,
     pub(crate) robots: Vec<RobotRow>,
+    /// The state of each robot, and why it stands. This is no column of `robots`: earlier builds could not read that.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) conditions: BTreeMap<String, (String, Option<String>)>,
     pub(crate) next_stops: Vec<NextStop>,
     pub(crate) auctions: Vec<Auction>,
     pub(crate) events: Vec<Happening>,

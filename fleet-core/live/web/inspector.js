@@ -50,7 +50,7 @@ function taskDetails(task) {
   const why = reasonText(task);
   const stop = ({ at, service, done }, i) => [`Stop ${i + 1}`, [placeText(at), service && span(service), done && "done"].filter(Boolean).join(" · ")];
   return [
-    chips(phaseText(task), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
+    chips(phaseText(task), ...(task.paused && !hasEnded(task) ? ["Paused"] : []), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
     taskButtons(task),
     why && el("p", { class: "why" }, `${capital(why)}.`),
     facts({
@@ -69,8 +69,8 @@ function auctionPart({ name, robot, auction, choice, detour }) {
   const adds = detour && note(`The task adds ${number(detour.metres)} m and ${span(detour.seconds)} to the robot's schedule.`);
   if (choice) {
     const sum = terms([robot, choice.cost, choice.terms]);
-    const rival = choice.second === null ? "it had heard no other bid" : `the best other bid that it had heard was ${number(choice.second)}`;
-    return el("div", {}, why(`${robot} chose the task itself, for ${number(choice.cost)}${sum ? `: ${sum}` : ""}; ${rival}.`), adds);
+    const rival = choice.second === null ? "it had heard no other bid" : `the best other bid that it had heard was ${points(choice.second)}`;
+    return el("div", {}, why(`${robot} chose the task itself, for ${points(choice.cost)}${sum ? `: ${sum}` : ""}; ${rival}.`), adds);
   }
   if (auction?.bidders) return el("div", { "data-key": `${name} ${auction.closed}`, "data-fixed": true }, auctionBody(auction));
   if (auction) return el("div", {}, why(`The leading orchestrator gave the task to ${robot} by its plan for the fleet, without bids.`), adds);

@@ -106,10 +106,10 @@ function drawRobots(context) {
     // Paths move more smoothly, so a small fleet gets them.
     if (isChosen || !isCrowded) drawRobot(context, robot.symbol, toX(at[0]), toY(at[1]), radius, isChosen);
     else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
-    const warning = robot.silence === null ? remarks(robot)[0] : activityText(robot);
-    const label = (text) => [text, toX(at[0]) + radius + 7, toY(at[1])];
-    if (isChosen || showsNames) (isChosen ? chosen : labels).push(label(warning ? `${robot.name} · ${warning}` : robot.name));
-    else if (warning) (robot.silence === null ? others : silent).push(label(warning));
+    const warning = warningOf(robot);
+    const label = [warning ? `${robot.name} · ${warning}` : robot.name, toX(at[0]) + radius + 7, toY(at[1])];
+    if (isChosen || showsNames) (isChosen ? chosen : labels).push(label);
+    else if (warning) (robot.silence === null ? others : silent).push(label);
   }
   // More would hide the map. Zooming in brings them back.
   drawNames(context, readable(context, [chosen, silent.length <= 30 ? silent : [], others.length <= 10 ? others : [], labels].flat(), radius));
@@ -129,11 +129,13 @@ function readable(context, labels, radius) {
 function renderMap() {
   growFloor();
   const robots = [...state.robots.values()];
-  const tally = (list, test) => el("b", {}, list.filter(test).length);
+  const totals = new Map(["idle", "travelling", "working"].map((condition) => [condition, 0]));
+  for (const { condition } of robots) totals.set(condition, (totals.get(condition) ?? 0) + 1);
+  const order = (condition) => Object.keys(CONDITIONS).indexOf(condition);
+  const item = ([condition, total]) => legendItem(symbolOf(condition), shapeOf(symbolOf(condition)), capital(condition), el("b", {}, total));
   update($("legend"),
-    Object.values(ACTIVITIES).map((name) => legendItem(name, "round", STATES[name], tally(robots, ({ symbol }) => symbol === name))),
-    legendItem("cut_off", "ring", "Silent", tally(robots, ({ silence }) => silence !== null)),
-    legendItem("normal", "diamond", "Waiting task"), legendItem("normal", "diamond hollow", "Taken"),
+    [...totals].sort(([a], [b]) => order(a) - order(b)).map(item),
+    legendItem("normal", "diamond", "Open task"), legendItem("normal", "diamond hollow", "Held or running"),
     data.chargers.length ? legendItem("to_charger", "box", "Charger") : null);
   const isOutside = ({ at }) => at && (at[0] < area.left || at[0] > area.right || at[1] < area.bottom || at[1] > area.top);
   const missing = [

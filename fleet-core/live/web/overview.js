@@ -25,8 +25,8 @@ function renderFigures() {
   const all = Math.max(state.robots.size, data.size);
   const figure = (name, value, isBad, more) => el("div", { class: "card" }, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
   update($("figures"),
-    figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Waiting", submitted + open),
-    figure("Assigned", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
+    figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Open", open, false, submitted ? el("small", {}, ` and ${count(submitted)} submitted`) : null),
+    figure("Held", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
 }
 
 // One alert for each check and level, however many nodes have it.

@@ -3,32 +3,26 @@
 const data = {}; // the site: it changes only with the server
 const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, selected: null, detail: undefined };
 
-const ACTIVITIES = { idle: "idle", travelling: "travel", working: "work", charging: "charging" };
-const PHASES = { submitted: "Waiting", open: "Waiting", held: "Assigned", running: "Running", done: "Done", failed: "Failed", cancelled: "Cancelled" };
+// The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
+const CONDITIONS = {
+  idle: "idle", travelling: "travel", working: "work", charging: "charging", "going to a charger": "to_charger",
+  waiting: "waiting", "waiting for a charger": "waiting", halting: "halted", halted: "halted", resuming: "halted",
+  "out of service": "low", "in bad health": "broken", empty: "broken", silent: "cut_off",
+};
+const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";
 const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);
 const isSelected = (kind, name) => state.selected?.kind === kind && state.selected.name === name;
 const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
 
-// The resource that each robot waits for. A robot may be in several queues, for example at all chargers.
-function awaitedResources(resources) {
-  const awaited = new Map();
-  for (const resource of resources) {
-    for (const { robot } of resource.waiting) {
-      const kind = awaited.get(robot)?.kind === resource.kind ? resource.kind : "resource";
-      awaited.set(robot, awaited.has(robot) ? { name: `a free ${kind}`, kind, holders: [] } : resource);
-    }
-  }
-  return awaited;
-}
-
 function takeFleet(fleet) {
   const health = new Map(fleet.health?.map((node) => [node.node, node.level]));
   const updates = new Map(fleet.rollout?.robots);
-  const queues = awaitedResources(fleet.resources ?? []);
   const robot = ([name, at, activity, silence, battery, tasks, drain, halt]) => {
-    const symbol = silence === null ? ACTIVITIES[activity] : "cut_off";
-    const hindrances = { drain, halt, health: health.get(name), update: updates.get(name), waitsFor: queues.get(name) };
-    return [name, { name, at, symbol, silence, battery, tasks, ...hindrances, glide: glideTo(state.robots.get(name), at) }];
+    // A leader of an earlier build sends no conditions.
+    const [condition, why] = fleet.conditions?.[name] ?? [silence !== null ? "silent" : halt === "free" ? activity : halt];
+    const symbol = symbolOf(condition);
+    const hindrances = { drain, halt, health: health.get(name), update: updates.get(name) };
+    return [name, { name, at, condition, why, symbol, silence, battery, tasks, ...hindrances, glide: glideTo(state.robots.get(name), at) }];
   };
   // Silent robots come last, so that no other robot covers them on the map.
   state.robots = new Map(fleet.robots.map(robot).sort(([, a], [, b]) => (a.silence !== null) - (b.silence !== null)));
@@ -42,27 +36,24 @@ const robotLink = linkTo("robot");
 const taskLink = linkTo("task");
 const mark = (colour, shape, text) => el("span", { class: "mark" }, swatch(colour, shape), text);
 const priorityMark = (task) => mark(task.priority, "diamond", capital(task.priority));
-const robotMark = (robot) => mark(robot.symbol, SYMBOLS[robot.symbol] ?? "round", activityText(robot));
-const activityText = (robot) => (robot.silence === null ? STATES[robot.symbol] : `Silent ${roughly(robot.silence)}`);
-const phaseText = (task) => (task.paused && !hasEnded(task) ? "Paused" : PHASES[task.phase]);
+const shapeOf = (symbol) => SYMBOLS[symbol] ?? "round";
+const robotMark = (robot) => mark(robot.symbol, shapeOf(robot.symbol), activityText(robot));
+const activityText = (robot) => (robot.silence === null ? capital(robot.condition) : `Silent ${roughly(robot.silence)}`);
+const phaseText = (task) => capital(task.phase);
 const percent = (share) => (share === null ? null : `${Math.round(share * 100)} %`);
 
-// What keeps a robot from normal service.
+// What keeps a robot from normal service, beside its state.
 function remarks(robot) {
-  const drain = robot.drain && (robot.tasks ? "Draining" : "Out of service");
+  const drain = robot.drain && robot.condition !== "out of service" && (robot.tasks ? "Draining" : "Out of service");
   return [
-    robot.halt !== "free" && capital(robot.halt), drain, robot.update && `Update: ${robot.update}`,
-    robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`, robot.waitsFor && `Waits for ${robot.waitsFor.name}`,
+    robot.why && capital(robot.why), robot.silence !== null && robot.halt !== "free" && capital(robot.halt), drain, robot.update && `Update: ${robot.update}`,
+    robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`,
   ].filter(Boolean);
 }
 
-// Why a task has failed or waits, or null. The server's reason does not cover the queues of resources.
-function reasonText(task) {
-  const resource = !hasEnded(task) && state.robots.get(task.robot)?.waitsFor;
-  if (!resource) return task.failure ?? task.waits;
-  const holders = resource.holders.map(({ robot }) => robot).join(", ");
-  return `${task.waits ? `${task.waits}; the` : "its"} robot waits for ${resource.name}${holders && `, held by ${holders}`}`;
-}
+// The state of a robot if it needs attention, or else its first remark.
+const warningOf = (robot) => (["waiting", "halted", "broken", "cut_off", "low"].includes(robot.symbol) ? activityText(robot) : remarks(robot)[0]);
+const reasonText = (task) => task.failure ?? task.waits;
 
 function roughly(seconds) {
   const [unit, size] = [["d", 86400], ["h", 3600], ["min", 60]].find(([, size]) => seconds >= 2 * size) ?? ["s", 1];
@@ -88,5 +79,5 @@ function linkText(link) {
 
 function awardText({ cost, second, bidders }) {
   if (bidders === 0) return "by the fleet's plan";
-  return `bid ${number(cost)}${second === null ? "" : `, next best ${number(second)}`}`;
+  return `bid ${points(cost)}${second === null ? "" : `, next best ${points(second)}`}`;
 }

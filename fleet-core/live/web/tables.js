@@ -43,7 +43,7 @@ const loadTasks = loader(taskQuery, (tasks) => {
 // Robots in trouble come first.
 function robotPage() {
   const text = $("find").value.trim().toLowerCase();
-  const trouble = (robot) => (robot.silence === null ? Math.min(remarks(robot).length, 1) : 2);
+  const trouble = (robot) => (robot.silence === null ? Number(Boolean(warningOf(robot))) : 2);
   const found = [...state.robots.values()].filter((robot) => `${robot.name} ${activityText(robot)} ${remarks(robot)}`.toLowerCase().includes(text));
   found.sort((a, b) => trouble(b) - trouble(a) || byName(a.name, b.name));
   const pages = Math.max(Math.ceil(found.length / ROBOTS_A_PAGE), 1);

@@ -7,6 +7,7 @@ pub mod ability;
 pub(crate) mod bid;
 #[doc(hidden)]
 pub mod bundle;
+pub(crate) mod condition;
 pub(crate) mod epoch;
 pub mod ids;
 pub(crate) mod invalid;

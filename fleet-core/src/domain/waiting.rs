@@ -8,6 +8,7 @@ use core::fmt;
 use uuid::Uuid;
 
 use crate::bid::Decline;
+use crate::condition::Condition;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::record::Phase;
 use crate::time::UtcTime;
@@ -77,6 +78,13 @@ pub enum Waiting {
     RobotsChoose,
     /// Another witness leads. Ask that one, because it knows more.
     Elsewhere,
+    /// The robot of the task cannot go on. For example, it waits for a resource, or its battery is empty.
+    RobotHindered {
+        /// The robot that owns the task.
+        robot: RobotId,
+        /// What hinders it.
+        condition: Condition,
+    },
 }
 
 /// One reason why robots do not take a task, and the robots that it holds for.
@@ -135,12 +143,42 @@ pub enum Unfit {
     /// A failed [health](crate::health) check keeps the robot from taking tasks.
     #[error("in bad health")]
     Unhealthy,
+    /// The battery of the robot is empty.
+    #[error("empty")]
+    Empty,
+    /// The robot is in the queue of a charger.
+    #[error("waiting for a charger")]
+    WaitingForCharger,
+    /// The robot drives to a charger.
+    #[error("going to a charger")]
+    GoingToCharger,
+}
+
+impl Decline {
+    /// Returns the reason in words. `name` gives the name for the id of a robot.
+    pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
+        match self {
+            Decline::Needs(need) => need
+                .robot()
+                .map_or_else(|| self.to_string(), |only| only_for(only, name)),
+            _ => self.to_string(),
+        }
+    }
+}
+
+fn only_for(robot: RobotId, name: &dyn Fn(Uuid) -> String) -> String {
+    format!("the task is only for {}", name(robot.uuid()))
 }
 
 impl Waiting {
     /// Returns the reason in words. `name` gives the name for the id of a task, a robot or a witness.
     pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
-        let list = |ids: &mut dyn Iterator<Item = Uuid>| ids.map(name).collect::<Vec<_>>().join(", ");
+        self.describe_with(name, name)
+    }
+
+    /// Returns the same for a fleet in which a task can have the id of a node. `name` names robots and witnesses.
+    pub fn describe_with(&self, name: &dyn Fn(Uuid) -> String, task_name: &dyn Fn(Uuid) -> String) -> String {
+        let list = |names: &mut dyn Iterator<Item = String>| names.collect::<Vec<_>>().join(", ");
         let robot = |robot: &RobotId| name(robot.uuid());
         match self {
             Waiting::Ending => "it has ended or was called off, which a majority has yet to note".to_string(),
@@ -148,17 +186,17 @@ impl Waiting {
                 "a majority has yet to note it".to_string()
             }
             Waiting::NoMajority { silent } => {
-                let silent = list(&mut silent.iter().map(|node| node.uuid()));
+                let silent = list(&mut silent.iter().map(|node| name(node.uuid())));
                 format!("there is no majority: silent are {silent}")
             }
             Waiting::Paused => "it is paused".to_string(),
             Waiting::After { task, phase } => {
                 let phase = phase.as_ref().map_or("unknown", Phase::name);
-                format!("it comes after {}, which is {phase}", name(task.uuid()))
+                format!("it comes after {}, which is {phase}", task_name(task.uuid()))
             }
             Waiting::Release(release) => format!("it is not released until {release}"),
             Waiting::Team { missing } => {
-                let missing = list(&mut missing.iter().map(|task| task.uuid()));
+                let missing = list(&mut missing.iter().map(|task| task_name(task.uuid())));
                 format!("its team is not complete: {missing} cannot begin")
             }
             Waiting::RobotGone { robot: gone, ask } => {
@@ -182,12 +220,23 @@ impl Waiting {
             Waiting::NoRobot(obstacles) if obstacles.is_empty() => {
                 "no robot is there that could take it".to_string()
             }
+            // Only the robot that a task names can be unknown.
+            Waiting::NoRobot(obstacles) if obstacles[0].why == Unfit::Unknown => {
+                format!("{}, which {}", only_for(obstacles[0].robot, name), Unfit::Unknown)
+            }
             Waiting::NoRobot(obstacles) => {
                 let obstacles: Vec<String> = obstacles.iter().map(|one| one.describe(name)).collect();
                 format!("no robot takes it: {}", obstacles.join("; "))
             }
             Waiting::RobotsChoose => "robots choose for themselves, and none has claimed it".to_string(),
             Waiting::Elsewhere => "another witness leads, and knows more".to_string(),
+            Waiting::RobotHindered {
+                robot: owner,
+                condition,
+            } => match condition.describe(name, task_name) {
+                Some(words) => format!("its robot {} {words}", robot(owner)),
+                None => format!("its robot {} is {}", robot(owner), condition.name()),
+            },
         }
     }
 }
@@ -196,10 +245,7 @@ impl Obstacle {
     fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
         let robot = name(self.robot.uuid());
         let why = match &self.why {
-            Unfit::Declined(Decline::Needs(need)) => match need.robot() {
-                Some(only) => format!("is not {}", name(only.uuid())),
-                None => format!("cannot {need}"),
-            },
+            Unfit::Declined(decline) => decline.describe(name),
             why => why.to_string(),
         };
         match self.others {

@@ -1,8 +1,12 @@
-//! What a witness knows of tasks that are not done.
+//! What a witness knows of tasks that are not done, and of what its robots do.
+
+use alloc::vec::Vec;
 
 use super::Node;
-use crate::ids::TaskId;
+use crate::condition::{Awaited, Condition, Occupant};
+use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskState;
+use crate::resource::{self, User};
 use crate::time::Time;
 use crate::waiting::Waiting;
 
@@ -18,7 +22,68 @@ impl Node {
     /// Returns why no robot works on a task. `None` means that a robot does, that the task has ended, or that this node
     /// does not know it. Ask the witness that leads, which knows most.
     pub fn why_waiting(&self, now: Time, task: TaskId) -> Option<Waiting> {
-        let now = self.calendar.at(now);
-        self.coordinator.as_ref()?.why_waiting(task, now, &self.config)
+        let (queue, moment) = (self.extensions.resources.queue(), self.calendar.at(now));
+        let mut why = self
+            .coordinator
+            .as_ref()?
+            .why_waiting(task, queue, moment, &self.config)?;
+        if let Waiting::RobotHindered { robot, condition } = &mut why {
+            self.add_holders(*robot, condition, now);
+        }
+        Some(why)
+    }
+
+    /// Returns what `robot` does, or why it stands. `None` if this node is no witness, or the robot has not reported to it.
+    pub fn condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
+        let mut condition = self.bare_condition(now, robot)?;
+        self.add_holders(robot, &mut condition, now);
+        Some(condition)
+    }
+
+    fn bare_condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
+        let (queue, now) = (self.extensions.resources.queue(), self.calendar.at(now));
+        self.coordinator
+            .as_ref()?
+            .condition(robot, queue, now, &self.config)
+    }
+
+    /// Says who holds the resources that `robot` waits for. If some of them are full, only those are the reason.
+    fn add_holders(&self, robot: RobotId, condition: &mut Condition, now: Time) {
+        let occupant = |user: &User| match &user.watched {
+            Some(watched) => Occupant::Watched(watched.clone()),
+            None => {
+                let stuck = self
+                    .bare_condition(now, user.node.robot())
+                    .filter(Condition::is_stuck);
+                Occupant::Robot(user.node.robot(), stuck)
+            }
+        };
+        let fill = |awaited: &mut Awaited| {
+            let resource = resource::find(&self.config.resources, &awaited.resource);
+            let Some(usage) = resource.map(|resource| self.usage_of(resource, now)) else {
+                return false;
+            };
+            let others = usage
+                .holders
+                .iter()
+                .filter(|user| user.watched.is_some() || user.node != robot.node());
+            awaited.holders = others.map(occupant).collect();
+            awaited.holders.len() >= usage.resource.capacity as usize
+        };
+        match condition {
+            Condition::WaitingForCharger(charger) => {
+                fill(charger);
+            }
+            Condition::Waiting(awaited) => {
+                let full = awaited
+                    .iter_mut()
+                    .filter_map(|one| fill(one).then(|| one.clone()));
+                let full: Vec<Awaited> = full.collect();
+                if !full.is_empty() {
+                    *awaited = full;
+                }
+            }
+            _ => {}
+        }
     }
 }

@@ -14,6 +14,8 @@ use crate::time::Time;
 /// The assumed length of a hold, until one was measured.
 const FIRST_HOLD: Duration = Duration::from_secs(10);
 pub(crate) const FIRST_CHARGE: Duration = Duration::from_secs(1_200);
+/// What plans assume for a hold that only a person can end. People are never shown a turn that follows from it.
+const BLOCKED: Duration = Duration::from_secs(600);
 /// The rise of a battery, in millionths, from which on its pace counts.
 const LEAST_RISE: u32 = 50_000;
 /// A new measurement is this part of the mean.
@@ -74,6 +76,33 @@ impl Charge {
     }
 }
 
+/// When a request will let go of its slots.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum End {
+    /// After as long as earlier ones did.
+    Usual,
+    At(Time),
+    /// When a person acts.
+    Open,
+}
+
+/// When a slot will be free, or a request will have its slots.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(super) struct Turn {
+    pub(super) at: Time,
+    /// Whether it comes after an [open](End::Open) end.
+    pub(super) is_blocked: bool,
+}
+
+impl Turn {
+    const fn at(at: Time) -> Self {
+        Turn {
+            at,
+            is_blocked: false,
+        }
+    }
+}
+
 /// When the slots of all resources will be free.
 pub(super) struct Forecast<'a> {
     rows: BTreeMap<&'a str, Row>,
@@ -82,7 +111,7 @@ pub(super) struct Forecast<'a> {
 
 struct Row {
     hold: Duration,
-    free: Vec<Time>,
+    free: Vec<Turn>,
 }
 
 impl<'a> Forecast<'a> {
@@ -90,7 +119,7 @@ impl<'a> Forecast<'a> {
         let row = |resource: &'a Resource| {
             let (hold, free) = (
                 holds.usual(resource),
-                alloc::vec![now; resource.capacity as usize],
+                alloc::vec![Turn::at(now); resource.capacity as usize],
             );
             (resource.name.as_str(), Row { hold, free })
         };
@@ -100,32 +129,50 @@ impl<'a> Forecast<'a> {
         }
     }
 
-    /// Notes that `slot` has been `held` for so long, and when that `ends`, if this is known.
-    pub(super) fn occupy(&mut self, slot: &Slot, held: Duration, ends: Option<Time>) {
+    /// Notes that `slot` has been `held` for so long, and when that will `end`.
+    pub(super) fn occupy(&mut self, slot: &Slot, held: Duration, end: End) {
         if let Some(row) = self.rows.get_mut(slot.resource.as_str())
             && let Some(free) = row.free.get_mut(slot.number as usize)
         {
             // The longer a holder has overstayed, the longer it is likely to stay.
-            *free = ends.unwrap_or(self.now + row.hold.abs_diff(held)).max(self.now);
+            let usual = row.hold.abs_diff(held);
+            *free = match end {
+                End::Usual => Turn::at(self.now + usual),
+                End::At(end) => Turn::at(end.max(self.now)),
+                End::Open => Turn {
+                    at: self.now + usual.max(BLOCKED),
+                    is_blocked: true,
+                },
+            };
         }
     }
 
     pub(super) fn first_free(&self, name: &str) -> Time {
-        let free = self.rows.get(name).and_then(|row| row.free.iter().min());
-        free.copied().unwrap_or(Time::NEVER)
+        self.first_turn(name).at
     }
 
-    /// Books one slot of each resource, and returns when all are free.
-    pub(super) fn book(&mut self, names: &[String]) -> Time {
-        let turn = names
-            .iter()
-            .map(|name| self.first_free(name))
-            .fold(self.now, Time::max);
+    fn first_turn(&self, name: &str) -> Turn {
+        let free = self.rows.get(name).and_then(|row| row.free.iter().min());
+        free.copied().unwrap_or(Turn::at(Time::NEVER))
+    }
+
+    /// Books one slot of each resource until `end`, and returns when all are free.
+    pub(super) fn book(&mut self, names: &[String], end: End) -> Turn {
+        let later = |a: Turn, b: Turn| Turn {
+            at: a.at.max(b.at),
+            is_blocked: a.is_blocked || b.is_blocked,
+        };
+        let turns = names.iter().map(|name| self.first_turn(name));
+        let turn = turns.fold(Turn::at(self.now), later);
         for name in names {
             if let Some(row) = self.rows.get_mut(name.as_str())
                 && let Some(free) = row.free.iter_mut().min()
             {
-                *free = turn + row.hold;
+                let at = match end {
+                    End::At(end) => end.max(turn.at),
+                    End::Usual | End::Open => turn.at + row.hold,
+                };
+                *free = Turn { at, ..turn };
             }
         }
         turn

@@ -126,6 +126,14 @@ impl Need {
 }
 
 impl Stage {
+    /// The first resource that the request names.
+    pub(crate) fn first_name(&self) -> Option<&String> {
+        match self {
+            Stage::Waiting(need) => need.names().first(),
+            Stage::Claiming(grant) | Stage::Holding(grant) => grant.slots.first().map(|slot| &slot.resource),
+        }
+    }
+
     pub(crate) const fn grant(&self) -> Option<&Grant> {
         match self {
             Stage::Waiting(_) => None,

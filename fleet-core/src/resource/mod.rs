@@ -22,7 +22,7 @@
 //!   A request that cannot be served yet keeps later requests from the slots that it needs.
 //!
 //! # Plans
-//! Witnesses forecast each turn from the queue and from measured holds. A robot gets the charger with the least wait
+//! Witnesses forecast each turn from the queue, and from known or measured holds. A robot gets the charger with the least wait
 //! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
 //!
 //! While a charger is taken, the leader tells all robots when each charger will be free. A robot whose tasks would leave
@@ -46,7 +46,7 @@ use core::time::Duration;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use floor::Floor;
-pub(crate) use forecast::FIRST_CHARGE;
+pub(crate) use forecast::{End, FIRST_CHARGE};
 pub(crate) use guide::{Guide, Situation};
 pub use message::Record;
 pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};
@@ -175,7 +175,9 @@ pub struct User {
     pub time: Duration,
     /// The number of the slot and the epoch, for a holder.
     pub slot: Option<(u32, u64)>,
-    /// For a robot that waits: the forecast time until its turn. `None` if it is planned for another charger, or cannot
-    /// hear the witnesses.
+    /// For a robot that waits: the forecast time until its turn. `None` if it is planned for another charger, cannot
+    /// hear the witnesses, or is `blocked`.
     pub turn: Option<Duration>,
+    /// Whether the robot waits behind one that [is stuck](crate::Condition::is_stuck), so that nobody knows its turn.
+    pub blocked: bool,
 }

@@ -5,9 +5,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::forecast::{Charge, Forecast, Holds};
-use super::message::Key;
+use super::forecast::{Charge, End, Forecast, Holds, Turn};
+use super::message::{Key, Ticket};
 use super::{Bookings, Grant, HEAD_START, Need, Request, Resource, Slot, Stage, Table, Usage, User, site};
+use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
@@ -35,7 +36,8 @@ struct Queued {
     /// When the node sent `request`, by this witness's clock.
     heard: Time,
     /// The forecast of the turn.
-    turn: Option<Time>,
+    turn: Option<Turn>,
+    end: End,
     charging: Charging,
 }
 
@@ -73,6 +75,7 @@ impl Queue {
                 offer: None,
                 heard: now,
                 turn: None,
+                end: End::Usual,
                 charging: Charging::default(),
             }
         });
@@ -108,12 +111,42 @@ impl Queue {
         }
     }
 
+    /// Notes when each request will let go of its slots.
+    pub(crate) fn note_ends(&mut self, end: impl Fn(NodeId, &Request) -> End) {
+        for ((node, _), entry) in &mut self.entries {
+            entry.end = end(*node, &entry.request);
+        }
+    }
+
+    /// What the robot on `node` has waited for since its restart `boot`: its need, and the resources that are planned for it.
+    pub(crate) fn wanted_by(&self, node: NodeId, boot: u32, now: Time) -> Option<(&Need, &[String])> {
+        let first = Ticket {
+            process: 0,
+            boot: 0,
+            number: 0,
+        };
+        let own = self
+            .entries
+            .range((node, first)..)
+            .take_while(|(key, _)| key.0 == node);
+        let own = own.filter(|(key, entry)| {
+            key.1.boot == boot && entry.until > now && entry.request.watched.is_none()
+        });
+        let waits = own.filter_map(|(_, entry)| match &entry.request.stage {
+            Stage::Waiting(need) => Some((entry.heard, (need, entry.planned().unwrap_or(need.names())))),
+            _ => None,
+        });
+        // The release of an earlier request may be lost.
+        waits.max_by_key(|(heard, _)| *heard).map(|(_, wanted)| wanted)
+    }
+
     /// The forecast of the turn of a waiting request.
     pub(crate) fn turn(&self, key: Key) -> Option<Time> {
         self.entries
             .get(&key)
             .filter(|entry| entry.grant().is_none())?
             .turn
+            .map(|turn| turn.at)
     }
 
     pub(crate) fn release(&mut self, key: Key, now: Time, until: Time, limit: usize) {
@@ -171,18 +204,14 @@ impl Queue {
         let mut forecast = Forecast::new(resources, &self.holds, now);
         for entry in self.entries.values() {
             for slot in entry.grant().iter().flat_map(|grant| &grant.slots) {
-                forecast.occupy(
-                    slot,
-                    entry.held(now),
-                    entry.charging.charge.and_then(|charge| charge.ends),
-                );
+                forecast.occupy(slot, entry.held(now), entry.end());
             }
         }
         for (_, entry) in waiting(&mut self.entries) {
             if let Some(Need::Any(chargers)) = entry.need() {
                 entry.charging.planned = forecast.cheapest(chargers, &entry.charging.drives).unwrap_or(0);
             }
-            entry.turn = entry.planned().map(|names| forecast.book(names));
+            entry.turn = entry.planned().map(|names| forecast.book(names, entry.end));
         }
         forecast
     }
@@ -236,14 +265,11 @@ impl Queue {
         let users = entries
             .into_iter()
             .map(|(key, entry @ Queued { request, .. })| User {
-                turn: self
-                    .turn(*key)
-                    .filter(|_| {
-                        entry
-                            .planned()
-                            .is_some_and(|names| names.contains(&resource.name))
-                    })
-                    .map(|turn| turn.since(now)),
+                turn: entry
+                    .turn_at(resource)
+                    .filter(|turn| !turn.is_blocked)
+                    .map(|turn| turn.at.since(now)),
+                blocked: entry.turn_at(resource).is_some_and(|turn| turn.is_blocked),
                 node: key.0,
                 watched: request.watched.clone(),
                 time: request.age,
@@ -283,6 +309,19 @@ impl Queued {
             Stage::Holding(_) => self.request.age.saturating_add(now.since(self.heard)),
             _ => Duration::ZERO,
         }
+    }
+
+    fn end(&self) -> End {
+        match (self.end, self.charging.charge.and_then(|charge| charge.ends)) {
+            (End::Usual, Some(charged)) => End::At(charged),
+            (end, _) => end,
+        }
+    }
+
+    /// The forecast of the turn, if the request waits and is planned for `resource`.
+    fn turn_at(&self, resource: &Resource) -> Option<Turn> {
+        let is_planned = self.planned().is_some_and(|names| names.contains(&resource.name));
+        self.turn.filter(|_| is_planned && self.grant().is_none())
     }
 
     /// The resources that the plan gives to this waiting request.

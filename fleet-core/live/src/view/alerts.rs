@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::Ability;
 use fleet_core::ledger::TaskRecord;
+use fleet_core::{Ability, Condition, RobotId};
 
 use super::View;
 use crate::shapes::Alert;
@@ -13,7 +13,7 @@ const NAMED: usize = 5;
 
 impl View<'_> {
     /// One alert for each kind of trouble, so that a failed access point does not bury the others.
-    pub(super) fn alerts(&self, active: &[&TaskRecord]) -> Vec<Alert> {
+    pub(super) fn alerts(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> Vec<Alert> {
         let (node, names) = (self.node, self.names);
         let me = |is: bool| is.then(|| node.id());
         let of_nodes =
@@ -21,7 +21,10 @@ impl View<'_> {
         let of_tasks = |text, tasks: Vec<&TaskRecord>| {
             alert("WARN", text, "task", tasks, |record| names.task(record.task.id()))
         };
-        let silent = node.members().filter(|member| self.silence(member).is_some());
+        let of_robots = |level, text, is: fn(&Condition) -> bool| {
+            let robots = conditions.iter().filter(|(_, condition)| is(condition)).collect();
+            alert(level, text, "robot", robots, |(robot, _)| names.robot(*robot))
+        };
         let is_late = |record: &&TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
         let alerts = [
             of_nodes(
@@ -35,8 +38,14 @@ impl View<'_> {
                 Vec::from_iter(me(node.kept_out().is_some())),
             ),
             of_nodes("WARN", "Silent orchestrators", node.silent_witnesses().collect()),
-            alert("WARN", "Silent robots", "robot", silent.collect(), |member| {
-                names.robot(member.robot().id())
+            of_robots("WARN", "Silent robots", |it| {
+                matches!(it, Condition::Silent { .. })
+            }),
+            of_robots("WARN", "Halted robots", |it| {
+                matches!(it, Condition::Halting | Condition::Halted)
+            }),
+            of_robots("ERROR", "Robots with an empty battery", |it| {
+                *it == Condition::Empty
             }),
             of_tasks("No robot has what these tasks need", self.impossible(active)),
             of_tasks("Overdue tasks", active.iter().copied().filter(is_late).collect()),

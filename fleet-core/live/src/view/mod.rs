@@ -9,7 +9,7 @@ mod tasks;
 use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{Node, NodeId, Time, UtcTime};
+use fleet_core::{Condition, Node, NodeId, RobotId, Time, UtcTime};
 use fleet_site::protocol::ResourceUse;
 use serde_json::Value;
 
@@ -67,6 +67,10 @@ impl<'a> View<'a> {
             silent: self.node.silent_witnesses().any(|other| other == *node),
             link: None,
         };
+        let ids = self.node.members().map(|member| member.robot().id());
+        let conditions: Vec<(RobotId, Condition)> = ids
+            .filter_map(|robot| Some((robot, self.node.condition(self.now, robot)?)))
+            .collect();
         Fleet {
             now: self.utc.as_secs_f64(),
             from: self.names.node(self.node.id()),
@@ -79,9 +83,10 @@ impl<'a> View<'a> {
             active: active.len(),
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
-            alerts: self.alerts(&active),
+            alerts: self.alerts(&active, &conditions),
             rollout: self.rollout(),
             robots: self.robots(&active),
+            conditions: self.conditions(&conditions),
             next_stops: self.next_stops(active),
             auctions: self.history.latest_auctions(self.names),
             events: self.history.latest_events(self.names),

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::RobotId;
 use fleet_core::ledger::TaskRecord;
 use fleet_core::membership::Member;
+use fleet_core::{Condition, RobotId};
 
 use super::View;
 use crate::shapes::{Robot, RobotRow, position, rounded};
@@ -30,6 +30,21 @@ impl View<'_> {
             )
         };
         self.node.members().map(row).collect()
+    }
+
+    /// The word and the sentence for each robot.
+    pub(super) fn conditions(
+        &self,
+        conditions: &[(RobotId, Condition)],
+    ) -> BTreeMap<String, (String, Option<String>)> {
+        let names = self.names;
+        let words = |(robot, condition): &(RobotId, Condition)| {
+            let why = condition.describe(&|id| names.of_node(id.as_u128()), &|id| {
+                names.of_task(id.as_u128())
+            });
+            (names.robot(*robot), (condition.name().to_owned(), why))
+        };
+        conditions.iter().map(words).collect()
     }
 
     /// The details of a selected robot, in addition to its row.

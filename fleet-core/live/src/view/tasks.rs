@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{NodeId, Phase, Stop, TaskId, UtcTime, Waiting};
+use fleet_core::{Phase, RobotId, Stop, TaskId, UtcTime, Waiting};
 
 use super::View;
 use super::robots::owner;
@@ -97,13 +97,15 @@ impl View<'_> {
         let named = |tasks: &[TaskId]| tasks.iter().map(|task| self.names.task(*task)).collect();
         let needs = task.needs().iter().filter(|need| need.robot().is_none());
         // The route begins at the robot only if that robot is heading for this task.
-        let is_next = matches!(
-            self.node.why_waiting(self.now, task.id()),
-            None | Some(Waiting::Planned { tasks: 1, .. })
-        );
-        let robot = owner(record)
-            .filter(|_| is_next)
-            .and_then(|robot| self.member(robot));
+        let is_next = |robot: &RobotId| match self.node.why_waiting(self.now, task.id()) {
+            None | Some(Waiting::Planned { tasks: 1, .. }) => true,
+            Some(Waiting::RobotHindered { .. }) => {
+                let owned = self.node.records().filter(|other| owner(other) == Some(*robot));
+                matches!(record.state.phase, Phase::Running(_)) || owned.count() == 1
+            }
+            Some(_) => false,
+        };
+        let robot = owner(record).filter(is_next).and_then(|robot| self.member(robot));
         Some(Task {
             row: TaskRow {
                 auction: self.auction(record).map(|auction| auction.full(self.names)),
@@ -125,10 +127,9 @@ impl View<'_> {
     }
 
     fn describe(&self, why: &Waiting) -> String {
-        // A task and a robot may have the same id.
-        why.describe(&|id| match why {
-            Waiting::After { .. } | Waiting::Team { .. } => self.names.task(TaskId::from_u128(id.as_u128())),
-            _ => self.names.node(NodeId::from_u128(id.as_u128())),
+        let names = self.names;
+        why.describe_with(&|id| names.of_node(id.as_u128()), &|id| {
+            names.of_task(id.as_u128())
         })
     }
 

@@ -17,7 +17,7 @@ function auctionBody(auction) {
 
 const termColour = (i) => `c${i % 8}`;
 
-// "Robot 12 won with 38.2: 31.0 travel + 7.2 flowtime; next best robot 7 with 41.5."
+// "Robot 12 won with 38.2 points: 31.0 travel + 7.2 flowtime; next best robot 7 with 41.5 points."
 function sentence(auction, bids) {
   if (auction.winner === null) return nobody(auction, bids);
   const winner = robotName(auction.winner);
@@ -25,12 +25,12 @@ function sentence(auction, bids) {
   if (!won) return `${winner} was given it without a bid on record.`;
   const sum = terms(won);
   const others = bids.filter((bid) => bid[0] !== auction.winner);
-  const start = `${winner} won with ${number(won[1])}${sum ? `: ${sum}` : ""}`;
+  const start = `${winner} won with ${points(won[1])}${sum ? `: ${sum}` : ""}`;
   if (others.length === 0) return `${start}; nobody else bid.`;
   const [rival, cost] = others[0];
-  const price = number(cost);
+  const price = points(cost);
   if (cost < won[1]) return `${start}, although ${robotName(rival)} bid less: ${price}.`;
-  if (price === number(won[1])) return `${start}; ${robotName(rival)} bid ${price} too.`;
+  if (price === points(won[1])) return `${start}; ${robotName(rival)} bid ${price} too.`;
   return `${start}; next best ${robotName(rival)} with ${price}.`;
 }
 
@@ -66,7 +66,7 @@ function bidItem(bid, won, widest) {
   const parts = values.map((value, i) => (value > 0 ? el("span", { swatch: termColour(i), share: value / widest, title: `${data.terms[i]} ${number(value)}` }) : null));
   if (!parts.some(Boolean)) parts.push(el("span", { swatch: "c6", share: Math.max(cost, 0) / widest }));
   return el("li", { class: won ? "bid won" : "bid" },
-    el("div", { class: "line" }, el("span", {}, robotLink(robot), won ? el("span", { class: "badge" }, "won") : null), el("b", {}, number(cost))),
+    el("div", { class: "line" }, el("span", {}, robotLink(robot), won ? el("span", { class: "badge" }, "won") : null), el("b", {}, points(cost))),
     el("div", { class: "bar", "aria-hidden": "true" }, parts),
     el("small", {}, terms(bid)));
 }

@@ -3,7 +3,7 @@
 const colours = {};
 const COLOUR_NAMES = [
   "bg", "surface", "sunk", "line", "strong-line", "ink", "muted", "accent", "soft-accent", "wall", "floor",
-  ...Object.keys(STATES), ...PRIORITIES, ...Array.from({ length: 8 }, (_, i) => `c${i}`),
+  "waiting", "halted", ...Object.keys(STATES), ...PRIORITIES, ...Array.from({ length: 8 }, (_, i) => `c${i}`),
 ];
 
 function readColours() {

@@ -10,7 +10,7 @@ window.addEventListener("error", (event) => {
 const $ = (id) => document.getElementById(id);
 
 const STATES = {
-  idle: "Idle", travel: "Travelling", work: "Working", to_charger: "To a charger",
+  idle: "Idle", travel: "Travelling", work: "Working", to_charger: "Going to a charger",
   charging: "Charging", broken: "Out of order", cut_off: "Cut off",
 };
 const PRIORITIES = ["critical", "high", "normal", "low"];
@@ -66,4 +66,6 @@ function number(value) {
   return `${value < 0 ? "−" : ""}${grouped}${part === undefined ? "" : `.${part}`}`;
 }
 
+// A cost, in the unit of the fleet's objective.
+const points = (cost) => `${number(cost)} points`;
 const count = (value) => number(value).replace(/\.0$/, "");

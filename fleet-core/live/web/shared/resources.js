@@ -24,11 +24,10 @@ function drawResources(context, resources) {
 function resourceItem(resource) {
   const { name, kind, capacity, holders, waiting } = resource;
   const who = ({ robot, watched }) => (watched ? `${robot} (watched)` : robotLink(robot));
-  const turn = (user) => (user.turn_in ? ` (in about ${user.turn_in} s)` : "");
+  const turn = (user) => (user.turn_in ? ` (about ${span(user.turn_in)} more)` : "");
   const line = (label, users, rest) => (users.length ? el("div", {}, el("small", {}, label), users.flatMap((user, i) => [i ? ", " : " ", who(user), turn(user)]), rest) : null);
   const more = waiting.length > QUEUE_SHOWN ? ` and ${waiting.length - QUEUE_SHOWN} more` : null;
-  const longest = Math.max(...waiting.map(({ seconds }) => seconds));
   return el("li", { "data-key": name },
     el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind}, ${holders.length} of ${capacity}`)),
-    line("Held by", holders, null), line(`Waiting up to ${longest} s:`, waiting.slice(0, QUEUE_SHOWN), more));
+    line("Held by", holders, null), line("Waiting:", waiting.slice(0, QUEUE_SHOWN), more));
 }

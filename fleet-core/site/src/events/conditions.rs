@@ -142,7 +142,7 @@ impl Conditions {
             let waiting = usage
                 .waiting
                 .into_iter()
-                .filter(|user| !is_charger || user.turn.is_some());
+                .filter(|user| !is_charger || user.turn.is_some() || user.blocked);
             (
                 ResourceDetails::of(usage.resource),
                 usage.holders.into_iter().chain(waiting).collect(),

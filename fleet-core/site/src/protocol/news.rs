@@ -119,7 +119,7 @@ pub fn reopening(why: &Reopened) -> String {
         Reopened::Forfeited(why) => why.to_string(),
         Reopened::Failed(reason) => format!("its robot failed: {reason}"),
         Reopened::Replanned => "another robot is to do it".into(),
-        Reopened::RobotLost => "its robot is gone".into(),
+        Reopened::RobotLost => "its robot is lost".into(),
         Reopened::Unanswered => "its robot did not answer".into(),
         _ => "opened again".into(),
     }

@@ -1,10 +1,11 @@
 //! Robots in answers and news.
 
 use fleet_core::membership::Member;
-use fleet_core::{Battery, Drain, Node};
+use fleet_core::{Battery, Condition, Drain, Node, Time};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+use crate::names;
 use crate::tasks::json::Location;
 
 /// What a robot has last reported, and the orders that it has.
@@ -16,8 +17,14 @@ pub struct RobotState {
     pub alive: bool,
     /// The robot's restart count.
     pub boot: u32,
-    /// What it does, such as `idle`.
+    /// What it was told to do: `idle`, `travelling`, `working` or `charging`.
     pub activity: String,
+    /// The [word](Condition::name) for its state, such as `waiting`. Earlier builds do not say: see [`word`](Self::word).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub condition: Option<String>,
+    /// Why it stands, such as `waits for aisle, held by r2`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub waits: Option<String>,
     /// The charge, from 0 to 1.
     pub battery: Option<f64>,
     /// How it goes out of service.
@@ -30,7 +37,30 @@ pub struct RobotState {
 }
 
 impl RobotState {
-    /// Describes a robot as the witness `node` knows it.
+    /// Describes a robot as the witness `node` knows it at `now`.
+    pub fn at(now: Time, node: &Node, member: &Member, map: Option<&SiteMap>) -> Self {
+        let condition = node.condition(now, member.robot().id());
+        let describe = |condition: &Condition| {
+            condition.describe(&|id| names::name(id.as_u128()), &|id| names::name(id.as_u128()))
+        };
+        RobotState {
+            condition: condition.as_ref().map(|condition| condition.name().to_owned()),
+            waits: condition.as_ref().and_then(describe),
+            ..RobotState::of(node, member, map)
+        }
+    }
+
+    /// Returns the word for the robot's state. For an answer of an earlier build, this is the nearest that it tells.
+    pub fn word(&self) -> &str {
+        let halt = self.halt.as_deref().filter(|halt| *halt != "free");
+        match (&self.condition, self.alive) {
+            (Some(condition), _) => condition,
+            (None, true) => halt.unwrap_or(&self.activity),
+            (None, false) => Condition::Silent { lost: true }.name(),
+        }
+    }
+
+    /// Describes a robot without `condition` and `waits`, which depend on the time.
     pub fn of(node: &Node, member: &Member, map: Option<&SiteMap>) -> Self {
         let robot = member.robot();
         let place = robot.pose().place;
@@ -38,6 +68,8 @@ impl RobotState {
             alive: member.is_alive(),
             boot: member.boot(),
             activity: member.activity().name().to_owned(),
+            condition: None,
+            waits: None,
             battery: robot.battery().map(Battery::level),
             drain: node.drain_of(robot.id()),
             halt: Some(node.halt_of(robot.id()).name().to_owned()),

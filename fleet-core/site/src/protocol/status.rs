@@ -90,7 +90,7 @@ impl Status {
         }
         let robot = |member: &Member| RobotStatus {
             robot: names::robot(member.robot().id()),
-            state: RobotState::of(node, member, map),
+            state: RobotState::at(now, node, member, map),
             tasks: owned.get(&member.robot().id()).copied().unwrap_or_default(),
             heard: Some(now.since(member.heard()).as_secs_f64()),
             link: None,

@@ -171,7 +171,7 @@ impl Declined {
     pub fn of((robot, decline): &(RobotId, Decline)) -> Self {
         Declined {
             robot: names::robot(*robot),
-            reason: decline.to_string(),
+            reason: decline.describe(&|id| names::name(id.as_u128())),
         }
     }
 }

@@ -107,11 +107,14 @@ impl Node {
 
     /// Returns who holds each resource and who waits for it. Only a witness knows of any.
     pub fn resource_usage(&self, now: Time) -> impl Iterator<Item = Usage<'_>> {
-        let witness = &self.extensions.resources.witness;
         self.config
             .resources
             .iter()
-            .map(move |resource| witness.usage(resource, now))
+            .map(move |resource| self.usage_of(resource, now))
+    }
+
+    pub(in crate::node) fn usage_of<'a>(&self, resource: &'a resource::Resource, now: Time) -> Usage<'a> {
+        self.extensions.resources.witness.usage(resource, now)
     }
 }
 

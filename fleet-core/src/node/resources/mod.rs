@@ -13,7 +13,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::resource::{Guide, Message, Record};
+use crate::resource::{Guide, Message, Queue, Record};
 use crate::time::Time;
 use requests::Requests;
 use witness::Witness;
@@ -40,6 +40,10 @@ impl Resources {
         self.witness
             .memory()
             .map(|stored| Entry::Resource(Record(stored)))
+    }
+
+    pub(super) const fn queue(&self) -> &Queue {
+        self.witness.queue()
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
@@ -101,7 +105,10 @@ impl Parts<'_> {
         }
         self.step_requests(is_admitted, cx);
         if let Some(coordinator) = self.coordinator.as_ref().filter(|_| is_admitted) {
-            self.extensions.resources.witness.step(coordinator, cx);
+            let Resources {
+                requests, witness, ..
+            } = &mut self.extensions.resources;
+            witness.step(coordinator, &requests.watched, cx);
         }
     }
 }

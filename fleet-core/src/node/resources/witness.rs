@@ -1,5 +1,7 @@
 //! A witness answers requests for resources, and serves the queue while it leads.
 
+use alloc::collections::BTreeMap;
+use alloc::string::String;
 use core::time::Duration;
 
 use super::send::send;
@@ -8,13 +10,16 @@ use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::resource::{
-    self, Answer, Floor, Kind, Message, Need, Queue, Record, Request, Resource, Stage, Stored, Table, Usage,
+    self, Answer, End, Floor, Kind, Message, Need, Queue, Record, Request, Resource, Stage, Stored, Table,
+    Usage,
 };
 use crate::robot::Robot;
 use crate::strategy::Coordinator;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 use crate::travel::way;
+
+type Holds = BTreeMap<(String, String), Time>;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Witness {
@@ -42,6 +47,10 @@ impl Witness {
 
     pub(super) fn usage<'a>(&self, resource: &'a Resource, now: Time) -> Usage<'a> {
         self.queue.usage(resource, &self.table, now)
+    }
+
+    pub(super) const fn queue(&self) -> &Queue {
+        &self.queue
     }
 
     pub(super) fn knows_floor(&self, config: &Config) -> bool {
@@ -196,7 +205,8 @@ impl Witness {
         }
     }
 
-    pub(super) fn step(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
+    /// `holds` says until when this node needs each resource for each watched robot.
+    pub(super) fn step(&mut self, coordinator: &Coordinator, holds: &Holds, cx: &mut Context<'_>) {
         self.follow(coordinator, cx);
         let now = cx.now.time;
         let must_ask = !self.knows_floor(cx.config) && !coordinator.is_blank();
@@ -215,6 +225,7 @@ impl Witness {
         if !self.queue.take_changed() && !is_due {
             return;
         }
+        self.note_ends(coordinator, holds, cx);
         self.queue.plan(&cx.config.resources, now);
         if coordinator.leads(now) {
             for ((node, ticket), grant) in
@@ -225,6 +236,28 @@ impl Witness {
             }
             self.tell_bookings(coordinator.witness().id(), cx);
         }
+    }
+
+    /// Tells the forecast which holds end at a known time, and which only when a person acts.
+    fn note_ends(&mut self, coordinator: &Coordinator, holds: &Holds, cx: &Context<'_>) {
+        // A robot that is stuck is so whatever it waits for.
+        let no_queue = Queue::default();
+        self.queue
+            .note_ends(|node, request| match (&request.watched, &request.stage) {
+                (Some(robot), stage) => {
+                    let until = stage
+                        .first_name()
+                        .and_then(|name| holds.get(&(robot.clone(), name.clone())));
+                    until.map_or(End::Usual, |until| End::At(*until))
+                }
+                (None, Stage::Holding(_)) => {
+                    match coordinator.condition(node.robot(), &no_queue, cx.now, cx.config) {
+                        Some(condition) if condition.is_stuck() => End::Open,
+                        _ => End::Usual,
+                    }
+                }
+                (None, _) => End::Usual,
+            });
     }
 
     fn tell_bookings(&mut self, me: NodeId, cx: &mut Context<'_>) {

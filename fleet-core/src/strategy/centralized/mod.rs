@@ -13,7 +13,7 @@
 //! | stage | files | what it does |
 //! |---|---|---|
 //! | tables | `tasks`, `lots`, `services`, `scheduler`, `timers` | keep where each task is on its way, the bids, orders to robots, a search done elsewhere, and what is due |
-//! | knowledge | `fleet`, `team`, `post`, `waiting` | what is known of tasks, teams and robots, and why a task waits |
+//! | knowledge | `fleet`, `team`, `post`, `condition`, `waiting` | what is known of tasks, teams and robots, and why a task waits |
 //! | queue | `queue`, `backlog`, `patience` | which tasks are ready to be offered, and which are held back |
 //! | shortlists | `audience`, `shortlists` | tells robots that choose for themselves in a large fleet of the tasks near them |
 //! | planner | `access`, `start`, `plan`, `advise` | a plan for all: to give tasks by it, or as advice to robots that bid or choose |
@@ -38,6 +38,7 @@ mod awards;
 mod backlog;
 mod choice;
 mod claims;
+mod condition;
 mod fleet;
 mod follow;
 mod intake;
@@ -75,6 +76,7 @@ use shortlists::Shortlists;
 use timers::Timer;
 
 use crate::allocate::PlanReply;
+use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -83,6 +85,7 @@ use crate::membership::{HaltState, Member};
 use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
 use crate::regime::Strategy;
+use crate::resource;
 use crate::time::Time;
 use crate::transport::Class;
 use crate::waiting::Waiting;
@@ -222,8 +225,25 @@ impl Coordinator {
     }
 
     /// Why nobody works at a task; none if somebody does, it has ended, or is unknown.
-    pub(crate) fn why_waiting(&self, task: TaskId, now: Moment, config: &Config) -> Option<Waiting> {
-        self.fleet.why_waiting(task, now, config)
+    pub(crate) fn why_waiting(
+        &self,
+        task: TaskId,
+        queue: &resource::Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Option<Waiting> {
+        self.fleet.why_waiting(task, queue, now, config)
+    }
+
+    /// What a robot does, without the holders of the resources that it waits for; none if it has not reported.
+    pub(crate) fn condition(
+        &self,
+        robot: RobotId,
+        queue: &resource::Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Option<Condition> {
+        Some(self.fleet.condition(self.member(robot)?, queue, now, config))
     }
 
     pub(crate) fn change_quorum(&mut self, quorum: Quorum, now: Time) {

@@ -5,18 +5,26 @@ use alloc::vec::Vec;
 use super::fleet::Fleet;
 use super::tasks::Row;
 use crate::bid::Decline;
+use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::Moment;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Phase, TaskRecord};
 use crate::membership::{HaltState, Member};
 use crate::message::Activity;
+use crate::resource::Queue;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::waiting::{Obstacle, Unfit, Waiting};
 
 impl Fleet {
     /// Why nobody works at a task; none if somebody does, it has ended, or is unknown.
-    pub(super) fn why_waiting(&self, task: TaskId, now: Moment, config: &Config) -> Option<Waiting> {
+    pub(super) fn why_waiting(
+        &self,
+        task: TaskId,
+        queue: &Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Option<Waiting> {
         let (record, row) = (self.record(task)?, self.tasks.get(task)?);
         let owner = record.state.robot.filter(|_| record.state.phase.is_owned());
         let begun = matches!(record.state.phase, Phase::Running(_));
@@ -32,38 +40,40 @@ impl Fleet {
         if record.order.paused {
             return Some(Waiting::Paused);
         }
-        let of_robot = owner.and_then(|robot| self.why_robot_waits(robot, record, begun));
-        if begun || of_robot.is_some() {
-            return of_robot;
+        let first = if begun { None } else { self.not_yet(record, now) };
+        match owner {
+            Some(robot) => self.why_owned(record, robot, first, queue, now, config),
+            None => first.or_else(|| Some(self.why_open(record, row, queue, now, config))),
         }
-        if let Some(waiting) = self.not_yet(record, now) {
-            return Some(waiting);
-        }
-        Some(match owner {
-            Some(robot) => Waiting::Planned {
-                robot,
-                tasks: self.members.get(robot).map_or(1, |member| member.holds.len()),
-            },
-            None => self.why_open(record, row, now, config),
-        })
     }
 
-    /// What keeps a robot from any of its tasks, this one as well.
-    fn why_robot_waits(&self, robot: RobotId, record: &TaskRecord, begun: bool) -> Option<Waiting> {
+    /// Why `robot` does not work at its task. `first` is what must come before the task in any case.
+    fn why_owned(
+        &self,
+        record: &TaskRecord,
+        robot: RobotId,
+        first: Option<Waiting>,
+        queue: &Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Option<Waiting> {
         let member = self.members.get(robot);
-        if !member.is_some_and(Member::is_alive) {
-            let ask = record.task.on_loss() == OnLoss::Ask;
-            return Some(Waiting::RobotGone { robot, ask });
-        }
-        let halted = matches!(
-            self.services.halt_of(robot),
-            HaltState::Halting | HaltState::Halted
-        );
-        let charging = member.is_some_and(|member| member.activity() == Activity::Charging);
-        match (halted, charging && !begun) {
-            (true, _) => Some(Waiting::RobotHalted(robot)),
-            (false, true) => Some(Waiting::RobotCharging(robot)),
-            (false, false) => None,
+        let condition = member.map(|member| self.condition(member, queue, now, config));
+        let begun = matches!(record.state.phase, Phase::Running(_));
+        match condition {
+            None | Some(Condition::Silent { .. }) => {
+                let ask = record.task.on_loss() == OnLoss::Ask;
+                Some(Waiting::RobotGone { robot, ask })
+            }
+            Some(Condition::Halted | Condition::Halting) => Some(Waiting::RobotHalted(robot)),
+            Some(condition) if condition.is_stuck() => Some(Waiting::RobotHindered { robot, condition }),
+            _ if first.is_some() => first,
+            Some(Condition::Charging | Condition::GoingToCharger) => Some(Waiting::RobotCharging(robot)),
+            Some(Condition::Working | Condition::Travelling | Condition::Drained | Condition::Idle) => {
+                let tasks = member.map_or(1, |member| member.holds.len());
+                (!begun).then_some(Waiting::Planned { robot, tasks })
+            }
+            Some(condition) => Some(Waiting::RobotHindered { robot, condition }),
         }
     }
 
@@ -92,12 +102,25 @@ impl Fleet {
     }
 
     /// Why nobody has it who could.
-    fn why_open(&self, record: &TaskRecord, row: &Row, now: Moment, config: &Config) -> Waiting {
-        if self.strategy.robots_choose() {
-            return Waiting::RobotsChoose;
-        }
-        if !self.leading {
-            return Waiting::Elsewhere;
+    fn why_open(
+        &self,
+        record: &TaskRecord,
+        row: &Row,
+        queue: &Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Waiting {
+        let task = &record.task;
+        let nobody = || Waiting::NoRobot(self.why_nobody(task, row, queue, now, config));
+        if self.strategy.robots_choose() || !self.leading {
+            // This witness asks no robot, but it knows those that cannot take the task.
+            let is_unfit = |(robot, member)| self.unfit(robot, member, task, queue, now, config).is_some();
+            let has_candidates = self.members.len() > 0 || task.robot().is_some();
+            return match self.strategy.robots_choose() {
+                _ if has_candidates && self.members.iter().all(is_unfit) => nobody(),
+                true => Waiting::RobotsChoose,
+                false => Waiting::Elsewhere,
+            };
         }
         let taker = row.taker().map(|taker| taker.robot);
         if let Some(robot) = row.offer().map(|offer| offer.robot).or(taker) {
@@ -107,17 +130,22 @@ impl Fleet {
             Some(rest) if rest.apart || row.obstacles.is_none() => Waiting::Rests {
                 until: now.utc + rest.until.since(now.time),
             },
-            Some(_) => Waiting::NoRobot(self.why_nobody(&record.task, row, now, config)),
+            Some(_) => nobody(),
             // Without a robot that takes work there is no plan, and so the task never rests.
-            None if self.members.len() > 0 && self.working().next().is_none() => {
-                Waiting::NoRobot(self.why_nobody(&record.task, row, now, config))
-            }
+            None if self.members.len() > 0 && self.working().next().is_none() => nobody(),
             None => Waiting::Auction,
         }
     }
 
     /// Why no robot takes it: what is known of each now, and what those said who were asked.
-    fn why_nobody(&self, task: &Task, row: &Row, now: Moment, config: &Config) -> Vec<Obstacle> {
+    fn why_nobody(
+        &self,
+        task: &Task,
+        row: &Row,
+        queue: &Queue,
+        now: Moment,
+        config: &Config,
+    ) -> Vec<Obstacle> {
         let mut found = Vec::new();
         if let Some(robot) = task.robot().filter(|robot| self.members.get(*robot).is_none()) {
             Obstacle::add(&mut found, Unfit::Unknown, robot);
@@ -125,7 +153,7 @@ impl Fleet {
         }
         let only = |robot: RobotId| task.robot().is_none_or(|only| only == robot);
         for (robot, member) in self.members.iter().filter(|(robot, _)| only(*robot)) {
-            if let Some(why) = self.unfit(robot, member, task, now, config) {
+            if let Some(why) = self.unfit(robot, member, task, queue, now, config) {
                 Obstacle::add(&mut found, why, robot);
             }
         }
@@ -153,6 +181,7 @@ impl Fleet {
         robot: RobotId,
         member: &Member,
         task: &Task,
+        queue: &Queue,
         now: Moment,
         config: &Config,
     ) -> Option<Unfit> {
@@ -168,10 +197,14 @@ impl Fleet {
             Some(Unfit::Drained)
         } else if !member.is_fit() {
             Some(Unfit::Unhealthy)
-        } else if member.activity() == Activity::Charging {
-            Some(Unfit::Declined(Decline::Charging))
         } else {
-            None
+            match self.condition(member, queue, now, config) {
+                Condition::Empty => Some(Unfit::Empty),
+                Condition::WaitingForCharger(_) => Some(Unfit::WaitingForCharger),
+                Condition::Charging => Some(Unfit::Declined(Decline::Charging)),
+                // On its way to the charger it may wait for a door.
+                _ => (member.activity() == Activity::Charging).then_some(Unfit::GoingToCharger),
+            }
         }
     }
 }

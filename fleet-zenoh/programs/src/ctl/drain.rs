@@ -94,7 +94,7 @@ fn unfinished(asker: &Asker, why: &str, there: &[&RobotStatus], gone: &[&RobotSt
             .filter(|task| task.robot.as_ref() == Some(&robot.robot));
         let names: Vec<&str> = of_robot.map(|state| state.task.id.as_str()).collect();
         text += &format!(
-            "\n{} is gone, and still has {}",
+            "\n{} is silent, and still has {}",
             robot.robot,
             match names.is_empty() {
                 true => format!("{} tasks", robot.tasks),
@@ -102,5 +102,5 @@ fn unfinished(asker: &Asker, why: &str, there: &[&RobotStatus], gone: &[&RobotSt
             }
         );
     }
-    text + "\nstart the robots that are gone, or give what they have to others: fleetctl reopen TASK"
+    text + "\nstart the robots that are silent, or give what they have to others: fleetctl reopen TASK"
 }

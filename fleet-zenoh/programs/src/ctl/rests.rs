@@ -5,6 +5,7 @@ use std::thread;
 use std::time::Duration;
 
 use fleet_site::protocol::{self, Paused, Question, Received, Reopen, Verb};
+use serde::{Deserialize, Serialize};
 
 use super::args::{Group, Halt, Pause};
 use super::asker::Asker;
@@ -15,6 +16,37 @@ use crate::out::outln;
 const LOOK: Duration = Duration::from_millis(50);
 /// A robot that was silent for so many seconds is not waited for.
 const SILENT: f64 = 2.0;
+
+/// Asks for the status, and reads only what confirms a halt. So a value of a later build elsewhere in it does no harm.
+#[derive(Serialize)]
+struct GetHalts {}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Halts {
+    leads: bool,
+    robots: Vec<RobotHalt>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct RobotHalt {
+    robot: String,
+    halt: Option<String>,
+    heard: Option<f64>,
+}
+
+impl Question for GetHalts {
+    type Answer = Halts;
+
+    fn verb(&self) -> Verb {
+        Verb::Status
+    }
+
+    fn is_best(answer: &Halts) -> bool {
+        answer.leads
+    }
+}
 
 /// Lets others have tasks that wait for their lost robot.
 pub(super) fn reopen(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
@@ -113,7 +145,7 @@ fn confirmed(asker: &Asker, robots: &[String], wanted: &str) -> Vec<(String, Str
         if robots.is_empty() {
             return Vec::new();
         }
-        let Ok(status) = asker.status() else {
+        let Ok(status) = asker.ask(&GetHalts {}) else {
             let unsure = |robot: &String| {
                 let why = "the orchestrators took the order, and do not answer any more".to_owned();
                 (robot.clone(), why)
@@ -125,7 +157,7 @@ fn confirmed(asker: &Asker, robots: &[String], wanted: &str) -> Vec<(String, Str
         let mut awaited = false;
         for name in robots {
             let robot = state(name);
-            if robot.is_some_and(|robot| robot.state.halt.as_deref() == Some(wanted)) {
+            if robot.is_some_and(|robot| robot.halt.as_deref() == Some(wanted)) {
                 continue;
             }
             let silence = robot.and_then(|robot| robot.heard);

@@ -2,8 +2,8 @@
 
 use comfy_table::{Table, TableStyle};
 use fleet_site::protocol::{
-    Bid, Declined, Explanation, Label, Link, Received, RefusedTask, RobotStatus, Status, Stop, Task,
-    TaskState, to_json,
+    Bid, Declined, Explanation, Label, Link, Received, RefusedTask, RobotState, RobotStatus, Status, Stop,
+    Task, TaskState, to_json,
 };
 use serde::Serialize;
 use serde_json::Value;
@@ -145,7 +145,9 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     }
     outln!();
     table(
-        &["robot", "does", "x", "y", "battery", "tasks", "drain", "link"],
+        &[
+            "robot", "does", "x", "y", "battery", "tasks", "drain", "link", "reason",
+        ],
         best.robots.iter().map(robot),
     );
     Ok(())
@@ -153,23 +155,46 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
 
 fn robot(robot: &RobotStatus) -> Vec<String> {
     let (state, location) = (&robot.state, &robot.state.location);
-    let halt = state.halt.as_deref().filter(|halt| *halt != "free");
-    let mut does = match (state.alive, halt) {
-        (true, halt) => halt.unwrap_or(&state.activity).to_owned(),
-        (false, None) => "gone".to_owned(),
-        (false, Some(halt)) => format!("gone, {halt}"),
-    };
+    let mut does = does(state);
     does.extend(location.level.iter().map(|level| format!(", on {level}")));
     vec![
         robot.robot.clone(),
         does,
-        plain(&location.x),
-        plain(&location.y),
-        plain(&state.battery),
+        location.x.map_or_else(none, metres),
+        location.y.map_or_else(none, metres),
+        state
+            .battery
+            .map_or_else(none, |level| format!("{:.0} %", level * 100.0)),
         robot.tasks.to_string(),
         plain(&state.drain),
-        robot.link.as_ref().map_or_else(|| "-".to_owned(), link),
+        robot.link.as_ref().map_or_else(none, link),
+        state.waits.clone().unwrap_or_default(),
     ]
+}
+
+/// The state of a robot. A silent one may also have an order to halt.
+pub(super) fn does(state: &RobotState) -> String {
+    match state
+        .halt
+        .as_deref()
+        .filter(|halt| !["free", state.word()].contains(halt))
+    {
+        Some(halt) => format!("{}, {halt}", state.word()),
+        None => state.word().to_owned(),
+    }
+}
+
+fn none() -> String {
+    "-".to_owned()
+}
+
+pub(super) fn metres(metres: f64) -> String {
+    format!("{metres:.2} m")
+}
+
+/// A cost, in the unit of the fleet's objective.
+pub(super) fn points(cost: f64) -> String {
+    format!("{cost:.2} points")
 }
 
 /// Seconds without an answer that are worth a word: probes go once a second.
@@ -199,20 +224,33 @@ pub(super) fn explain(answer: &Explanation) {
     if let Some(why) = why(state) {
         outln!("because {why}");
     }
+    // All other robots decline in these words.
+    let only = state
+        .only_for
+        .as_ref()
+        .map(|robot| format!("the task is only for {robot}"));
+    if let Some(only) = only.filter(|only| why(state).is_none_or(|why| !why.starts_with(only))) {
+        outln!("{only}");
+    }
+    let declined = |list: &[Declined]| {
+        let is_asked = |one: &&Declined| state.only_for.as_ref().is_none_or(|only| *only == one.robot);
+        for decline in list.iter().filter(is_asked) {
+            outln!("{} {}", decline.robot, decline.reason);
+        }
+    };
     if let Some(award) = &answer.award {
-        outln!(
-            "{} got it for {}; the next best price was {}\n",
-            award.robot,
-            plain(&award.cost),
-            plain(&award.second)
-        );
+        let rival = match award.second {
+            Some(second) => format!("the next best price was {}", points(second)),
+            None => "there was no other price".to_owned(),
+        };
+        outln!("{} got it for {}; {rival}\n", award.robot, points(award.cost));
         let row = |bid: &Bid| {
             let terms: Vec<String> = bid
                 .terms
                 .iter()
                 .map(|(name, value)| format!("{name} {}", plain(value)))
                 .collect();
-            vec![bid.robot.clone(), plain(&bid.cost), terms.join(", ")]
+            vec![bid.robot.clone(), points(bid.cost), terms.join(", ")]
         };
         let mut bids: Vec<&Bid> = award.bids.iter().collect();
         bids.sort_by(|a, b| a.cost.total_cmp(&b.cost));
@@ -229,10 +267,4 @@ pub(super) fn explain(answer: &Explanation) {
         );
     }
     declined(answer.unsold.as_deref().unwrap_or_default());
-}
-
-fn declined(list: &[Declined]) {
-    for decline in list {
-        outln!("{} {}", decline.robot, decline.reason);
-    }
 }

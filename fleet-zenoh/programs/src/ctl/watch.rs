@@ -1,6 +1,7 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use fleet_core::Condition;
 use fleet_site::protocol::{GetStatus, News, Received, Status};
 use serde::Serialize;
 use zenoh::Wait;
@@ -83,27 +84,26 @@ fn tell(news: &News) {
     let time = news.at.rem_euclid(86_400.0);
     let (hours, minutes, seconds) = ((time / 3600.0) as u32, (time / 60.0) as u32 % 60, time % 60.0);
     let state = news.state.as_ref();
-    let words = [
-        news.task.as_deref(),
-        news.robot(),
-        Some(news.what.as_str()).filter(|what| *what != "state"),
-        state.map(|state| state.activity.as_str()),
-        state
-            .and_then(|state| state.halt.as_deref())
-            .filter(|halt| *halt != "free"),
-    ];
+    let what = match (news.what.as_str(), state) {
+        (_, Some(state)) => show::does(state),
+        ("gone", _) => format!("{}, and counts as lost", Condition::Silent { lost: true }.name()),
+        ("drained", _) => Condition::Drained.name().to_owned(),
+        (what, _) => what.to_owned(),
+    };
+    let words = [news.task.as_deref(), news.robot(), Some(&what)];
     let numbers = [
-        ("x", state.and_then(|state| state.location.x)),
-        ("y", state.and_then(|state| state.location.y)),
-        ("cost", news.cost),
+        ("x", state.and_then(|state| state.location.x).map(show::metres)),
+        ("y", state.and_then(|state| state.location.y).map(show::metres)),
+        ("cost", news.cost.map(show::points)),
     ];
     let mut line = format!("{hours:02}:{minutes:02}:{seconds:06.3}");
     line.extend(words.into_iter().flatten().map(|word| format!(" {word}")));
     line.extend(
         numbers
             .into_iter()
-            .filter_map(|(name, number)| Some(format!(" {name} {:.2}", number?))),
+            .filter_map(|(name, number)| Some(format!(" {name} {}", number?))),
     );
-    line.extend(news.reason().map(|reason| format!(" reason {reason}")));
+    let reason = news.reason().or(state.and_then(|state| state.waits.as_deref()));
+    line.extend(reason.map(|reason| format!(" reason {reason}")));
     outln!("{line}");
 }

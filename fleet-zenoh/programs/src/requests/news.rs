@@ -89,7 +89,7 @@ impl Publishers {
             let states = members.map(|member| {
                 (
                     member.robot().id(),
-                    RobotState::of(turn.node, member, map.as_ref()),
+                    RobotState::at(turn.now, turn.node, member, map.as_ref()),
                 )
             });
             states.collect::<Vec<_>>()

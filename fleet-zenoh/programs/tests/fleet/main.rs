@@ -27,6 +27,7 @@ mod processes;
 mod python;
 #[cfg(target_os = "linux")]
 mod realtime;
+mod reasons;
 mod recorded;
 #[path = "../../../tests/loopback/relay.rs"]
 mod relay;

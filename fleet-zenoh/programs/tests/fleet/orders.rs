@@ -99,7 +99,7 @@ fn a_lost_robot_is_named_and_its_task_is_given_to_another() {
     assert!(begun.elapsed() < Duration::from_secs(20), "{:?}", begun.elapsed());
     assert_eq!(output.status.code(), Some(4), "{said}");
     assert!(
-        said.contains("robot-1 is gone, and still has t, u") && said.contains("fleetctl reopen"),
+        said.contains("robot-1 is silent, and still has t, u") && said.contains("fleetctl reopen"),
         "{said}"
     );
     let output = fleet.ctl(&["halt", "robot-1"]);

@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 
 use crate::processes::{Fleet, Process, err, free_port, program, until, until_ok};
 
-const HOST: &str = "Host: fleet.example";
+pub(crate) const HOST: &str = "Host: fleet.example";
 
 /// Restarts the orchestrator with a page, as behind a proxy, and returns its address.
-fn serve(fleet: &mut Fleet) -> String {
+pub(crate) fn serve(fleet: &mut Fleet) -> String {
     until("the page is served", || {
         fleet.orchestrator = None;
         let address = format!("127.0.0.1:{}", free_port());
@@ -28,7 +28,7 @@ fn serve(fleet: &mut Fleet) -> String {
     })
 }
 
-fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) {
+pub(crate) fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) {
     let (mut stream, body) = (TcpStream::connect(address).unwrap(), body.to_string());
     let request = format!(
         "POST /api/{path} HTTP/1.0\r\n{headers}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",

@@ -1,0 +1,154 @@
+//! The state of a robot, in the words that all programs and pages use.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use uuid::Uuid;
+
+use crate::ids::{RobotId, TaskId};
+
+/// A sentence names this many holders of a resource, and counts the others.
+const NAMED: usize = 3;
+
+/// What a robot does, or why it stands. [`Node::condition`](crate::Node::condition) returns it.
+///
+/// If several variants hold, the robot has the first.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Condition {
+    /// The witness does not hear the robot.
+    Silent {
+        /// Whether all its leases have ended.
+        lost: bool,
+    },
+    /// People have [halted](crate::Node::halt) the robot, and it has not confirmed that.
+    Halting,
+    /// The robot has confirmed that it stands still.
+    Halted,
+    /// People have ended the halt, and the robot has not confirmed that.
+    Resuming,
+    /// The battery is empty, and the robot is not at a charger.
+    Empty,
+    /// The robot waits for these [resources](crate::resource) on its way.
+    Waiting(Vec<Awaited>),
+    /// The robot is in the queue of this charger.
+    WaitingForCharger(Awaited),
+    /// The robot is at the first stop of this task, and waits for its release or its team.
+    WaitingToBegin(TaskId),
+    /// The robot drives to a charger.
+    GoingToCharger,
+    /// The robot is at a charger, and charges.
+    Charging,
+    /// The robot works at a stop.
+    Working,
+    /// The robot drives to a stop.
+    Travelling,
+    /// The robot does nothing, and a failed [health](crate::health) check keeps it from taking tasks.
+    Unhealthy,
+    /// The robot does nothing, and people have [drained](crate::Node::drain) it.
+    Drained,
+    /// The robot does nothing, and takes tasks.
+    Idle,
+}
+
+/// A resource that a robot waits for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Awaited {
+    /// The name of the resource.
+    pub resource: String,
+    /// Who holds it.
+    pub holders: Vec<Occupant>,
+}
+
+/// Who holds a resource that a robot waits for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Occupant {
+    /// A robot of the fleet, with its condition if it [is stuck](Condition::is_stuck).
+    Robot(RobotId, Option<Condition>),
+    /// The robot or person of this name, that a node [holds the resource for](crate::Node::hold_for).
+    Watched(String),
+}
+
+impl Condition {
+    /// Returns the word for the state in tables and on pages, such as `halted`.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Condition::Silent { .. } => "silent",
+            Condition::Halting => "halting",
+            Condition::Halted => "halted",
+            Condition::Resuming => "resuming",
+            Condition::Empty => "empty",
+            Condition::Waiting(_) | Condition::WaitingToBegin(_) => "waiting",
+            Condition::WaitingForCharger(_) => "waiting for a charger",
+            Condition::GoingToCharger => "going to a charger",
+            Condition::Charging => "charging",
+            Condition::Working => "working",
+            Condition::Travelling => "travelling",
+            Condition::Unhealthy => "in bad health",
+            Condition::Drained => "out of service",
+            Condition::Idle => "idle",
+        }
+    }
+
+    /// Returns what the [name](Self::name) does not say, such as `waits for aisle, held by r2`. The words continue a
+    /// sentence about the robot. `name` gives the name for the id of a robot, and `task_name` for that of a task.
+    pub fn describe(
+        &self,
+        name: &dyn Fn(Uuid) -> String,
+        task_name: &dyn Fn(Uuid) -> String,
+    ) -> Option<String> {
+        Some(match self {
+            Condition::Silent { lost: true } => "counts as lost: its leases have ended".to_string(),
+            Condition::Empty => "has an empty battery".to_string(),
+            Condition::Waiting(awaited) => {
+                let awaited: Vec<String> = awaited.iter().map(|one| one.describe(name)).collect();
+                format!("waits for {}", awaited.join(", and for "))
+            }
+            Condition::WaitingForCharger(awaited) => format!("waits for {}", awaited.describe(name)),
+            Condition::WaitingToBegin(task) => format!("waits to begin {}", task_name(task.uuid())),
+            _ => return None,
+        })
+    }
+
+    /// Returns whether the robot is likely to stay where it is until a person acts.
+    pub const fn is_stuck(&self) -> bool {
+        matches!(
+            self,
+            Condition::Silent { .. }
+                | Condition::Halting
+                | Condition::Halted
+                | Condition::Empty
+                | Condition::Unhealthy
+        )
+    }
+}
+
+impl Awaited {
+    pub(crate) fn new(resource: &str) -> Self {
+        Awaited {
+            resource: resource.to_string(),
+            holders: Vec::new(),
+        }
+    }
+
+    fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
+        let holder = |holder: &Occupant| match holder {
+            Occupant::Robot(robot, None) => name(robot.uuid()),
+            Occupant::Robot(robot, Some(stuck)) => format!("{} ({})", name(robot.uuid()), stuck.name()),
+            Occupant::Watched(watched) => watched.clone(),
+        };
+        let mut holders: Vec<String> = self.holders.iter().take(NAMED).map(holder).collect();
+        if self.holders.len() > NAMED {
+            holders.push(format!("{} more", self.holders.len() - NAMED));
+        }
+        let resource = &self.resource;
+        match holders.split_last() {
+            None => resource.clone(),
+            Some((only, [])) => format!("{resource}, held by {only}"),
+            Some((last, others)) => format!("{resource}, held by {} and {last}", others.join(", ")),
+        }
+    }
+}
