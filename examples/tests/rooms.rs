@@ -33,8 +33,9 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "domain domain/limits domain/invalid",
             "domain/ids domain/time domain/ability domain/load domain/place",
+            "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
-            "domain/record domain/regime domain/quorum planted",
+            "domain/record domain/stop_result domain/regime domain/quorum planted",
             "domain/bid domain/bundle domain/condition domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",

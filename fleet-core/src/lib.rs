@@ -147,12 +147,14 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
+use domain::{action, details, stop_result};
 use domain::{
     bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
     time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
+pub use action::{Action, Parameter};
 pub use bid::{Bid, Decline};
 pub use condition::{Awaited, Condition, Occupant};
 pub use config::{Config, Limits, Scheduling};
@@ -180,6 +182,7 @@ pub use quorum::Quorum;
 pub use regime::{Mode, Regime, Strategy};
 pub use robot::{Battery, BatterySpec, Robot, RobotSpec};
 pub use standing::{Standing, Urgency};
+pub use stop_result::StopResult;
 pub use strategy::SubmitError;
 pub use task::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskSpec};
 pub use time::{Time, UtcTime};

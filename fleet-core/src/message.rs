@@ -3,6 +3,7 @@
 //! No node compares its monotonic clock with another node's. A message that is lost, repeated or late does no harm:
 //! nodes repeat what matters until the receiver has confirmed it.
 
+mod details;
 mod shortlist;
 
 use alloc::string::String;

@@ -19,6 +19,7 @@ use crate::message::{Forfeit, Message};
 use crate::objective::Cost;
 use crate::place::Place;
 use crate::regime::{Mode, Strategy};
+use crate::stop_result::StopResult;
 use crate::task::Task;
 use crate::time::UtcTime;
 use crate::transport::{Class, Destination, Outgoing};
@@ -367,7 +368,7 @@ pub(crate) struct Outbox {
     me: NodeId,
     outputs: VecDeque<Output>,
     /// Messages to this very node.
-    own: VecDeque<Message>,
+    own: VecDeque<(Message, Vec<StopResult>)>,
     own_extensions: VecDeque<Arc<[u8]>>,
 }
 
@@ -382,16 +383,12 @@ impl Outbox {
     }
 
     pub(crate) fn send(&mut self, to: NodeId, class: Class, message: Message) {
-        if to == self.me {
-            self.own.push_back(message);
-        } else {
-            self.push(Destination::Node(to), class, &message);
-        }
+        self.send_each(&[to], class, message);
     }
 
     pub(crate) fn broadcast(&mut self, class: Class, message: Message) {
         self.push(Destination::Robots, class, &message);
-        self.own.push_back(message);
+        self.own.push_back((message, Vec::new()));
     }
 
     /// To all robots but this one.
@@ -406,14 +403,25 @@ impl Outbox {
 
     /// To each of `nodes`.
     pub(crate) fn send_each(&mut self, nodes: &[NodeId], class: Class, message: Message) {
-        let frame: Arc<[u8]> = wire::encode(&message).into();
-        for node in nodes.iter().filter(|node| **node != self.me) {
-            let (to, frame) = (Destination::Node(*node), frame.clone());
-            self.outputs
-                .push_back(Output::Send(Outgoing { to, class, frame }));
+        self.send_with_results(nodes, class, message, Vec::new(), 0);
+    }
+
+    /// To each of `nodes`, with as many of `results` as fit into a frame of `limit` bytes.
+    pub(crate) fn send_with_results(
+        &mut self,
+        nodes: &[NodeId],
+        class: Class,
+        message: Message,
+        results: Vec<StopResult>,
+        limit: usize,
+    ) {
+        let (me, mut encoded) = (self.me, None);
+        for node in nodes.iter().filter(|node| **node != me) {
+            let frames = encoded.get_or_insert_with(|| frames(&message, &results, limit));
+            self.push_frames(Destination::Node(*node), class, frames.clone());
         }
-        if nodes.contains(&self.me) {
-            self.own.push_back(message);
+        if nodes.contains(&me) {
+            self.own.push_back((message, results));
         }
     }
 
@@ -443,9 +451,14 @@ impl Outbox {
     }
 
     fn push(&mut self, to: Destination, class: Class, message: &Message) {
-        let frame = wire::encode(message).into();
-        self.outputs
-            .push_back(Output::Send(Outgoing { to, class, frame }));
+        self.push_frames(to, class, frames(message, &[], 0));
+    }
+
+    fn push_frames(&mut self, to: Destination, class: Class, frames: Frames) {
+        for frame in frames.into_iter().flatten() {
+            self.outputs
+                .push_back(Output::Send(Outgoing { to, class, frame }));
+        }
     }
 
     pub(crate) fn event(&mut self, event: Event) {
@@ -464,7 +477,18 @@ impl Outbox {
         self.own.is_empty() && self.own_extensions.is_empty()
     }
 
-    pub(crate) fn next_own(&mut self) -> Option<Message> {
+    pub(crate) fn next_own(&mut self) -> Option<(Message, Vec<StopResult>)> {
         self.own.pop_front()
     }
+}
+
+/// The frame of a message, and its fallback for earlier builds if they cannot read that frame.
+type Frames = [Option<Arc<[u8]>>; 2];
+
+fn frames(message: &Message, results: &[StopResult], limit: usize) -> Frames {
+    if results.is_empty() && !message.has_details() {
+        return [Some(wire::encode(message).into()), None];
+    }
+    let detailed = wire::encode_detailed(message, results, limit);
+    [detailed, wire::encode_fallback(message)].map(|frame| Some(frame.into()))
 }

@@ -36,6 +36,8 @@ pub enum Bug {
     NoNameCheck,
     /// A node takes part in the fleet although its settings differ from those of the other nodes.
     NoSettingsCheck,
+    /// A node reads the frames that are meant for earlier builds, and its robot takes a task that has lost its actions.
+    TaskWithoutActions,
     /// A witness votes for a document although it has promised a higher ballot.
     BrokenPromise,
     /// A witness writes a document without regard to what the other witnesses have voted for.
@@ -72,7 +74,7 @@ pub enum Bug {
 
 impl Bug {
     /// The known bugs that storms of tasks find.
-    pub const ALL: [Bug; 14] = [
+    pub const ALL: [Bug; 15] = [
         Bug::LeaseFromReceipt,
         Bug::NoDriftMargin,
         Bug::EpochReuse,
@@ -87,6 +89,7 @@ impl Bug {
         Bug::NoReplacementGrace,
         Bug::NoNameCheck,
         Bug::NoSettingsCheck,
+        Bug::TaskWithoutActions,
     ];
 
     /// The known bugs in the store below the settings.
@@ -140,6 +143,7 @@ impl Bug {
             Bug::NoReplacementGrace => "no-replacement-grace",
             Bug::NoNameCheck => "no-name-check",
             Bug::NoSettingsCheck => "no-settings-check",
+            Bug::TaskWithoutActions => "task-without-actions",
             Bug::BrokenPromise => "broken-promise",
             Bug::BlindWrite => "blind-write",
             Bug::VoteNotStored => "vote-not-stored",

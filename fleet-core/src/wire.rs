@@ -1,4 +1,12 @@
 //! How messages are encoded as frames: a byte with the version, then the message in the format of `postcard`.
+//!
+//! # Names, actions and results
+//! Earlier builds cannot read a task with a name or actions, and their messages have no room for results. A node sends
+//! each message with such details twice:
+//!
+//! - The *detailed* frame has the kind 67, the whole message, and a list of results. Earlier builds drop it.
+//! - The *fallback* has the message without the details. It writes the message's kind in two bytes, which `postcard`
+//!   reads as the same number. This build drops it, so it never acts on a task whose details are lost or late.
 
 use alloc::vec::Vec;
 
@@ -6,6 +14,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::message::Message;
+use crate::planted::{self, Bug};
+use crate::stop_result::StopResult;
 
 /// The version of the wire format that this library writes and reads. Under one version, enums get new variants at the
 /// end and change in no other way.
@@ -13,6 +23,11 @@ pub const VERSION: u8 = 1;
 
 /// Most frames are no longer than this, so that writing one needs memory only once.
 const USUAL: usize = 256;
+
+/// The kind of a detailed frame.
+const DETAILED: u8 = 67;
+/// Marks a byte of a number after which another follows.
+const MORE: u8 = 0x80;
 
 /// Why a frame could not be read as a message. Frames come from the network: a node counts and drops such a frame, and
 /// the application gets no error.
@@ -38,10 +53,37 @@ pub enum FrameError {
 
 /// Encodes `message` as a frame.
 pub fn encode(message: &Message) -> Vec<u8> {
+    if message.has_details() {
+        return encode_detailed(message, &[], 0);
+    }
     let mut frame = Vec::with_capacity(USUAL);
     frame.push(VERSION);
     // Every message is plain data in memory: serialising it into a growing vector cannot fail.
     postcard::to_extend(message, frame).expect("messages are serialisable")
+}
+
+/// Encodes `message` with as many of `results` as fit into `limit` bytes.
+pub(crate) fn encode_detailed(message: &Message, results: &[StopResult], limit: usize) -> Vec<u8> {
+    let frame = encode_extension(DETAILED, message);
+    let sizes = results.iter().scan(frame.len(), |size, result| {
+        *size += result.size_bound();
+        Some(*size)
+    });
+    let fitting = sizes.take_while(|size| *size <= limit).count();
+    postcard::to_extend(&results[..fitting], frame).expect("results are serialisable")
+}
+
+/// Encodes what earlier builds can read of `message`.
+pub(crate) fn encode_fallback(message: &Message) -> Vec<u8> {
+    let mut frame = encode(&message.without_details());
+    frame[1] |= MORE;
+    frame.insert(2, 0);
+    frame
+}
+
+/// Returns whether `frame` is only for earlier builds, because a detailed frame with the same message goes with it.
+pub(crate) fn is_fallback(frame: &[u8]) -> bool {
+    matches!(frame, [VERSION, MORE..=u8::MAX, 0, ..]) && !planted::is(Bug::TaskWithoutActions)
 }
 
 /// Decodes a frame of at most `limit` bytes.
@@ -63,12 +105,23 @@ pub fn encode(message: &Message) -> Vec<u8> {
 /// assert_eq!(decode(&[99], 1024), Err(FrameError::Version(99)));
 /// ```
 pub fn decode(frame: &[u8], limit: usize) -> Result<Message, FrameError> {
-    decode_as(frame, limit)
+    decode_with_results(frame, limit).map(|(message, _)| message)
+}
+
+pub(crate) fn decode_with_results(
+    frame: &[u8],
+    limit: usize,
+) -> Result<(Message, Vec<StopResult>), FrameError> {
+    match frame {
+        [VERSION, DETAILED, ..] => decode_extension(frame, limit),
+        _ => decode_as(frame, limit).map(|message| (message, Vec::new())),
+    }
 }
 
 /// Returns the kind of `frame` if an optional part of a node has sent it. Such a frame holds no [`Message`].
 pub(crate) fn extension(frame: &[u8]) -> Option<u8> {
     match frame {
+        [VERSION, DETAILED, ..] => None,
         [VERSION, kind @ 64..=66, ..] => Some(*kind),
         _ => None,
     }
@@ -102,8 +155,10 @@ fn decode_as<T: DeserializeOwned>(frame: &[u8], limit: usize) -> Result<T, Frame
 /// frame. `None` if the frame is too short, or this version does not know the kind.
 pub fn kind(frame: &[u8]) -> Option<usize> {
     // The number of the variant follows the version; below 128 it takes one byte.
-    frame
-        .get(1)
-        .map(|kind| *kind as usize)
-        .filter(|kind| *kind < crate::message::KINDS.len())
+    let kind = match frame {
+        [VERSION, DETAILED, kind, ..] => *kind,
+        [_, kind, ..] if is_fallback(frame) => *kind & !MORE,
+        _ => *frame.get(1)?,
+    };
+    Some(usize::from(kind)).filter(|kind| *kind < crate::message::KINDS.len())
 }

@@ -1,5 +1,6 @@
 //! How nodes behave, step by step, over a network without faults but those that a test asks for.
 
+mod actions;
 mod alone;
 mod auction;
 mod awards;

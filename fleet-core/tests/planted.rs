@@ -44,6 +44,11 @@ fn a_task_that_is_forgotten_too_early_comes_back() {
 }
 
 #[test]
+fn a_robot_that_takes_a_task_from_a_fallback_works_without_its_action() {
+    search(Bug::TaskWithoutActions, "S6", storms(Scale::SMALL));
+}
+
+#[test]
 fn one_grant_of_three_is_no_lease() {
     search(Bug::GrantWithoutMajority, "S2", storms(Scale::SMALL));
 }

@@ -3,6 +3,7 @@
 mod between;
 mod bundles;
 mod damage;
+mod details;
 mod entries;
 mod format;
 mod golden;

@@ -8,7 +8,7 @@ fuzz_target!(|bytes: &[u8]| {
     let Ok(task) = postcard::from_bytes::<Task>(bytes) else {
         return;
     };
-    assert_eq!(Task::new(task.clone().into_spec()).as_ref(), Ok(&task));
+    assert_eq!(task.with_spec(task.clone().into_spec()).as_ref(), Ok(&task));
     let again = postcard::to_allocvec(&task).expect("a task can be written");
     assert_eq!(postcard::from_bytes::<Task>(&again).expect("and read"), task);
 });

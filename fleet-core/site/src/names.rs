@@ -3,7 +3,7 @@
 //! A UUID stands for itself. A name of up to 15 characters is written into the bytes of the id, so that every program can
 //! show it again; a longer one stands for an id that is reckoned from it and shown as a UUID.
 
-use fleet_core::{NodeId, RobotId, TaskId};
+use fleet_core::{Invalid, NodeId, RobotId, Task, TaskId};
 
 /// Characters of a name at most.
 const LONGEST: usize = 64;
@@ -60,6 +60,15 @@ pub fn robot(robot: RobotId) -> String {
 /// Returns the node's name, or its UUID if the id contains no name.
 pub fn node(node: NodeId) -> String {
     name(node.uuid().as_u128())
+}
+
+/// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Other tasks stay without a
+/// name: they cost nothing in frames, and earlier builds can open their journals.
+pub(crate) fn keep(task: Task, text: &str) -> Result<Task, Invalid> {
+    match text.len() > SHORT && reckoned(text) == task.id().uuid().as_u128() {
+        true => task.named(text),
+        false => Ok(task),
+    }
 }
 
 /// Returns `text` with names in the place of the UUIDs that they stand for.

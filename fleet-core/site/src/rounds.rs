@@ -210,7 +210,8 @@ impl Round {
         }
         spec.due = self.due_within.map(|within| moment + within);
         spec.deadline = self.deadline_within.map(|within| moment + within);
-        Ok(Task::new(spec)?)
+        let name = self.name_of(task.id(), moment).unwrap_or_default();
+        Ok(task.with_spec(spec)?.named(&name)?)
     }
 }
 

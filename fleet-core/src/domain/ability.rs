@@ -14,6 +14,8 @@ use crate::limits;
 
 /// How the names of abilities begin that one robot has: its UUID follows.
 const OF_ROBOT: &str = "robot.";
+/// How the abilities of actions begin: the name of the action follows.
+const OF_ACTION: &str = "robot.action.";
 /// Characters of a UUID as it is usually written.
 const UUID: usize = 36;
 
@@ -21,7 +23,8 @@ const UUID: usize = 36;
 ///
 /// A name has lower-case letters, digits, `-`, `_` and `.`, and at most [`limits::ABILITY_BYTES`] bytes. The names
 /// `robot.<uuid>` are reserved: only the robot with this id has such an ability, whatever its settings say.
-/// `robot.unfit` and `robot.lost.<name>` are reserved for [health](crate::health).
+/// `robot.unfit` and `robot.lost.<name>` are reserved for [health](crate::health), and `robot.action.<name>` for
+/// [actions](Self::of_action).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Ability(String);
@@ -44,6 +47,22 @@ impl Ability {
     pub fn robot(&self) -> Option<RobotId> {
         let id = self.0.strip_prefix(OF_ROBOT)?;
         id.parse().ok().filter(|_| id.len() == UUID)
+    }
+
+    /// Returns the ability by which a robot announces the [action](crate::Action) with this name. A task with the action
+    /// needs it.
+    ///
+    /// # Errors
+    /// Unless `name` has 1 to 32 lower-case letters, digits, `-`, `_` and `.`.
+    pub fn of_action(name: &str) -> Result<Self, Invalid> {
+        at_most("action", name.len(), limits::ACTION_NAME_BYTES)?;
+        Ability::new(name).map_err(|invalid| Invalid::new("action", invalid.problem))?;
+        Ok(Ability(format!("{OF_ACTION}{name}")))
+    }
+
+    /// Returns the name of the action, if this is the ability [of one](Self::of_action).
+    pub fn action(&self) -> Option<&str> {
+        self.0.strip_prefix(OF_ACTION)
     }
 
     /// Returns the name of the ability.

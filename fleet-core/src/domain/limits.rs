@@ -17,6 +17,17 @@ pub const AFTER: usize = 64;
 pub const TEAM: usize = 8;
 /// Longest note of a task, in bytes.
 pub const NOTE_BYTES: usize = 1024;
+/// Longest name of a task, in bytes.
+pub const NAME_BYTES: usize = 128;
+/// Longest name of an action, and longest key of a parameter, in bytes.
+pub const ACTION_NAME_BYTES: usize = 32;
+/// Most bytes of one action. Its name, keys and texts count with their lengths, and other values as 8. The action and
+/// each parameter add 4.
+pub const ACTION_BYTES: usize = 1024;
+/// Most bytes of all actions of one task, counted as for [`ACTION_BYTES`].
+pub const TASK_ACTION_BYTES: usize = 8192;
+/// Longest result of the work at one stop, in bytes.
+pub const RESULT_BYTES: usize = 512;
 /// Most dimensions of a load (for example kilograms, litres, totes).
 pub const LOAD_DIMENSIONS: usize = 4;
 /// Largest amount in one dimension of a load, positive or negative.

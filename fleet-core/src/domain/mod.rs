@@ -4,10 +4,12 @@
 //! the like.
 
 pub mod ability;
+pub(crate) mod action;
 pub(crate) mod bid;
 #[doc(hidden)]
 pub mod bundle;
 pub(crate) mod condition;
+pub(crate) mod details;
 pub(crate) mod epoch;
 pub mod ids;
 pub(crate) mod invalid;
@@ -21,6 +23,7 @@ pub(crate) mod record;
 pub(crate) mod regime;
 pub(crate) mod robot;
 pub(crate) mod standing;
+pub(crate) mod stop_result;
 pub(crate) mod task;
 pub(crate) mod time;
 pub(crate) mod waiting;

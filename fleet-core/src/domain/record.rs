@@ -204,9 +204,9 @@ impl TaskRecord {
     /// submission. Returns whether anything changed. Commutative, associative, idempotent.
     ///
     /// If two contents were submitted under one id, at most one of them is ever accepted, and that one stays. Until
-    /// then each witness keeps its own.
+    /// then each witness keeps its own. A task that came through an earlier build gets back its name and actions.
     pub fn join(&mut self, other: &TaskRecord) -> bool {
-        if self.task != other.task {
+        if !self.is_of_same_task(other) {
             let yields = !self.state.is_accepted() && other.state.is_accepted();
             if yields {
                 self.clone_from(other);
@@ -221,6 +221,14 @@ impl TaskRecord {
         if ordered {
             self.order = other.order;
         }
-        self.state.join(&other.state) || earlier || ordered
+        let completed = Task::complete(&mut self.task, &other.task);
+        self.state.join(&other.state) || earlier || ordered || completed
+    }
+
+    /// Witnesses of earlier builds cannot tell two tasks apart that differ only in name or actions, so both may be
+    /// accepted. They are one task then, which ends once.
+    pub(crate) fn is_of_same_task(&self, other: &TaskRecord) -> bool {
+        let are_accepted = self.state.is_accepted() && other.state.is_accepted();
+        self.task.matches(&other.task) || (are_accepted && self.task.has_spec_of(&other.task))
     }
 }

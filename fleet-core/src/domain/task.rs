@@ -1,15 +1,21 @@
 //! Tasks: what has to be done, where, when and by whom.
 
+mod encoding;
+
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::ToString;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
+use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use crate::ability::{Abilities, Ability};
+use crate::action::Action;
+use crate::details::Details;
 use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
@@ -233,9 +239,15 @@ impl TaskSpec {
 /// assert_eq!(Task::new(nowhere).unwrap_err().to_string(), "stops: must not be empty");
 /// # Ok::<(), fleet_core::Invalid>(())
 /// ```
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[serde(try_from = "TaskSpec", into = "TaskSpec")]
-pub struct Task(TaskSpec);
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Task(TaskSpec, Option<Arc<Details>>);
+
+/// Only the plain fields count. Witnesses compare hashes, also with builds that know no names and actions.
+impl Hash for Task {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+    }
+}
 
 impl Task {
     /// Creates the task that `spec` describes, and checks its fields.
@@ -249,7 +261,7 @@ impl Task {
         at_most("note", spec.note.len(), limits::NOTE_BYTES)?;
         check_others("after", &spec.after, limits::AFTER, spec.id)?;
         check_team(&spec)?;
-        Ok(Task(spec))
+        Ok(Task(spec, None))
     }
 
     /// Returns the id of the task.
@@ -353,11 +365,129 @@ impl Task {
             + needs
             + (self.after().len() + self.team().len()) * 17
             + self.note().len()
+            + self.1.as_deref().map_or(0, Details::size_bound)
     }
 
-    /// Returns the plain fields, so that you can change some and check them again.
+    /// Returns the plain fields, so that you can change some and check them again. They lack the name and the actions:
+    /// [`with_spec`](Self::with_spec) keeps those.
     pub fn into_spec(self) -> TaskSpec {
         self.0
+    }
+}
+
+/// Name and actions.
+impl Task {
+    /// Returns the name that people gave to the task, if it was [`named`](Self::named).
+    pub fn name(&self) -> Option<&str> {
+        self.1.as_ref()?.name.as_deref()
+    }
+
+    /// Returns the same task with this name. The name is only for people: the id tells tasks apart.
+    ///
+    /// # Errors
+    /// If the name is empty, has a control character, or has more than [`limits::NAME_BYTES`] bytes.
+    pub fn named(self, name: &str) -> Result<Task, Invalid> {
+        let (spec, mut details) = self.into_parts();
+        details.name = Some(name.into());
+        Task::detailed(spec, details)
+    }
+
+    /// Returns what the robot does at `stops()[stop]`, if that stop names an action.
+    pub fn action(&self, stop: usize) -> Option<&Action> {
+        let found = self.actions().find(|(at, _)| *at == stop);
+        found.map(|(_, action)| action)
+    }
+
+    /// Returns all actions, each with the number of its stop, in order.
+    pub fn actions(&self) -> impl Iterator<Item = (usize, &Action)> {
+        let actions = self.1.iter().flat_map(|details| &details.actions);
+        actions.map(|(stop, action)| (*stop, action))
+    }
+
+    /// Returns the same task with `action` at `stops()[stop]`, in place of any other there. From now on the task
+    /// [`needs`](Self::needs) the [ability of the action](Ability::of_action).
+    ///
+    /// # Errors
+    /// If the task has no such stop, would have too many needs, or would exceed [`limits::TASK_ACTION_BYTES`].
+    pub fn with_action(self, stop: usize, action: Action) -> Result<Task, Invalid> {
+        let (spec, mut details) = self.into_parts();
+        details.actions.retain(|(at, _)| *at != stop);
+        details.actions.push((stop, action));
+        Task::detailed(spec, details)
+    }
+
+    /// Returns the task that `spec` describes, with the name and the actions of this one.
+    ///
+    /// # Errors
+    /// As [`new`](Self::new), and if `spec` lacks a stop that has an action.
+    pub fn with_spec(&self, spec: TaskSpec) -> Result<Task, Invalid> {
+        Task::detailed(spec, self.1.as_deref().cloned().unwrap_or_default())
+    }
+
+    /// Returns whether the task needs the ability of an action that none of its stops has. An earlier build or
+    /// [`into_spec`](Self::into_spec) has dropped the action then. No robot takes such a task.
+    pub fn lacks_actions(&self) -> bool {
+        self.lost_action().is_some()
+    }
+
+    /// The need of an action that none of the stops has.
+    pub(crate) fn lost_action(&self) -> Option<&Ability> {
+        let is_lost = |name| self.actions().all(|(_, action)| action.name() != name);
+        self.needs()
+            .iter()
+            .find(|need| need.action().is_some_and(is_lost))
+    }
+
+    pub(crate) const fn has_details(&self) -> bool {
+        self.1.is_some()
+    }
+
+    /// Leaves what an earlier build knows of the task.
+    pub(crate) fn drop_details(&mut self) {
+        self.1 = None;
+    }
+
+    /// The task as an earlier build knows it.
+    pub(crate) fn without_details(task: &Arc<Task>) -> Arc<Task> {
+        match task.has_details() {
+            true => Arc::new(Task(task.0.clone(), None)),
+            false => task.clone(),
+        }
+    }
+
+    pub(crate) fn has_spec_of(&self, other: &Task) -> bool {
+        self.0 == other.0
+    }
+
+    /// Whether both are the same task, of which one may have come through an earlier build.
+    pub(crate) fn matches(&self, other: &Task) -> bool {
+        self.has_spec_of(other) && (self.1 == other.1 || self.1.is_none() || other.1.is_none())
+    }
+
+    /// Gives `task` the details of `other`, the same task, if it has none. Returns whether it did.
+    pub(crate) fn complete(task: &mut Arc<Task>, other: &Arc<Task>) -> bool {
+        let is_more = other.has_details() && !task.has_details();
+        if is_more {
+            task.clone_from(other);
+        }
+        is_more
+    }
+
+    fn detailed(mut spec: TaskSpec, details: Details) -> Result<Task, Invalid> {
+        let details = details.checked(spec.stops.len())?;
+        spec.needs
+            .extend(details.actions.iter().map(|(_, action)| action.need()));
+        let details = (!details.is_empty()).then(|| Arc::new(details));
+        Ok(Task(Task::new(spec)?.0, details))
+    }
+
+    /// The plain fields without the needs of the actions, and the details.
+    fn into_parts(self) -> (TaskSpec, Details) {
+        let (mut spec, details) = (self.0, self.1.map(Arc::unwrap_or_clone).unwrap_or_default());
+        for (_, action) in &details.actions {
+            spec.needs.remove(&action.need());
+        }
+        (spec, details)
     }
 }
 

@@ -25,7 +25,8 @@ pub trait Body {
     /// Starts to drive to `to`.
     fn drive(&mut self, to: Place);
 
-    /// Starts the work at `task.stops()[stop]`. The body is there already. After a halt the same work can start again.
+    /// Starts the work at `task.stops()[stop]`, with [`task.action(stop)`](Task::action) if there is one. The body is
+    /// there already. After a halt the same work can start again.
     fn work(&mut self, task: &Task, stop: usize);
 
     /// Stops driving, working or charging in a safe way. The body may be standing already.
@@ -36,6 +37,12 @@ pub trait Body {
 
     /// Returns where the body is. Return coordinates that are NaN if it does not know: it is then halted.
     fn pose(&self) -> Pose;
+
+    /// Returns the result of the work that has just finished, such as a reading. The witnesses
+    /// [keep](crate::Node::results) its first 512 bytes with the task.
+    fn result(&mut self) -> Option<String> {
+        None
+    }
 
     /// Returns the battery level, from 0 to 1. `None` without a battery or a reading.
     fn battery(&self) -> Option<f64> {
@@ -140,6 +147,10 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn pose(&self) -> Pose {
         (**self).pose()
+    }
+
+    fn result(&mut self) -> Option<String> {
+        (**self).result()
     }
 
     fn battery(&self) -> Option<f64> {

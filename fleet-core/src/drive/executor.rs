@@ -448,7 +448,10 @@ impl<B: Body> Executor<B> {
             self.exchange(now, node, |_| ());
             return self.head_for(Goal::Idle);
         };
-        self.unsent = Some((task, Report::StopDone));
+        self.unsent = Some((
+            task,
+            self.body.result().map_or(Report::StopDone, Report::StopDoneWith),
+        ));
         match (self.send(node), &mut self.goal) {
             // The node has stopped the task at this very moment, and its event is on the way.
             (Some(false), _) => self.halt(),

@@ -77,6 +77,8 @@ pub enum Entry {
     },
     /// What a witness has granted of a resource. Only sites with resources write this.
     Resource(crate::resource::Record),
+    /// What a body has said of its work at a stop. Only fleets whose bodies return results write this.
+    Result(crate::stop_result::StopResult),
 }
 
 /// Why bytes could not be read as an entry.

@@ -37,6 +37,7 @@
 //! was cancelled on one side of a split while it was finished on the other.
 
 mod claimant;
+mod details;
 mod digest;
 mod document;
 mod entry;

@@ -105,7 +105,7 @@ impl Witness {
         };
         let firm = theirs.state.settled || (theirs.state.is_accepted() && !mine.state.is_accepted());
         let same = (theirs.state.epoch, &theirs.state.phase) == (mine.state.epoch, &mine.state.phase);
-        if mine.task == theirs.task && (firm || same) {
+        if mine.is_of_same_task(theirs) && (firm || same) {
             pending.agree.insert(from);
             if firm {
                 pending.firm.insert(from);
@@ -187,6 +187,7 @@ impl Witness {
         let before = before.state;
         if other_content {
             self.store(Entry::Record(record));
+            self.miss_actions(task);
         } else if !after.phase.is_owned() || before == after {
             // Who owns it, and how far they are, robots go on saying: that need not survive a restart.
             let state = after.clone();

@@ -45,6 +45,9 @@ impl Witness {
         self.ended.extend(ended.iter().map(|task| (now, *task)));
         self.log.extend(ended);
         self.stir_all(now);
+        let tasks = self.ledger.iter().map(|(task, _)| task);
+        let incomplete: Vec<TaskId> = tasks.filter(|task| self.ledger.lacks_actions(*task)).collect();
+        self.missing.extend(incomplete);
         self.tombstones = self.ledger.tombstones().map(|(task, _)| (now, task)).collect();
         self.log.extend(self.tombstones.iter().map(|(_, task)| *task));
     }
@@ -271,6 +274,7 @@ impl Witness {
             self.log.push_back(task);
         }
         self.ledger.insert(record, now);
+        self.miss_actions(task);
         self.changed(task, None, after);
     }
 
@@ -292,7 +296,7 @@ impl Witness {
             return;
         };
         let mine = &known.record;
-        if mine.task != other.task {
+        if !mine.is_of_same_task(other) {
             let stays = mine.state.is_accepted() || !other.state.is_accepted();
             self.emit(Effect::Conflict(task));
             if stays {

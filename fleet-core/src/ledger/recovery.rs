@@ -115,7 +115,8 @@ impl Witness {
     }
 
     pub(super) fn on_recover(&mut self, from: NodeId, boot: u32, after: Option<TaskId>) {
-        let (tasks, more) = self.ledger.after(after, self.rules.batch);
+        let (tasks, _) = self.ledger.after(after, self.rules.batch);
+        let (tasks, more) = self.ledger.after(after, self.fitting(tasks.into_iter()));
         let (mut records, mut ended) = (Vec::new(), Vec::new());
         for task in tasks {
             match self.ledger.get(task) {

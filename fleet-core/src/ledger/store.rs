@@ -8,6 +8,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Scope;
 use crate::record::{TaskRecord, TaskState};
+use crate::stop_result::{Results, StopResult};
 use crate::task::Task;
 use crate::time::Time;
 
@@ -89,6 +90,8 @@ pub struct Ledger {
     ended: u64,
     /// How many tasks that are not settled wait for each, or are of its team.
     needed: BTreeMap<TaskId, u32>,
+    /// Of the known tasks that have any.
+    results: BTreeMap<TaskId, Results>,
 }
 
 impl Ledger {
@@ -121,6 +124,23 @@ impl Ledger {
     /// Returns the number of tasks of which only the end is kept.
     pub fn remembered(&self) -> usize {
         self.tombstones.len()
+    }
+
+    /// Whether `task` is live, and came through an earlier build that dropped its actions.
+    pub(super) fn lacks_actions(&self, task: TaskId) -> bool {
+        let record = self.get(task).map(|known| &known.record);
+        record.is_some_and(|record| !record.state.settled && record.task.lacks_actions())
+    }
+
+    pub(crate) fn results(&self, task: TaskId) -> &[StopResult] {
+        self.results.get(&task).map_or(&[], Results::as_slice)
+    }
+
+    /// Keeps the result of a stop of a known task. Returns whether it is new.
+    pub(super) fn join_result(&mut self, result: &StopResult) -> bool {
+        let known = self.known.get(&result.task());
+        known.is_some_and(|known| result.stop() < known.record.task.stops().len())
+            && self.results.entry(result.task()).or_default().join(result)
     }
 
     /// A record, the first of its task or one with another content.
@@ -227,6 +247,7 @@ impl Ledger {
 
     /// Keeps of a task only how it ended. `state` must be settled.
     pub(super) fn leave_tombstone(&mut self, task: TaskId, state: TaskState, now: Time) {
+        self.results.remove(&task);
         self.note(task, |ledger| {
             let ended = ledger.known.remove(&task).and_then(|known| known.ended);
             let ended = ended.unwrap_or(now);

@@ -94,14 +94,19 @@ impl Witness {
     /// Asks the other witnesses about `task`, again and again until this witness knows how it stands. Comparing records
     /// does not tell, because it leaves out tasks that have ended.
     pub fn ask_for(&mut self, task: TaskId) {
-        if self.ledger.state(task).is_none() {
+        if self.is_missing(task) {
             self.missing.insert(task);
         }
     }
 
+    fn is_missing(&self, task: TaskId) -> bool {
+        self.ledger.state(task).is_none() || self.ledger.lacks_actions(task)
+    }
+
     pub(super) fn ask_for_missing(&mut self) {
-        let ledger = &self.ledger;
-        self.missing.retain(|task| ledger.state(*task).is_none());
+        let mut missing = core::mem::take(&mut self.missing);
+        missing.retain(|task| self.is_missing(*task));
+        self.missing = missing;
         let tasks: Vec<TaskId> = self.missing.iter().copied().take(self.rules.batch).collect();
         if !tasks.is_empty() {
             self.send_all(&Between::Ask(tasks));
@@ -186,9 +191,14 @@ impl Witness {
 
     pub(super) fn on_digest(&mut self, from: NodeId, digest: Digest, of_this_set: bool, now: Time) {
         let same = digest.sums.contains(&(Scope::ALL, self.ledger.sum(Scope::ALL)));
+        let has_restarted = digest.number > 0 && digest.boot > self.peers.last_sign(from).0;
         self.peers.hear_sign(from, &digest, now);
         if !self.is_ready() || !digest.ready || !of_this_set {
             return;
+        }
+        if has_restarted && digest.boot > 1 {
+            // It may have run an earlier build until now.
+            self.send_records(from, self.detailed_records(), None, false);
         }
         if same {
             if digest.echo.0 == self.boot {
@@ -214,7 +224,10 @@ impl Witness {
     fn agrees_on_all(&mut self, from: NodeId, now: Time) {
         let pending: Vec<TaskId> = self.pending.keys().copied().collect();
         for task in pending {
-            if let Some(record) = self.ledger.get(task).map(|known| known.record.clone()) {
+            if let Some(record) = self.ledger.get(task).map(|known| known.record.clone())
+                // Equal sums do not show that the other witness has stored the same name and actions.
+                && (record.state.is_accepted() || !record.task.has_details())
+            {
                 self.agrees(from, &record, now);
             }
         }
@@ -234,8 +247,13 @@ impl Witness {
     }
 
     fn send_records(&mut self, to: NodeId, records: Vec<TaskRecord>, scope: Option<Scope>, echo: bool) {
-        let whole = records.len() <= self.rules.batch;
-        for part in records.chunks(self.rules.batch) {
+        let fitting =
+            |witness: &Self, rest: &[TaskRecord]| witness.fitting(rest.iter().map(|one| one.task.id()));
+        let whole = records.len() <= fitting(self, &records);
+        let mut rest = &records[..];
+        while !rest.is_empty() {
+            let part;
+            (part, rest) = rest.split_at(fitting(self, rest));
             let records = part.to_vec();
             let scope = scope.filter(|_| whole);
             self.send(to, Between::Records { records, scope, echo });

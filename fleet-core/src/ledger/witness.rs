@@ -118,6 +118,8 @@ pub struct Witness {
     /// When the set of witnesses was last changed here.
     pub(super) changed_at: Time,
     pub(super) born: Option<Time>,
+    /// The most bytes of a frame.
+    pub(super) frame: usize,
     out: VecDeque<Effect>,
 }
 
@@ -154,6 +156,7 @@ impl Witness {
             missing: BTreeSet::new(),
             changed_at: Time::ZERO,
             born: None,
+            frame: usize::MAX,
             out: VecDeque::new(),
         };
         let mut entries = entries.into_iter().peekable();
@@ -185,6 +188,7 @@ impl Witness {
                 }
             }
             Entry::Buried { task, state } => self.ledger.leave_tombstone(task, state, Time::ZERO),
+            Entry::Result(result) => drop(self.ledger.join_result(&result)),
             Entry::Forgotten(task) => self.ledger.forget(task),
             Entry::Drain { .. }
             | Entry::Halt(_)
@@ -219,13 +223,17 @@ impl Witness {
             });
             [Some(Entry::Record(known.record.clone())), lease, promise]
         });
+        let results = self.ledger.iter().flat_map(|(task, _)| self.ledger.results(task));
         // One of the two, so that a journal is never empty, which after a restart would mean that it is lost.
         let lost = if self.recovery.is_some() {
             Entry::Lost
         } else {
             Entry::Regained
         };
-        core::iter::once(lost).chain(tombstones).chain(records.flatten())
+        core::iter::once(lost)
+            .chain(tombstones)
+            .chain(records.flatten())
+            .chain(results.cloned().map(Entry::Result))
     }
 
     /// Returns the next thing that the witness wants done; `None` if there is nothing more.
@@ -265,6 +273,13 @@ impl Witness {
 
     pub(super) fn changed(&mut self, task: TaskId, before: Option<TaskState>, after: TaskState) {
         self.out.push_back(Effect::Changed { task, before, after });
+    }
+
+    /// Asks the others for `task` from now on, if it has come without its actions.
+    pub(super) fn miss_actions(&mut self, task: TaskId) {
+        if self.ledger.lacks_actions(task) {
+            self.missing.insert(task);
+        }
     }
 
     pub(super) fn store(&mut self, entry: Entry) {

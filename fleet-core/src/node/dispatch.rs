@@ -4,6 +4,7 @@ use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::message::{Compare, Message};
+use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::Travel;
 use crate::urgency::PriorityScheme;
@@ -47,8 +48,8 @@ impl Node {
         };
         let result = act(&mut parts, &mut cx);
         loop {
-            while let Some(message) = cx.out.next_own() {
-                parts.handle_message(self.id, message, &mut cx);
+            while let Some((message, results)) = cx.out.next_own() {
+                parts.handle_with_results(self.id, message, &results, &mut cx);
             }
             parts.choose(&mut cx);
             parts.tell_regime(&mut cx);
@@ -64,6 +65,27 @@ impl Node {
 }
 
 impl Parts<'_> {
+    /// Handles a message, and the results that have come with it.
+    pub(super) fn handle_with_results(
+        &mut self,
+        from: NodeId,
+        message: Message,
+        results: &[StopResult],
+        cx: &mut Context<'_>,
+    ) {
+        let may_tell = match message {
+            Message::Report { .. } | Message::Heartbeat(_) => true,
+            Message::Witness(..) => cx.config.is_witness(from),
+            _ => false,
+        };
+        let results = if may_tell { results } else { &[] };
+        // The journal must have the results before the witness confirms the end of their task.
+        self.keep_results(results, cx);
+        self.handle_message(from, message, cx);
+        // The message may have brought the task itself.
+        self.keep_results(results, cx);
+    }
+
     pub(super) fn handle_message(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
         let from_witness = cx.config.is_witness(from);
         self.count_misdirected(from, &message, cx.config);

@@ -47,7 +47,9 @@ impl DropCause {
     fn of(error: FrameError, frame: &[u8]) -> Self {
         // The number of the kind follows the version, in one byte up to 127.
         let is_unknown = |kind: &u8| {
-            (KINDS.len()..128).contains(&usize::from(*kind)) && crate::wire::extension(frame).is_none()
+            (KINDS.len()..128).contains(&usize::from(*kind))
+                && crate::wire::extension(frame).is_none()
+                && crate::wire::kind(frame).is_none()
         };
         match error {
             FrameError::Empty => DropCause::Empty,

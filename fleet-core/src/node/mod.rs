@@ -32,6 +32,7 @@ mod regime;
 mod register;
 mod replay;
 mod resources;
+mod results;
 mod robot;
 mod scheduler;
 mod settings;
@@ -325,10 +326,13 @@ impl Node {
             }
             return;
         }
-        match wire::decode(frame, self.config.limits.frame) {
-            Ok(Message::Introduction(other)) => self.introduced(now, from, &other, travel),
-            Ok(message) if self.passes(now, from, &message, travel) => {
-                self.with(now, travel, |node, cx| node.handle_message(from, message, cx));
+        match wire::decode_with_results(frame, self.config.limits.frame) {
+            Ok(_) if wire::is_fallback(frame) => {}
+            Ok((Message::Introduction(other), _)) => self.introduced(now, from, &other, travel),
+            Ok((message, results)) if self.passes(now, from, &message, travel) => {
+                self.with(now, travel, |node, cx| {
+                    node.handle_with_results(from, message, &results, cx)
+                });
                 self.see_untold(now);
             }
             Ok(_) => {}

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::happening::Doing;
+use crate::action::Action;
 use crate::drive::{self, Progress};
 use crate::ids::TaskId;
 use crate::place::{Place, Point, Pose};
@@ -31,6 +32,8 @@ pub(super) struct Body {
     /// Since when it stands still because its process does, and what it was doing until when.
     frozen: Option<(Time, Doing, Time)>,
     halts: u64,
+    /// The stop of its latest work, and the action that it was given for it.
+    pub(super) action: (usize, Option<Action>),
 }
 
 /// The command that the body follows.
@@ -61,6 +64,7 @@ impl Body {
             until: Time::NEVER,
             frozen: None,
             halts: 0,
+            action: (0, None),
         }
     }
 
@@ -246,7 +250,12 @@ impl drive::Body for Body {
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
+        self.action = (stop, task.action(stop).cloned());
         self.follow(Command::Work(task.id()), task.stops()[stop].service);
+    }
+
+    fn result(&mut self) -> Option<String> {
+        self.action.1.as_ref().map(|action| format!("simulated {action}"))
     }
 
     /// It charges until it is full, or gets a task.

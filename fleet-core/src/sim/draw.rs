@@ -12,6 +12,7 @@ use super::network::{Direction, Fading, Faults, Partition, Spike, Topology};
 use super::setup::Breakdown;
 use super::storm::{CALM, LAST, MENDED, Scale, Storm};
 use crate::ability::{Abilities, Ability};
+use crate::action::Action;
 use crate::config::Config;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::LeaseTerms;
@@ -24,6 +25,8 @@ use crate::time::{Time, UtcTime};
 
 /// Sets apart what teams are drawn from.
 const TEAMS: u64 = 0x7465_616d_7465_616d;
+/// Sets apart what names and actions are drawn from.
+const ACTIONS: u64 = 0x6163_7469_6f6e_7321;
 
 /// What is drawn from.
 pub(super) struct Random(Xoshiro256PlusPlus);
@@ -118,6 +121,7 @@ impl Storm {
         if scale.teams > 0 {
             storm.draw_teams();
         }
+        storm.draw_actions();
         storm
     }
 
@@ -136,6 +140,39 @@ impl Storm {
             let mut pick = |_| left.swap_remove(random.below(left.len() as u32) as usize);
             let members: Vec<usize> = (0..many).map(&mut pick).collect();
             self.unite(&members);
+        }
+    }
+
+    /// In a third of the storms some tasks get names and actions; all else stays as it was drawn. The first robot
+    /// announces every action.
+    fn draw_actions(&mut self) {
+        let mut random = Random::new(self.seed ^ ACTIONS);
+        if random.below(3) > 0 {
+            return;
+        }
+        let actions = ["pick", "inspect"].map(|name| Action::new(name).expect("a name"));
+        for (k, robot) in self.robots.iter_mut().enumerate() {
+            let announced = actions.iter().filter(|_| k == 0 || random.chance(0.7));
+            let abilities = announced
+                .map(Action::need)
+                .chain(robot.abilities().iter().cloned());
+            *robot = robot.clone().with_abilities(abilities.collect());
+        }
+        for (k, (_, task)) in self.tasks.iter_mut().enumerate() {
+            if random.chance(0.3) {
+                *task = task
+                    .clone()
+                    .named(&format!("order-of-the-storm-{k}"))
+                    .expect("a name");
+            }
+            for stop in 0..task.stops().len() {
+                if random.chance(0.2) {
+                    let action = actions[random.below(2) as usize].clone();
+                    let action = action.with("item", i64::from(random.below(1_000)));
+                    let changed = task.clone().with_action(stop, action.expect("a parameter"));
+                    *task = changed.expect("within the limits");
+                }
+            }
         }
     }
 

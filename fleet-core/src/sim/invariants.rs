@@ -71,6 +71,8 @@ pub struct Invariants {
     set_out: Option<(Process, Arc<Task>)>,
     /// A task of a team that has just begun.
     began: Option<(Process, Arc<Task>)>,
+    /// Whether a body has just begun to work.
+    works: bool,
     /// For how long a robot's word that it was there may be taken for true, and for how long a team may wait for robots.
     word: Duration,
     team: Duration,
@@ -193,6 +195,7 @@ impl Invariants {
             next_look: calm,
             set_out: None,
             began: None,
+            works: false,
             word: config.lease.length() + config.lease.guard() + LATE,
             team_open: Time::ZERO,
             team: longest_wait(config) + config.team_found * 2 + (config.reoffer + config.commit) * 32,
@@ -238,6 +241,11 @@ impl Invariants {
         }
         if let Some((robot, task)) = self.began.take() {
             self.a_team_begins_together(sim, robot, &task);
+        }
+        if std::mem::take(&mut self.works)
+            && let Err(what) = sim.check_actions(|task| Some(&self.tasks.get(&task)?.task))
+        {
+            self.fail(now, "S6", what);
         }
         if now >= self.next_look {
             self.next_look = now + Duration::from_secs(1);
@@ -606,6 +614,13 @@ impl Observer for Invariants {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         let number = std::mem::take(&mut self.process);
         self.traffic.observe(happening);
+        self.works |= matches!(
+            happening,
+            Happening::Body {
+                doing: Doing::Working(_),
+                ..
+            }
+        );
         match happening {
             Happening::Submitted(task) => {
                 let known = Known {

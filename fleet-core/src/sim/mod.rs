@@ -11,6 +11,7 @@
 //!
 //! Robots pass through each other: their own navigation or a traffic manager keeps them apart, not this library.
 
+mod actions;
 mod agenda;
 mod astray;
 mod body;

@@ -56,10 +56,10 @@ impl Sim {
             .partition(|(task, _)| node.record(*task).is_some());
         self.client.accepted = known;
         for (id, task) in lost {
-            let mut spec = TaskSpec::from(task);
+            let mut spec = TaskSpec::from(task.clone());
             // What has ended is not submitted again, and this witness does not know of it.
             spec.after.retain(|before| self.live.contains(before));
-            let Ok(task) = Task::new(spec) else { continue };
+            let Ok(task) = task.with_spec(spec) else { continue };
             let (tries, taken) = (0, true);
             self.client.waiting.insert(id, Submission { task, tries, taken });
             self.agenda.enter(self.now, SimEvent::SubmitAgain(id));

@@ -163,6 +163,10 @@ pub(crate) fn entry() -> impl Strategy<Value = Entry> {
         any::<u32>().prop_map(Entry::Started),
         ("[a-z/]{1,20}", document_change()).prop_map(|(name, change)| Entry::Document { name, change }),
         resource_record().prop_map(Entry::Resource),
+        // Only a robot makes results, so this one is read from the bytes of its fields.
+        (task_id(), 0..64_usize, epoch(), ".{0,20}").prop_map(|fields| {
+            Entry::Result(postcard::from_bytes(&postcard::to_allocvec(&fields).unwrap()).unwrap())
+        }),
     ]
 }
 

@@ -243,7 +243,7 @@ impl Work {
             |moment: UtcTime| UtcTime::from_micros(moment.as_micros().saturating_sub(self.start.as_micros()));
         [spec.release, spec.due, spec.deadline] =
             [release(task), task.due(), task.deadline()].map(|moment| moment.map(shift));
-        Ok(Task::new(spec)?)
+        Ok(task.with_spec(spec)?)
     }
 }
 

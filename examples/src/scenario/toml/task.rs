@@ -100,14 +100,14 @@ fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Value>, Wrong> {
 
 /// The task with these others in its team.
 pub(super) fn of_team(task: Task, team: Vec<TaskId>) -> Result<Task, Invalid> {
-    let mut spec = task.into_spec();
+    let mut spec = task.clone().into_spec();
     spec.team = team;
-    Task::new(spec)
+    task.with_spec(spec)
 }
 
 /// The task with these predecessors.
 pub(super) fn coming_after(task: Task, after: Vec<TaskId>) -> Result<Task, Invalid> {
-    let mut spec = task.into_spec();
+    let mut spec = task.clone().into_spec();
     spec.after = after;
-    Task::new(spec)
+    task.with_spec(spec)
 }

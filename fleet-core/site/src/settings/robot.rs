@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use fleet_core::{Abilities, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
+use fleet_core::{Abilities, Ability, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
 use fleet_maps::SiteMap;
 use serde::Deserialize;
 
@@ -28,6 +28,8 @@ pub struct RobotTable {
     pub site: Option<String>,
     /// What the robot can do. Tasks name these abilities in `needs`.
     pub abilities: Abilities,
+    /// The actions that the robot can do at a stop. It gets no task with another action.
+    pub actions: Vec<String>,
     /// What the robot can carry, in up to four dimensions.
     pub capacity: Vec<f64>,
     /// The robot's battery. Without one, the robot never charges.
@@ -50,6 +52,10 @@ impl RobotTable {
         let mut spec = RobotSpec::new(id, Pose::new(Place::at(x, y), 0.0));
         spec.speed = self.speed.unwrap_or(1.0);
         spec.abilities = self.abilities.clone();
+        for action in &self.actions {
+            let wrong = |invalid: fleet_core::Invalid| Wrong::new("robot.actions", invalid.problem);
+            spec.abilities.insert(Ability::of_action(action).map_err(wrong)?);
+        }
         spec.capacity.clone_from(&self.capacity);
         spec.battery = self.battery;
         Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))

@@ -8,7 +8,7 @@ use super::{BadLine, Row, Rows};
 use crate::Wrong;
 
 /// Columns of the first stop. The second one has them with `to_` before their names.
-const STOP: [&str; 5] = ["x", "y", "site", "level", "service"];
+const STOP: [&str; 7] = ["x", "y", "site", "level", "service", "action", "parameters"];
 /// Columns with several values, which spaces, commas or semicolons separate.
 const LISTS: [&str; 3] = ["needs", "after", "team"];
 /// What is taken up at the first stop, and put down at the second.
@@ -21,11 +21,15 @@ const COLUMNS: Columns<'_> = Columns {
         "site",
         "level",
         "service",
+        "action",
+        "parameters",
         "to_x",
         "to_y",
         "to_site",
         "to_level",
         "to_service",
+        "to_action",
+        "to_parameters",
         "load",
         "priority",
         "release",
@@ -113,6 +117,7 @@ fn value<'a>(cells: impl Iterator<Item = (&'static str, &'a str)>, decimal: Deci
         let number = || decimal.number(cell).map_err(|message| Wrong::new(name, message));
         let of_stop = || match cell.parse::<u32>() {
             _ if is_number(name) => number().map(Value::from),
+            _ if name.ends_with("action") || name.ends_with("parameters") => Ok(cell.into()),
             // `007` is a name.
             Ok(whole) if whole.to_string() == cell => Ok(whole.into()),
             _ => Ok(cell.into()),

@@ -1,8 +1,9 @@
 //! Tasks as the programs write them.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
-use fleet_core::{Alone, Assurance, OnLoss, Place, Priority, TaskId, UtcTime};
+use fleet_core::{Ability, Action, Alone, Assurance, OnLoss, Parameter, Place, Priority, TaskId, UtcTime};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Number, Value};
@@ -89,6 +90,12 @@ pub struct Stop {
     /// What the robot picks up (above 0) or puts down (below 0).
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub load: Vec<f64>,
+    /// What the robot does there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<String>,
+    /// The parameters of the action.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub parameters: BTreeMap<String, Parameter>,
 }
 
 /// A task as the programs write it. Moments are seconds since 1970.
@@ -137,16 +144,27 @@ pub struct Task {
 impl Task {
     /// Describes `task`. With a `map` its stops have their levels and names.
     pub fn of(task: &fleet_core::Task, map: Option<&SiteMap>) -> Self {
-        let stop = |stop: &fleet_core::Stop| Stop {
+        let parameter = |(key, value): (&str, &Parameter)| (key.to_owned(), value.clone());
+        let stop = |(k, stop): (usize, &fleet_core::Stop)| Stop {
             location: Location::of(stop.place, map),
             service: (!stop.service.is_zero()).then_some(stop.service.as_secs_f64()),
             load: stop.load.amounts(),
+            action: task.action(k).map(|action| action.name().to_owned()),
+            parameters: task
+                .action(k)
+                .into_iter()
+                .flat_map(Action::parameters)
+                .map(parameter)
+                .collect(),
         };
         let named = |tasks: &[TaskId]| tasks.iter().copied().map(names::task).collect();
-        let needs = task.needs().iter().filter(|need| need.robot().is_none());
+        // The stops show the actions, unless an earlier build has dropped them.
+        let is_shown =
+            |need: &Ability| need.robot().is_some() || (need.action().is_some() && !task.lacks_actions());
+        let needs = task.needs().iter().filter(|need| !is_shown(need));
         Task {
             id: names::task(task.id()),
-            stops: task.stops().iter().map(stop).collect(),
+            stops: task.stops().iter().enumerate().map(stop).collect(),
             release: task.release().map(UtcTime::as_secs_f64),
             due: task.due().map(UtcTime::as_secs_f64),
             deadline: task.deadline().map(UtcTime::as_secs_f64),

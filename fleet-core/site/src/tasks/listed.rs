@@ -3,7 +3,8 @@
 use serde_json::{Map, Value};
 
 /// What a list adds to a task.
-const ADDED: [&str; 12] = [
+const ADDED: &[&str] = &[
+    "results",
     "waits",
     "phase",
     "reason",

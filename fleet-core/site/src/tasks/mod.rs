@@ -2,6 +2,7 @@
 //!
 //! [`task_with`] is the one reader of a task. The rows of tables and the tasks of scenarios are short forms of its JSON.
 
+mod action;
 mod context;
 mod csv;
 mod fields;

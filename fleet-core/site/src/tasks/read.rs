@@ -6,9 +6,10 @@ use fleet_core::{Ability, Load, Place, Stop, Task, TaskSpec};
 use fleet_files::moment::{Calendar, TimeZone};
 use serde_json::Value;
 
+use super::action;
 use super::context::Context;
 use super::fields::Fields;
-use crate::Wrong;
+use crate::{Wrong, names};
 
 /// The fields of a task.
 pub const FIELDS: &[&str] = &[
@@ -27,7 +28,7 @@ pub const FIELDS: &[&str] = &[
     "alone",
     "note",
 ];
-const STOP: [&str; 5] = ["x", "y", "site", "service", "load"];
+const STOP: [&str; 7] = ["x", "y", "site", "service", "load", "action", "parameters"];
 
 /// The task that `value` describes. Moments without a zone are of this machine's.
 ///
@@ -58,9 +59,11 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     };
     fields.only(FIELDS)?;
     let id = fields.name("id")?.ok_or_else(|| Wrong::new("id", "is missing"))?;
-    let mut stops = Vec::new();
+    let (mut stops, mut actions) = (Vec::new(), Vec::new());
     for (k, value) in fields.list("stops")?.iter().enumerate() {
-        stops.push(stop(value).map_err(|wrong| wrong.within(format_args!("stops[{k}]")))?);
+        let within = |wrong: Wrong| wrong.within(format_args!("stops[{k}]"));
+        stops.push(stop(value).map_err(within)?);
+        actions.extend(action::of_stop(value).map_err(within)?.map(|action| (k, action)));
     }
     let mut spec = TaskSpec::new(task_id("id", &id)?, stops);
     spec.release = moment("release")?;
@@ -87,7 +90,15 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     spec.on_loss = fields.choice("on_loss")?.unwrap_or_default();
     spec.alone = fields.choice("alone")?.unwrap_or_default();
     spec.note = fields.text("note")?.unwrap_or_default().into();
-    Ok(Task::new(spec)?)
+    if let Some(action) = spec.needs.iter().find_map(Ability::action) {
+        let message = format_args!("cannot name the action {action}: give it as `action` of its stop");
+        return Err(Wrong::new("needs", message));
+    }
+    let mut task = Task::new(spec)?;
+    for (stop, action) in actions {
+        task = task.with_action(stop, action)?;
+    }
+    Ok(names::keep(task, &id)?)
 }
 
 fn stop(value: &Value) -> Result<Stop, Wrong> {

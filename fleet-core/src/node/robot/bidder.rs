@@ -99,9 +99,17 @@ impl Bidder {
             && (told >= epoch || *news == News::Done)
         {
             let (epoch, news) = (told, news.clone());
-            return cx
-                .out
-                .send(from, Class::Control, Message::Report { task, epoch, news });
+            let (report, results) = (
+                Message::Report { task, epoch, news },
+                work.news().results_of(task),
+            );
+            return cx.out.send_with_results(
+                &[from],
+                Class::Control,
+                report,
+                results,
+                cx.config.limits.frame,
+            );
         }
         let mut wanted: BTreeSet<u32> = core::mem::take(&mut award.rebid).into_iter().collect();
         let refusal = match work.tasks().get(task).map(Held::epoch) {

@@ -67,6 +67,7 @@ impl Robot for Chooser<'_> {
     fn may_do(&self, task: &Task) -> bool {
         let done = matches!(self.work.news().pending_of(task.id()), Some((_, News::Done)));
         let is_able = self.work.robot().lacks(task.needs()).is_none()
+            && !task.lacks_actions()
             && !self.service.restriction().forbids(task.needs(), false);
         is_able && !done && !self.work.tasks().has_fellow_of(task)
     }

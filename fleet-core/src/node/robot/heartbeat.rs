@@ -112,7 +112,9 @@ impl Heartbeats {
             drain: service.drain().into(),
             adrift: self.leader == Leader::Lost,
         });
-        cx.out.send_each(tasks.quorum().all(), Class::State, heartbeat);
+        let (results, limit) = (work.news().pending_results(), cx.config.limits.frame);
+        cx.out
+            .send_with_results(tasks.quorum().all(), Class::State, heartbeat, results, limit);
         self.next = cx.now.time + self.pace(work, cx.config);
     }
 

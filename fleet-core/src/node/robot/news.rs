@@ -10,6 +10,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::message::{Heard, News, Refusal};
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
+use crate::stop_result::{Results, StopResult};
 use crate::task::Task;
 
 /// Tasks that a robot remembers to have finished.
@@ -23,6 +24,8 @@ pub(super) struct FinalNews {
     done: VecDeque<(TaskId, Epoch)>,
     /// What it failed at since its strategy last asked.
     failed: Vec<TaskId>,
+    /// Of the tasks that the robot has, and of those with pending news.
+    results: BTreeMap<TaskId, Results>,
 }
 
 /// Final news, and who has answered to it.
@@ -129,6 +132,30 @@ impl FinalNews {
     /// The tasks that the robot finished, the latest first.
     pub(super) fn done(&self) -> impl Iterator<Item = (TaskId, Epoch)> {
         self.done.iter().rev().copied()
+    }
+
+    pub(super) fn add_result(&mut self, result: &StopResult) {
+        self.results.entry(result.task()).or_default().join(result);
+    }
+
+    /// What goes along with each report on `task`.
+    pub(super) fn results_of(&self, task: TaskId) -> Vec<StopResult> {
+        let results = self.results.get(&task);
+        results.map_or_else(Vec::new, |results| results.as_slice().to_vec())
+    }
+
+    /// What goes along with the pending news in a heartbeat.
+    pub(super) fn pending_results(&self) -> Vec<StopResult> {
+        self.pending
+            .keys()
+            .flat_map(|task| self.results_of(*task))
+            .collect()
+    }
+
+    /// Forgets the results of the tasks that the robot has nothing more to say of.
+    pub(super) fn forget_results(&mut self, is_held: impl Fn(TaskId) -> bool) {
+        self.results
+            .retain(|task, _| is_held(*task) || self.pending.contains_key(task));
     }
 
     pub(super) fn take_failures(&mut self) -> Vec<TaskId> {

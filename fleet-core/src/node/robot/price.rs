@@ -5,6 +5,7 @@ use super::work::Work;
 use crate::bid::Decline;
 use crate::context::Context;
 use crate::message::Activity;
+use crate::planted::{self, Bug};
 use crate::resource;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote, Schedule};
@@ -20,6 +21,12 @@ pub(super) fn of_task(
 ) -> Result<Quote, Decline> {
     if let Some(lost) = service.restriction().lost.intersection(task.needs()).next() {
         return Err(Decline::Needs(lost.clone()));
+    }
+    if let Some(need) = task
+        .lost_action()
+        .filter(|_| !planted::is(Bug::TaskWithoutActions))
+    {
+        return Err(Decline::Needs(need.clone()));
     }
     if let Some(reason) = why_closed(work, service) {
         return Err(reason);

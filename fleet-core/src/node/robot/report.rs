@@ -18,6 +18,9 @@ pub enum Report {
     Failed(String),
     /// The robot returns the task undone. This does not count as a failed attempt.
     GiveBack,
+    /// As [`StopDone`](Self::StopDone), with a [result](crate::Node::results) of the work. The node keeps its first 512
+    /// bytes.
+    StopDoneWith(String),
 }
 
 /// Why a node refused a report. Nothing has changed.

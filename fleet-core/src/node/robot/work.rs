@@ -33,6 +33,7 @@ use crate::record::Order;
 use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote};
+use crate::stop_result::StopResult;
 use crate::task::Alone;
 use crate::time::Time;
 use crate::transport::Class;
@@ -306,6 +307,7 @@ impl Work {
     /// A heartbeat is about to be sent. Returns its number.
     pub(super) fn begin_heartbeat(&mut self, cx: &Context<'_>) -> u32 {
         self.fences.forget_old(cx);
+        self.news.forget_results(|task| self.tasks.get(task).is_some());
         self.tasks.ask(cx.now.time)
     }
 
@@ -353,8 +355,9 @@ impl Work {
 
     fn tell(&self, task: TaskId, epoch: Epoch, news: News, cx: &mut Context<'_>) {
         let report = Message::Report { task, epoch, news };
+        let (all, results) = (self.tasks.quorum().all(), self.news.results_of(task));
         cx.out
-            .send_each(self.tasks.quorum().all(), Class::Control, report);
+            .send_with_results(all, Class::Control, report, results, cx.config.limits.frame);
     }
 
     /// Tells how the ownership of a task ended, and keeps that for the heartbeats.
@@ -388,6 +391,10 @@ impl Work {
         match report {
             Report::Begun => return self.begin_stop(task, cx),
             Report::StopDone => self.end_stop(task, cx)?,
+            Report::StopDoneWith(text) => {
+                self.keep_result(task, text)?;
+                self.end_stop(task, cx)?;
+            }
             Report::Failed(reason) => self.finish(task, News::Failed(shortened(reason)), cx),
             Report::GiveBack => self.forfeit(task, Forfeit::Application, cx),
         }
@@ -417,6 +424,15 @@ impl Work {
             self.tell(task, epoch, News::Started, cx);
         }
         Ok(Reported::Accepted)
+    }
+
+    fn keep_result(&mut self, task: TaskId, text: String) -> Result<(), ReportError> {
+        self.motion.check(task, true)?;
+        let held = self.tasks.get(task).ok_or(ReportError::NotOwned)?;
+        let stop = held.stops_done().unwrap_or(0) as usize;
+        self.news
+            .add_result(&StopResult::new(task, stop, held.epoch(), text));
+        Ok(())
     }
 
     fn end_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {

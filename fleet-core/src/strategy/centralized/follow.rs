@@ -36,8 +36,10 @@ impl Coordinator {
         match effect {
             Effect::Store(entry) => cx.out.store(entry),
             Effect::Send(to, between) => {
+                let (results, limit) = (self.fleet.witness.results_for(&between), cx.config.limits.frame);
                 let message = Message::Witness(cx.config.edition, between);
-                cx.out.send(to, Class::Control, message);
+                cx.out
+                    .send_with_results(&[to], Class::Control, message, results, limit);
             }
             Effect::Changed { task, before, after } => self.changed(task, before.as_ref(), &after, cx),
             Effect::Conflict(task) => cx.out.event(Event::Conflict(task)),

@@ -4,11 +4,12 @@ use alloc::sync::Arc;
 
 use super::Coordinator;
 use super::fleet::Fleet;
-use crate::ability::{Ability, unmet};
+use crate::ability::Ability;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::ledger::Phase;
 use crate::output::{Event, Reopened};
+use crate::stop_result::StopResult;
 use crate::task::Task;
 use crate::travel::PlaceError;
 
@@ -49,6 +50,9 @@ pub enum SubmitError {
     /// This witness keeps this many tasks already, which is its [limit](crate::Limits::tasks).
     #[error("the ledger keeps {0} tasks already, its limit")]
     Full(usize),
+    /// The task needs the ability of an action that none of its stops has: see [`Task::lacks_actions`].
+    #[error("needs: names {0}, but no stop has that action: name the action at its stop")]
+    Action(Ability),
 }
 
 impl Coordinator {
@@ -59,11 +63,19 @@ impl Coordinator {
         if !self.is_recalling() {
             fleet.can_take_orders(cx)?;
         }
+        if let Some(need) = task.lost_action() {
+            return Err(SubmitError::Action(need.clone()));
+        }
         if let Some(record) = fleet.record(id) {
-            if *record.task != task {
+            if !record.task.matches(&task) {
                 return Err(SubmitError::OtherContent(id));
             }
-            if record.state.is_accepted() {
+            let is_accepted = record.state.is_accepted();
+            if task.has_details() && !record.task.has_details() {
+                self.fleet.witness.complete(task, cx.now.time);
+                self.catch_up(cx);
+            }
+            if is_accepted {
                 cx.out.event(Event::Accepted(id)); // whoever asks again did not hear of it
             }
             return Ok(());
@@ -75,6 +87,17 @@ impl Coordinator {
         self.fleet.witness.submit(Arc::new(task), cx.now.utc, cx.now.time);
         self.catch_up(cx);
         Ok(())
+    }
+
+    pub(crate) fn results(&self, task: TaskId) -> &[StopResult] {
+        self.fleet.witness.ledger().results(task)
+    }
+
+    pub(crate) fn keep_results(&mut self, results: &[StopResult], cx: &mut Context<'_>) {
+        for result in results {
+            self.fleet.witness.keep_result(result);
+        }
+        self.catch_up(cx);
     }
 
     pub(crate) fn cancel(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<bool, SubmitError> {
@@ -136,8 +159,11 @@ impl Fleet {
                 .check(stop.place)
                 .map_err(|error| SubmitError::Place { stop: k, error })?;
         }
+        // The settings list neither single robots nor actions.
+        let is_listed = |need: &&Ability| need.robot().is_none() && need.action().is_none();
+        let mut listed = task.needs().iter().filter(is_listed);
         if let Some(abilities) = &cx.config.abilities
-            && let Some(need) = unmet(task.needs(), abilities, |_| true)
+            && let Some(need) = listed.find(|need| !abilities.contains(*need))
         {
             return Err(SubmitError::Need(need.clone()));
         }

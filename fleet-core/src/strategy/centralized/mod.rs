@@ -108,6 +108,7 @@ pub(crate) struct Coordinator {
 impl Coordinator {
     pub(crate) fn new(me: NodeId, boot: u32, config: &Config) -> Self {
         let mut fleet = Fleet::new(Witness::new(me, boot, config.rules()), config.strategy);
+        fleet.witness.set_frame_limit(config.limits.frame);
         if config.strategy == Strategy::Hybrid {
             fleet.timers.set(Time::ZERO, Timer::Advise);
         }
@@ -129,6 +130,7 @@ impl Coordinator {
         fleet.timers.set(Time::ZERO, Timer::Services);
         let (me, boot) = (fleet.witness.id(), fleet.witness.boot());
         fleet.witness = Witness::recovered(me, boot, config.rules(), entries);
+        fleet.witness.set_frame_limit(config.limits.frame);
         let tasks: Vec<TaskId> = fleet.witness.ledger().iter().map(|(task, _)| task).collect();
         tasks.into_iter().for_each(|task| fleet.know(task));
     }

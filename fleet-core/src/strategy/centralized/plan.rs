@@ -355,7 +355,8 @@ impl Planner {
                 barred.extend(work.robots.iter().filter(|robot| Some(**robot) != holder));
             }
             Some(TaskInPlan {
-                task: record.task.clone(),
+                // A plan needs no name and no actions, and a scheduler may be of an earlier build.
+                task: Task::without_details(&record.task),
                 standing: cx.scheme.standing(&record.task, record.submitted, cx.now.utc),
                 bound: fleet.is_bound(*task),
                 holder,

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::hash::Hash;
 use core::time::Duration;
 
+use crate::config::Config;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Differences, Order, Phase, Sums, TaskRecord, TaskState};
@@ -49,6 +50,11 @@ impl Post {
 
     pub(super) fn has_ended(&self) -> bool {
         self.state.phase.is_terminal()
+    }
+
+    /// Whether it is live, and came through an earlier build that dropped its actions.
+    fn lacks_actions(&self) -> bool {
+        !self.has_ended() && self.content().is_some_and(|(task, _)| task.lacks_actions())
     }
 
     /// Whether it is of a team that is to begin together.
@@ -110,7 +116,9 @@ impl Post {
             }
             _ => false,
         };
-        self.state.join(&other.state) || learned || before != parts(self)
+        let contents = self.content.as_mut().zip(other.content.as_ref());
+        let completed = contents.is_some_and(|((task, _), (other, _))| Task::complete(task, other));
+        self.state.join(&other.state) || learned || completed || before != parts(self)
     }
 }
 
@@ -134,6 +142,9 @@ pub(super) struct Board {
     ended: VecDeque<(Time, TaskId)>,
     /// Those that their owners do not claim: under which epoch, and since when.
     unclaimed: BTreeMap<TaskId, (Epoch, Time)>,
+    /// Those that may still lack their actions, and when a robot may be asked for them again.
+    incomplete: BTreeSet<TaskId>,
+    next_question: Time,
 }
 
 impl Board {
@@ -154,7 +165,8 @@ impl Board {
             return Heard::Known;
         }
         let same = |post: &Post| {
-            post.content.as_ref().map(|(task, _)| task) == posting.content.as_ref().map(|(task, _)| task)
+            let contents = post.content.as_ref().zip(posting.content.as_ref());
+            contents.is_some_and(|((task, _), (other, _))| task.has_spec_of(other))
         };
         let known = self.posts.get(&task).filter(|post| post.content.is_some());
         if posting.content.is_some() && known.is_some_and(|post| !same(post)) {
@@ -174,6 +186,9 @@ impl Board {
         });
         let new = post.join(posting);
         let after = ended(post);
+        if new && post.lacks_actions() {
+            self.incomplete.insert(task);
+        }
         if new {
             self.sums.set(task, Some(&post.said()).filter(|_| !after));
             if after && !before {
@@ -217,6 +232,7 @@ impl Board {
 
     fn forget(&mut self, task: TaskId) -> Option<Post> {
         self.sums.set::<()>(task, None);
+        self.incomplete.remove(&task);
         let post = self.posts.remove(&task)?;
         if post.has_ended() {
             self.ended.retain(|(_, ended)| *ended != task);
@@ -258,6 +274,24 @@ impl Board {
         tasks.filter(lacks).collect()
     }
 
+    /// The tasks whose actions this node should ask a neighbour for now. Sums do not show that they are missing.
+    pub(super) fn actions_to_ask_for(&mut self, is_witness: bool, now: Time, config: &Config) -> Vec<TaskId> {
+        let posts = &self.posts;
+        self.incomplete
+            .retain(|task| posts.get(task).is_some_and(Post::lacks_actions));
+        if self.incomplete.is_empty() || !(is_witness || now >= self.next_question) {
+            return Vec::new();
+        }
+        if !is_witness {
+            self.next_question = now + config.retry;
+        }
+        self.incomplete
+            .iter()
+            .copied()
+            .take(config.limits.batch)
+            .collect()
+    }
+
     /// Tasks that their owners have not claimed for so long are open, until they do or there is news of them. Of which
     /// ones that has changed. Nobody knows what an absent owner claims.
     pub(super) fn doubt(
@@ -296,6 +330,7 @@ impl Board {
     pub(super) fn tidy(&mut self, now: Time, keep: Duration) {
         while let Some((_, task)) = self.ended.front().filter(|(at, _)| *at + keep <= now) {
             self.posts.remove(task);
+            self.incomplete.remove(task);
             self.ended.pop_front();
         }
     }

@@ -70,6 +70,16 @@ impl Distributed {
             self.next_question = now + cx.config.retry;
             self.ask(from, differs, cx);
         }
+        let incomplete = self
+            .board
+            .actions_to_ask_for(cx.config.is_witness(from), now, cx.config);
+        if !incomplete.is_empty() {
+            cx.out.send(
+                from,
+                Class::Control,
+                Message::Compare(Compare::Content(incomplete)),
+            );
+        }
     }
 
     /// Shows a neighbour what is known here, for it to tell what it knows besides.

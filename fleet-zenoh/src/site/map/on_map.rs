@@ -125,6 +125,10 @@ impl<B: Body> Body for OnMap<B> {
         self.body.health()
     }
 
+    fn result(&mut self) -> Option<String> {
+        self.body.result()
+    }
+
     fn battery(&self) -> Option<f64> {
         self.body.battery()
     }

@@ -1,0 +1,60 @@
+//! What a task has beyond its plain fields: a name, and the actions of its stops.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::action::Action;
+use crate::invalid::{Invalid, Problem, at_most};
+use crate::limits;
+
+/// Frames and journals store this struct, so it gets no new field.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Details {
+    pub(crate) name: Option<String>,
+    /// Each with the number of its stop, in that order.
+    pub(crate) actions: Vec<(usize, Action)>,
+}
+
+impl Details {
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.name.is_none() && self.actions.is_empty()
+    }
+
+    /// Checks the details of a task with so many `stops`, and puts the actions in order.
+    pub(crate) fn checked(mut self, stops: usize) -> Result<Self, Invalid> {
+        if let Some(name) = &self.name {
+            at_most("name", name.len(), limits::NAME_BYTES)?;
+            if name.is_empty() {
+                return Err(Invalid::new("name", Problem::Empty));
+            }
+            if name.chars().any(char::is_control) {
+                return Err(Invalid::new(
+                    "name",
+                    Problem::Other("must have no control characters"),
+                ));
+            }
+        }
+        self.actions.sort_by_key(|(stop, _)| *stop);
+        if let Some((stop, _)) = self.actions.last().filter(|(stop, _)| *stop >= stops) {
+            let problem = Problem::Other("is for a stop that the task does not have");
+            return Err(Invalid::new(format!("stops[{stop}].action"), problem));
+        }
+        if let Some(pair) = self.actions.windows(2).find(|pair| pair[0].0 == pair[1].0) {
+            return Err(Invalid::new("actions", Problem::Duplicate(pair[0].0.to_string())));
+        }
+        at_most("actions", self.action_bytes(), limits::TASK_ACTION_BYTES)?;
+        Ok(self)
+    }
+
+    fn action_bytes(&self) -> usize {
+        self.actions.iter().map(|(_, action)| action.size_bound()).sum()
+    }
+
+    /// The most bytes that the details add to a task in a frame.
+    pub(crate) fn size_bound(&self) -> usize {
+        32 + self.name.as_ref().map_or(0, String::len) + self.action_bytes()
+    }
+}

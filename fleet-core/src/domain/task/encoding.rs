@@ -1,0 +1,123 @@
+//! How a task is written and read. A task without name and actions is written as its [`TaskSpec`].
+//!
+//! In JSON and other text, name and actions are two more keys. A binary format has no room for more fields. There the
+//! task names itself at the end of `after`, which no plain task may, and `note` holds the details and the note. So an
+//! earlier build refuses such a task, and never takes it for a plain one.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
+
+use super::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskSpec};
+use crate::ability::Abilities;
+use crate::action::Action;
+use crate::details::Details;
+use crate::ids::TaskId;
+use crate::invalid::Invalid;
+use crate::time::UtcTime;
+
+/// A task in a text format, as it is written.
+#[derive(Serialize)]
+struct Written<'a> {
+    #[serde(flatten)]
+    spec: &'a TaskSpec,
+    #[serde(flatten)]
+    details: &'a Details,
+}
+
+/// A task in a text format, as it is read. `flatten` would let unknown keys pass.
+#[derive(Deserialize)]
+#[serde(rename = "TaskSpec", expecting = "struct TaskSpec", deny_unknown_fields)]
+struct Read {
+    id: TaskId,
+    stops: Vec<Stop>,
+    #[serde(default)]
+    release: Option<UtcTime>,
+    #[serde(default)]
+    due: Option<UtcTime>,
+    #[serde(default)]
+    deadline: Option<UtcTime>,
+    #[serde(default)]
+    priority: Priority,
+    #[serde(default)]
+    needs: Abilities,
+    #[serde(default)]
+    after: Vec<TaskId>,
+    #[serde(default)]
+    team: Vec<TaskId>,
+    #[serde(default)]
+    assurance: Assurance,
+    #[serde(default)]
+    on_loss: OnLoss,
+    #[serde(default)]
+    alone: Alone,
+    #[serde(default)]
+    note: Vec<u8>,
+    #[serde(default)]
+    name: Option<String>,
+    #[serde(default)]
+    actions: Vec<(usize, Action)>,
+}
+
+impl Read {
+    fn check(self) -> Result<Task, Invalid> {
+        let spec = TaskSpec {
+            id: self.id,
+            stops: self.stops,
+            release: self.release,
+            due: self.due,
+            deadline: self.deadline,
+            priority: self.priority,
+            needs: self.needs,
+            after: self.after,
+            team: self.team,
+            assurance: self.assurance,
+            on_loss: self.on_loss,
+            alone: self.alone,
+            note: self.note,
+        };
+        let (name, actions) = (self.name, self.actions);
+        Task::detailed(spec, Details { name, actions })
+    }
+}
+
+fn pack(spec: &TaskSpec, details: &Details) -> Result<TaskSpec, postcard::Error> {
+    let mut packed = spec.clone();
+    packed.after.push(spec.id);
+    packed.note = postcard::to_extend(&(details, &spec.note), Vec::new())?;
+    Ok(packed)
+}
+
+fn unpack(mut spec: TaskSpec) -> Result<Task, Invalid> {
+    if spec.after.last() == Some(&spec.id)
+        && let Ok(((details, note), [])) = postcard::take_from_bytes::<(Details, Vec<u8>)>(&spec.note)
+        && !details.is_empty()
+    {
+        spec.after.pop();
+        spec.note = note;
+        return Task::detailed(spec, details);
+    }
+    Task::new(spec)
+}
+
+impl Serialize for Task {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let spec = &self.0;
+        match self.1.as_deref() {
+            None => spec.serialize(to),
+            Some(details) if to.is_human_readable() => Written { spec, details }.serialize(to),
+            Some(details) => pack(spec, details).map_err(ser::Error::custom)?.serialize(to),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Task {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let task = match from.is_human_readable() {
+            true => Read::deserialize(from)?.check(),
+            false => unpack(TaskSpec::deserialize(from)?),
+        };
+        task.map_err(de::Error::custom)
+    }
+}
