@@ -28,6 +28,8 @@ pub struct Member {
     link_is_down: bool,
     alive: bool,
     activity: Activity,
+    /// When the work at its stop was first reported, while it works.
+    pub(crate) works_since: Option<Time>,
     free: (Place, Time),
     /// The tasks that it owns.
     pub(crate) holds: BTreeSet<TaskId>,
@@ -236,6 +238,7 @@ impl Members {
             link_is_down: false,
             alive: false,
             activity: Activity::Idle,
+            works_since: None,
             free: (place, now),
             holds: BTreeSet::new(),
             delay: Delay::default(),
@@ -252,6 +255,7 @@ impl Members {
         }
         (member.ask, member.heard, member.activity) = (beat.ask, now, beat.activity);
         member.link_is_down = false;
+        member.works_since = (beat.activity == Activity::Working).then(|| member.works_since.unwrap_or(now));
         // A pose or charge that makes no sense is not taken over: the last good one stays.
         if let Ok(free) = beat.free.0.check() {
             member.free = (free.place, now + beat.free.1);

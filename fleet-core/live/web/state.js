@@ -7,7 +7,7 @@ const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: nu
 const CONDITIONS = {
   idle: "idle", travelling: "travel", working: "work", charging: "charging", "going to a charger": "to_charger",
   waiting: "waiting", "waiting for a charger": "waiting", halting: "halted", halted: "halted", resuming: "halted",
-  "out of service": "low", "in bad health": "broken", empty: "broken", silent: "cut_off",
+  "out of service": "low", "in bad health": "broken", "without a path": "broken", empty: "broken", silent: "cut_off",
 };
 const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";
 const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);

@@ -20,7 +20,7 @@ const COLUMNS = {
     ["Battery", ({ battery }) => percent(battery)],
     ["Tasks", ({ tasks }) => tasks],
     ["Position", ({ at }) => at && placeText(at)],
-    ["Remarks", (robot) => remarks(robot).join(", "), true],
+    ["Remarks", (robot) => remarks(robot).join(" · "), true],
   ],
 };
 

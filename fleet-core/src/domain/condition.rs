@@ -103,6 +103,7 @@ impl Condition {
         Some(match self {
             Condition::Silent { lost: true } => "counts as lost: its leases have ended".to_string(),
             Condition::Empty => "has an empty battery".to_string(),
+            Condition::Unhealthy => "has failed a health check, and takes no tasks".to_string(),
             Condition::Waiting(awaited) => {
                 let awaited: Vec<String> = awaited.iter().map(|one| one.describe(name)).collect();
                 format!("waits for {}", awaited.join(", and for "))

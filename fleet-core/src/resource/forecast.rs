@@ -82,6 +82,8 @@ pub(crate) enum End {
     /// After as long as earlier ones did.
     Usual,
     At(Time),
+    /// As usual, but not before this time.
+    After(Time),
     /// When a person acts.
     Open,
 }
@@ -139,6 +141,7 @@ impl<'a> Forecast<'a> {
             *free = match end {
                 End::Usual => Turn::at(self.now + usual),
                 End::At(end) => Turn::at(end.max(self.now)),
+                End::After(end) => Turn::at(end.max(self.now + row.hold.saturating_sub(held))),
                 End::Open => Turn {
                     at: self.now + usual.max(BLOCKED),
                     is_blocked: true,
@@ -170,7 +173,7 @@ impl<'a> Forecast<'a> {
             {
                 let at = match end {
                     End::At(end) => end.max(turn.at),
-                    End::Usual | End::Open => turn.at + row.hold,
+                    End::Usual | End::After(_) | End::Open => turn.at + row.hold,
                 };
                 *free = Turn { at, ..turn };
             }

@@ -1,7 +1,9 @@
 //! What each witness says of robots that wait, charge or stand.
 
+use std::time::Duration;
+
 use fleet_core::resource::{Kind, Resource};
-use fleet_core::{Drain, Place, Priority, Stop, Strategy, Task, TaskId, TaskSpec, UtcTime};
+use fleet_core::{Drain, Place, Priority, Report, Stop, Strategy, Task, TaskId, TaskSpec, UtcTime};
 
 use super::{IN_BAY, Site, WITNESSES, id};
 
@@ -89,6 +91,22 @@ fn the_forecast_has_the_end_of_a_hold_also_of_one_that_is_queued() {
     site.ask(2);
     assert!(
         matches!(site.turns()[..], [Some(1_995..2_000), Some(2_005..2_010)]),
+        "{:?}",
+        site.turns()
+    );
+}
+
+#[test]
+fn the_forecast_has_the_end_of_long_work_in_a_resource() {
+    let mut site = Site::new();
+    site.give(1, 1, |spec| spec.stops[0].service = Duration::from_secs(600));
+    site.ask(1);
+    site.at(1).moved(IN_BAY.into()).unwrap();
+    site.at(1).report(TaskId::from_u128(1), Report::Begun).unwrap();
+    site.run(100);
+    site.ask(2);
+    assert!(
+        matches!(site.turns()[..], [Some(495..=501)]),
         "{:?}",
         site.turns()
     );

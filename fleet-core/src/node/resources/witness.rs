@@ -253,7 +253,9 @@ impl Witness {
                 (None, Stage::Holding(_)) => {
                     match coordinator.condition(node.robot(), &no_queue, cx.now, cx.config) {
                         Some(condition) if condition.is_stuck() => End::Open,
-                        _ => End::Usual,
+                        _ => coordinator
+                            .end_of_work(node.robot(), cx.now.time)
+                            .map_or(End::Usual, End::After),
                     }
                 }
                 (None, _) => End::Usual,

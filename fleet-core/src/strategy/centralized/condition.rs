@@ -5,11 +5,12 @@ use crate::condition::{Awaited, Condition};
 use crate::config::Config;
 use crate::context::Moment;
 use crate::ids::TaskId;
-use crate::ledger::Phase;
+use crate::ledger::{Phase, TaskRecord};
 use crate::membership::{HaltState, Member};
 use crate::message::Activity;
 use crate::place::Place;
 use crate::resource::{self, Need, Queue};
+use crate::time::Time;
 
 /// A robot counts as at a stop or a charger within so many metres. Real robots stop a little beside their goal.
 const AT_GOAL: f64 = 0.5;
@@ -57,6 +58,25 @@ impl Fleet {
             (None, Activity::Idle) if self.services.drain_of(robot.id()).wish.is_some() => Condition::Drained,
             (None, Activity::Idle) => Condition::Idle,
         }
+    }
+
+    /// When the robot will have done the work at its stop. `None` if it does not work, or takes longer than planned.
+    pub(super) fn end_of_work(&self, member: &Member, now: Time) -> Option<Time> {
+        let since = member.works_since?;
+        let service = |record: &TaskRecord| match record.state.phase {
+            Phase::Running(done) if !record.order.paused => record
+                .task
+                .stops()
+                .get(done as usize)
+                .filter(|stop| is_at(member, stop.place))
+                .map(|stop| stop.service),
+            _ => None,
+        };
+        let service = member
+            .holds
+            .iter()
+            .find_map(|task| service(self.record(*task)?))?;
+        Some(since + service).filter(|end| *end > now)
     }
 
     /// The task at whose first stop the robot stands, and which it may not begin alone or now.

@@ -248,6 +248,11 @@ impl Coordinator {
         Some(self.fleet.condition(self.member(robot)?, queue, now, config))
     }
 
+    /// When a robot will have done the work at its stop, if that is known.
+    pub(crate) fn end_of_work(&self, robot: RobotId, now: Time) -> Option<Time> {
+        self.fleet.end_of_work(self.member(robot)?, now)
+    }
+
     pub(crate) fn change_quorum(&mut self, quorum: Quorum, now: Time) {
         self.fleet.witness.change_quorum(quorum, now);
     }
