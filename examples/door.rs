@@ -84,6 +84,12 @@ fn main() -> Result<(), Box<dyn Error>> {
         let mut pilot = Pilot::new(driver, Euclidean, Visitor { at, grant: None });
         let granted = clock.find_map(|micros: u32| {
             let now = Time::from_micros(micros.into());
+            if number == 2 {
+                // A person has seen that robot 1 is not in the door. The node refuses this while it still hears that robot.
+                let _ = server
+                    .turn(now, &mut Euclidean)
+                    .free_resources(RobotId::from_u128(1), None);
+            }
             server.step(now, &mut Euclidean);
             pilot.step(|| now, UtcTime::from_micros(micros.into()));
             Some((now, pilot.body().grant.clone()?))

@@ -70,6 +70,8 @@ pub enum Bug {
     SilenceIsSuccess,
     /// A rollout waits for a robot that is switched off.
     WaitForAbsent,
+    /// A witness takes a resource for free when its lease has ended, although the robot may still stand in it.
+    ForgetBodies,
 }
 
 impl Bug {
@@ -102,13 +104,14 @@ impl Bug {
     ];
 
     /// The bugs that only a site with resources can have.
-    pub const OF_RESOURCES: [Bug; 6] = [
+    pub const OF_RESOURCES: [Bug; 7] = [
         Bug::TrustOffers,
         Bug::SlotWithoutMajority,
         Bug::ForgetSlots,
         Bug::StaleSlotEpoch,
         Bug::HoldAndWait,
         Bug::UnfairQueue,
+        Bug::ForgetBodies,
     ];
 
     /// The known bugs that storms of updates find.
@@ -133,6 +136,7 @@ impl Bug {
             Bug::StaleSlotEpoch => "stale-slot-epoch",
             Bug::HoldAndWait => "hold-and-wait",
             Bug::UnfairQueue => "unfair-queue",
+            Bug::ForgetBodies => "forget-bodies",
             Bug::AwardOnce => "award-once",
             Bug::DoneOnce => "done-once",
             Bug::NoRestartGrace => "no-restart-grace",

@@ -245,14 +245,18 @@ fn a_low_robot_waits_at_a_held_door_and_obeys_a_halt_behind_it() {
 }
 
 #[test]
-fn a_robot_that_is_cut_off_in_a_door_stands_before_the_door_is_given_away() {
+fn a_robot_that_is_cut_off_in_a_door_stands_before_its_lease_ends_and_keeps_the_door() {
     let mut config = config();
     config.resources = vec![door()];
     let mut site = Site::with_charger(config, 20.0, 0.2);
     site.cart_mut(0).speed = 0.1;
     site.until("it is in the door", |site| site.cart(0).x > 5.0);
     site.robots[0].is_cut.set(true);
-    site.until("its lease has ended", |site| site.holders() == 0);
+    site.until("its lease has ended", |site| {
+        let mut usages = site.chief.node().resource_usage(site.now);
+        usages.all(|usage| usage.holders.iter().all(|holder| holder.slot.is_none()))
+    });
+    assert_eq!(site.holders(), 1);
     assert!(site.cart(0).x < 6.0);
     site.assert_stands(0, Standstill::Resource);
 }

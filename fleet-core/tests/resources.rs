@@ -18,6 +18,8 @@ use fleet_core::{
 
 use crate::planted::search;
 
+mod bodies;
+
 const WITNESSES: [u128; 3] = [101, 102, 103];
 const IN_BAY: Place = Place::at(3.0, 0.0);
 
@@ -33,6 +35,10 @@ struct Site {
     map: Euclidean,
     /// The frames and journal entries about resources, in hexadecimal.
     written: Vec<String>,
+    /// The same about the bodies in resources.
+    of_bodies: Vec<String>,
+    /// Nodes that neither send nor read the frames about bodies.
+    earlier: Vec<NodeId>,
 }
 
 impl Site {
@@ -71,6 +77,8 @@ impl Site {
             now: Time::ZERO,
             map: Euclidean,
             written: Vec::new(),
+            of_bodies: Vec::new(),
+            earlier: Vec::new(),
         };
         WITNESSES.into_iter().for_each(|witness| site.start(witness, 1));
         site.run(2);
@@ -107,7 +115,17 @@ impl Site {
                     Output::Store(entry @ Entry::Resource(_)) => {
                         self.written.push(format!("entry {}", hex(&entry.encode())))
                     }
+                    Output::Store(entry @ Entry::Presence(_)) => {
+                        self.of_bodies.push(format!("entry {}", hex(&entry.encode())))
+                    }
                     Output::Send(sent) => {
+                        let is_earlier = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
+                        if sent.frame[1] == 71 {
+                            if self.earlier.iter().any(is_earlier) {
+                                continue;
+                            }
+                            self.of_bodies.push(format!("frame {}", hex(&sent.frame)));
+                        }
                         self.written
                             .extend((sent.frame[1] == 64).then(|| format!("frame {}", hex(&sent.frame))));
                         let is_for = |node: &&mut Node| {
@@ -386,6 +404,7 @@ fn epochs_rise_although_the_witnesses_lose_their_journals_in_turn() {
         site.start(witness, 2);
         site.run(10);
     }
+    site.at(101).free_resources(id(1).robot(), None).unwrap();
     site.ask(2);
     assert!(site.epoch(2) > Some(first));
 }
@@ -472,7 +491,7 @@ fn a_robot_gives_up_a_charger_that_it_may_not_drive_to() {
 
 #[test]
 fn storms_find_the_planted_bugs() {
-    let promises = ["R1", "R2", "R1", "R2", "R3", "R4"];
+    let promises = ["R1", "R2", "R1", "R2", "R3", "R4", "B2"];
     for (bug, promise) in Bug::OF_RESOURCES.into_iter().zip(promises) {
         search(bug, promise, |seed| {
             run_storm(&Storm::draw(seed, Scale::SMALL).with_resources()).violation

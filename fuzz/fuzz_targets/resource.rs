@@ -108,7 +108,7 @@ impl Part for Resources {
             for (slot, _) in usage.holders.iter().filter_map(|holder| holder.slot) {
                 assert!(slot < usage.resource.capacity && slots.insert(slot), "{usage:?}");
             }
-            requests = requests.max(usage.holders.len() + usage.waiting.len());
+            requests = requests.max(slots.len() + usage.waiting.len());
         }
         assert!(requests <= 2 * node.config().limits.robots);
     }

@@ -30,6 +30,8 @@ pub enum Condition {
     Resuming,
     /// The battery is empty, and the robot is not at a charger.
     Empty,
+    /// The robot stands, because the map has [no path](crate::Node::lacks_path) from its pose to its goal.
+    NoPath,
     /// The robot waits for these [resources](crate::resource) on its way.
     Waiting(Vec<Awaited>),
     /// The robot is in the queue of this charger.
@@ -81,6 +83,7 @@ impl Condition {
             Condition::Halted => "halted",
             Condition::Resuming => "resuming",
             Condition::Empty => "empty",
+            Condition::NoPath => "without a path",
             Condition::Waiting(_) | Condition::WaitingToBegin(_) => "waiting",
             Condition::WaitingForCharger(_) => "waiting for a charger",
             Condition::GoingToCharger => "going to a charger",
@@ -104,6 +107,7 @@ impl Condition {
             Condition::Silent { lost: true } => "counts as lost: its leases have ended".to_string(),
             Condition::Empty => "has an empty battery".to_string(),
             Condition::Unhealthy => "has failed a health check, and takes no tasks".to_string(),
+            Condition::NoPath => "has no path on the map from where it stands to its goal".to_string(),
             Condition::Waiting(awaited) => {
                 let awaited: Vec<String> = awaited.iter().map(|one| one.describe(name)).collect();
                 format!("waits for {}", awaited.join(", and for "))
@@ -122,6 +126,7 @@ impl Condition {
                 | Condition::Halting
                 | Condition::Halted
                 | Condition::Empty
+                | Condition::NoPath
                 | Condition::Unhealthy
         )
     }

@@ -49,6 +49,7 @@ pub struct Executor<B: Body> {
     is_suspended: bool,
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
+    lacks_path: bool,
     is_busy: bool,
     stepped: Time,
     next_tell: Time,
@@ -100,6 +101,7 @@ impl<B: Body> Executor<B> {
             map: None,
             is_suspended: false,
             grant: None,
+            lacks_path: false,
             is_busy: false,
             stepped: Time::ZERO,
             next_tell: Time::ZERO,
@@ -208,6 +210,7 @@ impl<B: Body> Executor<B> {
     /// Returns why the body must stand still. `None` if nothing keeps it.
     pub fn standstill(&self) -> Option<Standstill> {
         self.doubt.or(match self.stage {
+            Stage::Wait(_) if self.lacks_path => Some(Standstill::Path),
             Stage::Wait(_) => Some(Standstill::Resource),
             Stage::AtStop(why, _) => Some(why),
             _ => None,
@@ -326,6 +329,7 @@ impl<B: Body> Executor<B> {
         };
         (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
+        self.lacks_path = reply.lacks_path;
         self.set_doubt(reply.doubt);
         if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
             job.permitted = now;
@@ -474,6 +478,7 @@ impl<B: Body> Executor<B> {
             Goal::Refuge(_) => self.head_for(Goal::Idle),
             Goal::Idle => {
                 self.halt();
+                self.exchange(now, node, |turn| turn.node.cannot_leave(turn.now, turn.travel));
                 self.stage = Stage::Wait(now + ASK_AGAIN);
             }
         }

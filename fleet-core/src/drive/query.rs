@@ -50,6 +50,8 @@ pub enum Standstill {
     Release,
     /// The robot is at its stop, and others of its team are not.
     Team,
+    /// The map has [no path](crate::Node::lacks_path) from the robot's pose to its goal.
+    Path,
 }
 
 impl fmt::Display for Standstill {
@@ -62,6 +64,7 @@ impl fmt::Display for Standstill {
             Standstill::Permit => "the robot has no permit for its task",
             Standstill::Resource => "the robot waits for a resource",
             Standstill::Release => "the robot waits for the release of its task",
+            Standstill::Path => "the map has no path from the robot's pose to its goal",
             Standstill::Team => "the robot waits for its team",
         })
     }
@@ -89,6 +92,7 @@ pub(super) struct Reply {
     /// Whether the node has the task in hand too.
     pub(super) is_in_hand: bool,
     pub(super) lacks_resource: bool,
+    pub(super) lacks_path: bool,
     pub(super) grant: Option<Grant>,
     pub(super) charge_to: f64,
     pub(super) utc: UtcTime,
@@ -156,6 +160,7 @@ impl Query {
             is_suspended: self.is_suspended,
             is_in_hand: self.is_in_hand(turn),
             lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
+            lacks_path: node.lacks_path(),
             grant: node.resource_permit(&Purpose::Way, now).cloned(),
             charge_to: node.config().charge_to.0,
             utc: node.calendar_time(now),

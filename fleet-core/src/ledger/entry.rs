@@ -79,6 +79,8 @@ pub enum Entry {
     Resource(crate::resource::Record),
     /// What a body has said of its work at a stop. Only fleets whose bodies return results write this.
     Result(crate::stop_result::StopResult),
+    /// The resources that a robot stands in, or may stand in. Only sites with resources write this.
+    Presence(crate::resource::PresenceRecord),
 }
 
 /// Why bytes could not be read as an entry.

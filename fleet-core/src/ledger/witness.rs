@@ -194,7 +194,8 @@ impl Witness {
             | Entry::Halt(_)
             | Entry::Started(_)
             | Entry::Document { .. }
-            | Entry::Resource(_) => {}
+            | Entry::Resource(_)
+            | Entry::Presence(_) => {}
             Entry::Lost => self.recovery = Some(Recovery::default()),
             Entry::Regained => self.recovery = None,
         }

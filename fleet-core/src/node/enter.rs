@@ -410,7 +410,7 @@ impl Node {
             return;
         }
         self.gate.leave(now);
-        self.extensions.resources.leave(&mut self.out);
+        self.extensions.resources.leave(now, &self.config, &mut self.out);
         let remembers = |coordinator: &Coordinator| !coordinator.is_blank();
         self.remembers = self.coordinator.as_ref().is_some_and(remembers);
         if let Some(robot) = &mut self.robot {

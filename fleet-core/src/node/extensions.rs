@@ -62,6 +62,9 @@ impl Parts<'_> {
             Some(crate::resource::KIND) => {
                 self.handle_resources(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(crate::resource::PRESENCE_KIND) => {
+                self.handle_presence(from, wire::decode_extension(frame, limit)?, cx)
+            }
             Some(crate::rollout::KIND) => {
                 self.handle_update(from, wire::decode_extension(frame, limit)?, cx)?
             }

@@ -444,7 +444,11 @@ impl Node {
     /// If this node has no robot, or a coordinate is not finite.
     pub fn moved(&mut self, pose: Pose) -> Result<(), Invalid> {
         match &mut self.robot {
-            Some(robot) => robot.moved(pose),
+            Some(robot) => {
+                let moved = robot.moved(pose);
+                self.extensions.resources.note_pose(moved.is_ok());
+                moved
+            }
             None => Err(not_a_robot("pose")),
         }
     }

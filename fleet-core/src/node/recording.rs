@@ -48,6 +48,7 @@ pub(super) enum Input<'a> {
     Document(Time, &'a str, u64, Vec<u8>),
     Hold(Time, &'a str, &'a str, Duration),
     Agree(&'a str, &'a str),
+    Free(Time, RobotId, #[serde(borrow)] Option<&'a str>),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

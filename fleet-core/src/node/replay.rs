@@ -141,6 +141,9 @@ impl Replay {
             Input::Hold(now, robot, resource, span) => {
                 _ = node.as_mut()?.hold_for(now, robot, resource, span, travel)
             }
+            Input::Free(now, robot, resource) => {
+                _ = node.as_mut()?.free_resources(now, robot, resource, travel)
+            }
             Input::Document(now, name, expected, value) => {
                 _ = node.as_mut()?.write_document(now, name, expected, value, travel)
             }

@@ -19,6 +19,8 @@ pub(crate) struct Guide {
     has_entered: bool,
     /// Where the robot asked for its resources, and for which task.
     asked: Option<(Place, Option<TaskId>)>,
+    /// Whether the robot leaves the resources that it stands in, before it goes on to its goal.
+    makes_room: bool,
 }
 
 pub(crate) struct Situation<'a> {
@@ -27,6 +29,10 @@ pub(crate) struct Situation<'a> {
     pub(crate) goal: Option<Place>,
     pub(crate) task: Option<TaskId>,
     pub(crate) held: Option<&'a Grant>,
+    /// The charger that the robot holds to charge there.
+    pub(crate) charger: Option<&'a Grant>,
+    /// Whether the robot has waited long for a resource that it does not stand in.
+    pub(crate) has_waited: bool,
 }
 
 pub(crate) struct Step {
@@ -39,24 +45,37 @@ pub(crate) struct Step {
 }
 
 impl Guide {
-    pub(crate) fn step(&mut self, situation: &Situation<'_>, travel: &mut dyn Travel) -> Step {
+    /// `None` if the map has no path, so that nobody knows what the way needs.
+    pub(crate) fn step(&mut self, situation: &Situation<'_>, travel: &mut dyn Travel) -> Option<Step> {
         let &Situation {
             resources,
             here,
             goal,
             task,
             held,
+            charger,
+            has_waited,
         } = situation;
         let holds = |k: &usize| held.is_some_and(|grant| grant.slot(&resources[*k].name).is_some());
         let held: Needs = (0..resources.len()).filter(holds).collect();
         let is_inside = held.iter().any(|k| resources[*k].covers(here));
         let stops: Vec<Place> = goal.into_iter().chain(is_inside.then_some(here)).collect();
-        let mut ways = Ways::new(resources, &stops, travel);
+        let charger =
+            charger.and_then(|grant| resources.iter().position(|it| grant.slot(&it.name).is_some()));
+        let mut ways = Ways::new(resources, &stops, charger, travel);
         let is_in_the_way = resources.iter().any(|resource| resource.covers(here));
         if !is_in_the_way {
             self.outside = Some(here);
         }
         self.has_entered |= self.asked.is_some_and(|(place, _)| !is_near(place, here));
+
+        // A body keeps its place without a lease, so two that wait for each other's place would wait for ever.
+        self.makes_room = is_in_the_way && (self.makes_room || has_waited);
+        let room = self
+            .makes_room
+            .then(|| ways.step_aside(here, self.outside))
+            .flatten();
+        let goal = goal.filter(|_| room.is_none());
 
         // An idle robot leaves. If it finds no way out, it holds the region that it blocks.
         let aside = || {
@@ -65,18 +84,18 @@ impl Guide {
                     .or(here.point().map(Place::Point))
             })?
         };
-        let Some(target) = goal.or_else(aside) else {
-            return Step {
+        let Some(target) = goal.or(room).or_else(aside) else {
+            return Some(Step {
                 then: Move::Direct,
                 needs: Some(Needs::new()),
                 stays: false,
-            };
+            });
         };
         let halt = ways.next_halt(here, target);
-        let mut needs = ways.between(here, halt);
+        let mut needs = ways.between(here, halt)?;
         let stays = !ways.at(halt).is_empty();
         let exit = stays.then(|| ways.way_out(halt, self.outside)).flatten();
-        needs.extend(exit.into_iter().flat_map(|exit| ways.between(halt, exit)));
+        needs.extend(exit.and_then(|exit| ways.between(halt, exit)).unwrap_or_default());
         // Behind a resource the robot must ask again even at its goal, because that releases the resource.
         let is_last = match goal {
             Some(goal) => halt == goal && (stays || needs.is_empty() || is_near(here, goal)),
@@ -93,26 +112,26 @@ impl Guide {
         };
         if may_keep && !needs.is_empty() && needs.is_subset(&held) {
             self.exits = [exit, self.outside, Some(halt)].into_iter().flatten().collect();
-            return Step {
+            return Some(Step {
                 then,
                 needs: None,
                 stays,
-            };
+            });
         }
         if let Some(then) = is_inside.then(|| self.back_out(here, &held, &mut ways)).flatten() {
-            return Step {
+            return Some(Step {
                 then,
                 needs: None,
                 stays: false,
-            };
+            });
         }
         (self.asked, self.has_entered) = (Some((here, task)), false);
         self.exits = exit.into_iter().chain([halt]).collect();
-        Step {
+        Some(Step {
             then,
             needs: Some(needs),
             stays,
-        }
+        })
     }
 
     /// How the robot gets out with the resources that it holds.
@@ -122,7 +141,7 @@ impl Guide {
         }
         let mut exits = self.exits.iter().copied().filter(|exit| !is_near(*exit, here));
         exits
-            .find(|exit| ways.between(here, *exit).is_subset(held))
+            .find(|exit| ways.is_within(here, *exit, held))
             .map(Move::Via)
     }
 }

@@ -8,6 +8,8 @@
 //! 2. The leading witness keeps the queue. It offers the robot one numbered [`Slot`] of each resource, and an epoch.
 //! 3. The robot claims these slots at all witnesses. A witness grants all or none, and stores its grant first.
 //! 4. The grants of a majority are a lease, on the [terms](crate::ledger::LeaseTerms) of tasks.
+//! 5. With each grant a witness stores that the robot may be inside. That outlasts the lease. It ends when the robot
+//!    reports that it is outside, or when a person [frees](crate::Node::free_resources) the resource.
 //!
 //! # Why the promises hold
 //! - **R1**, never more holders than capacity. Two majorities share a witness, and a witness grants a slot to one
@@ -15,11 +17,14 @@
 //!   robots a majority. Offers promise nothing, so two leaders cost only time.
 //! - **R2**, each holder of a slot has a higher epoch. That shared witness refuses a new claim unless the epoch is
 //!   above all that it has granted for the slot. A witness without memory first learns the highest epoch from the others.
+//! - **B2**, never more bodies than capacity. A robot enters only under a lease, so a majority has stored its slot, and
+//!   refuses it to others. A witness without memory copies these records before it learns the highest epoch.
 //! - **R3**, no deadlock. A robot takes all resources up to the next free floor at once, with its way out of a dead
 //!   end. It waits for nothing while it holds them. A robot that holds a charger may wait for its way, but never the
-//!   other way round.
+//!   other way round. A robot that stands inside without a lease, and must wait for more, first steps out.
 //! - **R4**, bounded waiting. The queue is in the order of asking, with a [`HEAD_START`] for each class of priority.
-//!   A request that cannot be served yet keeps later requests from the slots that it needs.
+//!   A request that cannot be served yet keeps later requests from the slots that it needs, unless it waits for a
+//!   body that is stuck, or with a task for a charger.
 //!
 //! # Plans
 //! Witnesses forecast each turn from the queue, and from known or measured holds. A robot gets the charger with the least wait
@@ -33,9 +38,12 @@ mod floor;
 mod forecast;
 mod guide;
 mod message;
+mod occupancy;
+mod presence;
 mod queue;
 mod site;
 mod table;
+mod vacancies;
 mod way;
 
 use alloc::collections::BTreeMap;
@@ -50,11 +58,16 @@ pub(crate) use forecast::{End, FIRST_CHARGE};
 pub(crate) use guide::{Guide, Situation};
 pub use message::Record;
 pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};
+pub(crate) use occupancy::{Occupancy, Occupant};
+pub use presence::PresenceRecord;
+pub(crate) use presence::{PRESENCE_KIND, Position, PresenceMessage, Stall, Stamp};
 pub(crate) use queue::Queue;
 pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
 pub(crate) use site::{chargers, check_name, find};
 pub(crate) use table::Table;
-pub(crate) use way::is_barred;
+#[cfg(feature = "sim")]
+pub(crate) use way::Ways;
+pub(crate) use way::{is_barred, is_near};
 
 use crate::ids::NodeId;
 use crate::place::Place;
@@ -145,10 +158,25 @@ pub enum Move {
     Direct,
     /// Drive to this place, and ask again there.
     Via(Place),
-    /// Stand still, and ask again soon.
+    /// Stand still, and ask again soon. The robot waits for resources, or [lacks a path](crate::Node::lacks_path).
     Wait,
     /// The way leads through this resource, which the robot may not use. Report that the task has failed.
     Forbidden(String),
+}
+
+/// Why a node does not [free](crate::Node::free_resources) a resource.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum FreeError {
+    /// Only witnesses that take part in the fleet free resources.
+    #[error("this node is no witness, or has not joined the fleet yet")]
+    NotAWitness,
+    /// The site has no resource of this name.
+    #[error("the site has no resource {0}")]
+    Unknown(String),
+    /// The witness hears the robot, and believes what it reports.
+    #[error("the robot is heard, and reports itself when it has left: move it out, or switch it off first")]
+    Heard,
 }
 
 /// Who holds a resource and who waits for it, as one witness sees it.
@@ -157,7 +185,7 @@ pub enum Move {
 pub struct Usage<'a> {
     /// The resource.
     pub resource: &'a Resource,
-    /// The holders, oldest request first.
+    /// The holders, oldest request first. Then the robots that stand inside without a lease, or may stand there.
     pub holders: Vec<User>,
     /// The queue, from its head.
     pub waiting: Vec<User>,
@@ -173,7 +201,7 @@ pub struct User {
     pub watched: Option<String>,
     /// How long the robot has held the resource, or waited.
     pub time: Duration,
-    /// The number of the slot and the epoch, for a holder.
+    /// The number of the slot and the epoch, for a holder with a lease.
     pub slot: Option<(u32, u64)>,
     /// For a robot that waits: the forecast time until its turn. `None` if it is planned for another charger, cannot
     /// hear the witnesses, or is `blocked`.

@@ -1,13 +1,16 @@
 //! The requests that a witness has heard, and whose turn it is.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::forecast::{Charge, End, Forecast, Holds, Turn};
 use super::message::{Key, Ticket};
-use super::{Bookings, Grant, HEAD_START, Need, Request, Resource, Slot, Stage, Table, Usage, User, site};
+use super::vacancies::Vacancies;
+use super::{
+    Bookings, Grant, HEAD_START, Need, Occupant, Request, Resource, Stage, Table, Usage, User, site,
+};
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::time::Time;
@@ -24,6 +27,8 @@ pub(crate) struct Queue {
     holds: Holds,
     /// The latest measurement of [`Charge::filling`].
     filling: Option<Duration>,
+    /// The robots that cannot ask, because the map has no path for them.
+    pathless: BTreeSet<NodeId>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -52,9 +57,6 @@ struct Charging {
     passes_since: Option<Time>,
     charge: Option<Charge>,
 }
-
-/// The free slots of each resource, one bit for each.
-struct Free<'a>(BTreeMap<&'a str, u64>);
 
 impl Queue {
     /// Notes a request until `until`. `false` if it was released, or `limit` requests are kept already.
@@ -169,7 +171,19 @@ impl Queue {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.entries.is_empty() && self.released.is_empty()
+        self.entries.is_empty() && self.released.is_empty() && self.pathless.is_empty()
+    }
+
+    pub(crate) fn note_pathless(&mut self, robots: BTreeSet<NodeId>) {
+        self.pathless = robots;
+    }
+
+    pub(crate) fn lacks_path(&self, robot: NodeId) -> bool {
+        self.pathless.contains(&robot)
+    }
+
+    pub(crate) const fn set_changed(&mut self) {
+        self.changed = true;
     }
 
     pub(crate) fn take_changed(&mut self) -> bool {
@@ -182,16 +196,21 @@ impl Queue {
     }
 
     /// Forecasts the turn of each waiting request, and plans its charger. O(slots + q log q) for q needs in the queue.
-    pub(crate) fn plan(&mut self, resources: &[Resource], now: Time) {
+    pub(crate) fn plan(&mut self, resources: &[Resource], occupants: &[Occupant<'_>], now: Time) {
         if self.entries.values().any(|entry| entry.grant().is_none()) {
-            self.book(resources, now);
+            self.book(resources, occupants, now);
         }
     }
 
     /// Forecasts when each charger is free behind the whole queue. `None` if all are free now.
-    pub(crate) fn bookings(&mut self, resources: &[Resource], now: Time) -> Option<Bookings> {
+    pub(crate) fn bookings(
+        &mut self,
+        resources: &[Resource],
+        occupants: &[Occupant<'_>],
+        now: Time,
+    ) -> Option<Bookings> {
         site::chargers(resources).next()?;
-        let forecast = self.book(resources, now);
+        let forecast = self.book(resources, occupants, now);
         let waits = site::chargers(resources).map(|charger| forecast.first_free(&charger.name).since(now));
         let (waits, filling): (Vec<Duration>, _) = (waits.collect(), self.filling);
         waits
@@ -200,11 +219,16 @@ impl Queue {
             .then_some(Bookings { waits, filling })
     }
 
-    fn book<'a>(&mut self, resources: &'a [Resource], now: Time) -> Forecast<'a> {
+    fn book<'a>(&mut self, resources: &'a [Resource], occupants: &[Occupant<'_>], now: Time) -> Forecast<'a> {
         let mut forecast = Forecast::new(resources, &self.holds, now);
         for entry in self.entries.values() {
             for slot in entry.grant().iter().flat_map(|grant| &grant.slots) {
                 forecast.occupy(slot, entry.held(now), entry.end());
+            }
+        }
+        if occupants.iter().any(|occupant| occupant.is_stuck) {
+            for slot in Vacancies::new(resources, occupants).stuck() {
+                forecast.occupy(&slot, Duration::ZERO, End::Open);
             }
         }
         for (_, entry) in waiting(&mut self.entries) {
@@ -223,10 +247,11 @@ impl Queue {
         &mut self,
         resources: &[Resource],
         table: &Table,
+        occupants: &[Occupant<'_>],
         highest: u64,
         now: Time,
     ) -> Vec<(Key, Grant)> {
-        let mut free = Free::all(resources);
+        let mut free = Vacancies::new(resources, occupants);
         let promised = self
             .entries
             .values()
@@ -237,8 +262,9 @@ impl Queue {
             .for_each(|slot| free.remove(slot));
         let mut offers = Vec::new();
         for (key, entry) in waiting(&mut self.entries) {
-            if !entry.passes(&free, now)
-                && let Some(slots) = entry.need().and_then(|need| free.take(need))
+            let robot = entry.request.watched.is_none().then_some(key.0);
+            if !entry.passes(&free, robot, now)
+                && let Some(slots) = entry.need().and_then(|need| free.take(need, robot))
             {
                 self.epoch = self.epoch.max(highest).max(entry.request.floor).saturating_add(1);
                 let grant = entry.offer.insert(Grant {
@@ -335,12 +361,12 @@ impl Queued {
     /// Whether the robot leaves a free charger to others, and waits for its planned one.
     ///
     /// The forecast may be wrong, so the robot waits no longer than the drive that it hopes to save.
-    fn passes(&mut self, free: &Free<'_>, now: Time) -> bool {
+    fn passes(&mut self, free: &Vacancies<'_>, robot: Option<NodeId>, now: Time) -> bool {
         let Some(Need::Any(chargers)) = self.need() else {
             return false;
         };
         let drive = |k: usize| self.charging.drives.get(k).copied().unwrap_or_default();
-        let Some(nearest_free) = chargers.iter().position(|name| free.has(name)) else {
+        let Some(nearest_free) = chargers.iter().position(|name| free.has(name, robot)) else {
             return false;
         };
         // The robot knows best which charger is nearer: this witness may have measured from an old heartbeat.
@@ -358,46 +384,5 @@ impl Queued {
 
     fn grant(&self) -> Option<&Grant> {
         self.request.stage.grant().or(self.offer.as_ref())
-    }
-}
-
-impl<'a> Free<'a> {
-    fn all(resources: &'a [Resource]) -> Self {
-        let slots = |resource: &'a Resource| {
-            (
-                resource.name.as_str(),
-                u64::MAX >> (u64::BITS - resource.capacity),
-            )
-        };
-        Free(resources.iter().map(slots).collect())
-    }
-
-    fn has(&self, name: &str) -> bool {
-        self.0.get(name).is_some_and(|bits| *bits != 0)
-    }
-
-    fn remove(&mut self, slot: &Slot) {
-        if let Some(bits) = self.0.get_mut(slot.resource.as_str()) {
-            *bits &= !1u64.checked_shl(slot.number).unwrap_or(0);
-        }
-    }
-
-    /// If only a part of `need` is free, that part is taken too. Otherwise small requests could starve a large one.
-    fn take(&mut self, need: &Need) -> Option<Vec<Slot>> {
-        let mut slots = need.names().iter().filter_map(|name| self.take_one(name));
-        match need {
-            Need::Any(_) => slots.next().map(|slot| alloc::vec![slot]),
-            Need::All(names) => Some(slots.collect::<Vec<_>>()).filter(|slots| slots.len() == names.len()),
-        }
-    }
-
-    fn take_one(&mut self, name: &str) -> Option<Slot> {
-        let bits = self.0.get_mut(name).filter(|bits| **bits != 0)?;
-        let number = bits.trailing_zeros();
-        *bits &= *bits - 1;
-        Some(Slot {
-            resource: String::from(name),
-            number,
-        })
     }
 }

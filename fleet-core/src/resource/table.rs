@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::message::Key;
 use super::{Grant, Slot, Stored};
+use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
@@ -63,6 +64,15 @@ impl Table {
         self.rows
             .get(slot)
             .is_some_and(|row| row.holder == key && row.until > now)
+    }
+
+    /// Whether `node` has a lease on a slot of `resource`.
+    pub(crate) fn has_leased(&self, node: NodeId, resource: &str, now: Time) -> bool {
+        let mut leased = self
+            .rows
+            .iter()
+            .filter(|(_, row)| row.holder.0 == node && row.until > now);
+        leased.any(|(slot, _)| slot.resource == resource)
     }
 
     /// Whether another holder may have had one of these slots under the same epoch or a higher one.

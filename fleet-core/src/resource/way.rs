@@ -27,20 +27,22 @@ pub(crate) fn is_barred(
     stops: impl Iterator<Item = Place>,
     travel: &mut dyn Travel,
 ) -> bool {
-    let is_closed = |resource: &Resource| !resource.admits(robot) && resource.kind != Kind::Charger;
+    let is_closed = |resource: &Resource| !resource.admits(robot);
     if !resources.iter().any(is_closed) {
         return false;
     }
     let places: Vec<Place> = core::iter::once(robot.pose().place).chain(stops).collect();
-    let mut ways = Ways::new(resources, &places[1..], travel);
-    let mut needs = places.windows(2).flat_map(|leg| ways.between(leg[0], leg[1]));
-    needs.any(|k| is_closed(&resources[k]))
+    let mut ways = Ways::new(resources, &places[1..], None, travel);
+    let mut needs = places.windows(2).filter_map(|leg| ways.between(leg[0], leg[1]));
+    needs.any(|needs| needs.iter().any(|k| is_closed(&resources[*k])))
 }
 
 /// A map, and the parts of its floor that a robot needs a resource for.
 pub(crate) struct Ways<'a> {
     resources: &'a [Resource],
     areas: Vec<(usize, Region)>,
+    /// The charger that the robot holds by a request of its own.
+    charger: Option<usize>,
     travel: &'a mut dyn Travel,
 }
 
@@ -63,18 +65,19 @@ struct Crossing {
 }
 
 impl<'a> Ways<'a> {
-    /// The stops of bays and docks count only if the robot stops there, at one of `stops`. Chargers have requests of
-    /// their own.
-    pub(crate) fn new(resources: &'a [Resource], stops: &[Place], travel: &'a mut dyn Travel) -> Self {
+    /// The stops of bays, docks and chargers count only if the robot stops there, at one of `stops`. The `charger` that
+    /// it holds already does not count.
+    pub(crate) fn new(
+        resources: &'a [Resource],
+        stops: &[Place],
+        charger: Option<usize>,
+        travel: &'a mut dyn Travel,
+    ) -> Self {
         let mut areas = Vec::new();
         for (k, resource) in resources.iter().enumerate() {
-            let counts = |square: &Region| match resource.kind {
-                Kind::Door | Kind::Lift | Kind::Zone => true,
-                Kind::Bay | Kind::Dock => stops
-                    .iter()
-                    .filter_map(|stop| stop.point())
-                    .any(|at| square.contains(at)),
-                Kind::Charger => false,
+            let counts = |square: &Region| {
+                let mut points = stops.iter().filter_map(|stop| stop.point());
+                is_passed(resource) || (Some(k) != charger && points.any(|at| square.contains(at)))
             };
             let all = resource
                 .regions
@@ -86,6 +89,7 @@ impl<'a> Ways<'a> {
         Ways {
             resources,
             areas,
+            charger,
             travel,
         }
     }
@@ -99,34 +103,40 @@ impl<'a> Ways<'a> {
                 .filter(|(_, area)| area.contains(point))
                 .map(|(k, _)| *k)
                 .collect(),
-            None => {
-                let covers = |resource: &Resource| resource.kind != Kind::Charger && resource.covers(place);
-                (0..self.resources.len())
-                    .filter(|k| covers(&self.resources[*k]))
-                    .collect()
-            }
+            None => (0..self.resources.len())
+                .filter(|k| Some(*k) != self.charger && self.resources[*k].covers(place))
+                .collect(),
         }
     }
 
-    /// What a robot needs to drive from one place to another without a halt.
-    pub(crate) fn between(&mut self, from: Place, to: Place) -> Needs {
-        let crossings = self.line(from, to).crossings(&self.areas);
-        crossings
-            .iter()
-            .map(|crossing| crossing.resource)
-            .chain(self.at(to))
-            .collect()
+    /// What a robot needs to drive from one place to another without a halt. `None` if the map has no path.
+    pub(crate) fn between(&mut self, from: Place, to: Place) -> Option<Needs> {
+        let crossings = self.line(from, to)?.crossings(&self.areas);
+        let crossed = crossings.iter().map(|crossing| crossing.resource);
+        Some(crossed.chain(self.at(to)).collect())
+    }
+
+    /// Whether the robot can drive from one place to another with no more than these resources.
+    pub(super) fn is_within(&mut self, from: Place, to: Place, resources: &Needs) -> bool {
+        self.between(from, to)
+            .is_some_and(|needs| needs.is_subset(resources))
     }
 
     /// Where a robot halts next on its way to `goal`: before the next resource, or from there on the free floor behind it.
     pub(super) fn next_halt(&mut self, from: Place, goal: Place) -> Place {
-        let line = self.line(from, goal);
+        let Some(line) = self.line(from, goal) else {
+            return goal;
+        };
         let Some((enter, leave)) = passage(&line.crossings(&self.areas)) else {
             return goal;
         };
         if enter > MARGIN + TOLERANCE {
-            let is_before =
-                |at: &Place| self.is_on_way(from, *at, goal) && self.between(from, *at).is_empty();
+            // A robot that waits on the stop of a dock would keep that dock.
+            let is_before = |at: &Place| {
+                !self.is_covered(*at)
+                    && self.is_on_way(from, *at, goal)
+                    && self.is_within(from, *at, &Needs::new())
+            };
             if let Some(entry) = line
                 .back_from(enter - MARGIN)
                 .take(TRIES)
@@ -152,12 +162,35 @@ impl<'a> Ways<'a> {
     }
 
     /// Free floor close to `from`, where a robot blocks no resource: towards `hint` if possible, or else the nearest.
-    pub(super) fn way_out(&mut self, from: Place, hint: Option<Place>) -> Option<Place> {
+    pub(crate) fn way_out(&mut self, from: Place, hint: Option<Place>) -> Option<Place> {
+        self.find_way_out(from, hint, TRIES, |_, _| true)
+    }
+
+    /// A [way out](Self::way_out) that needs no resource but those that the robot stands in.
+    pub(super) fn step_aside(&mut self, from: Place, hint: Option<Place>) -> Option<Place> {
+        let around = (0..self.resources.len()).filter(|k| self.resources[*k].covers(from));
+        let around: Needs = around.collect();
+        self.find_way_out(from, hint, 4 * TRIES, |ways, exit| {
+            ways.is_within(from, exit, &around)
+        })
+    }
+
+    fn find_way_out(
+        &mut self,
+        from: Place,
+        hint: Option<Place>,
+        tries: usize,
+        fits: impl Fn(&mut Self, Place) -> bool,
+    ) -> Option<Place> {
         let all = self.resources.iter().enumerate();
         let all: Vec<_> = all
             .flat_map(|(k, resource)| resource.areas().map(move |area| (k, area)))
             .collect();
-        if let Some(place) = hint.and_then(|hint| self.first_free(from, hint, &all)) {
+        let towards = |ways: &mut Self, place| {
+            ways.first_free(from, place, &all)
+                .filter(|exit| fits(ways, *exit))
+        };
+        if let Some(place) = hint.and_then(|hint| towards(self, hint)) {
             return Some(place);
         }
         let point = from.point()?;
@@ -173,12 +206,12 @@ impl<'a> Ways<'a> {
         sides.sort_by_key(|side| OrderedFloat(point.distance(*side)));
         sides
             .into_iter()
-            .take(TRIES)
-            .find_map(|side| self.first_free(from, side.into(), &all))
+            .take(tries)
+            .find_map(|side| towards(self, side.into()))
     }
 
     fn first_free(&mut self, from: Place, towards: Place, areas: &[(usize, Region)]) -> Option<Place> {
-        let line = self.line(from, towards);
+        let line = self.line(from, towards)?;
         let (_, leave) = passage(&line.crossings(areas))?;
         line.on_from(leave + MARGIN)
             .chain([towards])
@@ -186,10 +219,15 @@ impl<'a> Ways<'a> {
     }
 
     fn is_free(&self, place: Place) -> bool {
-        !self.resources.iter().any(|resource| resource.covers(place)) && self.travel.check(place).is_ok()
+        !self.is_covered(place) && self.travel.check(place).is_ok()
     }
 
-    fn line(&mut self, from: Place, to: Place) -> Line {
+    fn is_covered(&self, place: Place) -> bool {
+        self.resources.iter().any(|resource| resource.covers(place))
+    }
+
+    /// `None` if the map has no path, and the robot could cross a resource unawares.
+    fn line(&mut self, from: Place, to: Place) -> Option<Line> {
         let (mut pieces, mut start) = (Vec::new(), 0.0);
         for points in self.travel.paths(from, to).unwrap_or_default() {
             // The first point is a piece too, because a level may have no other.
@@ -204,11 +242,17 @@ impl<'a> Ways<'a> {
                 start += length;
             }
         }
-        Line(pieces)
+        let can_cross = |resource: &Resource| is_passed(resource) || !resource.regions.is_empty();
+        (!pieces.is_empty() || from == to || !self.resources.iter().any(can_cross)).then_some(Line(pieces))
     }
 }
 
-pub(super) fn is_near(a: Place, b: Place) -> bool {
+/// Whether a robot needs the resource also to pass one of its stops.
+const fn is_passed(resource: &Resource) -> bool {
+    matches!(resource.kind, Kind::Door | Kind::Lift | Kind::Zone)
+}
+
+pub(crate) fn is_near(a: Place, b: Place) -> bool {
     a == b
         || a.point()
             .zip(b.point())

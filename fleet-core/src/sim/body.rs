@@ -198,6 +198,11 @@ impl Body {
         self.doing = Doing::Broken;
     }
 
+    /// A person carries the broken body to `place`.
+    pub(super) const fn carry_to(&mut self, place: Place) {
+        self.place = place;
+    }
+
     /// Finds the route for a drive that was just ordered.
     pub(super) fn set_out(&mut self, travel: &mut dyn Travel) {
         let (Command::SetOut(to), now) = (self.command, self.settled) else {

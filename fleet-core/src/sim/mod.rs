@@ -25,6 +25,7 @@ mod mishap;
 mod network;
 mod operator;
 mod parts;
+mod person;
 mod piloted;
 mod process;
 mod recording;

@@ -100,7 +100,7 @@ impl Piloted {
         let goes = self.is_driving() || (standstill.is_none() && self.executor.has_goal());
         let waits = matches!(
             standstill,
-            Some(Standstill::Resource | Standstill::Release | Standstill::Team)
+            Some(Standstill::Resource | Standstill::Path | Standstill::Release | Standstill::Team)
         );
         let doing = self.occupation().unwrap_or(match task {
             Some(task) if goes => Doing::Travelling(task),

@@ -36,6 +36,8 @@ pub(super) struct Slot {
     pub(super) wake: Time,
     pub(super) body: Option<Piloted>,
     pub(super) up: bool,
+    /// Whether it was down when a person last came by.
+    pub(super) seen_down: bool,
     /// How often the node has been started, as its folder has it.
     pub(super) boot: u32,
     /// Which of the processes of its name it is, from 0.
@@ -69,6 +71,7 @@ impl Slot {
             wake: Time::ZERO,
             body,
             up: true,
+            seen_down: false,
             boot: 1,
             number: 0,
             gone: false,

@@ -33,6 +33,8 @@ impl Sim {
             SimEvent::LookAgain(what) => self.look_again(what, observer),
             SimEvent::Settings => self.operate(observer),
             SimEvent::Watched(sighting) => self.hold_for(&sighting, observer),
+            SimEvent::Halt(robot, halt) => self.halt(robot, halt, observer),
+            SimEvent::Visit(patience) => self.visit(patience, observer),
             SimEvent::Trouble { slot, what } => self.trouble(slot, what, observer),
             SimEvent::Restart { slot, memory } => self.restart(slot, memory, observer),
             SimEvent::Resume { slot, what } => self.resume(slot, what, observer),

@@ -183,6 +183,10 @@ fn run(
         }
     };
     sim.plan_watched(storm);
+    sim.plan_halts(storm);
+    if !storm.config.resources.is_empty() {
+        sim.attend(Time::ZERO, std::time::Duration::from_secs(15));
+    }
     for (until, calm) in [(storm.calm(), false), (storm.end(), true)] {
         if calm {
             let _ = sim.set_faults(Faults::default());

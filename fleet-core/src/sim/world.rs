@@ -49,6 +49,10 @@ pub(super) enum SimEvent {
     Settings,
     /// A robot of another fleet needs a resource.
     Watched(super::resources::Sighting),
+    /// People halt a robot (`true`), or see to it that it goes on.
+    Halt(RobotId, bool),
+    /// A person comes by, and again after this time.
+    Visit(std::time::Duration),
     /// Something happens to a node.
     Trouble { slot: usize, what: Trouble },
     /// A node is up again.

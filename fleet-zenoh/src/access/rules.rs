@@ -155,6 +155,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/resume/{id}",
         "ask/halt/{id}",
         "ask/configure/{id}",
+        "ask/free/{id}",
     ],
 )];
 

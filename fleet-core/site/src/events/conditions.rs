@@ -93,7 +93,8 @@ pub(super) type Subject = (&'static str, String);
 /// The conditions that a witness knows, before they have names.
 #[derive(Debug)]
 pub(super) struct Conditions {
-    resources: Vec<(ResourceDetails, Vec<User>)>,
+    /// Each resource with its holders and its queue.
+    resources: Vec<(ResourceDetails, Vec<User>, Vec<User>)>,
     rollout: Option<Rollout>,
 }
 
@@ -145,7 +146,8 @@ impl Conditions {
                 .filter(|user| !is_charger || user.turn.is_some() || user.blocked);
             (
                 ResourceDetails::of(usage.resource),
-                usage.holders.into_iter().chain(waiting).collect(),
+                usage.holders,
+                waiting.collect(),
             )
         };
         Conditions {
@@ -163,8 +165,8 @@ impl Conditions {
 
     pub(super) fn entries(self, names: &dyn Names) -> Vec<LogEvent> {
         let mut entries = Vec::new();
-        for (details, users) in self.resources {
-            let usage = ResourceUse::of(&details.name, &users, names);
+        for (details, holders, queue) in self.resources {
+            let usage = ResourceUse::of(&details.name, &holders, &queue, names);
             entries.extend([
                 LogEvent::Resource(Box::new(details)),
                 LogEvent::Usage(Box::new(usage)),
@@ -193,19 +195,18 @@ impl Conditions {
 }
 
 impl ResourceUse {
-    /// Holders come first in `users`.
-    fn of(resource: &str, users: &[User], names: &dyn Names) -> Self {
+    fn of(resource: &str, holding: &[User], queue: &[User], names: &dyn Names) -> Self {
         let (mut holders, mut waiting, mut watched) = (Vec::new(), Vec::new(), Vec::new());
-        for user in users {
+        for (k, user) in holding.iter().chain(queue).enumerate() {
             let name = user.watched.clone().unwrap_or_else(|| names.node(user.node));
             // Several orchestrators ask for one watched robot.
             if holders.contains(&name) || waiting.contains(&name) {
                 continue;
             }
             watched.extend(user.watched.clone());
-            match user.slot {
-                Some(_) => holders.push(name),
-                None => waiting.push(name),
+            match k < holding.len() {
+                true => holders.push(name),
+                false => waiting.push(name),
             }
         }
         ResourceUse {

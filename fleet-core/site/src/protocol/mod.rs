@@ -37,7 +37,7 @@ pub use outcomes::{
     Cancelled, Drained, Ended, ErrorAnswer, Paused, Problem, Refusals, RefusedTask, Reopened, Submitted,
 };
 pub use question::{Question, Verb};
-pub use resources::{Held, Hold, Resource, ResourceUse, ResourceUser};
+pub use resources::{Free, Freed, Held, Hold, Resource, ResourceUse, ResourceUser};
 pub use robot::{Link, RobotState, RobotStatus};
 pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
 pub use settings::{Configure, GetSettings, SettingsState, Stored};

@@ -53,10 +53,12 @@ pub enum Verb {
     Settings,
     /// Changes the fleet's settings or its access list.
     Configure,
+    /// Frees the resources that a lost robot holds.
+    Free,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 15] = [
+    const ALL: [(Verb, &str); 16] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -72,6 +74,7 @@ impl Verb {
         (Verb::Update, "update"),
         (Verb::Settings, "settings"),
         (Verb::Configure, "configure"),
+        (Verb::Free, "free"),
     ];
 
     /// Returns the name of the verb in keys.

@@ -1,4 +1,4 @@
-//! Resources, who uses them, and the order to hold one.
+//! Resources, who uses them, and the orders to hold and to free one.
 
 use std::collections::BTreeSet;
 
@@ -79,6 +79,47 @@ impl Held {
             epoch,
         }
     }
+}
+
+/// Frees the resources that a lost robot holds. A person has seen that the robot is not in them.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Free {
+    /// The name of the robot.
+    pub robot: String,
+    /// The name of the resource. `None` for all that the robot holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<String>,
+}
+
+impl Free {
+    /// Creates the order.
+    pub fn new(robot: &str, resource: Option<&str>) -> Self {
+        Free {
+            robot: robot.to_owned(),
+            resource: resource.map(str::to_owned),
+        }
+    }
+}
+
+impl Question for Free {
+    type Answer = Freed;
+
+    fn verb(&self) -> Verb {
+        Verb::Free
+    }
+}
+
+/// The answer to [`Free`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Freed {
+    /// The name of the robot.
+    pub robot: String,
+    /// The names of the resources that it held.
+    pub resources: Vec<String>,
 }
 
 /// A resource, as a page draws it.
@@ -166,7 +207,7 @@ pub struct ResourceUser {
     pub watched: bool,
     /// For how long it has held or waited.
     pub seconds: u64,
-    /// The slot that it holds.
+    /// The slot that it holds. `None` for a holder that stands inside without a lease, or may stand there.
     pub slot: Option<u32>,
     /// The epoch of that slot's lease.
     pub epoch: Option<u64>,

@@ -50,6 +50,7 @@ pub(super) enum Step {
 pub(super) enum Content {
     Store(StoreMessage),
     Resource(resource::Message),
+    Presence(resource::PresenceMessage),
     /// A witness asks for its memory, or gets it.
     Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
 }
@@ -59,6 +60,9 @@ impl Content {
     pub(super) fn of(frame: &[u8]) -> Option<Content> {
         Some(match wire::extension(frame) {
             Some(store::KIND) => Content::Store(wire::decode_extension(frame, usize::MAX).unwrap()),
+            Some(resource::PRESENCE_KIND) => {
+                Content::Presence(wire::decode_extension(frame, usize::MAX).unwrap())
+            }
             Some(_) => {
                 let (_, message): (u32, _) = wire::decode_extension(frame, usize::MAX).unwrap();
                 Content::Resource(message)

@@ -1,15 +1,16 @@
 //! The calls by which an application asks for [resources](crate::resource).
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::time::Duration;
 
-use crate::ids::TaskId;
+use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::node::Node;
 use crate::node::recording::Input;
 use crate::node::turn::Turn;
 use crate::place::Place;
-use crate::resource::{self, Grant, Move, Purpose, Usage};
+use crate::resource::{self, FreeError, Grant, Move, Purpose, Usage};
 use crate::time::Time;
 use crate::travel::Travel;
 
@@ -30,6 +31,17 @@ impl Node {
             return Move::Wait;
         }
         self.with(now, travel, |parts, cx| parts.next_move(goal, cx))
+    }
+
+    /// Returns whether the last [`next_move`](Self::next_move) was [`Move::Wait`] because the map has no path from the
+    /// robot's pose to its goal. Without a path the node cannot tell which resources the robot would cross.
+    pub const fn lacks_path(&self) -> bool {
+        self.extensions.resources.reporter.lacks_path
+    }
+
+    /// The drive out of a resource has failed. The robot lets go of what it does not stand in.
+    pub(crate) fn cannot_leave(&mut self, now: Time, travel: &mut dyn Travel) {
+        self.with(now, travel, |parts, cx| parts.cannot_leave(cx));
     }
 
     /// Returns the slots that this node holds for `purpose` at `now`, with the epoch to show to doors and lifts. The
@@ -62,11 +74,13 @@ impl Node {
         now: Time,
     ) -> impl Iterator<Item = &resource::Resource> {
         let stop = self.robot.as_ref().and_then(|robot| robot.next_stop(task));
-        let held = self.resource_permit(&Purpose::Way, now);
+        let held = [Purpose::Way, Purpose::Charging].map(|purpose| self.resource_permit(&purpose, now));
         self.config.resources.iter().filter(move |resource| {
-            let is_needed =
-                resource.kind != resource::Kind::Charger && stop.is_some_and(|at| resource.covers(at));
-            is_needed && held.is_none_or(|grant| grant.slot(&resource.name).is_none())
+            let is_held = held
+                .iter()
+                .flatten()
+                .any(|grant| grant.slot(&resource.name).is_some());
+            stop.is_some_and(|at| resource.covers(at)) && !is_held
         })
     }
 
@@ -105,6 +119,37 @@ impl Node {
         Ok(())
     }
 
+    /// Frees the resources that a lost `robot` stands in or may stand in, or only `resource`. Returns their names.
+    ///
+    /// **Call this only when a person has seen that the robot is not there.** The next robot drives in as soon as the
+    /// lease has ended. Any witness takes this command, and tells the others. If the robot later reports that it is
+    /// inside, it holds the resource again.
+    ///
+    /// # Errors
+    /// If this node is no witness, the site has no such resource, or the robot is heard.
+    pub fn free_resources(
+        &mut self,
+        now: Time,
+        robot: RobotId,
+        resource: Option<&str>,
+        travel: &mut dyn Travel,
+    ) -> Result<Vec<String>, FreeError> {
+        self.note(|| Input::Free(now, robot, resource));
+        let coordinator = self.coordinator.as_ref().filter(|_| self.is_admitted());
+        let member = coordinator.ok_or(FreeError::NotAWitness)?.member(robot);
+        if let Some(name) = resource.filter(|name| resource::find(&self.config.resources, name).is_none()) {
+            return Err(FreeError::Unknown(name.to_string()));
+        }
+        if member.is_some_and(|member| member.is_responsive(now, &self.config)) {
+            return Err(FreeError::Heard);
+        }
+        Ok(self.with(now, travel, |parts, cx| {
+            let is_meant = |name: &str| resource.is_none_or(|meant| meant == name);
+            let occupants = &mut parts.extensions.resources.witness.occupants;
+            occupants.free(robot.node(), is_meant, parts.id, cx)
+        }))
+    }
+
     /// Returns who holds each resource and who waits for it. Only a witness knows of any.
     pub fn resource_usage(&self, now: Time) -> impl Iterator<Item = Usage<'_>> {
         self.config
@@ -114,7 +159,10 @@ impl Node {
     }
 
     pub(in crate::node) fn usage_of<'a>(&self, resource: &'a resource::Resource, now: Time) -> Usage<'a> {
-        self.extensions.resources.witness.usage(resource, now)
+        self.extensions
+            .resources
+            .witness
+            .usage(resource, now, &self.config)
     }
 }
 
@@ -123,6 +171,18 @@ impl Turn<'_> {
     /// Returns how the robot gets to `goal`: see [`Node::next_move`].
     pub fn next_move(&mut self, goal: Option<Place>) -> Move {
         self.node.next_move(self.now, goal, self.travel)
+    }
+
+    /// Frees resources of a lost robot.
+    ///
+    /// # Errors
+    /// As [`Node::free_resources`].
+    pub fn free_resources(
+        &mut self,
+        robot: RobotId,
+        resource: Option<&str>,
+    ) -> Result<Vec<String>, FreeError> {
+        self.node.free_resources(self.now, robot, resource, self.travel)
     }
 
     /// Holds a resource for a robot that the fleet can only watch.

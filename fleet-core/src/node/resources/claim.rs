@@ -75,6 +75,23 @@ impl Claim {
         }
     }
 
+    /// The slots that the node claims or holds.
+    pub(super) const fn claimed(&self) -> Option<&Grant> {
+        self.stage.grant()
+    }
+
+    /// Since when the node waits, if it has no lease yet.
+    pub(super) fn waits_since(&self) -> Option<Time> {
+        self.grant().is_none().then_some(self.since)
+    }
+
+    /// Renews only the slots of the resources that `keeps` from now on. The leases on the others run out.
+    pub(super) fn narrow(&mut self, keeps: impl Fn(&str) -> bool) {
+        if let Stage::Holding(grant) = &mut self.stage {
+            grant.slots.retain(|slot| keeps(&slot.resource));
+        }
+    }
+
     /// When the leader expects the wait to end, if the node waits.
     pub(super) fn turn(&self) -> Option<Time> {
         matches!(self.stage, Stage::Waiting(_)).then_some(self.turn)

@@ -2,6 +2,8 @@
 
 mod calls;
 mod claim;
+mod occupants;
+mod reporter;
 mod requests;
 mod robot;
 mod send;
@@ -13,8 +15,9 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::resource::{Guide, Message, Queue, Record};
+use crate::resource::{Guide, Message, PresenceMessage, Queue, Record};
 use crate::time::Time;
+use reporter::Reporter;
 use requests::Requests;
 use witness::Witness;
 
@@ -23,15 +26,22 @@ pub(super) struct Resources {
     requests: Requests,
     witness: Witness,
     guide: Guide,
+    reporter: Reporter,
     /// Whether the robot was sent to the charger that it holds.
     sent_to_charger: bool,
+    /// Before this time the robot asks for no charger, because the map had no path to the last one.
+    next_charger: Time,
 }
 
 impl Resources {
     pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
-        for entry in entries.extract_if(.., |entry| matches!(entry, Entry::Resource(_))) {
-            if let Entry::Resource(Record(stored)) = entry {
-                self.witness.recover(stored);
+        for entry in entries.extract_if(.., |entry| {
+            matches!(entry, Entry::Resource(_) | Entry::Presence(_))
+        }) {
+            match entry {
+                Entry::Resource(Record(stored)) => self.witness.recover(stored),
+                Entry::Presence(record) => self.witness.occupants.recover(record),
+                _ => {}
             }
         }
     }
@@ -40,6 +50,12 @@ impl Resources {
         self.witness
             .memory()
             .map(|stored| Entry::Resource(Record(stored)))
+            .chain(self.witness.occupants.memory().map(Entry::Presence))
+    }
+
+    /// The application has told a pose, which `is_valid` or not.
+    pub(super) const fn note_pose(&mut self, is_valid: bool) {
+        self.reporter.has_pose = Some(is_valid);
     }
 
     pub(super) const fn queue(&self) -> &Queue {
@@ -47,7 +63,10 @@ impl Resources {
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
-        self.next_of_requests().into_iter().chain(self.witness.next).min()
+        [self.requests.next, self.reporter.next, self.witness.next]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// Leases end on time even while the node may not talk to the others.
@@ -60,8 +79,13 @@ impl Resources {
     }
 
     /// The node stops taking part in its fleet.
-    pub(super) fn leave(&mut self, out: &mut crate::output::Outbox) {
-        self.requests.abandon(out);
+    pub(super) fn leave(
+        &mut self,
+        now: Time,
+        config: &crate::config::Config,
+        out: &mut crate::output::Outbox,
+    ) {
+        self.requests.abandon(now, config, out);
         self.witness.next = None;
     }
 
@@ -94,6 +118,26 @@ impl Parts<'_> {
                 }
             }
             (message, Some(coordinator)) => witness.handle(from, message, coordinator, cx),
+            _ => {}
+        }
+    }
+
+    pub(super) fn handle_presence(&mut self, from: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
+        if cx.config.resources.is_empty() {
+            return;
+        }
+        let resources = &mut self.extensions.resources;
+        match (message, self.robot.as_ref(), self.coordinator.as_ref()) {
+            (PresenceMessage::Ask(stamp), Some(robot), _) if cx.config.is_witness(from) => {
+                let requests = &mut resources.requests;
+                resources
+                    .reporter
+                    .hear_question(stamp, robot.boot(), requests, cx.now.time);
+            }
+            (message, _, Some(coordinator)) => {
+                let boot = coordinator.witness().boot();
+                resources.witness.hear_of_bodies(from, message, boot, cx);
+            }
             _ => {}
         }
     }

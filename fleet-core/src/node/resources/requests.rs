@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::claim::{Claim, Outcome};
 use super::send::send;
+use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::output::{Event, Outbox};
@@ -21,6 +22,10 @@ pub(super) struct Requests {
     pub(super) watched: BTreeMap<(String, String), Time>,
     pub(super) process: u64,
     tickets: u64,
+    /// The witnesses know of this restart count, though the node may have forgotten it.
+    pub(super) least_boot: u32,
+    /// The resources of lost leases, and until when the body may still roll into them.
+    braking: BTreeMap<String, Time>,
     pub(super) next: Option<Time>,
 }
 
@@ -53,11 +58,43 @@ impl Requests {
         self.next = Some(cx.now.time);
     }
 
-    const fn ticket(&mut self, boot: u32) -> Ticket {
+    pub(super) fn boot(&self, boot: u32) -> u32 {
+        boot.max(self.least_boot)
+    }
+
+    /// The resources that the node's own robot may enter.
+    pub(super) fn within_reach(&self, now: Time) -> impl Iterator<Item = &String> {
+        let own = self
+            .claims
+            .iter()
+            .filter(|(purpose, _)| watched(purpose).is_none());
+        let slots = own
+            .filter_map(|(_, claim)| claim.claimed())
+            .flat_map(|grant| &grant.slots);
+        let braking = self.braking.iter().filter(move |(_, until)| now < **until);
+        slots
+            .map(|slot| &slot.resource)
+            .chain(braking.map(|(name, _)| name))
+    }
+
+    /// Lets go of the way, except for the resources that `keeps`.
+    pub(super) fn narrow_way(&mut self, keeps: impl Fn(&str) -> bool, cx: &mut Context<'_>) {
+        let keeps_any = |claim: &&mut Claim| {
+            claim
+                .grant()
+                .is_some_and(|grant| grant.slots.iter().any(|slot| keeps(&slot.resource)))
+        };
+        match self.claims.get_mut(&Purpose::Way).filter(keeps_any) {
+            Some(claim) => claim.narrow(keeps),
+            None => self.release(&Purpose::Way, cx),
+        }
+    }
+
+    fn ticket(&mut self, boot: u32) -> Ticket {
         self.tickets += 1;
         Ticket {
             process: self.process,
-            boot,
+            boot: self.boot(boot),
             number: self.tickets,
         }
     }
@@ -85,8 +122,9 @@ impl Requests {
     }
 
     /// Drops all requests without a release: the robot may need the rest of its leases to stop.
-    pub(super) fn abandon(&mut self, out: &mut Outbox) {
+    pub(super) fn abandon(&mut self, now: Time, config: &Config, out: &mut Outbox) {
         for (purpose, claim) in core::mem::take(&mut self.claims) {
+            self.braking.extend(braking(&purpose, &claim, now, config));
             tell(
                 &purpose,
                 claim.grant().map_or(Change::Released, |_| Change::Lost),
@@ -127,6 +165,7 @@ impl Requests {
                 if is_lost {
                     tell(purpose, Change::Lost, cx.out);
                     must_stop |= watched(purpose).is_none();
+                    self.braking.extend(braking(purpose, claim, now, cx.config));
                 }
                 !is_lost
             });
@@ -217,6 +256,15 @@ const fn watched(purpose: &Purpose) -> Option<&String> {
         Purpose::Watched { robot, .. } => Some(robot),
         _ => None,
     }
+}
+
+/// The body stands within `stopping`, and the node has its pose a moment later.
+fn braking(purpose: &Purpose, claim: &Claim, now: Time, config: &Config) -> Vec<(String, Time)> {
+    let grant = claim.grant().filter(|_| watched(purpose).is_none());
+    let slots = grant.iter().flat_map(|grant| &grant.slots);
+    slots
+        .map(|slot| (slot.resource.clone(), now + config.stopping + config.heartbeat))
+        .collect()
 }
 
 fn tell(purpose: &Purpose, change: Change, out: &mut Outbox) {

@@ -1,5 +1,7 @@
 //! What a robot asks for: the resources on its way, and a charger.
 
+use core::time::Duration;
+
 use super::Resources;
 use super::claim::Claim;
 use crate::context::Context;
@@ -7,18 +9,34 @@ use crate::node::Parts;
 use crate::node::robot::RobotRole;
 use crate::output::Event;
 use crate::place::Place;
-use crate::resource::{self, Change, Kind, Move, Need, Purpose, Resource, Situation};
+use crate::resource::{self, Change, Move, Need, Purpose, Resource, Situation};
 use crate::task::Priority;
+
+/// How long a robot leaves the chargers to others when the map has no path to the one that it got.
+const CHARGER_PAUSE: Duration = Duration::from_secs(30);
 
 impl Parts<'_> {
     pub(super) fn next_move(&mut self, goal: Option<Place>, cx: &mut Context<'_>) -> Move {
         if self.expire_requests(cx) {
             return Move::Wait;
         }
-        match self.robot.as_ref() {
-            Some(robot) if robot.is_halted() => Move::Wait,
-            Some(robot) => self.extensions.resources.next_move(robot, goal, cx),
-            None => Move::Direct,
+        let (Some(robot), resources) = (self.robot.as_ref(), &mut self.extensions.resources) else {
+            return Move::Direct;
+        };
+        // An application that asks for a way relies on the pose that it has created the node with.
+        resources.reporter.has_pose.get_or_insert(true);
+        resources.reporter.lacks_path = false;
+        if robot.is_halted() {
+            resources.let_go(robot, cx);
+            return Move::Wait;
+        }
+        resources.next_move(robot, goal, cx)
+    }
+
+    pub(super) fn cannot_leave(&mut self, cx: &mut Context<'_>) {
+        if let Some(robot) = self.robot.as_ref() {
+            self.extensions.resources.reporter.failed_at = Some(robot.state().pose().place);
+            self.extensions.resources.let_go(robot, cx);
         }
     }
 
@@ -29,6 +47,10 @@ impl Parts<'_> {
             resources.follow_battery(robot, cx);
             resources.follow_halt(robot, cx);
             robot.expect_turn(resources.requests.get(&Purpose::Way).and_then(Claim::turn), cx);
+            // The report goes before a release, so that the leader can offer the slot at once.
+            resources
+                .reporter
+                .step(robot, &resources.requests, is_admitted, cx);
         }
         resources.requests.step(self.boot, is_admitted, cx);
     }
@@ -54,11 +76,8 @@ impl Resources {
         let is_early = task
             .and_then(|task| task.release())
             .is_some_and(|release| release > cx.now.utc);
-        let has_both = |resource: &Resource| {
-            resource.kind != Kind::Charger
-                && resource.covers(here)
-                && goal.is_some_and(|at| resource.covers(at))
-        };
+        let has_both =
+            |resource: &Resource| resource.covers(here) && goal.is_some_and(|at| resource.covers(at));
         // The release may be hours away, so the robot makes room like an idle one, and waits outside.
         if is_early && resources.iter().any(has_both) {
             return match self.next_move(robot, None, cx) {
@@ -68,14 +87,33 @@ impl Resources {
         }
         let claim = self.requests.get(&Purpose::Way);
         let held = claim.and_then(Claim::grant);
+        let has_waited = claim.is_some_and(|claim| {
+            let is_long = |since| cx.now.time.since(since) > cx.config.lease.length();
+            claim.waits_since().is_some_and(is_long)
+                && !claim
+                    .need()
+                    .names()
+                    .iter()
+                    .all(|name| is_in(resources, name, here))
+        });
         let situation = Situation {
             resources,
             here,
             goal,
             task: task.map(|task| task.id()),
             held,
+            charger: self.requests.get(&Purpose::Charging).and_then(Claim::grant),
+            has_waited,
         };
-        let step = self.guide.step(&situation, cx.travel);
+        let Some(step) = self.guide.step(&situation, cx.travel) else {
+            self.reporter.lacks_path = true;
+            self.let_go(robot, cx);
+            if self.sent_to_charger {
+                self.requests.end(&Purpose::Charging, Change::Lost, cx);
+                self.next_charger = cx.now.time + CHARGER_PAUSE;
+            }
+            return Move::Wait;
+        };
         let Some(needs) = step.needs else {
             return step.then;
         };
@@ -126,7 +164,7 @@ impl Resources {
         let here = robot.state().pose().place;
         match (robot.needs_charger(), charger) {
             (true, Some(charger)) if !was_sent => cx.out.event(Event::Charge { at: charger.stops[0] }),
-            (true, None) if claim.is_none() => {
+            (true, None) if claim.is_none() && cx.now.time >= self.next_charger => {
                 if let Some(chargers) = robot.chargers_to_ask_for(cx) {
                     let priority = robot.charging_priority(cx.config);
                     self.requests
@@ -140,9 +178,15 @@ impl Resources {
         }
     }
 
-    /// A halted robot leaves the queue. It keeps what it holds, because it may stand in there.
+    /// The robot stands, and cannot go on. It lets go of the part of its way that it does not stand in.
+    fn let_go(&mut self, robot: &RobotRole, cx: &mut Context<'_>) {
+        let (resources, here) = (&cx.config.resources, robot.state().pose().place);
+        self.requests.narrow_way(|name| is_in(resources, name, here), cx);
+    }
+
+    /// A robot that is halted, or has no pose, leaves the queue. It keeps what it holds, because it may still roll.
     fn follow_halt(&mut self, robot: &RobotRole, cx: &mut Context<'_>) {
-        if robot.is_halted()
+        if (robot.is_halted() || self.reporter.has_pose == Some(false))
             && self
                 .requests
                 .get(&Purpose::Way)
@@ -151,4 +195,8 @@ impl Resources {
             self.requests.release(&Purpose::Way, cx);
         }
     }
+}
+
+fn is_in(resources: &[Resource], name: &str, place: Place) -> bool {
+    resource::find(resources, name).is_some_and(|resource| resource.covers(place))
 }

@@ -4,14 +4,15 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::time::Duration;
 
+use super::occupants::Occupants;
 use super::send::send;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::resource::{
-    self, Answer, End, Floor, Kind, Message, Need, Queue, Record, Request, Resource, Stage, Stored, Table,
-    Usage,
+    self, Answer, End, Floor, Kind, Message, Need, PresenceMessage, Queue, Record, Request, Resource, Stage,
+    Stored, Table, Usage, User,
 };
 use crate::robot::Robot;
 use crate::strategy::Coordinator;
@@ -26,6 +27,7 @@ pub(super) struct Witness {
     table: Table,
     queue: Queue,
     floor: Floor,
+    pub(super) occupants: Occupants,
     has_started: bool,
     next_bookings: Time,
     pub(super) next: Option<Time>,
@@ -45,8 +47,36 @@ impl Witness {
             .chain(self.floor.remembers().then(|| self.floor.stored()))
     }
 
-    pub(super) fn usage<'a>(&self, resource: &'a Resource, now: Time) -> Usage<'a> {
-        self.queue.usage(resource, &self.table, now)
+    pub(super) fn usage<'a>(&self, resource: &'a Resource, now: Time, config: &Config) -> Usage<'a> {
+        let mut usage = self.queue.usage(resource, &self.table, now);
+        for occupant in self.occupants.list(&self.table, now, config) {
+            let is_it = |user: &User| user.node == occupant.robot && user.watched.is_none();
+            // A robot that is granted its claim is listed when it knows of its lease.
+            let is_listed = usage.holders.iter().any(is_it)
+                || (occupant.lapsed.is_none() && usage.waiting.iter().any(is_it));
+            if occupant.resource == resource.name && !is_listed {
+                usage.holders.push(User {
+                    node: occupant.robot,
+                    watched: None,
+                    time: occupant.lapsed.map_or(Duration::ZERO, |since| now.since(since)),
+                    slot: None,
+                    turn: None,
+                    blocked: false,
+                });
+            }
+        }
+        usage
+    }
+
+    pub(super) fn hear_of_bodies(
+        &mut self,
+        from: NodeId,
+        message: PresenceMessage,
+        boot: u32,
+        cx: &mut Context<'_>,
+    ) {
+        self.occupants.handle(from, message, boot, cx);
+        self.queue.set_changed();
     }
 
     pub(super) const fn queue(&self) -> &Queue {
@@ -93,12 +123,16 @@ impl Witness {
             }
             Message::Release(ticket) => {
                 self.table.release((from, ticket));
+                self.occupants.release(from);
                 self.queue.release((from, ticket), cx.now.time, until, limit);
                 send(from, &Message::Answer(ticket, Answer::Released), cx);
             }
             Message::AskFloor { boot, remembers } if from_witness => {
                 if is_asking && !remembers {
                     self.floor.hear_question(from);
+                }
+                if !self.occupants.lets_learn(from, boot, cx) {
+                    return;
                 }
                 let (remembers, highest) = (self.floor.remembers(), self.highest());
                 send(
@@ -181,9 +215,13 @@ impl Witness {
                 Answer::Stale(self.highest())
             }
             Stage::Claiming(grant) | Stage::Holding(grant) => {
+                if !self.occupants.admits(from, request, grant, cx.config) {
+                    return Answer::Heard;
+                }
                 let Some(stored) = self.table.grant(key, grant, cx.now.time, until) else {
                     return Answer::Heard;
                 };
+                self.occupants.grant(from, request, grant, !stored.is_empty(), cx);
                 stored.into_iter().for_each(|stored| store(stored, cx));
                 Answer::Granted(request.sent)
             }
@@ -210,7 +248,7 @@ impl Witness {
         self.follow(coordinator, cx);
         let now = cx.now.time;
         let must_ask = !self.knows_floor(cx.config) && !coordinator.is_blank();
-        if self.queue.is_empty() && !must_ask {
+        if self.queue.is_empty() && self.occupants.is_empty(now) && !must_ask {
             self.next = None;
             return;
         }
@@ -218,6 +256,7 @@ impl Witness {
         if is_due {
             self.next = Some(now + cx.config.retry);
             self.queue.expire(now);
+            self.occupants.step(&self.table, coordinator, cx);
             if must_ask {
                 self.ask_floor(coordinator, cx);
             }
@@ -226,11 +265,14 @@ impl Witness {
             return;
         }
         self.note_ends(coordinator, holds, cx);
-        self.queue.plan(&cx.config.resources, now);
+        self.queue.note_pathless(self.occupants.pathless(now).collect());
+        let occupants = self.occupants.list(&self.table, now, cx.config);
+        self.queue.plan(&cx.config.resources, &occupants, now);
         if coordinator.leads(now) {
+            let highest = self.highest();
             for ((node, ticket), grant) in
                 self.queue
-                    .serve(&cx.config.resources, &self.table, self.highest(), now)
+                    .serve(&cx.config.resources, &self.table, &occupants, highest, now)
             {
                 send(node, &Message::Answer(ticket, Answer::Offer(grant)), cx);
             }
@@ -267,7 +309,8 @@ impl Witness {
             return;
         }
         self.next_bookings = cx.now.time + cx.config.heartbeat;
-        let Some(bookings) = self.queue.bookings(&cx.config.resources, cx.now.time) else {
+        let occupants = self.occupants.list(&self.table, cx.now.time, cx.config);
+        let Some(bookings) = self.queue.bookings(&cx.config.resources, &occupants, cx.now.time) else {
             return;
         };
         let content = (cx.config.edition, Message::Chargers(bookings));

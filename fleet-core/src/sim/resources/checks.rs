@@ -1,13 +1,14 @@
-//! The promises R1 to R4 of [`crate::resource`], checked after each step of a storm.
+//! The promises R1 to R4 and B2 of [`crate::resource`], checked after each step of a storm.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use super::bodies::Bodies;
 use super::waits::{Asker, Waits};
 use crate::config::Config;
 use crate::output::Event;
 use crate::place::Point;
-use crate::resource::{self, Change, Grant, Kind, Purpose, Resource, Slot};
+use crate::resource::{self, Change, Grant, Purpose, Resource, Slot, User};
 use crate::sim::body::Body;
 use crate::sim::{Doing, Happening, Sim, Storm, Trouble, Violation};
 use crate::time::Time;
@@ -24,6 +25,7 @@ pub const COVERED_RESOURCES: [&str; 5] = [
 pub(in crate::sim) struct Checks {
     config: Config,
     waits: Waits,
+    bodies: Bodies,
     epochs: BTreeMap<Slot, u64>,
     pub(in crate::sim) process: u32,
     /// Whether a lease or a body has changed in this step.
@@ -38,6 +40,7 @@ impl Checks {
         (!config.resources.is_empty()).then(|| Checks {
             config: config.clone(),
             waits: Waits::new(storm),
+            bodies: Bodies::default(),
             epochs: BTreeMap::new(),
             process: 0,
             changed: false,
@@ -74,19 +77,24 @@ impl Checks {
             Happening::Event {
                 event: Event::Recalled { .. },
                 ..
-            } if self.config.has_one_witness() => self.epochs.clear(),
+            } if self.config.has_one_witness() => self.forget(),
             Happening::Event {
                 node,
                 event: Event::Joined { .. },
-            } if process > 0 && self.config.witnesses == [*node] => self.epochs.clear(),
+            } if process > 0 && self.config.witnesses == [*node] => self.forget(),
             Happening::Trouble {
                 node,
                 what: Trouble::Crash { memory: false, .. },
                 begins: false,
-            } if self.config.witnesses == [*node] => self.epochs.clear(),
+            } if self.config.witnesses == [*node] => self.forget(),
             _ => {}
         }
         None
+    }
+
+    fn forget(&mut self) {
+        self.epochs.clear();
+        self.bodies.forget();
     }
 
     fn change(&mut self, now: Time, asker: Asker, change: &Change) -> Option<&'static str> {
@@ -132,8 +140,14 @@ impl Checks {
     pub(in crate::sim) fn look(&mut self, sim: &Sim) {
         let now = sim.now();
         self.forget_ended_processes(sim);
+        if let Err(what) = self.bodies.look(sim, self.waits.settled()) {
+            self.fail(now, "B2", what);
+        }
         if now >= self.next_look {
             self.next_look = now + Duration::from_secs(1);
+            if self.bodies.has_wreck(sim) || names_a_wreck(sim) {
+                self.waits.excuse(now);
+            }
             if let Err(what) = self.waits.look(now) {
                 self.fail(now, "R4", what);
             }
@@ -194,14 +208,23 @@ impl Checks {
     }
 }
 
+/// Whether a witness names a robot that is down as a holder. It holds the resource until the person comes.
+fn names_a_wreck(sim: &Sim) -> bool {
+    let is_down = |user: &User| user.watched.is_none() && sim.nodes().all(|node| node.id() != user.node);
+    let mut witnesses = sim.nodes().filter(|node| sim.config.is_witness(node.id()));
+    sim.robots.iter().any(|slot| !sim.slots[*slot].up)
+        && witnesses.any(|node| {
+            let mut usages = node.resource_usage(sim.clock_of(node.id()));
+            usages.any(|usage| usage.holders.iter().any(is_down))
+        })
+}
+
 /// Whether `body` works in `resource`, or drives through one of its regions. This samples the route, so that it shares
 /// no geometry with the code under test.
 fn uses(body: &Body, resource: &Resource) -> bool {
     const SAMPLES: u32 = 16;
-    let is_charger = resource.kind == Kind::Charger;
     match body.doing() {
-        Doing::Working(_) => !is_charger && resource.covers(body.pose().place),
-        Doing::Charging => resource.covers(body.pose().place),
+        Doing::Working(_) | Doing::Charging => resource.covers(body.pose().place),
         _ => resource.regions.iter().any(|region| {
             body.route().windows(2).any(|leg| {
                 let mix = |axis: fn(Point) -> f64, k: u32| {

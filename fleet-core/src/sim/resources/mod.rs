@@ -1,7 +1,10 @@
 //! Resources in the simulator: storms with resources, and their promises.
 
+mod bodies;
 mod checks;
 mod draw;
+mod halts;
+mod rescue;
 mod waits;
 mod watched;
 

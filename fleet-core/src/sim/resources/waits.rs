@@ -45,6 +45,8 @@ struct Wait {
     passed: Option<Time>,
     /// By when a grant must show that this request was served together with a later one, and not passed.
     due: Option<Time>,
+    /// Until when this request for a way has waited for a charger on it. Meanwhile it keeps nothing from others.
+    lets_pass: Time,
 }
 
 struct Hold {
@@ -85,6 +87,18 @@ impl Waits {
         }
     }
 
+    pub(super) const fn settled(&self) -> Time {
+        self.settled
+    }
+
+    /// A standing body keeps a resource at `now`. That is a fault like others: the bounds count from its end.
+    pub(super) fn excuse(&mut self, now: Time) {
+        self.settled = self.settled.max(now + self.handover * 2);
+        for wait in self.waiting.values_mut() {
+            (wait.stalled, wait.passed, wait.due) = (None, None, None);
+        }
+    }
+
     /// The requests for watched robots that wait or hold now.
     pub(super) fn watched(&self) -> impl Iterator<Item = &Asker> {
         let askers = self.waiting.keys().chain(self.holding.keys());
@@ -121,6 +135,7 @@ impl Waits {
             stalled: None,
             passed: None,
             due: None,
+            lets_pass: Time::ZERO,
         };
         self.waiting.insert(asker, wait);
     }
@@ -167,7 +182,7 @@ impl Waits {
                 continue;
             };
             wait.stalled = None;
-            if asked <= self.settled.max(wait.since + self.window) {
+            if asked <= self.settled.max(wait.since.max(wait.lets_pass) + self.window) {
                 continue;
             }
             if asker.2 == Purpose::Charging {
@@ -199,6 +214,7 @@ impl Waits {
     /// Call this about once a second.
     pub(super) fn look(&mut self, now: Time) -> Result<(), String> {
         self.measure_holds(now);
+        self.note_waits_for_chargers(now);
         self.note_stalls(now);
         for (asker @ (node, process, _), Hold { since, names, due }) in &self.holding {
             let waits_for_way = self.waiting.contains_key(&(*node, *process, Purpose::Way));
@@ -221,9 +237,14 @@ impl Waits {
     fn complaint(&self, now: Time, asker: &Asker, wait: &Wait) -> Option<&'static str> {
         let saved = self.drive(asker) * u32::from(asker.2 == Purpose::Charging);
         // A hold that is still running counts too. It cannot move the bound far, because it has a bound of its own.
-        let hold = self.longest.get(&self.is_charger(&wait.names));
+        let longest = |is_charger| self.longest.get(&is_charger).copied().unwrap_or_default();
+        // A task at a charger waits for the charger, and then for its way.
+        let hold = match self.is_charger(&wait.names) {
+            true => longest(true) + longest(false) * u32::from(asker.2 == Purpose::Way),
+            false => longest(false),
+        };
         let turns = (self.drives.len() - 1 + self.watched.len()) as u32;
-        let queue = (hold.copied().unwrap_or_default() + self.handover) * turns;
+        let queue = (hold + self.handover) * turns;
         if wait.due.is_some_and(|due| now > due) {
             Some("and a later request has taken its charger")
         } else if wait
@@ -233,6 +254,23 @@ impl Waits {
             Some("although there is room")
         } else {
             (now > self.settled.max(wait.since) + self.window + queue + saved).then_some("beyond the bound")
+        }
+    }
+
+    fn note_waits_for_chargers(&mut self, now: Time) {
+        let is_taken =
+            |name: &String| self.is_charger(std::slice::from_ref(name)) && self.free_slots(name) == 0;
+        let waits = self.waiting.iter();
+        let blocked: Vec<bool> = waits
+            .map(|(asker, wait)| asker.2 == Purpose::Way && wait.names.iter().any(is_taken))
+            .collect();
+        for (wait, _) in self
+            .waiting
+            .values_mut()
+            .zip(blocked)
+            .filter(|(_, is_blocked)| *is_blocked)
+        {
+            wait.lets_pass = now;
         }
     }
 

@@ -43,6 +43,9 @@ impl Fleet {
         if !charges && robot.battery().is_some_and(|battery| battery.level() <= 0.0) {
             return Condition::Empty;
         }
+        if queue.lacks_path(robot.id().node()) {
+            return Condition::NoPath;
+        }
         match (wanted, member.activity()) {
             (Some((Need::Any(_), [charger, ..])), _) => Condition::WaitingForCharger(Awaited::new(charger)),
             (Some((_, names)), _) => {

@@ -1,6 +1,6 @@
 //! `fleetctl resources`.
 
-use fleet_site::protocol::{Hold, ResourceUse, ResourceUser};
+use fleet_site::protocol::{Free, Hold, ResourceUse, ResourceUser};
 
 use super::Failure;
 use super::asker::Asker;
@@ -29,6 +29,17 @@ enum Command {
     },
     /// End such a hold
     Release(Target),
+    /// Free what a lost robot holds, after you have taken the robot out
+    ///
+    /// A robot holds a resource until it reports that it has left, however long it is silent. Look first: the next
+    /// robot drives in at once. A robot that is heard cannot be freed.
+    Free {
+        /// The name of the resource [default: all that the robot holds]
+        resource: Option<String>,
+        /// The name of the lost robot
+        #[arg(long, value_name = "NAME")]
+        robot: String,
+    },
 }
 
 #[derive(clap::Args, Clone)]
@@ -44,6 +55,13 @@ pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<()
     let (Target { resource, robot }, seconds) = match &resources.command {
         Some(Command::Hold { target, seconds }) => (target, *seconds),
         Some(Command::Release(target)) => (target, 0),
+        Some(Command::Free { resource, robot }) => {
+            let answer = asker.ask(&Free::new(robot, resource.as_deref()))?;
+            show::answer(&answer, json, |answer| {
+                outln!("{robot} does not hold {} any more", answer.resources.join(", "))
+            });
+            return Ok(());
+        }
         None => {
             show::answer(asker.status()?.resources.as_slice(), json, list);
             return Ok(());
@@ -80,11 +98,15 @@ fn list(resources: &[ResourceUse]) {
                    waiting,
                    ..
                }: &ResourceUse| {
+        let holder = |holder: &ResourceUser| match holder.slot {
+            Some(_) => user(holder),
+            None => format!("{} ({} s without a lease)", holder.robot, holder.seconds),
+        };
         vec![
             resource.name.clone(),
             resource.kind.clone(),
             resource.capacity.to_string(),
-            users(holders),
+            holders.iter().map(holder).collect::<Vec<_>>().join(", "),
             users(waiting),
         ]
     };

@@ -280,6 +280,7 @@ impl Worker {
                 &views::explain(context, &Explain::read(&json()?)?, &self.auctions)?,
             ),
             Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
+            Verb::Free => reply(query, &resources::free(context, caller, parse(json()?)?)?),
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {
                 let last = &mut self.last_rollout_command;

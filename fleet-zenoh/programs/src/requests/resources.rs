@@ -1,15 +1,17 @@
-//! The order to hold a resource for a robot that the fleet can only watch.
+//! The orders to hold a resource for a robot that the fleet can only watch, and to free one of a lost robot.
 
 use std::time::Duration;
 
+use fleet_core::RobotId;
+use fleet_core::resource::FreeError;
 use fleet_core::store::{Document, WriteError};
-use fleet_site::protocol::{Held, Hold as Order, Verb};
+use fleet_site::protocol::{Free, Freed, Held, Hold as Order, Verb};
 use fleet_zenoh::Turn;
 
-use super::context::Context;
-use crate::Wrong;
+use super::context::{Context, leads};
 use crate::ask::Refusal;
 use crate::holds::{DOCUMENT, Hold, List};
+use crate::{Wrong, names};
 
 /// A forgotten hold ends after a day at the latest.
 const LONGEST: u64 = 86_400;
@@ -44,6 +46,52 @@ pub(super) fn hold(context: &Context, caller: &str, order: Order) -> Result<Held
         Progress::Storing => {}
     }
     Err(Refusal::for_now(NOT_STORED))
+}
+
+/// Only the leader acts, so that one orchestrator answers and writes the audit. It tells the others.
+pub(super) fn free(context: &Context, caller: &str, order: Free) -> Result<Freed, Refusal> {
+    let Free {
+        robot: name,
+        resource,
+        ..
+    } = order;
+    let robot = RobotId::from_u128(names::id(&name).map_err(|error| Wrong::new("robot", error))?);
+    let meant = resource.clone();
+    let outcome =
+        context.ask(move |turn| leads(turn).then(|| turn.free_resources(robot, meant.as_deref())))?;
+    let wrong = match outcome {
+        None | Some(Err(FreeError::NotAWitness)) => {
+            return Err(Refusal::for_now("no orchestrator leads yet: ask again"));
+        }
+        Some(Ok(resources)) if !resources.is_empty() => {
+            context.scribe.changed(
+                caller,
+                Verb::Free,
+                Ok(&format!("{} of {name}", resources.join(", "))),
+            );
+            let mut answer = Freed::default();
+            (answer.robot, answer.resources) = (name, resources);
+            return Ok(answer);
+        }
+        Some(Ok(_)) => {
+            let what = resource.as_deref().unwrap_or("any resource");
+            Wrong::new(
+                "robot",
+                format_args!("{name} does not hold {what}: see `fleetctl resources`"),
+            )
+        }
+        Some(Err(FreeError::Heard)) => Wrong::new(
+            "robot",
+            format_args!(
+                "{name} is heard, and reports itself when it has left: move it out, or switch it off first"
+            ),
+        ),
+        Some(Err(error)) => Wrong::new("resource", error),
+    };
+    context
+        .scribe
+        .changed(caller, Verb::Free, Err(&wrong.to_string()));
+    Err(wrong.into())
 }
 
 fn apply(order: Order, turn: &mut Turn<'_>) -> Result<Progress, Refusal> {

@@ -23,6 +23,7 @@ mod orders;
 mod page;
 mod patterns;
 mod place;
+mod places;
 mod processes;
 mod python;
 #[cfg(target_os = "linux")]

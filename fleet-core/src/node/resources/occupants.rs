@@ -1,0 +1,287 @@
+//! A witness keeps track of the bodies in the resources: it hears reports, asks for them, and shares what it knows.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::send::send_presence;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::ledger::Entry;
+use crate::planted::{self, Bug};
+use crate::resource::{
+    self, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage, Stall,
+    Stamp, Table,
+};
+use crate::strategy::Coordinator;
+use crate::time::Time;
+
+/// A robot that is heard and leaves so many questions unanswered is of an earlier build.
+const QUESTIONS: u32 = 10;
+/// A witness that asks so often for the floor and confirms no copy is of an earlier build.
+const REQUESTS: u32 = 240;
+/// A body counts as stuck after so many heartbeats without a lease. Until then its report may be on the way.
+const PATIENCE: u32 = 2;
+/// A reported stall counts for so many heartbeats.
+const LAPSE: u32 = 3;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Occupants {
+    occupancy: Occupancy,
+    contacts: BTreeMap<NodeId, Contact>,
+    learners: BTreeMap<NodeId, Learner>,
+    next_question: Time,
+}
+
+/// How a robot answers.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct Contact {
+    /// The latest report, and until when its stall counts.
+    report: Option<(Stamp, Option<Stall>, Time)>,
+    unanswered: u32,
+    /// Since when the robot has occupied a resource without a lease.
+    lapsed: Option<Time>,
+}
+
+/// A witness that asks for the floor, and must learn of the bodies first.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct Learner {
+    /// Its restart count, and the edition of the witnesses.
+    start: (u32, u32),
+    /// The robots that were inside at its first request, and whose record it has not confirmed.
+    lacks: BTreeSet<NodeId>,
+    requests: u32,
+}
+
+impl Occupants {
+    pub(super) fn recover(&mut self, record: PresenceRecord) {
+        if !planted::is(Bug::ForgetSlots) {
+            self.occupancy.recover(record);
+        }
+    }
+
+    pub(super) fn memory(&self) -> impl Iterator<Item = PresenceRecord> + '_ {
+        self.occupancy.memory()
+    }
+
+    pub(super) fn is_empty(&self, now: Time) -> bool {
+        self.occupancy.occupants().next().is_none() && self.pathless(now).next().is_none()
+    }
+
+    /// The robots that report that the map has no path for them.
+    pub(super) fn pathless(&self, now: Time) -> impl Iterator<Item = NodeId> + '_ {
+        let robots = self.contacts.keys().copied();
+        robots.filter(move |robot| self.stall(*robot, now) == Some(Stall::NoPath))
+    }
+
+    pub(super) fn list(&self, table: &Table, now: Time, config: &Config) -> Vec<Occupant<'_>> {
+        let mut occupants: Vec<_> = self.occupancy.occupants().collect();
+        for it in &mut occupants {
+            let since = self.contacts.get(&it.robot).and_then(|contact| contact.lapsed);
+            it.lapsed = (!table.has_leased(it.robot, it.resource, now)).then(|| since.unwrap_or(now));
+            let is_left = |since: Time| now >= since + config.heartbeat * PATIENCE;
+            it.is_stuck = it.lapsed.is_some_and(is_left) || self.stall(it.robot, now).is_some();
+        }
+        occupants
+    }
+
+    fn stall(&self, robot: NodeId, now: Time) -> Option<Stall> {
+        let (_, stall, until) = self.contacts.get(&robot)?.report?;
+        stall.filter(|_| now < until)
+    }
+
+    /// Whether the bodies leave room for the `grant` that `request` claims or renews.
+    pub(super) fn admits(&mut self, from: NodeId, request: &Request, grant: &Grant, config: &Config) -> bool {
+        let began = request
+            .sent
+            .as_micros()
+            .saturating_sub(crate::time::micros(request.age));
+        let since = Stamp {
+            boot: request.ticket.boot,
+            at: Time::from_micros(began),
+        };
+        let asker = request.watched.is_none().then_some((from, since));
+        // A majority has made room for a holder already.
+        let is_holder = matches!(request.stage, Stage::Holding(_));
+        let is_holder = is_holder || planted::is(Bug::TrustOffers);
+        (asker.is_none() || self.occupancy.make_room(from, config))
+            && (is_holder || self.occupancy.admits(asker, grant, &config.resources))
+    }
+
+    /// From its grant on, a robot may be inside.
+    pub(super) fn grant(
+        &mut self,
+        from: NodeId,
+        request: &Request,
+        grant: &Grant,
+        is_new: bool,
+        cx: &mut Context<'_>,
+    ) {
+        if request.watched.is_none() {
+            let (boot, at) = (request.ticket.boot, request.sent);
+            store(self.occupancy.grant(from, Stamp { boot, at }, grant, is_new), cx);
+            self.contact(from, cx.config).unanswered = 0;
+        }
+    }
+
+    /// A robot of an earlier build sends no reports. After its release, its heartbeats tell whether it has left.
+    pub(super) fn release(&mut self, robot: NodeId) {
+        if let Some(contact) = self.contacts.get_mut(&robot).filter(|it| it.report.is_none()) {
+            contact.unanswered = QUESTIONS;
+        }
+    }
+
+    pub(super) fn handle(&mut self, from: NodeId, message: PresenceMessage, boot: u32, cx: &mut Context<'_>) {
+        match message {
+            PresenceMessage::Report(stamp, position) => self.hear(from, stamp, &position, cx),
+            _ if !cx.config.is_witness(from) => {}
+            PresenceMessage::Copy(robot, copy) => {
+                store(self.occupancy.join(robot, &copy, cx.config), cx);
+                if let Some(joined) = self.occupancy.get(robot) {
+                    send_presence(from, &PresenceMessage::Copied(boot, robot, joined.clone()), cx);
+                }
+            }
+            PresenceMessage::Copied(boot, robot, theirs) => {
+                store(self.occupancy.join(robot, &theirs, cx.config), cx);
+                if let Some(learner) = self.learners.get_mut(&from).filter(|it| it.start.0 == boot)
+                    && self.occupancy.get(robot).is_none_or(|mine| theirs.covers(mine))
+                {
+                    learner.lacks.remove(&robot);
+                }
+            }
+            PresenceMessage::Ask(_) => {}
+        }
+    }
+
+    fn hear(&mut self, robot: NodeId, stamp: Stamp, position: &Position, cx: &mut Context<'_>) {
+        if let Some(resources) = &position.resources {
+            store(self.occupancy.report(robot, stamp, resources, cx.config), cx);
+        }
+        let contact = self.contact(robot, cx.config);
+        contact.unanswered = 0;
+        if contact.report.is_none_or(|(latest, ..)| stamp >= latest) {
+            let until = cx.now.time + cx.config.heartbeat * LAPSE;
+            contact.report = Some((stamp, position.stall, until));
+        }
+        // A robot that has lost its restart count learns it from the question.
+        let latest = self.occupancy.get(robot).map(|presence| presence.latest());
+        let at = stamp.at + cx.config.lease.guard();
+        if let Some(latest) = latest.filter(|latest| *latest > Stamp { at, ..stamp }) {
+            send_presence(robot, &PresenceMessage::Ask(latest), cx);
+        }
+    }
+
+    /// Returns whether `witness` may be told the floor, with which it begins to grant. It must know the bodies first.
+    pub(super) fn lets_learn(&mut self, witness: NodeId, boot: u32, cx: &mut Context<'_>) -> bool {
+        let inside: BTreeSet<NodeId> = self.occupancy.occupants().map(|it| it.robot).collect();
+        if inside.is_empty() {
+            return true;
+        }
+        self.learners.retain(|witness, _| cx.config.is_witness(*witness));
+        let (learner, start) = (
+            self.learners.entry(witness).or_default(),
+            (boot, cx.config.edition),
+        );
+        if learner.start != start {
+            (learner.start, learner.requests) = (start, 0);
+            learner.lacks.clone_from(&inside);
+        }
+        learner.lacks.retain(|robot| inside.contains(robot));
+        learner.requests = learner.requests.saturating_add(1);
+        let lacks = learner.lacks.clone();
+        let may_learn = lacks.is_empty() || learner.requests > REQUESTS;
+        lacks
+            .into_iter()
+            .for_each(|robot| self.copy(robot, &[witness], cx));
+        may_learn
+    }
+
+    /// Ends what `robot` occupies of the resources that `is_meant`, and returns their names.
+    pub(super) fn free(
+        &mut self,
+        robot: NodeId,
+        is_meant: impl Fn(&str) -> bool,
+        me: NodeId,
+        cx: &mut Context<'_>,
+    ) -> Vec<String> {
+        let own = self.occupancy.occupants().filter(|it| it.robot == robot);
+        let names: Vec<String> = own
+            .filter(|it| is_meant(it.resource))
+            .map(|it| it.resource.into())
+            .collect();
+        if !names.is_empty() {
+            store(self.occupancy.free(robot, &names, cx.config), cx);
+            self.share(robot, me, cx);
+        }
+        names
+    }
+
+    /// Looks after the bodies that have no lease.
+    pub(super) fn step(&mut self, table: &Table, coordinator: &Coordinator, cx: &mut Context<'_>) {
+        let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
+        let is_lapsed = |it: &Occupant<'_>| !table.has_leased(it.robot, it.resource, now);
+        let lapsed: BTreeSet<_> = self
+            .occupancy
+            .occupants()
+            .filter(is_lapsed)
+            .map(|it| it.robot)
+            .collect();
+        for (robot, contact) in &mut self.contacts {
+            contact.lapsed = contact.lapsed.filter(|_| lapsed.contains(robot));
+        }
+        let asks = !lapsed.is_empty() && now >= self.next_question;
+        if asks {
+            self.next_question = now + config.heartbeat;
+        }
+        for robot in lapsed {
+            let member = coordinator.member(robot.robot());
+            let heard = member.filter(|member| member.is_responsive(now, config));
+            let contact = self.contact(robot, config);
+            let since = *contact.lapsed.get_or_insert(now);
+            contact.unanswered = heard.map_or(0, |_| contact.unanswered.saturating_add(asks.into()));
+            if let Some(member) = heard.filter(|_| contact.unanswered >= QUESTIONS) {
+                let here = member.robot().pose().place;
+                let has_left = |name: &str| {
+                    !table.has_leased(robot, name, now)
+                        && resource::find(&config.resources, name).is_none_or(|it| !it.covers(here))
+                };
+                self.free(robot, has_left, me, cx);
+            }
+            if let Some(presence) = self.occupancy.get(robot).filter(|it| asks && !it.is_outside()) {
+                send_presence(robot, &PresenceMessage::Ask(presence.latest()), cx);
+                // The answers bring a report or a person's order that this witness has missed.
+                if now >= since + config.heartbeat {
+                    self.share(robot, me, cx);
+                }
+            }
+        }
+    }
+
+    fn contact(&mut self, robot: NodeId, config: &Config) -> &mut Contact {
+        if self.contacts.len() > config.limits.robots {
+            self.contacts
+                .retain(|robot, _| self.occupancy.get(*robot).is_some());
+        }
+        self.contacts.entry(robot).or_default()
+    }
+
+    fn share(&self, robot: NodeId, me: NodeId, cx: &mut Context<'_>) {
+        let mut others = cx.config.quorum().all().to_vec();
+        others.retain(|witness| *witness != me);
+        self.copy(robot, &others, cx);
+    }
+
+    fn copy(&self, robot: NodeId, witnesses: &[NodeId], cx: &mut Context<'_>) {
+        if let Some(presence) = self.occupancy.get(robot) {
+            let copy = PresenceMessage::Copy(robot, presence.clone());
+            witnesses.iter().for_each(|to| send_presence(*to, &copy, cx));
+        }
+    }
+}
+
+fn store(record: Option<PresenceRecord>, cx: &mut Context<'_>) {
+    if let Some(record) = record {
+        cx.out.store(Entry::Presence(record));
+    }
+}

@@ -1,0 +1,90 @@
+//! A robot tells the witnesses which resources its body stands in, and which it may enter.
+
+use alloc::collections::BTreeMap;
+
+use super::requests::Requests;
+use super::send::send_presence;
+use crate::context::Context;
+use crate::node::robot::RobotRole;
+use crate::place::Place;
+use crate::resource::{self, Position, PresenceMessage, Stall, Stamp};
+use crate::time::Time;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Reporter {
+    /// Whether the application's latest pose was valid. `None` before the first: the node was created with a guess.
+    pub(super) has_pose: Option<bool>,
+    /// Whether the map had no path for the latest move.
+    pub(super) lacks_path: bool,
+    /// Where a drive out of a resource has failed, until the body is elsewhere.
+    pub(super) failed_at: Option<Place>,
+    told: Position,
+    /// When the report is repeated. `None` while the robot is outside, and free to move.
+    pub(super) next: Option<Time>,
+}
+
+impl Reporter {
+    /// A witness asks for a report that is later than `stamp`.
+    pub(super) fn hear_question(&mut self, stamp: Stamp, boot: u32, requests: &mut Requests, now: Time) {
+        // A person's order and a tie put a stamp just behind the robot's last word. Anything beyond is from another start.
+        let own = Stamp {
+            boot: requests.boot(boot),
+            at: now + core::time::Duration::from_millis(1),
+        };
+        if stamp > own {
+            requests.least_boot = stamp.boot.saturating_add(1);
+        }
+        self.next = Some(now);
+    }
+
+    /// Reports what has changed. Without `may_send` the report is dropped, as if the network had lost it.
+    pub(super) fn step(
+        &mut self,
+        robot: &RobotRole,
+        requests: &Requests,
+        may_send: bool,
+        cx: &mut Context<'_>,
+    ) {
+        let (now, here) = (cx.now.time, robot.state().pose().place);
+        self.failed_at.take_if(|place| !resource::is_near(*place, here));
+        let is_due = self.next.is_some_and(|next| next <= now);
+        if self.has_pose.is_none() && !is_due {
+            return;
+        }
+        let position = self.position(robot, requests, cx);
+        if position == self.told && !is_due {
+            return;
+        }
+        self.next = (position != Position::default()).then(|| now + cx.config.heartbeat);
+        self.told = position.clone();
+        let boot = requests.boot(robot.boot());
+        let report = PresenceMessage::Report(Stamp { boot, at: now }, position);
+        for witness in cx.config.quorum().all().iter().filter(|_| may_send) {
+            send_presence(*witness, &report, cx);
+        }
+    }
+
+    fn position(&self, robot: &RobotRole, requests: &Requests, cx: &Context<'_>) -> Position {
+        let (here, has_pose) = (robot.state().pose().place, self.has_pose == Some(true));
+        let must_stand = robot.is_halted() || self.failed_at.is_some();
+        let mut resources = BTreeMap::new();
+        resources.extend(
+            requests
+                .within_reach(cx.now.time)
+                .map(|name| (name.clone(), false)),
+        );
+        // A numbered site has no floor beside it to step to, so a robot that can move is in nobody's way there.
+        if here.point().is_some() || must_stand {
+            let around = cx.config.resources.iter().filter(|it| it.covers(here));
+            resources.extend(around.map(|it| (it.name.clone(), true)));
+        }
+        let stands = !has_pose || (must_stand && !resources.is_empty());
+        Position {
+            resources: has_pose.then_some(resources),
+            stall: match self.lacks_path && !robot.is_halted() {
+                true => Some(Stall::NoPath),
+                false => stands.then_some(Stall::Stands),
+            },
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The slots that the leader can offer in one pass through the queue.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use super::{Kind, Need, Occupant, Resource, Slot};
+use crate::ids::NodeId;
+
+pub(super) struct Vacancies<'a>(BTreeMap<&'a str, Row<'a>>);
+
+struct Row<'a> {
+    resource: &'a Resource,
+    /// One bit for each slot that is not leased, offered or reserved.
+    open: u64,
+    occupants: Vec<Occupant<'a>>,
+}
+
+impl<'a> Vacancies<'a> {
+    pub(super) fn new(resources: &'a [Resource], occupants: &[Occupant<'a>]) -> Self {
+        let row = |resource: &'a Resource| Row {
+            resource,
+            open: u64::MAX >> (u64::BITS - resource.capacity),
+            occupants: Vec::new(),
+        };
+        let mut rows: BTreeMap<_, _> = resources.iter().map(|it| (it.name.as_str(), row(it))).collect();
+        for occupant in occupants {
+            if let Some(row) = rows.get_mut(occupant.resource) {
+                row.occupants.push(*occupant);
+            }
+        }
+        Vacancies(rows)
+    }
+
+    /// Whether `robot` could get a slot. A watched robot is `None`: no body is known to be its own.
+    pub(super) fn has(&self, name: &str, robot: Option<NodeId>) -> bool {
+        self.0.get(name).is_some_and(|row| row.slot_for(robot).is_some())
+    }
+
+    pub(super) fn remove(&mut self, slot: &Slot) {
+        if let Some(row) = self.0.get_mut(slot.resource.as_str()) {
+            row.open &= !1u64.checked_shl(slot.number).unwrap_or(0);
+        }
+    }
+
+    /// If only a part of `need` is free, that part is taken too. Otherwise small requests could starve a large one.
+    ///
+    /// But a request that is [blocked](Row::blocks) takes nothing.
+    pub(super) fn take(&mut self, need: &Need, robot: Option<NodeId>) -> Option<Vec<Slot>> {
+        let mut rows = need.names().iter().filter_map(|name| self.0.get(name.as_str()));
+        if matches!(need, Need::All(_)) && rows.any(|row| row.blocks(robot)) {
+            return None;
+        }
+        let mut slots = need.names().iter().filter_map(|name| self.take_one(name, robot));
+        match need {
+            Need::Any(_) => slots.next().map(|slot| alloc::vec![slot]),
+            Need::All(names) => Some(slots.collect::<Vec<_>>()).filter(|slots| slots.len() == names.len()),
+        }
+    }
+
+    fn take_one(&mut self, name: &str, robot: Option<NodeId>) -> Option<Slot> {
+        let slot = Slot {
+            number: self.0.get(name)?.slot_for(robot)?,
+            resource: name.into(),
+        };
+        self.remove(&slot);
+        Some(slot)
+    }
+
+    /// The slots that stuck bodies keep. One that came without a grant keeps the highest that is left.
+    pub(super) fn stuck(&self) -> impl Iterator<Item = Slot> + '_ {
+        self.0.values().flat_map(|row| {
+            let left = without(row.open, row.occupants.iter().filter(|it| it.is_stuck));
+            let numbers = (0..row.resource.capacity).filter(move |number| (left >> number) & 1 == 0);
+            numbers.map(|number| Slot {
+                resource: row.resource.name.clone(),
+                number,
+            })
+        })
+    }
+}
+
+impl Row<'_> {
+    fn others(&self, robot: Option<NodeId>) -> impl Iterator<Item = &Occupant<'_>> + Clone {
+        self.occupants.iter().filter(move |it| Some(it.robot) != robot)
+    }
+
+    fn slot_for(&self, robot: Option<NodeId>) -> Option<u32> {
+        let own = self.occupants.iter().find(|it| Some(it.robot) == robot);
+        let has_room = self.others(robot).count() < self.resource.capacity as usize;
+        let unmarked = without(self.open, self.others(robot).filter(|it| it.slots != 0));
+        let choices = [
+            (has_room, own.map_or(0, |own| own.slots) & unmarked),
+            (has_room, without(self.open, self.others(robot))),
+            (own.is_some_and(|own| own.may_leave(self.resource)), self.open),
+        ];
+        let (_, bits) = choices.into_iter().find(|(may, bits)| *may && *bits != 0)?;
+        Some(bits.trailing_zeros())
+    }
+
+    /// Whether the wait may have no end while the request reserves other resources: stuck bodies fill this one, or it is
+    /// a charger, whose holder may need those others on its way.
+    fn blocks(&self, robot: Option<NodeId>) -> bool {
+        let all = u64::MAX >> (u64::BITS - self.resource.capacity);
+        let is_full = || without(all, self.others(robot).filter(|it| it.is_stuck)) == 0;
+        (self.resource.kind == Kind::Charger || is_full()) && self.slot_for(robot).is_none()
+    }
+}
+
+/// What is left of `slots` beside these bodies.
+fn without<'a, 'b: 'a>(slots: u64, occupants: impl Iterator<Item = &'a Occupant<'b>> + Clone) -> u64 {
+    let unmarked = occupants.clone().fold(slots, |left, it| left & !it.slots);
+    let without_grant = occupants.filter(|it| it.slots == 0);
+    without_grant.fold(unmarked, |left, _| {
+        left.checked_ilog2().map_or(0, |top| left ^ (1 << top))
+    })
+}

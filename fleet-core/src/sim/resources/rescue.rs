@@ -1,0 +1,48 @@
+//! A person takes broken robots out of the resources, and frees these.
+
+use crate::resource::Ways;
+use crate::sim::happening::Observer;
+use crate::sim::world::Sim;
+
+impl Sim {
+    /// Looks after the robots that are down, and were so at the last visit too.
+    pub(in crate::sim) fn rescue_robots(&mut self, observer: &mut dyn Observer) {
+        if self.config.resources.is_empty() {
+            return;
+        }
+        for slot in self.robots.clone() {
+            let place = &mut self.slots[slot];
+            let was_down = std::mem::replace(&mut place.seen_down, !place.up);
+            if was_down && !place.up && self.carry_out(slot, observer) {
+                self.free_after(slot, observer);
+            }
+        }
+    }
+
+    /// Returns whether the body is outside now.
+    fn carry_out(&mut self, slot: usize, observer: &mut dyn Observer) -> bool {
+        let (resources, Some(body)) = (&self.config.resources, &mut self.slots[slot].body) else {
+            return false;
+        };
+        let here = body.pose().place;
+        if here.point().is_none() || !resources.iter().any(|resource| resource.covers(here)) {
+            return true;
+        }
+        let Some(outside) = Ways::new(resources, &[], None, &mut *self.travel).way_out(here, None) else {
+            return false;
+        };
+        body.carry_to(outside);
+        self.show(slot, observer);
+        true
+    }
+
+    fn free_after(&mut self, slot: usize, observer: &mut dyn Observer) {
+        let robot = self.slots[slot].node.id().robot();
+        for witness in self.witnesses.clone() {
+            // A witness that refuses is asked again at the next visit.
+            self.with(witness, observer, |node, now, travel| {
+                node.leads(now) && node.free_resources(now, robot, None, travel).is_ok()
+            });
+        }
+    }
+}
