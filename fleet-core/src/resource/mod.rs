@@ -58,7 +58,7 @@ pub(crate) use forecast::{End, FIRST_CHARGE};
 pub(crate) use guide::{Guide, Situation};
 pub use message::Record;
 pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};
-pub(crate) use occupancy::{Occupancy, Occupant};
+pub(crate) use occupancy::{Bounds, Occupancy, Occupant};
 pub use presence::PresenceRecord;
 pub(crate) use presence::{PRESENCE_KIND, Position, PresenceMessage, Stall, Stamp};
 pub(crate) use queue::Queue;

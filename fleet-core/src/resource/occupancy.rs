@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::presence::{Presence, PresenceRecord, Stamp};
 use super::{Grant, Kind, Resource, find};
-use crate::config::Config;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::time::Time;
@@ -29,6 +28,13 @@ pub(crate) struct Occupant<'a> {
     pub(crate) lapsed: Option<Time>,
     /// Whether nobody knows when it will leave.
     pub(crate) is_stuck: bool,
+}
+
+/// A witness keeps records of so many robots, in these resources.
+#[derive(Clone, Copy)]
+pub(crate) struct Bounds<'a> {
+    pub(crate) robots: usize,
+    pub(crate) resources: &'a [Resource],
 }
 
 impl Occupancy {
@@ -61,8 +67,8 @@ impl Occupancy {
     }
 
     /// Whether there is room for a record of `robot`. A robot that is outside gives way.
-    pub(crate) fn make_room(&mut self, robot: NodeId, config: &Config) -> bool {
-        if self.robots.len() < config.limits.robots || self.robots.contains_key(&robot) {
+    pub(crate) fn make_room(&mut self, robot: NodeId, limit: usize) -> bool {
+        if self.robots.len() < limit || self.robots.contains_key(&robot) {
             return true;
         }
         let outside = self.robots.iter().find(|(_, presence)| presence.is_outside());
@@ -116,22 +122,27 @@ impl Occupancy {
         robot: NodeId,
         stamp: Stamp,
         resources: &BTreeMap<String, bool>,
-        config: &Config,
+        bounds: Bounds<'_>,
     ) -> Option<PresenceRecord> {
-        self.change(robot, config, |presence| presence.report(stamp, resources))
+        self.change(robot, bounds, |presence| presence.report(stamp, resources))
     }
 
-    pub(crate) fn join(&mut self, robot: NodeId, copy: &Presence, config: &Config) -> Option<PresenceRecord> {
-        self.change(robot, config, |presence| presence.join(copy))
+    pub(crate) fn join(
+        &mut self,
+        robot: NodeId,
+        copy: &Presence,
+        bounds: Bounds<'_>,
+    ) -> Option<PresenceRecord> {
+        self.change(robot, bounds, |presence| presence.join(copy))
     }
 
     pub(crate) fn free(
         &mut self,
         robot: NodeId,
         names: &[String],
-        config: &Config,
+        bounds: Bounds<'_>,
     ) -> Option<PresenceRecord> {
-        self.change(robot, config, |presence| {
+        self.change(robot, bounds, |presence| {
             names.iter().for_each(|name| presence.free(name))
         })
     }
@@ -140,16 +151,16 @@ impl Occupancy {
     fn change(
         &mut self,
         robot: NodeId,
-        config: &Config,
+        bounds: Bounds<'_>,
         change: impl FnOnce(&mut Presence),
     ) -> Option<PresenceRecord> {
-        if !self.make_room(robot, config) {
+        if !self.make_room(robot, bounds.robots) {
             return None;
         }
         let presence = self.robots.entry(robot).or_default();
         let before = presence.clone();
         change(presence);
-        presence.fit(&config.resources);
+        presence.fit(bounds.resources);
         let is_same = before.covers(presence) && presence.covers(&before);
         (!is_same).then(|| PresenceRecord(robot, presence.clone()))
     }

@@ -11,8 +11,8 @@ use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::planted::{self, Bug};
 use crate::resource::{
-    self, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage, Stall,
-    Stamp, Table,
+    self, Bounds, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage,
+    Stall, Stamp, Table,
 };
 use crate::strategy::Coordinator;
 use crate::time::Time;
@@ -105,7 +105,7 @@ impl Occupants {
         // A majority has made room for a holder already.
         let is_holder = matches!(request.stage, Stage::Holding(_));
         let is_holder = is_holder || planted::is(Bug::TrustOffers);
-        (asker.is_none() || self.occupancy.make_room(from, config))
+        (asker.is_none() || self.occupancy.make_room(from, config.limits.robots))
             && (is_holder || self.occupancy.admits(asker, grant, &config.resources))
     }
 
@@ -137,13 +137,13 @@ impl Occupants {
             PresenceMessage::Report(stamp, position) => self.hear(from, stamp, &position, cx),
             _ if !cx.config.is_witness(from) => {}
             PresenceMessage::Copy(robot, copy) => {
-                store(self.occupancy.join(robot, &copy, cx.config), cx);
+                store(self.occupancy.join(robot, &copy, bounds(cx.config)), cx);
                 if let Some(joined) = self.occupancy.get(robot) {
                     send_presence(from, &PresenceMessage::Copied(boot, robot, joined.clone()), cx);
                 }
             }
             PresenceMessage::Copied(boot, robot, theirs) => {
-                store(self.occupancy.join(robot, &theirs, cx.config), cx);
+                store(self.occupancy.join(robot, &theirs, bounds(cx.config)), cx);
                 if let Some(learner) = self.learners.get_mut(&from).filter(|it| it.start.0 == boot)
                     && self.occupancy.get(robot).is_none_or(|mine| theirs.covers(mine))
                 {
@@ -156,7 +156,10 @@ impl Occupants {
 
     fn hear(&mut self, robot: NodeId, stamp: Stamp, position: &Position, cx: &mut Context<'_>) {
         if let Some(resources) = &position.resources {
-            store(self.occupancy.report(robot, stamp, resources, cx.config), cx);
+            store(
+                self.occupancy.report(robot, stamp, resources, bounds(cx.config)),
+                cx,
+            );
         }
         let contact = self.contact(robot, cx.config);
         contact.unanswered = 0;
@@ -211,7 +214,7 @@ impl Occupants {
             .map(|it| it.resource.into())
             .collect();
         if !names.is_empty() {
-            store(self.occupancy.free(robot, &names, cx.config), cx);
+            store(self.occupancy.free(robot, &names, bounds(cx.config)), cx);
             self.share(robot, me, cx);
         }
         names
@@ -283,5 +286,12 @@ impl Occupants {
 fn store(record: Option<PresenceRecord>, cx: &mut Context<'_>) {
     if let Some(record) = record {
         cx.out.store(Entry::Presence(record));
+    }
+}
+
+fn bounds(config: &Config) -> Bounds<'_> {
+    Bounds {
+        robots: config.limits.robots,
+        resources: &config.resources,
     }
 }
