@@ -50,7 +50,7 @@ pub(super) enum Step {
 pub(super) enum Content {
     Store(StoreMessage),
     Resource(resource::Message),
-    Presence(resource::PresenceMessage),
+    Presence(#[expect(dead_code, reason = "a counterexample prints it")] resource::PresenceMessage),
     /// A witness asks for its memory, or gets it.
     Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
 }
