@@ -72,6 +72,8 @@ pub enum Bug {
     WaitForAbsent,
     /// A witness takes a resource for free when its lease has ended, although the robot may still stand in it.
     ForgetBodies,
+    /// A robot whose safety check fails hands over its tasks, but still drives to a charger or out of a resource.
+    DriveUnsafe,
 }
 
 impl Bug {
@@ -158,6 +160,7 @@ impl Bug {
             Bug::NoThreshold => "no-threshold",
             Bug::SilenceIsSuccess => "silence-is-success",
             Bug::WaitForAbsent => "wait-for-absent",
+            Bug::DriveUnsafe => "drive-unsafe",
         }
     }
 }

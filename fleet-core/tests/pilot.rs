@@ -1,6 +1,7 @@
 //! A pilot moves its body only when that is safe.
 
 mod rig;
+mod safety;
 
 use std::time::Duration;
 

@@ -75,7 +75,11 @@ pub trait Body {
         false
     }
 
-    /// Returns new readings of the body's components, for programs that check the robot's [health](crate::health).
+    /// Returns new readings of the body's components. Each step calls this.
+    ///
+    /// From an `Error` or `Stale` of the component `safety` until a better reading, the robot hands over its tasks, and
+    /// the body is halted and gets no drive. Other components are for programs that check the robot's
+    /// [health](crate::health).
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }

@@ -8,6 +8,7 @@ use core::time::Duration;
 use super::body::{Body, Notice, Progress};
 use super::query::{NodeAccess, Query, Reply, Standstill};
 use crate::epoch::Epoch;
+use crate::health::Level;
 use crate::ids::TaskId;
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
@@ -25,6 +26,8 @@ const SHORTEST_LOOK: Duration = Duration::from_millis(1);
 const TELL: Duration = Duration::from_millis(250);
 /// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
+/// The component of a body's health that decides whether the body may move.
+const SAFETY: &str = "safety";
 
 /// Carries out a node's orders with a [`Body`]. It has no clock, no I/O and no node of its own.
 ///
@@ -47,6 +50,8 @@ pub struct Executor<B: Body> {
     /// The hash of a new map, until the node has it.
     map: Option<u64>,
     is_suspended: bool,
+    /// Whether the body's last reading of [`SAFETY`] was an error, or said that there is no reading.
+    is_unsafe: bool,
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
     lacks_path: bool,
@@ -100,6 +105,7 @@ impl<B: Body> Executor<B> {
             unsent: None,
             map: None,
             is_suspended: false,
+            is_unsafe: false,
             grant: None,
             lacks_path: false,
             is_busy: false,
@@ -145,6 +151,7 @@ impl<B: Body> Executor<B> {
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
         self.stepped = now;
+        self.read_safety(now);
         // The check comes first, because a body may act while it is looked at.
         if !matches!(self.stage, Stage::Rest | Stage::Wait(_)) || now >= self.next_tell {
             self.check(now, node);
@@ -263,7 +270,9 @@ impl<B: Body> Executor<B> {
     const fn is_held_back(&self) -> bool {
         match self.doubt {
             None => false,
-            Some(Standstill::Halted | Standstill::Outside) => !matches!(self.goal, Goal::Idle),
+            Some(Standstill::Halted | Standstill::Outside | Standstill::Safety) => {
+                !matches!(self.goal, Goal::Idle)
+            }
             Some(_) => true,
         }
     }
@@ -306,6 +315,15 @@ impl<B: Body> Executor<B> {
         self.body.notice(&Notice::Started { task, epoch });
     }
 
+    fn read_safety(&mut self, now: Time) {
+        let readings = self.body.health();
+        if let Some(safety) = readings.iter().rfind(|status| status.name == SAFETY)
+            && self.is_unsafe != (safety.level >= Level::Error)
+        {
+            (self.is_unsafe, self.next_tell) = (!self.is_unsafe, now);
+        }
+    }
+
     /// Tells the node the state of the body, makes `call` if the node allows, and halts the body if the node has a doubt.
     fn exchange<R: Send + 'static>(
         &mut self,
@@ -317,6 +335,7 @@ impl<B: Body> Executor<B> {
         let query = Query {
             pose: self.body.pose(),
             battery: self.body.battery(),
+            is_unsafe: self.is_unsafe,
             map: self.map,
             is_suspended: self.is_suspended,
             task: self.job().map(task),
@@ -360,6 +379,11 @@ impl<B: Body> Executor<B> {
             _ => false,
         };
         if has_lost_resource {
+            self.halt();
+        }
+        // The node has given up the charger, and another robot may get it.
+        if matches!(self.goal, Goal::Charger(_)) && !reply.may_charge && !self.is_charging() {
+            self.goal = Goal::Idle;
             self.halt();
         }
         // A `Stop` is usually on its way with the reason. But while the journal fails, it can overtake its `Start`.

@@ -22,8 +22,8 @@ const CALENDAR_ERROR: Duration = Duration::from_millis(100);
 ///
 /// The pilot reports pose and battery, does the robot's tasks, and charges. It acts on a task only while its lease
 /// holds, and enters a [resource](crate::resource) only while it holds that. It halts the body when people order it, when
-/// a lease runs out, when the pose is not valid, when the journal fails, and when it is dropped.
-/// [`standstill`](Self::standstill) says why the body stands.
+/// a lease runs out, when the pose is not valid, when a [safety check](Body::health) fails, when the journal
+/// fails, and when it is dropped. [`standstill`](Self::standstill) says why the body stands.
 ///
 /// The [crate's first page](crate) has a whole example.
 #[derive(Debug)]

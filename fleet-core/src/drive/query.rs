@@ -52,6 +52,9 @@ pub enum Standstill {
     Team,
     /// The map has [no path](crate::Node::lacks_path) from the robot's pose to its goal.
     Path,
+    /// A safety check fails: the body [reports](super::Body::health) that, or the program has
+    /// [restricted](crate::Node::restrict) the robot with [`Effect::Abort`](crate::health::Effect::Abort).
+    Safety,
 }
 
 impl fmt::Display for Standstill {
@@ -66,6 +69,7 @@ impl fmt::Display for Standstill {
             Standstill::Release => "the robot waits for the release of its task",
             Standstill::Path => "the map has no path from the robot's pose to its goal",
             Standstill::Team => "the robot waits for its team",
+            Standstill::Safety => "a safety check fails",
         })
     }
 }
@@ -75,6 +79,8 @@ impl fmt::Display for Standstill {
 pub(super) struct Query {
     pub(super) pose: Pose,
     pub(super) battery: Option<f64>,
+    /// Whether the body reports that its safety check fails.
+    pub(super) is_unsafe: bool,
     /// The hash of a new map.
     pub(super) map: Option<u64>,
     /// Whether an invalid pose has kept the robot from taking tasks.
@@ -94,6 +100,7 @@ pub(super) struct Reply {
     pub(super) lacks_resource: bool,
     pub(super) lacks_path: bool,
     pub(super) grant: Option<Grant>,
+    pub(super) may_charge: bool,
     pub(super) charge_to: f64,
     pub(super) utc: UtcTime,
 }
@@ -123,6 +130,7 @@ impl Query {
         if let Some(hash) = self.map {
             turn.node.set_map(hash);
         }
+        turn.node.set_body_unsafe(turn.now, self.is_unsafe, turn.travel);
         let known = turn.node.body().and_then(|robot| robot.battery());
         if let Some((known, level)) = known.zip(self.battery)
             && known.level() != level
@@ -149,6 +157,7 @@ impl Query {
         let (node, now) = (&*turn.node, turn.now);
         let doubts = [
             (!has_pose, Standstill::Pose),
+            (node.is_unsafe(), Standstill::Safety),
             (node.is_halted(), Standstill::Halted),
             (!node.takes_part(), Standstill::Outside),
             (!self.is_permitted(turn), Standstill::Permit),
@@ -162,6 +171,7 @@ impl Query {
             lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
             lacks_path: node.lacks_path(),
             grant: node.resource_permit(&Purpose::Way, now).cloned(),
+            may_charge: node.may_charge(now),
             charge_to: node.config().charge_to.0,
             utc: node.calendar_time(now),
         }

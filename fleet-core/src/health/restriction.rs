@@ -26,7 +26,8 @@ pub enum Effect {
     None,
     /// The robot takes no tasks. It finishes those that it has begun, and hands over the others.
     Drain,
-    /// The robot takes no tasks, and hands over all that it has.
+    /// The robot takes no tasks, hands over all that it has, and stands still. It does not drive to a charger or a refuge,
+    /// or out of a resource.
     Abort,
 }
 

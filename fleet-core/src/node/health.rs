@@ -12,6 +12,9 @@ impl Node {
     /// The robot hands over the forbidden tasks at once, with [`Event::Stop`](crate::Event::Stop) for its current task.
     /// This does not count as a failed attempt. The node does not store the restriction: set it again after a restart.
     ///
+    /// With [`Effect::Abort`](crate::health::Effect::Abort) the robot must also stand still, and the node sends it nowhere.
+    /// A [`Pilot`](crate::Pilot) halts the body. A loop of your own must halt it, and forget its charger or refuge.
+    ///
     /// # Errors
     /// If this node has no robot.
     pub fn restrict(
@@ -26,6 +29,27 @@ impl Node {
             robot.restrict(restriction, takes_part, cx);
             Ok(())
         })
+    }
+
+    /// The body reports whether its safety check fails. That counts as `Effect::Abort`, whatever the program restricts.
+    pub(crate) fn set_body_unsafe(&mut self, now: Time, is_unsafe: bool, travel: &mut dyn Travel) {
+        if self
+            .robot
+            .as_ref()
+            .is_some_and(|robot| robot.is_body_unsafe() != is_unsafe)
+        {
+            let takes_part = self.takes_part();
+            self.with(now, travel, |parts, cx| {
+                if let Some(robot) = parts.robot.as_mut() {
+                    robot.set_body_unsafe(is_unsafe, takes_part, cx);
+                }
+            });
+        }
+    }
+
+    /// Whether the robot's health forbids every drive.
+    pub(crate) fn is_unsafe(&self) -> bool {
+        self.robot.as_ref().is_some_and(RobotRole::is_unsafe)
     }
 
     /// Returns the robot's [restriction](Self::restrict), without abilities that the robot never had. `None` if this

@@ -17,6 +17,7 @@ mod clocks;
 mod dispatch;
 mod documents;
 mod drops;
+mod energy;
 mod enter;
 mod extensions;
 mod follow;

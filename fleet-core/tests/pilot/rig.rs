@@ -5,6 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fleet_core::drive::{Notice, Standstill};
+use fleet_core::health::{Level, Status};
 use fleet_core::journal::MemoryStorage;
 use fleet_core::resource::{Grant, Kind, Region, Resource};
 use fleet_core::transport::{Incoming, Outgoing, SendError};
@@ -60,6 +61,7 @@ pub(super) struct Cart {
     pub(super) level: Option<f64>,
     pub(super) is_lost: bool,
     pub(super) is_stuck: bool,
+    pub(super) is_unsafe: bool,
     pub(super) brakes_for: Duration,
     pub(super) target: Rc<Cell<Option<f64>>>,
     pub(super) charges_to: Option<f64>,
@@ -140,6 +142,11 @@ impl Body for Cart {
 
     fn charge(&mut self, level: f64) {
         self.charges_to = Some(level);
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        let level = if self.is_unsafe { Level::Error } else { Level::Ok };
+        vec![Status::new("safety", level, "")]
     }
 
     fn enter(&mut self, grant: &Grant) {

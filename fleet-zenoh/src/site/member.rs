@@ -15,7 +15,6 @@ use super::Error;
 use super::links::{Following, Neighbours};
 use super::map::{self, Follower, OnMap};
 use super::node::{self, Calendar, Running};
-use super::safety::Safety;
 use crate::{Handle, monotonic};
 
 /// How long a robot that has given all back waits until the witnesses have noted that.
@@ -115,30 +114,21 @@ impl<B: Body> Member<B> {
         Some(self.give_back_what_waits())
     }
 
-    /// Steps and logs until `stop` is set, then drains and ends. The robot gives up its tasks, and takes none, while
-    /// [`Body::health`] reports an error of the component `safety`.
+    /// Steps and logs until `stop` is set, then drains and ends.
     ///
     /// # Errors
     /// As [`end`](Self::end).
     pub fn run(mut self, stop: &AtomicBool) -> Result<(), Error> {
         let (name, mut standstill) = (self.name.clone(), None);
-        let mut safety = Safety::new();
         while let Some(events) = self.step() {
-            safety.observe(self.now(), self.body_mut().health(), |restriction| {
-                match restriction.is_none() {
-                    true => info!("{name}: safety is good again"),
-                    false => {
-                        error!("{name}: the body reports an error of safety: the robot gives up its tasks")
-                    }
-                }
-                self.node()
-                    .with_turn(move |turn| turn.restrict(restriction).is_ok())
-                    == Some(true)
-            });
             events.iter().for_each(|event| log(&name, event));
             if self.standstill() != standstill {
                 standstill = self.standstill();
-                standstill.inspect(|why| info!("{name} stands still: {why}"));
+                match standstill {
+                    Some(why @ Standstill::Safety) => error!("{name} stands still: {why}"),
+                    Some(why) => info!("{name} stands still: {why}"),
+                    None => {}
+                }
             }
             if stop.load(Ordering::Relaxed)
                 && let Some(given) = self.drain()

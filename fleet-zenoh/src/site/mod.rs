@@ -19,7 +19,6 @@ pub mod links;
 mod map;
 mod member;
 pub mod node;
-mod safety;
 mod session;
 
 use std::env;

@@ -26,7 +26,7 @@ impl Parts<'_> {
         // An application that asks for a way relies on the pose that it has created the node with.
         resources.reporter.has_pose.get_or_insert(true);
         resources.reporter.lacks_path = false;
-        if robot.is_halted() {
+        if robot.must_stand() {
             resources.let_go(robot, cx);
             return Move::Wait;
         }
@@ -184,9 +184,9 @@ impl Resources {
         self.requests.narrow_way(|name| is_in(resources, name, here), cx);
     }
 
-    /// A robot that is halted, or has no pose, leaves the queue. It keeps what it holds, because it may still roll.
+    /// A robot that must stand, or has no pose, leaves the queue. It keeps what it holds, because it may still roll.
     fn follow_halt(&mut self, robot: &RobotRole, cx: &mut Context<'_>) {
-        if (robot.is_halted() || self.reporter.has_pose == Some(false))
+        if (robot.must_stand() || self.reporter.has_pose == Some(false))
             && self
                 .requests
                 .get(&Purpose::Way)

@@ -19,6 +19,8 @@ use crate::time::Time;
 
 /// The leader repeats its bookings at each heartbeat while there are any. They lapse after so many.
 const LAPSE: u32 = 3;
+/// A robot within so many metres of a charger is at that charger.
+const DOCKED: f64 = 0.5;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Charging {
@@ -29,6 +31,8 @@ pub(super) struct Charging {
     /// Whether the robot charges as soon as it is idle, though its battery may not be low: it lacked the charge for a
     /// task, or had to leave its charger.
     is_wanted: bool,
+    /// The charger that the robot was last sent to, if that is no resource.
+    plain: Option<Place>,
     prospects: Prospects,
 }
 
@@ -54,6 +58,17 @@ impl Charging {
         self.is_on && self.is_shared
     }
 
+    /// Whether the robot is at the charger that it was sent to.
+    pub(super) fn has_arrived(&self, robot: &Robot, cx: &mut Context<'_>) -> bool {
+        let charger = if self.is_shared {
+            self.prospects.held
+        } else {
+            self.plain
+        };
+        let metres = charger.and_then(|at| cx.travel.distance(robot.pose().place, at));
+        metres.is_some_and(|metres| metres <= DOCKED)
+    }
+
     pub(super) const fn set_wanted(&mut self, is_wanted: bool) {
         self.is_wanted = is_wanted;
     }
@@ -74,6 +89,7 @@ impl Charging {
             let Some((_, at)) = cx.config.chargers.iter().filter_map(way).min() else {
                 return false;
             };
+            self.plain = Some(at);
             cx.out.event(Event::Charge { at });
         }
         (self.is_on, self.is_wanted) = (true, false);

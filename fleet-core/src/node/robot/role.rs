@@ -110,12 +110,25 @@ impl RobotRole {
         self.service.is_halted()
     }
 
+    /// Whether people or the robot's health forbid every drive.
+    pub(crate) fn must_stand(&self) -> bool {
+        self.service.must_stand()
+    }
+
+    pub(crate) fn is_unsafe(&self) -> bool {
+        self.service.is_unsafe()
+    }
+
+    pub(crate) const fn is_body_unsafe(&self) -> bool {
+        self.service.is_body_unsafe()
+    }
+
     pub(crate) const fn restriction(&self) -> &Restriction {
         self.service.restriction()
     }
 
     pub(crate) fn permit(&self, task: TaskId, now: Time) -> Option<Epoch> {
-        self.work.tasks().owned(task, now).filter(|_| !self.is_halted())
+        self.work.tasks().owned(task, now).filter(|_| !self.must_stand())
     }
 
     pub(crate) fn condition(&self) -> Condition {
@@ -300,8 +313,14 @@ impl RobotRole {
         restriction
             .lost
             .retain(|ability| self.state().abilities().contains(ability));
+        let was_unsafe = self.is_unsafe();
         if !self.service.set_restriction(restriction) {
             return;
+        }
+        match (was_unsafe, self.is_unsafe()) {
+            (false, true) => self.work.give_up_way_to_charger(cx),
+            (true, false) => self.work.go_to_refuge(&self.service, cx),
+            _ => {}
         }
         self.heartbeats.repeat_introduction(cx.now.time);
         if !takes_part {
@@ -313,6 +332,12 @@ impl RobotRole {
         let forbidden = self.work.tasks().select(is_forbidden);
         self.work.forfeit_all(forbidden, &Forfeit::Application, cx);
         self.work.steer(&self.service, cx);
+    }
+
+    /// The body reports whether its safety check fails.
+    pub(crate) fn set_body_unsafe(&mut self, is_unsafe: bool, takes_part: bool, cx: &mut Context<'_>) {
+        let given = self.service.set_body_unsafe(is_unsafe);
+        self.restrict(given, takes_part, cx);
     }
 
     /// With a `charge` in percent, the robot hands over the tasks that it has not begun, and takes no more.
@@ -352,6 +377,11 @@ impl RobotRole {
     /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.
     pub(crate) const fn needs_charger(&self) -> bool {
         self.work.charging().needs_resource()
+    }
+
+    /// Whether the robot waits for any charger, drives to one, or charges.
+    pub(crate) const fn is_charging(&self) -> bool {
+        self.work.charging().is_on()
     }
 
     /// The chargers among the resources that this robot can use, the nearest first. If there is none, the robot stops

@@ -5,6 +5,7 @@ use crate::health::{Effect, Restriction};
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
 use crate::message::{Drain, Halt, Message};
+use crate::planted::{self, Bug};
 use crate::record::Latest;
 use crate::transport::Class;
 
@@ -13,6 +14,11 @@ pub(super) struct Service {
     robot: RobotId,
     /// Whether the robot's program wants tasks.
     taking: bool,
+    /// What the robot's program forbids.
+    given: Restriction,
+    /// Whether the body itself reports that its safety check fails.
+    is_body_unsafe: bool,
+    /// What follows from both.
     restriction: Restriction,
     /// How the robot is to leave service, if so.
     drain: Latest<Option<Drain>>,
@@ -39,6 +45,8 @@ impl Service {
         Service {
             robot,
             taking: true,
+            given: Restriction::default(),
+            is_body_unsafe: false,
             restriction: Restriction::default(),
             drain: Latest::default(),
             halt: Latest::default(),
@@ -65,8 +73,27 @@ impl Service {
     }
 
     /// Whether the body may set out for a task or a charger.
-    pub(super) const fn may_set_out(&self) -> bool {
-        !self.is_halted() && !self.is_installing
+    pub(super) fn may_set_out(&self) -> bool {
+        !self.must_stand() && !self.is_installing
+    }
+
+    /// Whether people or the robot's health forbid every drive.
+    pub(super) fn must_stand(&self) -> bool {
+        self.is_halted() || self.is_unsafe()
+    }
+
+    pub(super) fn is_unsafe(&self) -> bool {
+        self.restriction.effect == Effect::Abort && !planted::is(Bug::DriveUnsafe)
+    }
+
+    pub(super) const fn is_body_unsafe(&self) -> bool {
+        self.is_body_unsafe
+    }
+
+    /// Takes effect with the next [`set_restriction`](Self::set_restriction). Returns what the program gave to the last.
+    pub(super) fn set_body_unsafe(&mut self, is_unsafe: bool) -> Restriction {
+        self.is_body_unsafe = is_unsafe;
+        self.given.clone()
     }
 
     pub(super) const fn set_taking(&mut self, taking: bool) {
@@ -82,7 +109,11 @@ impl Service {
     }
 
     /// Returns whether the restriction has changed.
-    pub(super) fn set_restriction(&mut self, restriction: Restriction) -> bool {
+    pub(super) fn set_restriction(&mut self, mut restriction: Restriction) -> bool {
+        self.given = restriction.clone();
+        if self.is_body_unsafe {
+            restriction.effect = Effect::Abort;
+        }
         core::mem::replace(&mut self.restriction, restriction) != self.restriction
     }
 

@@ -528,9 +528,16 @@ impl Work {
         self.charging.interrupt();
     }
 
-    /// Sends the body to its refuge, if it has one. A halted robot goes there when it may move again.
+    /// The robot may not drive, so it must not keep a charger from others. If it is at its charger, it charges on.
+    pub(super) fn give_up_way_to_charger(&mut self, cx: &mut Context<'_>) {
+        if !self.charging.has_arrived(&self.robot, cx) {
+            self.charging.interrupt();
+        }
+    }
+
+    /// Sends the body to its refuge, if it has one. A robot that must stand goes there when it may move again.
     pub(super) fn go_to_refuge(&self, service: &Service, cx: &mut Context<'_>) {
-        if !service.is_halted() {
+        if !service.must_stand() {
             self.motion.retreat(cx);
         }
     }

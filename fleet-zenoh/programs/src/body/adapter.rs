@@ -4,7 +4,7 @@ use std::sync::mpsc::Sender;
 use std::time::{Duration, Instant};
 
 use fleet_core::drive::Notice;
-use fleet_core::health::Status;
+use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Place, Pose, Progress, Task, Time, UtcTime};
@@ -15,6 +15,8 @@ pub(crate) struct Adapter<B> {
     pub(crate) body: B,
     /// For the execution log, each with its moment.
     pub(crate) notices: Sender<(UtcTime, Notice)>,
+    /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
+    pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
 }
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
@@ -71,7 +73,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         self.body.rides_lifts()
     }
 
+    /// The loop gets the verdict of all checks, whatever their source, so that it acts in the same step.
     fn health(&mut self) -> Vec<Status> {
-        self.body.health()
+        let is_unsafe = (self.is_unsafe)(self.body.health());
+        let level = if is_unsafe { Level::Error } else { Level::Ok };
+        vec![Status::new("safety", level, "")]
     }
 }

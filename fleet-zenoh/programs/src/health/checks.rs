@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, Once};
 use std::time::Instant;
 
 use fleet_core::Time;
-use fleet_core::health::{Level, Monitor, Status};
+use fleet_core::health::{Effect, Level, Monitor, Status};
 use tracing::warn;
 
 use super::threads::lock;
@@ -39,6 +39,14 @@ impl Checks {
         self.with(|monitor, now| {
             monitor.restriction(now).is_none() && monitor.levels(now).all(|(_, level)| level != Level::Error)
         })
+    }
+
+    /// Takes `readings`, and returns whether a failed check forbids every drive.
+    pub(crate) fn forbid_driving(&self, readings: Vec<Status>) -> bool {
+        for status in readings {
+            self.observe(status);
+        }
+        self.with(|monitor, now| monitor.restriction(now).effect == Effect::Abort)
     }
 
     pub(crate) fn observe(&self, status: Status) {

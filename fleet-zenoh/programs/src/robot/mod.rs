@@ -8,7 +8,7 @@ use std::sync::mpsc::channel;
 use std::time::Instant;
 
 use fleet_core::resource::{Change, Purpose};
-use fleet_core::{Body as _, Event, NodeId, Turn};
+use fleet_core::{Event, NodeId, Turn};
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
@@ -83,9 +83,11 @@ fn take_part<B: Body>(
         noted.note(event, turn);
     };
     let (notices, noticed) = channel();
+    let checks = monitoring.checks().clone();
     let body = || Adapter {
         body: body(Instant::now()),
         notices,
+        is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
     };
     let joiner = joiner.observed(on_event, monitoring.counters().on_step());
     let mut robot = joiner.start(body, stop)?;
@@ -121,9 +123,6 @@ fn take_part<B: Body>(
                 } => warn!("the lease on a resource has run out: the robot stops"),
                 _ => {}
             }
-        }
-        for status in robot.body_mut().health() {
-            monitoring.checks().observe(status);
         }
         monitoring.follow(stop);
         current.announce(robot.task());

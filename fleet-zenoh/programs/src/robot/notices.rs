@@ -34,7 +34,8 @@ impl Notices {
     /// Warns when a fault has begun to keep the body. The node's events tell of the other causes.
     pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>) {
         let is_fault = |why: &Standstill| {
-            *why == Standstill::Pose || (*why == Standstill::Node && robot.task().is_some())
+            matches!(why, Standstill::Pose | Standstill::Safety)
+                || (*why == Standstill::Node && robot.task().is_some())
         };
         let standstill = robot.standstill().filter(is_fault);
         if let Some(why) = standstill.filter(|_| standstill != self.standstill) {

@@ -36,6 +36,7 @@ mod reports;
 mod resources;
 mod ros2;
 mod rounds;
+mod safety;
 mod says;
 mod scheduler;
 mod secured;
