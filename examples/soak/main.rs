@@ -148,6 +148,9 @@ impl Soak<'_> {
             tally
                 .coverage
                 .extend(fleet_core::sim::trial::COVERED_RESOURCES.map(|name| (name, Default::default())));
+            tally
+                .coverage
+                .extend(fleet_core::sim::trial::COVERED_ENERGY.map(|name| (name, Default::default())));
         }
         let progress = Progress::new(self.shows(), plan.count, "seeds");
         plan.run(self.stop, |outcome| {

@@ -9,6 +9,7 @@ pub(crate) fn parse(name: &str) -> Result<Bug, String> {
             .into_iter()
             .chain(Bug::OF_SETTINGS)
             .chain(Bug::OF_RESOURCES)
+            .chain(Bug::OF_ENERGY)
             .chain(Bug::OF_UPDATES)
     };
     let found = all().find(|bug| bug.name() == name);

@@ -150,7 +150,8 @@ pub struct Config {
     pub refuges: Vec<Place>,
     /// The places where robots can charge. Without a place, which is the default, no robot is sent to charge.
     pub chargers: Vec<Place>,
-    /// The battery level below which an idle robot goes to charge, from 0 to 1. Default: 0.25.
+    /// The battery level below which an idle robot goes to charge, from 0 to 1. Default: 0.25. A robot goes sooner if it
+    /// needs the charge for a task, or for the way to a charger.
     pub charge_below: OrderedFloat<f64>,
     /// The battery level at which a charging robot takes tasks again, from 0 to 1. Default: 0.9. At least
     /// [`charge_below`](Self::charge_below).
@@ -361,6 +362,16 @@ impl Config {
             Some((field, _)) => Err(Invalid::new(field, Problem::NotPositive(0.0))),
             None => Ok(()),
         }
+    }
+
+    /// The places of all chargers that `robot` may use. None for a robot without a battery.
+    pub(crate) fn docks_of(&self, robot: &crate::robot::Robot) -> Vec<Place> {
+        if robot.battery().is_none() || crate::planted::is(crate::planted::Bug::NoWayBack) {
+            return Vec::new();
+        }
+        let shared = crate::resource::chargers(&self.resources).filter(|charger| charger.admits(robot));
+        let shared = shared.map(|charger| charger.stops[0]);
+        shared.chain(self.chargers.iter().copied()).collect()
     }
 
     fn check_witnesses(&self) -> Result<(), Invalid> {

@@ -74,6 +74,8 @@ pub enum Bug {
     ForgetBodies,
     /// A robot whose safety check fails hands over its tasks, but still drives to a charger or out of a resource.
     DriveUnsafe,
+    /// Plans and waiting robots forget the way to a charger.
+    NoWayBack,
 }
 
 impl Bug {
@@ -115,6 +117,9 @@ impl Bug {
         Bug::UnfairQueue,
         Bug::ForgetBodies,
     ];
+
+    /// The known bugs that break the promises about health and energy. Storms with resources find them.
+    pub const OF_ENERGY: [Bug; 2] = [Bug::DriveUnsafe, Bug::NoWayBack];
 
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
@@ -161,6 +166,7 @@ impl Bug {
             Bug::SilenceIsSuccess => "silence-is-success",
             Bug::WaitForAbsent => "wait-for-absent",
             Bug::DriveUnsafe => "drive-unsafe",
+            Bug::NoWayBack => "no-way-back",
         }
     }
 }

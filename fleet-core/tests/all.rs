@@ -10,6 +10,7 @@ mod consensus;
 mod consensus_model;
 mod domain;
 mod drive;
+mod energy;
 mod exchange;
 mod formats;
 mod improve;

@@ -227,6 +227,34 @@ fn a_robot_charges_when_it_is_low_and_then_works_again() {
 }
 
 #[test]
+fn a_robot_that_cannot_get_to_its_charger_tries_another_and_never_gives_up() {
+    let plug = |(name, x): (&str, f64)| {
+        let mut plug = fleet_core::resource::Resource::new(name, Kind::Charger);
+        plug.stops = vec![Place::at(x, 0.0)];
+        plug
+    };
+    let (mut plain, mut shared) = (config(), config());
+    plain.chargers = vec![Place::at(-4.0, 0.0), Place::at(9.0, 0.0)];
+    shared.resources = [("near", -4.0), ("far", 9.0)].map(plug).into();
+    for (config, failures, x) in [
+        (&plain, 1, 9.0),
+        (&plain, 4, -4.0),
+        (&shared, 1, 9.0),
+        (&shared, 4, -4.0),
+    ] {
+        let mut cart = Cart::at(0.0);
+        (cart.level, cart.is_stuck) = (Some(0.2), true);
+        let mut site = Site::new(config.clone(), [cart]);
+        site.until("it has failed", |site| site.cart(0).notices.len() == failures);
+        site.wait(1);
+        assert_eq!(site.holders(), 0);
+        site.cart_mut(0).is_stuck = false;
+        site.until("it charges", |site| site.cart(0).charges_to.is_some());
+        assert_eq!(site.cart(0).x, x);
+    }
+}
+
+#[test]
 fn a_low_robot_waits_at_a_held_door_and_obeys_a_halt_behind_it() {
     let mut config = config();
     config.resources = vec![door()];

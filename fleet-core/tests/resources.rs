@@ -272,7 +272,7 @@ fn site_with_charger(strategy: Strategy, level: f64, rival: f64) -> Site {
         site.at(3).charged(f64::from(percent) / 100.0).unwrap();
         site.run(1);
     }
-    site.at(3).moved(Place::at(900.0, 0.0).into()).unwrap();
+    site.at(3).moved(Place::at(600.0, 0.0).into()).unwrap();
     site.run(6);
     site
 }

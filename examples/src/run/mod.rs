@@ -11,5 +11,6 @@ mod trace;
 pub use choices::{Allocator, Choices, ObjectiveChoice, Settings, Strategy, UrgencyChoice, first_name};
 pub use fleet_live::run::{Class, Compute, Messages, Spread, Tasks, clock, report_of_history, tell_history};
 pub use recorder::Recorder;
+pub(crate) use summary::results;
 pub use summary::{Summary, facts, report, rows};
 pub use trace::Trace;

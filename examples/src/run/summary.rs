@@ -100,6 +100,19 @@ impl Summary {
     }
 }
 
+/// All results of a run, also those that [`Summary`] has no field for.
+pub(crate) fn results(summary: &Summary, recorder: &Recorder, sim: &Sim) -> Results {
+    let counted = recorder.log.results(
+        summary.duration,
+        summary.complete,
+        &metres(sim),
+        recorder.computing,
+    );
+    let mut results = summary.results();
+    (results.ran_empty, results.out_of_range) = (counted.ran_empty, counted.out_of_range);
+    results
+}
+
 fn metres(sim: &Sim) -> Vec<f64> {
     sim.robots().map(|robot| robot.metres).collect()
 }
@@ -110,7 +123,7 @@ pub fn report(scenario: &Scenario, recorder: &Recorder, sim: &Sim, summary: &Sum
         &scenario.name,
         scenario.floor.map(),
         &metres(sim),
-        &summary.results(),
+        &results(summary, recorder, sim),
     );
     report.facts = facts(summary);
     report.chargers = scenario

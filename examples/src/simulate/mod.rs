@@ -185,6 +185,7 @@ impl Run {
         output::print(
             args,
             &summary,
+            &run::results(&summary, recorder, &self.sim),
             &recorder.log.resource_figures(summary.duration),
             rollout.as_ref(),
         )?;

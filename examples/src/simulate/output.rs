@@ -3,10 +3,10 @@
 use std::io::{self, Write};
 
 use crate::report::{Fact, SummaryGroup};
-use crate::run::{Summary, clock, rows};
+use crate::run::{Summary, clock};
 use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
-use fleet_live::run::ResourceFigures;
+use fleet_live::run::{ResourceFigures, Results};
 
 use super::args::Args;
 use super::rollout::RolloutSummary;
@@ -14,6 +14,7 @@ use super::rollout::RolloutSummary;
 pub(crate) fn print(
     args: &Args,
     summary: &Summary,
+    results: &Results,
     resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
 ) -> io::Result<()> {
@@ -21,6 +22,8 @@ pub(crate) fn print(
     struct Json<'a> {
         #[serde(flatten)]
         summary: &'a Summary,
+        ran_empty: usize,
+        out_of_range: usize,
         #[serde(skip_serializing_if = "<[_]>::is_empty")]
         resources: &'a [ResourceFigures],
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -33,6 +36,8 @@ pub(crate) fn print(
             &mut out,
             &Json {
                 summary,
+                ran_empty: results.ran_empty.unwrap_or(0),
+                out_of_range: results.out_of_range,
                 resources,
                 rollout,
             },
@@ -42,7 +47,7 @@ pub(crate) fn print(
     } else if args.quiet {
         Ok(())
     } else {
-        write!(out, "{}", text(summary, resources, rollout))
+        write!(out, "{}", text(summary, results, resources, rollout))
     };
     match printed {
         // Whoever reads our output may stop reading.
@@ -51,9 +56,14 @@ pub(crate) fn print(
     }
 }
 
-fn text(summary: &Summary, resources: &[ResourceFigures], rollout: Option<&RolloutSummary>) -> String {
+fn text(
+    summary: &Summary,
+    results: &Results,
+    resources: &[ResourceFigures],
+    rollout: Option<&RolloutSummary>,
+) -> String {
     let settings = &summary.settings;
-    let mut groups = rows(summary);
+    let mut groups = results.rows();
     groups.extend(ResourceFigures::groups(resources));
     groups.extend(rollout.map(RolloutSummary::group));
     let pattern = match settings.pattern.as_str() {

@@ -6,6 +6,7 @@
 //! due. So a plan that keeps [L1](crate::schedule) is a plan that keeps it afterwards.
 
 use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -15,7 +16,7 @@ use super::sequential::reasons;
 use crate::objective::Objective;
 use crate::place::Place;
 use crate::schedule::job::{Job, Micros, NEVER};
-use crate::schedule::{Frozen, Schedule};
+use crate::schedule::{Frozen, SPARE, Schedule};
 use crate::standing::Urgency;
 use crate::travel::{Travel, way};
 
@@ -151,6 +152,7 @@ impl Cluster<'_> {
         let starts: Vec<u32> = frozen.iter().map(|frozen| places.number(frozen.place)).collect();
         let (mut movable, given) = self.movable(&mut places);
         let ways = places.ways(travel)?;
+        let ways_back = places.ways_back(&self.schedules, travel);
         let mut urgencies: Vec<Urgency> = movable.iter().map(|task| task.job.urgency()).collect();
         urgencies.sort_unstable_by(|a, b| b.cmp(a));
         urgencies.dedup();
@@ -172,6 +174,7 @@ impl Cluster<'_> {
             let tier = Tier {
                 cluster: self,
                 movable: &movable,
+                ways_back: &ways_back,
                 urgency,
                 clock,
             };
@@ -226,8 +229,9 @@ impl Cluster<'_> {
                 second: battery.energy(0.0, 1.0),
             };
             let before = (frozen.at - schedule.start().at.as_micros()) as f64 / 1e6;
+            let spare = schedule.reach().map_or(0.0, |_| SPARE);
             robot.draw = draw;
-            robot.charge = (battery.usable() - battery.energy(frozen.metres, before)).max(0.0);
+            robot.charge = (battery.usable() - battery.energy(frozen.metres, before + spare)).max(0.0);
             robot.cost = Rate {
                 metre: self.objective.energy * draw.metre,
                 second: self.objective.energy * draw.second,
@@ -249,7 +253,7 @@ impl Cluster<'_> {
             let new = schedule.rebuilt(&jobs, travel)?;
             // Times are rounded to microseconds there, and not here: what was just in time may be just late.
             let spoilt = new.missed().any(|key| schedule.missed().all(|old| old != key));
-            if spoilt || (new.overdrawn() && !schedule.overdrawn()) {
+            if spoilt || (new.strands(0.0, travel) && !schedule.strands(0.0, travel)) {
                 return None;
             }
             schedules.push(new);
@@ -285,6 +289,7 @@ fn total(schedules: &[&Schedule]) -> f64 {
 struct Tier<'a> {
     cluster: &'a Cluster<'a>,
     movable: &'a [Movable],
+    ways_back: &'a [Arc<[f64]>],
     urgency: Urgency,
     clock: Clock,
 }
@@ -320,6 +325,7 @@ impl Tier<'_> {
             makespan: self.cluster.objective.makespan,
         };
         let model = Model::new(ways.clone(), robots.to_vec(), specs, weights).ok()?;
+        let model = model.with_ways_back(self.ways_back.to_vec());
         let plan = |routes: &Routes| Solution {
             routes: routes
                 .iter()
@@ -426,6 +432,23 @@ impl Places {
             self.all.push(place);
         }
         number
+    }
+
+    /// For each schedule the metres from each place to its nearest charger. Empty if it need not reach one.
+    fn ways_back<T: Travel + ?Sized>(&self, schedules: &[&Schedule], travel: &mut T) -> Vec<Arc<[f64]>> {
+        let mut known: BTreeMap<&[Place], Arc<[f64]>> = BTreeMap::new();
+        let mut all = Vec::with_capacity(schedules.len());
+        for schedule in schedules {
+            let reach = schedule.reach();
+            let reach = reach.filter(|reach| reach.way_back(schedule.start().place, travel).is_some());
+            all.push(reach.map_or_else(Arc::default, |reach| {
+                let back = |place: &Place| reach.way_back(*place, travel).unwrap_or(f64::INFINITY);
+                let ways = known.entry(reach.docks);
+                ways.or_insert_with(|| self.all.iter().map(back).collect())
+                    .clone()
+            }));
+        }
+        all
     }
 
     fn ways<T: Travel + ?Sized>(&self, travel: &mut T) -> Option<Ways> {

@@ -348,7 +348,7 @@ impl Replanner {
         }
         if let Some(other) = schedule.rebuilt(&jobs, travel)
             && other.missed().next().is_none()
-            && !other.overdrawn()
+            && !other.strands(0.0, travel)
             && other.terms().total() < schedule.terms().total()
         {
             *schedule = other;

@@ -110,7 +110,7 @@ pub enum Decline {
     /// The robot cannot carry the load of the task.
     #[error("cannot carry that much")]
     Load,
-    /// The charge of the robot's battery would fall below the reserve.
+    /// The charge of the robot's battery would fall below the reserve, at the latest on the way to a charger afterwards.
     #[error("has too little charge")]
     Battery,
     /// The robot is charging, or is on its way to a charger.
@@ -138,4 +138,8 @@ pub enum Decline {
     /// never send it, because earlier versions do not know it.
     #[error("failed at it a while ago")]
     Failed,
+    /// Not even a full battery lasts from any of the robot's chargers through the task and to a charger, and the same holds
+    /// for all robots that are able to do the task. Witnesses give this reason. Robots never send it.
+    #[error("has too small a battery for it and the way to a charger, even when full")]
+    OutOfRange,
 }

@@ -21,7 +21,7 @@ pub struct BatterySpec {
     /// Charge now, from 0 (empty) to 1 (full). The default in files is 1.
     #[serde(default = "full")]
     pub level: f64,
-    /// Charge that no plan may use, from 0 to 1. It is kept for the way to a charger and for a safe stop.
+    /// Charge that no plan may use, from 0 to 1. It is kept for the wait at a charger, for detours, and for a safe stop.
     #[serde(default)]
     pub reserve: f64,
     /// Energy to move one metre, in joules.

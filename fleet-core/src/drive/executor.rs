@@ -357,6 +357,10 @@ impl<B: Body> Executor<B> {
     }
 
     fn set_doubt(&mut self, doubt: Option<Standstill>) {
+        // The robot may hold resources, which it must use or release at once.
+        if (self.doubt, doubt) == (Some(Standstill::Safety), None) && matches!(self.stage, Stage::Wait(_)) {
+            self.stage = Stage::Ask;
+        }
         self.doubt = doubt;
         // A body on its charger stands already, and should not run flat there.
         let is_active = matches!(self.stage, Stage::Drive { .. } | Stage::AtStop(..) | Stage::Work);
@@ -473,7 +477,7 @@ impl<B: Body> Executor<B> {
     fn finish(&mut self, now: Time, node: &mut impl NodeAccess) {
         let Some(task) = self.task() else {
             // The node must see the full level before the battery loses some of it.
-            self.exchange(now, node, |_| ());
+            self.exchange(now, node, |turn| turn.leave_charger());
             return self.head_for(Goal::Idle);
         };
         self.unsent = Some((
@@ -498,7 +502,10 @@ impl<B: Body> Executor<B> {
                 self.end(&Notice::Failed(reason));
                 self.send(node);
             }
-            Goal::Charger(_) => self.end(&Notice::CannotCharge(reason)),
+            Goal::Charger(_) => {
+                self.end(&Notice::CannotCharge(reason));
+                node.with_turn(|turn| turn.leave_charger());
+            }
             Goal::Refuge(_) => self.head_for(Goal::Idle),
             Goal::Idle => {
                 self.halt();

@@ -172,7 +172,7 @@ impl Query {
             lacks_path: node.lacks_path(),
             grant: node.resource_permit(&Purpose::Way, now).cloned(),
             may_charge: node.may_charge(now),
-            charge_to: node.config().charge_to.0,
+            charge_to: node.charge_to(),
             utc: node.calendar_time(now),
         }
     }

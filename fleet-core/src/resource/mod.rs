@@ -30,6 +30,8 @@
 //! Witnesses forecast each turn from the queue, and from known or measured holds. A robot gets the charger with the least wait
 //! plus drive. A robot that waits with a begun task plans and bids with that delay, and the coordinator plans with it.
 //!
+//! Each plan keeps the charge for the way to a charger after its last task.
+//!
 //! While a charger is taken, the leader tells all robots when each charger will be free. A robot whose tasks would leave
 //! it below [`charge_below`](crate::Config::charge_below) adds the wait, the drive and the charging to its bid, and to
 //! the time at which it is free.

@@ -4,11 +4,13 @@ use ordered_float::OrderedFloat;
 
 use super::delay::seconds;
 use super::job::{Job, Micros, NEVER, ride};
+use super::reach::Reach;
 use super::recharge::End;
 use super::{Errand, Schedule, lateness};
 use crate::bid::Decline;
 use crate::load::Load;
 use crate::objective::Terms;
+use crate::place::Place;
 use crate::standing::Urgency;
 use crate::time::UtcTime;
 use crate::travel::{Travel, way};
@@ -220,7 +222,12 @@ impl Schedule {
                 (flow, late) = (self.flow.cost(gap, delay), self.late.cost(gap, delay));
             }
         }
-        let energy = self.extra_energy(added, finish)?;
+        let last = if next.is_some() {
+            self.end_place()
+        } else {
+            job.last()
+        };
+        let energy = self.extra_energy(added, (last, finish), travel)?;
         let objective = &self.objective;
         let weight = job.weight();
         let terms = Terms {
@@ -256,15 +263,22 @@ impl Schedule {
                 .is_none_or(|next| within(next.load_max + job.load, next.load_min + job.load))
     }
 
-    /// Joules on top of the plan's, if the battery has them.
-    fn extra_energy(&self, added: f64, finish: Micros) -> Result<f64, Decline> {
+    /// Joules on top of the plan's, if the battery has them, and enough for the way from `last` to a charger.
+    fn extra_energy<T: Travel + ?Sized>(
+        &self,
+        added: f64,
+        (last, finish): (Place, Micros),
+        travel: &mut T,
+    ) -> Result<f64, Decline> {
         let Some(battery) = &self.battery else {
             return Ok(0.0);
         };
         let duration = |finish: Micros| seconds(finish.saturating_sub(self.start.at.as_micros()));
         let before = battery.energy(self.metres.0, duration(self.finish_micros()));
         let after = battery.energy(self.metres.0 + added, duration(finish));
-        if after > battery.usable() {
+        let left = battery.usable() - after;
+        let strands = |reach: Reach<'_>| !reach.gets_back((self.start.place, last), left, travel);
+        if left < 0.0 || self.reach().is_some_and(strands) {
             Err(Decline::Battery)
         } else {
             Ok(after - before)

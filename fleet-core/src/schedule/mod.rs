@@ -7,7 +7,7 @@
 //!   with time windows: minimizing route duration");
 //! - flowtime and tardiness of everything after the gap: the functions of the `delay` module;
 //! - load: the largest and smallest load from the gap on;
-//! - battery: metres and duration of the whole schedule.
+//! - battery: metres and duration of the whole schedule, and the way from its end to a charger.
 //!
 //! # Urgency
 //! **L1.** A less urgent task never makes a more urgent one late:
@@ -26,6 +26,7 @@ mod detour;
 mod first;
 mod insertion;
 pub(crate) mod job;
+mod reach;
 mod rebuild;
 mod recharge;
 mod room;
@@ -43,6 +44,7 @@ pub(crate) use detour::{Errand, Gap};
 pub use insertion::Insertion;
 pub use job::Job;
 use job::{Micros, NEVER, ride};
+pub(crate) use reach::{Reach, Refill, SPARE, Trip};
 pub(crate) use rebuild::Frozen;
 pub(crate) use recharge::Chargers;
 pub use room::Quote;
@@ -129,6 +131,8 @@ pub struct Schedule {
     capacity: Load,
     battery: Option<Battery>,
     chargers: Option<Arc<Chargers>>,
+    /// The chargers of which the robot must reach one after its last task.
+    docks: Option<Arc<[Place]>>,
     objective: Objective,
     start: Start,
     visits: Vec<Visit>,
@@ -149,6 +153,7 @@ impl Schedule {
             capacity: robot.capacity(),
             battery: robot.battery().copied(),
             chargers: None,
+            docks: None,
             objective,
             start,
             visits: Vec::new(),

@@ -1,4 +1,4 @@
-//! The charging that a schedule makes necessary, as one more task at its end.
+//! The charging that follows a schedule: whether the robot gets to a charger, and what that costs.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -7,7 +7,9 @@ use core::time::Duration;
 use ordered_float::OrderedFloat;
 
 use super::Schedule;
+use super::delay::seconds;
 use super::job::ride;
+use super::reach::{Reach, Trip};
 use crate::objective::Terms;
 use crate::place::Place;
 use crate::time::UtcTime;
@@ -72,6 +74,43 @@ impl Schedule {
     /// With `chargers`, the price of a task contains the charging that the task makes necessary.
     pub(crate) fn set_chargers(&mut self, chargers: Option<Chargers>) {
         self.chargers = chargers.map(Arc::new);
+    }
+
+    /// With `docks`, a task fits only if the battery also lasts for the way to one of these chargers.
+    pub(crate) fn set_docks(&mut self, docks: &[Place]) {
+        if self.docks.as_deref().unwrap_or_default() != docks {
+            self.docks = (!docks.is_empty()).then(|| docks.into());
+        }
+    }
+
+    /// `None` without a battery or a charger.
+    pub(crate) fn reach(&self) -> Option<Reach<'_>> {
+        Some(Reach {
+            battery: self.battery?,
+            speed: self.speed.0,
+            docks: self.docks.as_deref()?,
+        })
+    }
+
+    /// Whether the schedule and the way to a charger need more than the charge above the reserve, and `allowance` joules.
+    pub(crate) fn strands<T: Travel + ?Sized>(&self, allowance: f64, travel: &mut T) -> bool {
+        let Some(reach) = self.reach() else {
+            return self.overdrawn();
+        };
+        let left = reach.battery.joules() - reach.reserve() + allowance - self.energy(&reach.battery);
+        !reach.gets_back((self.start.place, self.end_place()), left, travel)
+    }
+
+    /// All visits as one trip, which may begin at once.
+    pub(crate) fn trip(&self) -> Option<Trip> {
+        let first = self.visits.first()?;
+        Some(Trip {
+            first: first.place,
+            last: self.end_place(),
+            metres: self.metres.0 - first.leg.0,
+            seconds: seconds(self.finish_micros().saturating_sub(first.begin)),
+            wait: 0.0,
+        })
     }
 
     /// The visit to a charger that must follow this schedule.

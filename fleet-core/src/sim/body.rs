@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::happening::Doing;
 use crate::action::Action;
 use crate::drive::{self, Progress};
+use crate::health::{Level, Status};
 use crate::ids::TaskId;
 use crate::place::{Place, Point, Pose};
 use crate::robot::{Battery, Robot};
@@ -34,6 +35,17 @@ pub(super) struct Body {
     halts: u64,
     /// The stop of its latest work, and the action that it was given for it.
     pub(super) action: (usize, Option<Action>),
+    safety: Safety,
+    is_empty: bool,
+}
+
+/// The body's safety check, and what the body has done under it.
+#[derive(Clone, Copy, Default, Debug)]
+struct Safety {
+    fails: bool,
+    has_ever_failed: bool,
+    has_failed_in_a_drive: bool,
+    is_violated: bool,
 }
 
 /// The command that the body follows.
@@ -65,6 +77,8 @@ impl Body {
             frozen: None,
             halts: 0,
             action: (0, None),
+            safety: Safety::default(),
+            is_empty: false,
         }
     }
 
@@ -103,6 +117,33 @@ impl Body {
             Command::Charge => Some(Doing::Charging),
             _ => None,
         }
+    }
+
+    pub(super) fn set_unsafe(&mut self, now: Time, fails: bool) {
+        self.settle(now);
+        self.safety.has_failed_in_a_drive |= fails && self.is_driving();
+        (self.safety.fails, self.safety.has_ever_failed) = (fails, true);
+    }
+
+    pub(super) const fn is_unsafe(&self) -> bool {
+        self.safety.fails
+    }
+
+    pub(super) const fn was_stopped_for_safety(&self) -> bool {
+        self.safety.has_failed_in_a_drive
+    }
+
+    /// Whether it has moved, or was told to, while its safety check failed.
+    pub(super) const fn has_driven_unsafely(&self) -> bool {
+        self.safety.is_violated
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.is_empty
+    }
+
+    pub(super) const fn battery_now(&self) -> Option<Battery> {
+        self.battery
     }
 
     /// How often it was halted.
@@ -161,6 +202,7 @@ impl Body {
                 self.heading = heading(point, ahead).unwrap_or(self.heading);
             }
         }
+        self.safety.is_violated |= self.safety.fails && metres > 0.0;
         self.metres += metres;
         self.settled = now;
         if let Some(battery) = self.battery {
@@ -180,7 +222,8 @@ impl Body {
         else {
             return Time::NEVER;
         };
-        let speed = if self.route.is_empty() { 0.0 } else { self.speed };
+        let stands = self.route.is_empty() || self.frozen.is_some();
+        let speed = if stands { 0.0 } else { self.speed };
         let watts = battery.energy(speed, 1.0);
         // All of the charge, the reserve included.
         let joules = battery.joules();
@@ -225,6 +268,7 @@ impl Body {
     pub(super) fn advance(&mut self, now: Time) -> bool {
         if now >= self.flat_at() {
             self.fail(now);
+            (self.is_empty, self.battery) = (true, self.battery.map(|battery| battery.at_level(0.0)));
             return false;
         }
         self.settle(now);
@@ -251,6 +295,7 @@ impl Body {
 /// The body is [settled](Body::settle) before each command.
 impl drive::Body for Body {
     fn drive(&mut self, to: Place) {
+        self.safety.is_violated |= self.safety.fails;
         self.follow(Command::SetOut(to), Duration::MAX);
     }
 
@@ -288,6 +333,20 @@ impl drive::Body for Body {
 
     fn battery(&self) -> Option<f64> {
         self.level()
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        let level = if self.safety.fails {
+            Level::Error
+        } else {
+            Level::Ok
+        };
+        // Most bodies never fail, and a reading in each step would slow every simulation.
+        Vec::from_iter(
+            self.safety
+                .has_ever_failed
+                .then(|| Status::new("safety", level, "")),
+        )
     }
 }
 

@@ -19,6 +19,7 @@ mod client;
 mod clock;
 mod cluster;
 mod draw;
+mod energy;
 mod happening;
 mod invariants;
 mod mishap;

@@ -16,6 +16,7 @@ use crate::output::{Event, Outside, Reopened, StopReason};
 use crate::regime::Mode;
 use crate::time::Time;
 
+pub use super::energy::COVERED_ENERGY;
 pub(super) use super::parts::shrink_numbers;
 pub use super::parts::{parts, shrink, shrink_where, without};
 pub use super::resources::COVERED_RESOURCES;
@@ -163,6 +164,7 @@ fn run(
 ) -> Verdict {
     let mut watch = Watch {
         resources: super::resources::Checks::new(storm),
+        energy: super::energy::Checks::default(),
         invariants,
         coverage: Coverage::default(),
         frames_sent: 0,
@@ -187,6 +189,7 @@ fn run(
     if !storm.config.resources.is_empty() {
         sim.attend(Time::ZERO, std::time::Duration::from_secs(15));
     }
+    sim.plan_safety_faults(storm);
     for (until, calm) in [(storm.calm(), false), (storm.end(), true)] {
         if calm {
             let _ = sim.set_faults(Faults::default());
@@ -207,6 +210,7 @@ fn run(
 
 struct Watch<'a> {
     resources: Option<super::resources::Checks>,
+    energy: super::energy::Checks,
     invariants: Invariants,
     coverage: Coverage,
     /// Frames are too many to look their names up in the coverage each time.
@@ -224,6 +228,8 @@ impl Watch<'_> {
             .resources
             .as_ref()
             .and_then(|checks| checks.violation.as_ref());
+        self.energy.look(sim);
+        let of_resources = of_resources.or(self.energy.violation.as_ref());
         self.invariants.violation().or(of_resources).cloned()
     }
 
@@ -255,6 +261,9 @@ impl Watch<'_> {
     fn count_slips(&mut self, sim: &Sim) {
         sim.befell()
             .for_each(|(name, count)| self.coverage.count(name, count));
+        self.energy
+            .coverage(sim)
+            .for_each(|name| self.coverage.count(name, 1));
     }
 
     fn trouble(&self, node: crate::NodeId, what: Trouble) -> &'static str {

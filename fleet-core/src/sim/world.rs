@@ -53,6 +53,8 @@ pub(super) enum SimEvent {
     Halt(RobotId, bool),
     /// A person comes by, and again after this time.
     Visit(std::time::Duration),
+    /// The safety check of a body begins to fail, or passes again.
+    Safety { robot: usize, fails: bool },
     /// Something happens to a node.
     Trouble { slot: usize, what: Trouble },
     /// A node is up again.

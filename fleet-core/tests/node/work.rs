@@ -207,7 +207,7 @@ fn a_low_battery_is_charged_and_then_there_is_work() {
 #[test]
 fn a_robot_too_hungry_for_the_only_task_charges_though_it_is_not_low() {
     let mut fleet = charging(robot(1, 0.0), 0.5);
-    fleet.submit(task(1, 60.0)); // 600 J, of which it has 400 above its reserve
+    fleet.submit(task(1, 40.0)); // 750 J with the way back, of which it has 400 above its reserve
     fleet.run(1.0);
     assert_eq!((fleet.owner(1), fleet.orders(1)), (None, vec![Order::Charge]));
     charged(&mut fleet, 0.95);
@@ -217,10 +217,10 @@ fn a_robot_too_hungry_for_the_only_task_charges_though_it_is_not_low() {
 #[test]
 fn a_battery_that_drains_sooner_than_planned_gives_back_what_it_cannot_do() {
     let mut fleet = charging(robot(1, 0.0), 1.0);
-    (1..=2).for_each(|k| fleet.submit(task(k, 30.0 * k as f64)));
+    (1..=2).for_each(|k| fleet.submit(task(k, 20.0 * k as f64)));
     fleet.wait(1.0, |fleet| (1..=2).all(|k| fleet.is_owned(k)));
     fleet.report(1, 1, Report::Begun);
-    fleet.robot(1).moved(Pose::from(Place::at(30.0, 0.0))).unwrap();
+    fleet.robot(1).moved(Pose::from(Place::at(20.0, 0.0))).unwrap();
     charged(&mut fleet, 0.3);
     fleet.report(1, 1, Report::StopDone);
     assert_eq!(fleet.orders(1), [Order::Start(1), Order::Charge]);

@@ -79,6 +79,7 @@ impl Doing {
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum Note {
     Broke(usize),
+    Empty(usize),
     Repaired(usize),
     Lost(usize),
     Back(usize),
@@ -408,6 +409,7 @@ impl RunLog {
         let broken =
             |span: Option<&(f64, Doing)>| span.is_some_and(|(_, doing)| doing.state == RobotState::Broken);
         match (broken(body.spans.last()), is_broken) {
+            (false, true) if charge == Some(0) => self.notes.push((now, Note::Empty(robot))),
             (false, true) => self.notes.push((now, Note::Broke(robot))),
             (true, false) => self.notes.push((now, Note::Repaired(robot))),
             _ => {}

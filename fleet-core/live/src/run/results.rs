@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use fleet_core::Priority;
 use fleet_core::ledger::Phase;
+use fleet_core::{Decline, Priority};
 
 use super::figures::{Class, Compute, Messages, Spread, Tasks};
 use super::log::{BodyLog, Cast, Life, RunLog};
@@ -36,6 +36,10 @@ pub struct Results {
     pub utilization: Spread,
     /// Tasks done by each robot.
     pub tasks_per_robot: Spread,
+    /// Robots whose battery was empty at some time. `None` if no robot has a battery.
+    pub ran_empty: Option<usize>,
+    /// Unserved tasks that no charge allows.
+    pub out_of_range: usize,
     /// The numbers and bytes of the messages that nodes sent.
     pub messages: Messages,
     /// Real time that nodes computed.
@@ -71,11 +75,24 @@ impl RunLog {
             travel: metres.iter().sum(),
             utilization: Spread::of(self.bodies.iter().map(|body| busy(body, end))),
             tasks_per_robot: Spread::of(per_robot(lives, cast.robots.len())),
+            ran_empty: self.ran_empty(),
+            out_of_range: lives.iter().filter(|life| is_out_of_range(life)).count(),
             messages: messages(self, tasks.done),
             compute: compute(self.awards, computing),
             tasks,
         }
     }
+
+    fn ran_empty(&self) -> Option<usize> {
+        let was_empty = |body: &&BodyLog| body.charge.iter().any(|[_, level]| *level <= 0.0);
+        let has_batteries = self.bodies.iter().any(|body| !body.charge.is_empty());
+        has_batteries.then(|| self.bodies.iter().filter(was_empty).count())
+    }
+}
+
+fn is_out_of_range(life: &Life) -> bool {
+    let is_open = life.phase == Some(Phase::Open);
+    is_open && life.unsold.iter().any(|(why, _)| *why == Decline::OutOfRange)
 }
 
 fn done(lives: &[Life]) -> impl Iterator<Item = &Life> {

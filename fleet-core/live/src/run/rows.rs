@@ -41,6 +41,9 @@ fn tasks(results: &Results) -> SummaryGroup {
         Fact::new("unserved", tasks.unserved),
         Fact::new("opened again", tasks.reopened),
     ];
+    if results.out_of_range > 0 {
+        rows.push(Fact::new("no charge allows", results.out_of_range));
+    }
     if still_to_come > 0 {
         rows.push(Fact::new("still to come", still_to_come));
     }
@@ -99,7 +102,9 @@ fn robots(results: &Results) -> SummaryGroup {
             Fact::new("tasks each, mean", format!("{:.1}", each.mean)),
             Fact::new("tasks each, range", format!("{:.0} to {:.0}", each.min, each.max)),
             Fact::new("travel", format!("{:.2} km", results.travel / 1e3)),
-        ],
+        ]
+        .into_iter()
+        .chain(results.ran_empty.map(|robots| Fact::new("ran empty", robots))),
     )
 }
 

@@ -328,6 +328,10 @@ impl<'a> Teller<'a> {
                 FleetEventKind::Fault,
                 format!("{} broke down", self.robot_name(*robot)),
             ),
+            Note::Empty(robot) => (
+                FleetEventKind::Fault,
+                format!("{} stopped with an empty battery", self.robot_name(*robot)),
+            ),
             Note::Repaired(robot) => (
                 FleetEventKind::Recovery,
                 format!("{} is up again", self.robot_name(*robot)),

@@ -41,6 +41,10 @@ pub(crate) struct RobotInPlan {
     pub(crate) waits_for_team: bool,
     /// How many tasks the robot may get.
     pub(crate) room: usize,
+    /// The chargers of which the robot must reach one after its tasks. The encoding is frozen and lacks them. That is safe,
+    /// because the coordinator checks each route of a scheduler again.
+    #[serde(skip)]
+    pub(crate) docks: Vec<Place>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -73,6 +77,9 @@ impl Snapshot {
                 plan.restart(id, Start::new(place, at), travel);
                 plan.set_waiting(id, one.waits_for_team);
                 plan.set_room(id, one.room);
+                if let Some(seat) = plan.seat(id) {
+                    seat.schedule.set_docks(&one.docks);
+                }
             }
         }
         let mut held = Vec::new();

@@ -326,7 +326,8 @@ impl Route {
     ) {
         self.charges.clear();
         self.time(model, stops, robot);
-        if !model.has_chargers() || self.stops.is_empty() || self.lasts(model, robot, 0.0, self.finish) {
+        if !model.has_chargers() || self.stops.is_empty() || self.lasts(model, robot, 0.0, self.finish, None)
+        {
             return;
         }
         let view = View {

@@ -204,7 +204,8 @@ impl Route {
                 price += delayed.cost;
                 finish = delayed.finish;
             }
-            let lasts = self.lasts(model, robot, added, finish);
+            let ends = (gap == self.stops.len()).then_some(guest.stop);
+            let lasts = self.lasts(model, robot, added, finish, ends);
             if price >= best.price || !(lasts || model.has_chargers()) {
                 continue;
             }
@@ -387,7 +388,8 @@ impl Route {
             price += delayed.cost;
             finish = delayed.finish;
         }
-        let lasts = self.lasts(model, robot, delivered.before + delivered.metres, finish);
+        let ends = (delivered.gap == self.stops.len()).then_some(guest.stop);
+        let lasts = self.lasts(model, robot, delivered.before + delivered.metres, finish, ends);
         (price < best && (lasts || model.has_chargers())).then_some((price, lasts))
     }
 }

@@ -1,6 +1,7 @@
 //! A problem in flat arrays.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -58,6 +59,9 @@ pub struct Model {
     pub(super) weights: Weights,
     pub(super) robots: Vec<Robot>,
     pub(super) chargers: Vec<Charger>,
+    /// For each robot the metres from each place to a charger, which its charge must last for after its route. Empty if it
+    /// need not reach one.
+    pub(super) ways_back: Vec<Arc<[f64]>>,
     /// What a metre and a second of each costs in all.
     pub(super) rates: Vec<Rate>,
     /// The least that a metre costs.
@@ -126,6 +130,7 @@ impl Model {
             least_rate: 0.0,
             robots,
             chargers: Vec::new(),
+            ways_back: Vec::new(),
             stops: Vec::new(),
             windows: Vec::new(),
             links: Links::new(&tasks)?,
@@ -164,6 +169,11 @@ impl Model {
         }
         self.chargers = chargers;
         Ok(self)
+    }
+
+    /// Makes each robot keep the charge for so many metres after its route, by the place where that ends.
+    pub(crate) fn with_ways_back(self, ways_back: Vec<Arc<[f64]>>) -> Self {
+        Model { ways_back, ..self }
     }
 
     fn tell_kinds(&mut self, tasks: &[Task]) {

@@ -45,6 +45,8 @@ impl Model {
             ways: self.ways.part(&places),
             robots: robots.iter().enumerate().map(own).collect(),
             chargers: Vec::new(),
+            // Only the search of a fleet's schedules has them, and it cuts no parts.
+            ways_back: Vec::new(),
             rates: robots.iter().map(|robot| self.rates[*robot as usize]).collect(),
             kind: kinds.iter().map(kind).collect(),
             kinds: robots.len(),

@@ -237,16 +237,31 @@ impl Route {
         if first.free + first.leg / spec.speed > first.latest + TOLERANCE {
             return Some(Broken::Time);
         }
-        let lasts = !self.charges.is_empty() || self.lasts(model, robot, 0.0, self.finish);
+        let lasts = !self.charges.is_empty() || self.lasts(model, robot, 0.0, self.finish, None);
         (!lasts).then_some(Broken::Charge)
     }
 
-    /// Whether the battery lasts for so many metres more, to a later end.
+    /// Whether the battery lasts for so many metres more, to a later end, and perhaps with a new `last` stop.
     #[inline]
-    pub(super) fn lasts(&self, model: &Model, robot: usize, metres: f64, finish: f64) -> bool {
+    pub(super) fn lasts(
+        &self,
+        model: &Model,
+        robot: usize,
+        metres: f64,
+        finish: f64,
+        last: Option<u32>,
+    ) -> bool {
         let spec = &model.robots[robot];
-        spec.charge == f64::INFINITY
-            || spec.draw.of(self.metres + metres, finish - spec.shift.0) <= spec.charge + TOLERANCE
+        if spec.charge == f64::INFINITY {
+            return true;
+        }
+        let end = last.map_or(self.last_place(model, robot), |stop| {
+            model.stops[stop as usize].leave
+        });
+        let back = model.ways_back.get(robot).and_then(|ways| ways.get(end as usize));
+        let back = back.copied().unwrap_or(0.0);
+        let seconds = finish - spec.shift.0 + back / spec.speed;
+        spec.draw.of(self.metres + metres + back, seconds) <= spec.charge + TOLERANCE
     }
 
     /// Metres across a gap and during the stop behind it.

@@ -66,7 +66,7 @@ impl Reporter {
 
     fn position(&self, robot: &RobotRole, requests: &Requests, cx: &Context<'_>) -> Position {
         let (here, has_pose) = (robot.state().pose().place, self.has_pose == Some(true));
-        let must_stand = robot.is_halted() || self.failed_at.is_some();
+        let must_stand = robot.must_stand() || self.failed_at.is_some();
         let mut resources = BTreeMap::new();
         resources.extend(
             requests
@@ -81,7 +81,7 @@ impl Reporter {
         let stands = !has_pose || (must_stand && !resources.is_empty());
         Position {
             resources: has_pose.then_some(resources),
-            stall: match self.lacks_path && !robot.is_halted() {
+            stall: match self.lacks_path && !robot.must_stand() {
                 true => Some(Stall::NoPath),
                 false => stands.then_some(Stall::Stands),
             },

@@ -11,10 +11,10 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
-use super::price;
 use super::service::Service;
 use super::tasks::Held;
 use super::work::Work;
+use super::{energy, price};
 use crate::bid::{Bid, Decline};
 use crate::config::Config;
 use crate::context::Context;
@@ -226,9 +226,15 @@ impl Bidder {
             };
             answers.push((*number, answer));
         }
-        let lacks_charge = |answer: &(u32, Answer)| matches!(answer.1, Answer::Decline(Decline::Battery));
-        if work.tasks().is_empty() && answers.iter().any(lacks_charge) {
-            work.want_charge();
+        if energy::has_time_to_charge(work, cx.now.utc) {
+            let declined = answers
+                .iter()
+                .filter(|(_, answer)| matches!(answer, Answer::Decline(Decline::Battery)));
+            for job in declined.filter_map(|(number, _)| self.lots.get(&(to, *number))?.job.as_ref()) {
+                if energy::charge_for(job, work, cx) {
+                    break;
+                }
+            }
         }
         answers
     }

@@ -1,5 +1,6 @@
 //! When and where the robot charges, and what it expects of the chargers that are resources.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -11,9 +12,9 @@ use crate::context::Context;
 use crate::limits;
 use crate::output::Event;
 use crate::place::Place;
-use crate::resource::{self, Bookings, FIRST_CHARGE};
+use crate::resource::{self, Bookings, FIRST_CHARGE, Resource};
 use crate::robot::Robot;
-use crate::schedule::Chargers;
+use crate::schedule::{Chargers, Refill};
 use crate::task::Priority;
 use crate::time::Time;
 
@@ -21,6 +22,15 @@ use crate::time::Time;
 const LAPSE: u32 = 3;
 /// A robot within so many metres of a charger is at that charger.
 const DOCKED: f64 = 0.5;
+/// A robot that charges for a task takes this share of a battery more, for the time until it has the task.
+const MARGIN: f64 = 0.02;
+/// The pause after a failed charge. It doubles so often with further failures.
+const FIRST_PAUSE: Duration = Duration::from_secs(2);
+const DOUBLINGS: u32 = 6;
+/// How often a robot compares its battery with its plan.
+const LOOK: Duration = Duration::from_millis(500);
+/// A pose that changes by fewer metres from one look to the next is that of a standing robot.
+const JITTER: f64 = 0.02;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Charging {
@@ -28,12 +38,53 @@ pub(super) struct Charging {
     is_on: bool,
     /// Whether its charger is a resource, which it must hold first.
     is_shared: bool,
-    /// Whether the robot charges as soon as it is idle, though its battery may not be low: it lacked the charge for a
-    /// task, or had to leave its charger.
-    is_wanted: bool,
+    /// The charge that the robot takes now, or as soon as it is idle: it lacked the charge for a task, or had to leave its
+    /// charger.
+    want: Option<Want>,
+    /// The chargers at which the robot has failed since it last charged, how often it has, and when it tries again.
+    failed: BTreeSet<Place>,
+    failures: u32,
+    rests_until: Time,
+    /// Where the robot was when it last compared its battery with its plan, and when it does so again.
+    looked: (Option<Place>, Time),
     /// The charger that the robot was last sent to, if that is no resource.
     plain: Option<Place>,
     prospects: Prospects,
+}
+
+/// A charge. The default is one to `charge_to` at any charger.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Want {
+    /// The chargers that will do. Empty if all will.
+    docks: Vec<Place>,
+    level: OrderedFloat<f64>,
+    /// Whether the robot charges before it goes on with its tasks.
+    is_first: bool,
+}
+
+/// A charger that the robot has a way to. Only resources have a name.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Choice {
+    metres: OrderedFloat<f64>,
+    name: Option<String>,
+    place: Place,
+}
+
+impl Want {
+    pub(super) fn of(refill: Refill) -> Self {
+        Want {
+            docks: refill.docks,
+            level: OrderedFloat((refill.level + MARGIN).min(1.0)),
+            is_first: false,
+        }
+    }
+
+    pub(super) fn first(self) -> Self {
+        Want {
+            is_first: true,
+            ..self
+        }
+    }
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -60,71 +111,156 @@ impl Charging {
 
     /// Whether the robot is at the charger that it was sent to.
     pub(super) fn has_arrived(&self, robot: &Robot, cx: &mut Context<'_>) -> bool {
-        let charger = if self.is_shared {
-            self.prospects.held
-        } else {
-            self.plain
-        };
-        let metres = charger.and_then(|at| cx.travel.distance(robot.pose().place, at));
+        let metres = self
+            .charger()
+            .and_then(|at| cx.travel.distance(robot.pose().place, at));
         metres.is_some_and(|metres| metres <= DOCKED)
     }
 
-    pub(super) const fn set_wanted(&mut self, is_wanted: bool) {
-        self.is_wanted = is_wanted;
+    /// A charge that has begun, or that comes first, stays as it is.
+    pub(super) fn set_wanted(&mut self, want: Option<Want>) {
+        if !self.is_on && !self.comes_first() {
+            self.want = want;
+        }
+    }
+
+    /// Whether the robot must charge before it goes on with its tasks.
+    pub(super) fn comes_first(&self) -> bool {
+        self.want.as_ref().is_some_and(|want| want.is_first)
+    }
+
+    /// The level to which the robot charges.
+    pub(super) fn target(&self, config: &Config) -> f64 {
+        let wanted = self.want.as_ref().map(|want| want.level);
+        config.charge_to.max(wanted.unwrap_or_default()).0
+    }
+
+    /// Returns whether the robot has moved since the last look. `None` if no look is due.
+    pub(super) fn look(&mut self, here: Place, now: Time) -> Option<bool> {
+        let (before, due) = self.looked;
+        (now >= due).then(|| {
+            self.looked = (Some(here), now + LOOK);
+            let metres = before
+                .and_then(Place::point)
+                .zip(here.point())
+                .map(|(a, b)| a.distance(b));
+            metres.map_or(before != Some(here), |metres| metres > JITTER)
+        })
+    }
+
+    pub(super) fn has_charger(&self, robot: &Robot, cx: &mut Context<'_>) -> bool {
+        !self.choices(robot, cx).is_empty()
     }
 
     /// The robot is idle. It goes to charge if its battery is low, or too low for an update, or if it wants to. Returns
     /// whether it goes.
     pub(super) fn begin_if_low(&mut self, robot: &Robot, for_update: bool, cx: &mut Context<'_>) -> bool {
-        let Some(level) = robot.battery().map(|battery| battery.level()) else {
+        let Some(battery) = robot.battery().filter(|_| cx.now.time >= self.rests_until) else {
             return false;
         };
-        let is_due = level < cx.config.charge_below.0 || for_update || self.is_wanted;
-        if !is_due || level >= cx.config.charge_to.0 {
+        let (level, target) = (battery.level(), self.target(cx.config));
+        if !(level < cx.config.charge_below.0 || for_update || self.want.is_some()) {
             return false;
         }
-        if self.choose_shared(robot, cx).is_none() {
-            let here = robot.pose().place;
-            let way = |at: &Place| Some((OrderedFloat(cx.travel.distance(here, *at)?), *at));
-            let Some((_, at)) = cx.config.chargers.iter().filter_map(way).min() else {
-                return false;
-            };
-            self.plain = Some(at);
-            cx.out.event(Event::Charge { at });
+        let choices = self.choices(robot, cx);
+        // A robot that must get to a far charger can be above the target now, and empty there.
+        let must_go = self.want.as_ref().is_some_and(|want| *want != Want::default());
+        let gains = |choice: &&Choice| {
+            let metres = if must_go { choice.metres.0 } else { 0.0 };
+            battery.level_after(battery.energy(metres, metres / robot.speed())) < target
+        };
+        let Some(nearest) = choices.first().filter(gains) else {
+            self.want = None;
+            return false;
+        };
+        self.is_shared = choices.iter().any(|choice| choice.name.is_some());
+        if !self.is_shared {
+            self.plain = Some(nearest.place);
+            cx.out.event(Event::Charge { at: nearest.place });
         }
-        (self.is_on, self.is_wanted) = (true, false);
+        self.want.get_or_insert_default();
+        self.is_on = true;
         true
     }
 
     pub(super) fn end_if_full(&mut self, level: f64, config: &Config) {
-        if level >= config.charge_to.0 {
-            self.is_on = false;
+        if self.is_on && level >= self.target(config) {
+            self.end();
         }
     }
 
+    /// The robot has the charge that it needs.
+    pub(super) fn end(&mut self) {
+        (self.is_on, self.want, self.failures) = (false, None, 0);
+        self.failed.clear();
+    }
+
     /// The body has stopped. It goes back to a charger when it may.
-    pub(super) fn interrupt(&mut self) {
-        self.is_wanted |= core::mem::take(&mut self.is_on);
+    pub(super) const fn interrupt(&mut self) {
+        self.is_on = false;
+    }
+
+    /// The body cannot get to its charger, or charge there. After a pause it tries again, at another charger if it can.
+    pub(super) fn fail(&mut self, now: Time) {
+        if core::mem::take(&mut self.is_on) {
+            let charger = self.charger();
+            // When all have failed, they take turns again.
+            if charger.is_some_and(|charger| self.failed.contains(&charger)) {
+                self.failed.clear();
+            }
+            self.failed.extend(charger);
+            self.rests_until = now + FIRST_PAUSE * (1 << self.failures);
+            self.failures = DOUBLINGS.min(self.failures + 1);
+        }
     }
 
     /// The chargers among the resources that the robot can use, the nearest first. If there is none, the robot stops
     /// waiting for one.
     pub(super) fn choose_shared(&mut self, robot: &Robot, cx: &mut Context<'_>) -> Option<Vec<String>> {
-        let (here, resources) = (robot.pose().place, &cx.config.resources);
-        let mut chargers = Vec::new();
-        for charger in resource::chargers(resources) {
-            if charger.admits(robot)
-                && !resource::is_barred(resources, robot, charger.stops.iter().copied(), cx.travel)
-                && let Some(metres) = cx.travel.distance(here, charger.stops[0])
-            {
-                chargers.push((OrderedFloat(metres), charger.name.clone()));
-            }
-        }
-        chargers.sort();
-        self.is_shared = !chargers.is_empty();
+        let choices = self.choices(robot, cx).into_iter();
+        let names: Vec<String> = choices.filter_map(|choice| choice.name).collect();
+        self.is_shared = !names.is_empty();
         self.is_on &= self.is_shared;
-        self.is_shared
-            .then(|| chargers.into_iter().map(|(_, name)| name).collect())
+        self.is_shared.then_some(names)
+    }
+
+    /// The charger that the robot was sent to.
+    const fn charger(&self) -> Option<Place> {
+        if self.is_shared {
+            self.prospects.held
+        } else {
+            self.plain
+        }
+    }
+
+    /// The chargers that the robot would go to now, the nearest first.
+    fn choices(&self, robot: &Robot, cx: &mut Context<'_>) -> Vec<Choice> {
+        let (here, resources) = (robot.pose().place, &cx.config.resources);
+        let is_open = |charger: &&Resource| {
+            charger.admits(robot)
+                && !resource::is_barred(resources, robot, charger.stops.iter().copied(), cx.travel)
+        };
+        let shared = resource::chargers(resources).filter(is_open);
+        let mut all: Vec<_> = shared
+            .map(|charger| (Some(charger.name.clone()), charger.stops[0]))
+            .collect();
+        all.extend(cx.config.chargers.iter().map(|place| (None, *place)));
+        let choice = |(name, place)| {
+            let metres = OrderedFloat(cx.travel.distance(here, place)?);
+            Some(Choice { metres, name, place })
+        };
+        let mut choices: Vec<Choice> = all.into_iter().filter_map(choice).collect();
+        choices.sort();
+        let docks = self.want.as_ref().map_or(&[][..], |want| &want.docks);
+        prefer(&mut choices, |choice| docks.contains(&choice.place));
+        if let Some((battery, nearest)) = robot.battery().zip(choices.first().map(|choice| choice.metres)) {
+            // The other half of the reserve is for the wait.
+            let joules = (battery.joules() + battery.usable()) / 2.0;
+            let is_in_reach = |metres: f64| battery.energy(metres, metres / robot.speed()) <= joules;
+            choices.retain(|choice| choice.metres == nearest || is_in_reach(choice.metres.0));
+        }
+        prefer(&mut choices, |choice| !self.failed.contains(&choice.place));
+        choices
     }
 
     pub(super) fn keep_bookings(&mut self, bookings: &Bookings, cx: &Context<'_>) {
@@ -173,6 +309,13 @@ impl Charging {
             to: cx.config.charge_to,
             filling: prospects.filling.unwrap_or(FIRST_CHARGE),
         })
+    }
+}
+
+/// Keeps the choices that pass the test, unless none does.
+fn prefer(choices: &mut Vec<Choice>, test: impl Fn(&Choice) -> bool) {
+    if choices.iter().any(&test) {
+        choices.retain(test);
     }
 }
 

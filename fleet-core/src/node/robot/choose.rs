@@ -4,10 +4,10 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::price;
 use super::service::Service;
 use super::tasks::Held;
 use super::work::Work;
+use super::{energy, price};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -108,8 +108,12 @@ impl Robot for Chooser<'_> {
         }
     }
 
-    fn starve(&mut self) {
-        self.work.want_charge();
+    fn has_time_to_charge(&self, now: UtcTime) -> bool {
+        energy::has_time_to_charge(self.work, now)
+    }
+
+    fn charge_for(&mut self, job: &Job, cx: &mut Context<'_>) -> bool {
+        energy::charge_for(job, self.work, cx)
     }
 
     fn waits_for_team(&self) -> bool {

@@ -8,7 +8,7 @@
 //! | `role` | takes the calls of the node, and calls the other parts in order |
 //! | `bidder`, `choose` | get tasks: from a coordinator, or by the robot's own choice |
 //! | `heartbeat`, `recall` | tell the witnesses how the robot stands |
-//! | `price` | says what one more task costs, or why the robot declines it |
+//! | `price`, `energy` | say what one more task costs, or why the robot declines it; and when the robot must charge |
 //! | `work` | keeps the leases, the plan and the body in step |
 //! | `motion`, `news` | what the body was told to do; what the witnesses were told of tasks |
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
@@ -18,6 +18,7 @@
 mod bidder;
 mod charging;
 mod choose;
+mod energy;
 mod fences;
 mod heartbeat;
 mod motion;

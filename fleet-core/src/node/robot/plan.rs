@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::time::Duration;
 
 use crate::allocate::Cluster;
 use crate::allocate::search::Rounds;
@@ -12,7 +13,7 @@ use crate::ids::TaskId;
 use crate::load::Load;
 use crate::place::Place;
 use crate::robot::{Battery, Robot};
-use crate::schedule::{Chargers, Job, Planned, Quote, Schedule, Start};
+use crate::schedule::{Chargers, Job, Planned, Quote, SPARE, Schedule, Start};
 use crate::time::UtcTime;
 
 /// Rounds of search for a better order, for each task.
@@ -20,6 +21,10 @@ const ROUNDS: u64 = 20;
 /// A round takes time with the square of the tasks. So a plan with more tasks than this gets fewer rounds, and takes no
 /// longer. Each new task continues the search.
 const LONG: u64 = 10;
+/// A robot plans to be at its first stop at least so long before the release.
+const LEAD: Duration = Duration::from_secs(120);
+/// The share of a charge that may be lost to the rounding of sums.
+const ROUNDING: f64 = 1e-6;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Plan {
@@ -79,10 +84,27 @@ impl Plan {
         self.schedule.missed().filter_map(|key| self.task_of(key))
     }
 
-    /// The last task, if the battery does not last for all.
-    pub(super) fn beyond_battery(&self) -> Option<TaskId> {
-        let last = self.schedule.overdrawn().then(|| self.schedule.keys().last());
-        self.task_of(last??)
+    /// Whether the battery and `allowance` joules do not last for all tasks and the way to a charger.
+    pub(super) fn strands(&self, allowance: f64, cx: &mut Context<'_>) -> bool {
+        // Half of the spare time may pass. Otherwise a robot would give back a task a moment after it took it.
+        let spare = |battery: &Battery| battery.energy(0.0, SPARE / 2.0) + battery.joules() * ROUNDING;
+        let spare = self.schedule.battery().map_or(0.0, spare);
+        self.schedule.strands(allowance + spare, cx.travel)
+    }
+
+    /// The last task, if the plan [strands](Self::strands) the robot.
+    pub(super) fn beyond_battery(&self, allowance: f64, cx: &mut Context<'_>) -> Option<TaskId> {
+        let last = self.task_of(self.schedule.keys().last()?);
+        last.filter(|_| self.strands(allowance, cx))
+    }
+
+    /// Whether the robot would wait for long at its first stop if it set out now. It allows for a drive that takes twice as
+    /// long as planned.
+    pub(super) fn is_early(&self) -> bool {
+        self.schedule.visits().next().is_some_and(|first| {
+            let drive = first.arrive.since(self.schedule.start().at);
+            first.begin.since(first.arrive) > drive.saturating_add(LEAD)
+        })
     }
 
     /// Puts a task where its price was computed. Returns the tasks that it displaces.
@@ -116,7 +138,8 @@ impl Plan {
         self.schedule.set_battery(battery);
     }
 
-    pub(super) fn set_chargers(&mut self, chargers: Option<Chargers>) {
+    pub(super) fn set_chargers(&mut self, docks: &[Place], chargers: Option<Chargers>) {
+        self.schedule.set_docks(docks);
         self.schedule.set_chargers(chargers);
     }
 

@@ -10,7 +10,7 @@ use super::report::{Report, ReportError};
 use super::service::{HaltChange, Service};
 use super::tasks::Held;
 use super::work::{Reported, Work};
-use super::{charging, recall};
+use super::{charging, energy, recall};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -161,6 +161,7 @@ impl RobotRole {
 
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         self.work.give_up_overdue(cx);
+        energy::watch(&mut self.work, &self.service, cx);
         self.work.steer(&self.service, cx);
         if cx.now.time >= self.heartbeats.due() || self.work.tasks().has_new_claim() {
             self.heartbeats.beat(&mut self.work, &self.service, cx);
@@ -286,8 +287,20 @@ impl RobotRole {
 
     pub(crate) fn charged(&mut self, level: f64, cx: &mut Context<'_>) -> Result<(), Invalid> {
         self.work.set_charge(level, cx.config)?;
+        energy::watch(&mut self.work, &self.service, cx);
         self.work.steer(&self.service, cx);
         Ok(())
+    }
+
+    /// The level to which the robot charges.
+    pub(crate) fn charge_to(&self, config: &Config) -> f64 {
+        self.work.charging().target(config)
+    }
+
+    /// The body has stopped charging, or cannot get to its charger.
+    pub(crate) fn leave_charger(&mut self, cx: &mut Context<'_>) {
+        self.work.leave_charger(cx);
+        self.work.steer(&self.service, cx);
     }
 
     pub(crate) fn report(

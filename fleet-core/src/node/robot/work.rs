@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::charging::Charging;
+use super::charging::{Charging, Want};
 use super::fences::Fences;
 use super::motion::Motion;
 use super::news::FinalNews;
@@ -177,7 +177,9 @@ impl Work {
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
         self.plan.restart(place, at, cx);
-        self.plan.set_chargers(self.charging.expected(&self.robot, cx));
+        let docks = cx.config.docks_of(&self.robot);
+        self.plan
+            .set_chargers(&docks, self.charging.expected(&self.robot, cx));
     }
 }
 
@@ -375,9 +377,12 @@ impl Work {
     }
 
     pub(super) fn set_charge(&mut self, level: f64, config: &Config) -> Result<(), Invalid> {
+        let has_risen = level > self.charge();
         self.robot.charged(level)?;
         self.plan.set_battery(self.robot.battery().copied());
-        self.charging.end_if_full(level, config);
+        if has_risen {
+            self.charging.end_if_full(level, config);
+        }
         Ok(())
     }
 
@@ -489,7 +494,7 @@ impl Work {
         for task in self.tasks.expiring(cx.now.time, cx.config) {
             self.lose_lease(task, service, cx);
         }
-        if self.charging.is_on() || !service.may_set_out() {
+        if !service.may_set_out() || self.goes_on_charging(service, cx) {
             return;
         }
         if self.plan.take_growth() {
@@ -512,12 +517,12 @@ impl Work {
         }
         self.turn_away(StopReason::Later, cx);
         self.let_urgent_tasks_pass(cx);
-        self.shed(cx);
-        let Some(task) = self.plan.next_task() else {
+        self.shed(0.0, cx);
+        let Some(task) = self.plan.next_task().filter(|_| !self.plan.is_early()) else {
             return self.charge_if_low(service, cx);
         };
         if let Some(held) = self.tasks.get(task).filter(|_| self.tasks.may_begin(task, now)) {
-            self.charging.set_wanted(false);
+            self.charging.set_wanted(None);
             self.motion.start(held, cx);
         }
     }
@@ -582,12 +587,12 @@ impl Work {
         }
     }
 
-    /// Gives back the last tasks until the battery lasts for the rest.
-    fn shed(&mut self, cx: &mut Context<'_>) {
-        while let Some(task) = self.plan.beyond_battery()
+    /// Gives back the last tasks until the battery and `allowance` joules last for the rest.
+    pub(super) fn shed(&mut self, allowance: f64, cx: &mut Context<'_>) {
+        while let Some(task) = self.plan.beyond_battery(allowance, cx)
             && !self.tasks.get(task).is_some_and(Held::has_begun)
         {
-            self.want_charge();
+            self.want_charge(Want::default());
             self.forfeit(task, Forfeit::Battery, cx);
         }
     }
@@ -600,8 +605,41 @@ impl Work {
     }
 
     /// The robot lacks the charge for a task. It charges as soon as it is idle.
-    pub(super) const fn want_charge(&mut self) {
-        self.charging.set_wanted(true);
+    pub(super) fn want_charge(&mut self, want: Want) {
+        self.charging.set_wanted(Some(want));
+    }
+
+    /// The robot charges before it does anything else. It keeps its tasks.
+    pub(super) fn leave_to_charge(&mut self, want: Want, cx: &mut Context<'_>) {
+        self.turn_away(StopReason::Later, cx);
+        self.want_charge(want.first());
+    }
+
+    /// Whether charging keeps the robot from its tasks. A robot that charges until a release stops in time.
+    fn goes_on_charging(&mut self, service: &Service, cx: &mut Context<'_>) -> bool {
+        if self.charging.comes_first() && !self.charging.is_on() {
+            self.charge_if_low(service, cx);
+        } else if self.charging.is_on() && self.tasks.iter().any(|held| !held.has_begun()) {
+            self.replan(cx);
+            let next = self.plan.next_task().and_then(|task| self.tasks.get(task));
+            let may_go =
+                next.is_some_and(|held| !held.has_begun() && self.tasks.may_begin(held.id(), cx.now.time));
+            if may_go && !self.plan.is_early() && !self.plan.schedule().strands(0.0, cx.travel) {
+                self.charging.end();
+            }
+        }
+        self.charging.is_on() || self.charging.comes_first()
+    }
+
+    /// Returns whether the robot has moved since the last look. `None` if no look is due.
+    pub(super) fn look_at_battery(&mut self, cx: &Context<'_>) -> Option<bool> {
+        self.charging.look(self.robot.pose().place, cx.now.time)
+    }
+
+    /// The body has stopped charging, or cannot get to its charger.
+    pub(super) fn leave_charger(&mut self, cx: &Context<'_>) {
+        self.charging.end_if_full(self.charge(), cx.config);
+        self.charging.fail(cx.now.time);
     }
 }
 

@@ -20,7 +20,8 @@ pub(super) const fn is_crowded(seed: u64) -> bool {
 impl Storm {
     /// Adds resources, drawn from the seed, that overlap and lie in each other's way. The chargers become resources.
     ///
-    /// Every third storm is crowded: most robots soon need a charger, and watched robots take resources too.
+    /// Every third storm is crowded: most robots soon need a charger, and watched robots take resources too. In another
+    /// third the batteries are small.
     #[must_use]
     pub fn with_resources(mut self) -> Self {
         let mut random = Random::new(self.seed ^ STREAM);
@@ -50,8 +51,25 @@ impl Storm {
         }
         if is_crowded(self.seed) {
             self.draw_low_batteries(&mut random);
+        } else if self.seed % 3 == 2 {
+            self.draw_small_batteries(&mut random);
         }
         self
+    }
+
+    /// A full battery lasts for a few tasks, and the reserve for half of the longest way to a charger.
+    fn draw_small_batteries(&mut self, random: &mut Random) {
+        for robot in self.robots.iter_mut().skip(1) {
+            let mut spec = RobotSpec::from(robot.clone());
+            spec.battery = Some(BatterySpec {
+                capacity: 10_000.0,
+                level: random.between(0.5, 1.0),
+                reserve: 0.16,
+                per_metre: 80.0,
+                per_second: random.corner(0.0, 6.0),
+            });
+            *robot = Robot::new(spec).expect("valid");
+        }
     }
 
     /// The first robot stays without a battery. The others use so little while they wait that they outlast the queue.

@@ -63,6 +63,8 @@ pub(super) struct Fleet {
     pub(super) relists: bool,
     /// Whether tasks were last offered out of a [backlog](super::backlog).
     pub(super) has_backlog: bool,
+    /// When open tasks are next [compared with the batteries](super::energy), and behind which task that goes on.
+    pub(super) range_look: (Time, Option<TaskId>),
 }
 
 impl Fleet {
@@ -87,6 +89,7 @@ impl Fleet {
             plans_from: Time::ZERO,
             relists: false,
             has_backlog: false,
+            range_look: (Time::ZERO, None),
         }
     }
 

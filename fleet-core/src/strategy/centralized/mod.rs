@@ -39,6 +39,7 @@ mod backlog;
 mod choice;
 mod claims;
 mod condition;
+mod energy;
 mod fleet;
 mod follow;
 mod intake;
@@ -383,7 +384,12 @@ impl Coordinator {
                     self.arrived(from, arrival, cx);
                 }
             }
-            Message::Heartbeat(beat) => self.heartbeat(from, &beat, cx),
+            Message::Heartbeat(beat) => {
+                self.heartbeat(from, &beat, cx);
+                if beat.charge.is_some() {
+                    self.fleet.look_at_ranges(cx);
+                }
+            }
             Message::Bids(bids) => awards.bids(from, bids, fleet, cx),
             Message::Accept {
                 task,

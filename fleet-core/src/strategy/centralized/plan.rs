@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::time::Duration;
 
+use super::energy::when_free;
 use super::fleet::Fleet;
 use super::scheduler::{Pending, robots_of};
 use super::tasks::Row;
@@ -334,9 +335,12 @@ impl Planner {
         let robots = work.robots.iter().zip(self.rooms(work, open, fleet, cx));
         let robots = robots.filter_map(|(robot, room)| {
             let member = fleet.members.get(*robot)?;
+            let free = fleet.start_of(member, |task| work.held.contains_key(task), cx);
+            let docks = cx.config.docks_of(member.robot());
             Some(RobotInPlan {
-                robot: member.robot().clone(),
-                free: fleet.start_of(member, |task| work.held.contains_key(task), cx),
+                robot: when_free(member.robot(), free, &docks, cx),
+                free,
+                docks,
                 waits_for_team: waiting.contains(robot),
                 room,
             })

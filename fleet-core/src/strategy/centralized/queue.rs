@@ -58,7 +58,13 @@ impl Fleet {
     }
 
     /// Nobody took it: it is offered again later, to twice as many robots.
-    pub(super) fn unsold(&mut self, task: TaskId, declined: Vec<(RobotId, Decline)>, cx: &mut Context<'_>) {
+    pub(super) fn unsold(
+        &mut self,
+        task: TaskId,
+        mut declined: Vec<(RobotId, Decline)>,
+        cx: &mut Context<'_>,
+    ) {
+        self.explain_lack_of_charge(task, &mut declined, cx);
         let Some(row) = self.tasks.get_mut(task) else {
             return;
         };

@@ -96,6 +96,8 @@ pub(super) struct Row {
     pub(super) replanned: bool,
     /// The robot that it was planned for refused it, or failed at it: it goes to the lowest bidder.
     pub(super) by_bids: bool,
+    /// No charge allows any robot to do it.
+    pub(super) is_out_of_range: bool,
     /// Robots that failed at it, and until when others are to have it.
     failed: BTreeMap<RobotId, Time>,
     /// The robots that may not use a resource on their way to the task, and until when plans rely on that.
@@ -139,6 +141,7 @@ impl Row {
             outbid: 0,
             replanned: false,
             by_bids: false,
+            is_out_of_range: false,
             failed: BTreeMap::new(),
             no_way: (BTreeSet::new(), Time::ZERO),
         }

@@ -161,7 +161,11 @@ impl Fleet {
         let outdated = |decline: &Decline| {
             matches!(
                 decline,
-                Decline::Needs(_) | Decline::NotTaking | Decline::Charging | Decline::Failed
+                Decline::Needs(_)
+                    | Decline::NotTaking
+                    | Decline::Charging
+                    | Decline::Failed
+                    | Decline::OutOfRange
             )
         };
         let said = row
@@ -187,6 +191,8 @@ impl Fleet {
     ) -> Option<Unfit> {
         if let Some(need) = member.robot().lacks(task.needs()) {
             Some(Unfit::Declined(Decline::Needs(need.clone())))
+        } else if self.is_out_of_range(task.id()) && member.is_alive() && member.robot().battery().is_some() {
+            Some(Unfit::Declined(Decline::OutOfRange))
         } else if self.is_barred(task.id(), robot, now.time) {
             Some(Unfit::Declined(Decline::Failed))
         } else if !member.is_responsive(now.time, config) {

@@ -50,8 +50,10 @@ pub(crate) trait Robot {
     /// Under a later epoch somebody else had a task that it claims, and it is open again: lets it go, if it has not begun
     /// it.
     fn let_go(&mut self, task: TaskId, cx: &mut Context<'_>);
-    /// It would have work, and not the charge for it.
-    fn starve(&mut self);
+    /// Whether it has a battery, and no task that may begin now.
+    fn has_time_to_charge(&self, now: UtcTime) -> bool;
+    /// It lacks the charge for `job`. Returns whether it will charge for that.
+    fn charge_for(&mut self, job: &Job, cx: &mut Context<'_>) -> bool;
     /// Whether it has a task of a team that has not begun.
     fn waits_for_team(&self) -> bool;
     /// Where it is, and how fast it goes, in metres a second.
@@ -162,7 +164,7 @@ impl Distributed {
         self.consensus.think(now, cx.travel);
         self.claim_what_is_settled(robot, cx);
         let idle = room > 0 && self.bidding.claimed().is_empty() && self.consensus.choices().next().is_none();
-        if idle {
+        if room > 0 && robot.has_time_to_charge(cx.now.utc) && self.consensus.choices().next().is_none() {
             self.see_whether_it_starves(robot, cx);
         }
         if let Some(strays) = self.bidding.see_strays(idle, self.cells.is_some(), cx) {
@@ -281,13 +283,13 @@ impl Distributed {
             .filter(|(task, _)| robot.may_do(task))
             .take(LOOKED_AT)
             .collect();
-        let starves = able.into_iter().any(|(task, submitted)| {
+        for (task, submitted) in able {
             let standing = cx.standing(task, *submitted);
             let job = Job::new(u32::MAX, task, &standing, cx.travel);
-            job.is_some_and(|job| plan.best_insertion(&job, cx.travel) == Err(Decline::Battery))
-        });
-        if starves {
-            robot.starve();
+            let job = job.filter(|job| plan.best_insertion(job, cx.travel) == Err(Decline::Battery));
+            if job.is_some_and(|job| robot.charge_for(&job, cx)) {
+                return;
+            }
         }
     }
 }

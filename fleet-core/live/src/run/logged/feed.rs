@@ -144,7 +144,7 @@ impl<'a> Feed<'a> {
         let is_new = |level: &f64| {
             body.charge
                 .last()
-                .is_none_or(|[_, last]| (level - last).abs() >= 0.005)
+                .is_none_or(|[_, last]| (level - last).abs() >= 0.005 || (*level <= 0.0 && *last > 0.0))
         };
         let level = state.battery.filter(is_new);
         body.charge.extend(level.map(|level| [now, level]));
