@@ -28,8 +28,6 @@ impl Node {
             if before.own.abs_diff(self.calendar.own) > CALENDARS_AGREE {
                 // The calendars of the others may have been set too.
                 self.gate.introduce_soon(now);
-                let witnesses = self.config.quorum().all().to_vec();
-                self.introduce(now, &witnesses, None);
             }
         }
         self.follow_calendar(now);
@@ -57,32 +55,30 @@ impl Node {
         })
     }
 
-    /// Takes note of the calendar that another node tells.
-    pub(super) fn hear_calendar(&mut self, now: Time, from: NodeId, other: &Introduction) {
+    /// Takes note of the calendar that another node tells. Returns whether that node must be asked for it again.
+    pub(super) fn hear_calendar(&mut self, now: Time, from: NodeId, other: &Introduction) -> bool {
         let listens = self.gate.asks() && self.calendar.is_set();
         let Some(reading) = Reading::among(&other.settings).filter(|_| listens) else {
-            return;
+            return false;
         };
         let shown = match (self.config.is_witness(self.id), other.inside) {
             (true, _) => reading.own,
             (false, true) => reading.fleet,
             // A witness that is still at the gate has not compared its calendar.
-            (false, false) => return,
+            (false, false) => return false,
         };
         // An answer to another process of this name repeats a time of another clock.
         let asked = reading.asked.filter(|_| self.gate.is_answered_by(other));
         let seen = (shown, asked.map(Time::from_micros));
         let before = self.calendar;
         let heard = self.clocks.hear(from, seen, before.ahead(), now, &self.config);
-        if heard.must_ask {
-            self.introduce(now, &[from], None);
-        }
         if heard.is_news {
             self.vote_on_calendar(now, before);
         }
         if self.calendar != before {
             self.follow_calendar(now);
         }
+        heard.must_ask
     }
 
     /// Makes the node go by the calendar that wins. Until now it had `before`.

@@ -234,8 +234,8 @@ impl Node {
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
         // Of two processes of one name, only the one that works has a vote.
-        if met.admission.rival.is_none() {
-            self.hear_calendar(now, from, other);
+        if met.admission.rival.is_none() && self.hear_calendar(now, from, other) {
+            self.introduce(now, &[from], None);
         }
         if let Some(rival) = self
             .gate
@@ -464,7 +464,11 @@ impl Node {
                 false => self.config.heartbeat * SELDOM,
             };
             self.gate.next_round = now + pace;
-            self.introduce_round(now, self.gate.silent(&self.config, self.id).collect());
+            let witnesses = match core::mem::take(&mut self.gate.asks_all) {
+                true => self.config.quorum().all().to_vec(),
+                false => self.gate.silent(&self.config, self.id).collect(),
+            };
+            self.introduce_round(now, witnesses);
         }
         let soon = now + self.config.heartbeat;
         // A witness looks often enough to notice that it stood still.
@@ -531,7 +535,7 @@ impl Node {
         Message::Introduction(introduction)
     }
 
-    pub(super) fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
+    fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
         let to: Vec<NodeId> = to.iter().copied().filter(|node| *node != self.id).collect();
         let message = self.introduction(now, false, answer, None);
         self.out.send_each(&to, Class::Control, message);

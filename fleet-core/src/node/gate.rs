@@ -78,6 +78,8 @@ pub(super) struct Gate {
     pub(super) next: Time,
     /// When to introduce itself to all next, once it takes part.
     pub(super) next_round: Time,
+    /// Whether a robot's next round goes also to the witnesses that have answered.
+    pub(super) asks_all: bool,
     pub(super) register: Register,
     answers: BTreeMap<NodeId, (Time, Admission)>,
     /// Why it stays outside, as it was last told.
@@ -105,6 +107,7 @@ impl Gate {
             left: None,
             next: Time::ZERO,
             next_round: Time::ZERO,
+            asks_all: false,
             register: Register::new(),
             answers: BTreeMap::new(),
             told: None,
@@ -172,7 +175,7 @@ impl Gate {
     /// The others have to hear this process anew.
     pub(super) fn introduce_soon(&mut self, now: Time) {
         // A look that is overdue must stay so: it shows that the process stood still.
-        (self.next, self.next_round) = (self.next.min(now), now);
+        (self.next, self.next_round, self.asks_all) = (self.next.min(now), now, true);
     }
 
     /// Whether `other` answers this process, and not another one of its name.

@@ -6,11 +6,10 @@ use std::time::{Duration, Instant};
 use fleet_core::recurring::Recurring;
 use fleet_core::{Node, Turn, UtcTime};
 pub(crate) use fleet_site::rounds::Round;
+use fleet_site::settings::Settings;
 use fleet_zenoh::Handle;
 use ring::digest;
 use tracing::{info, warn};
-
-use crate::setup::Settings;
 
 /// The time between two looks at the calendar.
 const LOOK: Duration = Duration::from_secs(1);
