@@ -346,6 +346,7 @@ fn robot_and_edge() -> Site {
         .push(Machine::new("edge", Tier::Edge, Resources::new(8.0, 1.0)));
     site.links.push(Link::new("robot", "edge", 0.005, 100.0));
     let mut planner = Component::new(Layer::Planning, Safety::High, Resources::new(4.0, 0.0));
+    planner.latency = Some(0.1);
     planner.reduced = Some(Resources::new(2.0, 0.0));
     site.components.insert("planner".into(), planner);
     site.components.insert(
@@ -373,7 +374,9 @@ fn a_robot_takes_the_prepared_fallback_with_hysteresis() {
     for tenth in 0..500 {
         let millis = match tenth {
             10..19 | 200 | 280 => None,
-            100..150 => Some(6),
+            // The planner allows 100 ms, whatever was planned for the link.
+            30..100 => Some(100),
+            100..150 => Some(101),
             _ => Some(5),
         };
         if follower.observe(Time::from_micros(tenth * 100_000), |_| {

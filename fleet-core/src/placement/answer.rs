@@ -8,6 +8,7 @@ use core::time::Duration;
 
 use serde::Serialize;
 
+use super::model::micros;
 use super::state::State;
 
 /// For each robot: the planned round trip to each server that it reaches.
@@ -24,6 +25,9 @@ pub struct Placement {
     pub optimal: bool,
     #[serde(skip)]
     pub(super) round_trips: RoundTrips,
+    /// The longest round trip that each component allows.
+    #[serde(skip)]
+    pub(super) bounds: BTreeMap<String, Duration>,
 }
 
 impl Placement {
@@ -193,4 +197,11 @@ pub(super) fn round_trips(state: &State<'_>) -> RoundTrips {
         (model.name(*robot).into(), servers.collect())
     };
     model.robots.iter().map(of_robot).collect()
+}
+
+pub(super) fn bounds(state: &State<'_>) -> BTreeMap<String, Duration> {
+    let components = state.model.site.components.iter();
+    components
+        .map(|(name, component)| (name.clone(), Duration::from_micros(micros(component.bound()))))
+        .collect()
 }

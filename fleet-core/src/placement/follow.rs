@@ -30,6 +30,8 @@ impl Default for Hysteresis {
 
 /// Says where the components of one robot run now. It looks fallbacks up, and never solves.
 ///
+/// A link is good enough for a component while its round trip is within the component's own bound.
+///
 /// A robot cannot tell a lost link from a lost server. So it prefers the fallback for the server, which has room for
 /// all robots. If each fallback for a single fault needs a bad server, the robot works as if it had no link.
 #[derive(Clone, Debug)]
@@ -37,13 +39,16 @@ pub struct Follower {
     /// Best first. The last one needs no server.
     plans: Vec<(Option<Loss>, Vec<Assignment>)>,
     current: usize,
-    servers: BTreeMap<String, Server>,
+    /// The planned round trip to each server.
+    servers: BTreeMap<String, Duration>,
+    /// For each server, and each component that a plan puts there.
+    links: BTreeMap<(String, String), Link>,
     hysteresis: Hysteresis,
 }
 
 #[derive(Clone, Debug)]
-struct Server {
-    planned: Duration,
+struct Link {
+    bound: Duration,
     is_good: bool,
     /// Since when all measurements have contradicted `is_good`.
     doubted: Option<Time>,
@@ -75,25 +80,22 @@ impl Follower {
                 plans.push((Some(fallback.loss.clone()), planned.iter().map(moved).collect()));
             }
         }
-        let used = plans
-            .iter()
-            .flat_map(|(_, plan)| plan)
-            .filter_map(Assignment::server);
-        let server = |name: &str| {
-            Some((
-                name.into(),
-                Server {
-                    planned: *round_trips.get(name)?,
-                    is_good: true,
-                    doubted: None,
-                },
-            ))
+        let link = |assignment: &Assignment| {
+            let link = Link {
+                bound: *placement.bounds.get(&assignment.component)?,
+                is_good: true,
+                doubted: None,
+            };
+            Some(((assignment.server()?.into(), assignment.component.clone()), link))
         };
-        let servers = used.filter_map(server).collect();
+        let links: BTreeMap<(String, String), _> =
+            plans.iter().flat_map(|(_, plan)| plan).filter_map(link).collect();
+        let planned = |(server, _): &(String, String)| Some((server.clone(), *round_trips.get(server)?));
         Some(Follower {
             plans,
             current: 0,
-            servers,
+            servers: links.keys().filter_map(planned).collect(),
+            links,
             hysteresis,
         })
     }
@@ -102,27 +104,34 @@ impl Follower {
     pub fn servers(&self) -> impl Iterator<Item = (&str, Duration)> {
         self.servers
             .iter()
-            .map(|(name, server)| (name.as_str(), server.planned))
+            .map(|(name, planned)| (name.as_str(), *planned))
     }
 
     /// Measures each server with `round_trip`, which returns `None` for a server that does not answer. Call this
     /// regularly. Returns whether the robot has switched to another placement.
     pub fn observe(&mut self, now: Time, mut round_trip: impl FnMut(&str) -> Option<Duration>) -> bool {
-        for (name, server) in &mut self.servers {
-            let is_good = round_trip(name).is_some_and(|measured| measured <= server.planned);
+        let measured: BTreeMap<_, _> = self
+            .servers
+            .keys()
+            .filter_map(|name| Some((name, round_trip(name)?)))
+            .collect();
+        for ((server, _), link) in &mut self.links {
+            let is_good = measured
+                .get(server)
+                .is_some_and(|measured| *measured <= link.bound);
             let wait = if is_good {
                 self.hysteresis.restore
             } else {
                 self.hysteresis.degrade
             };
-            if is_good == server.is_good || now.since(*server.doubted.get_or_insert(now)) >= wait {
-                (server.is_good, server.doubted) = (is_good, None);
+            if is_good == link.is_good || now.since(*link.doubted.get_or_insert(now)) >= wait {
+                (link.is_good, link.doubted) = (is_good, None);
             }
         }
         let works = |plan: &[Assignment]| {
             plan.iter()
-                .filter_map(Assignment::server)
-                .all(|server| self.is_good(server))
+                .filter_map(|one| self.link(one))
+                .all(|link| link.is_good)
         };
         let best = self
             .plans
@@ -132,9 +141,37 @@ impl Follower {
         core::mem::replace(&mut self.current, best) != best
     }
 
-    /// Returns whether the link to `server` counts as good.
+    /// `None` unless the instance runs on a server.
+    fn link(&self, assignment: &Assignment) -> Option<&Link> {
+        self.links
+            .get(&(assignment.server()?.into(), assignment.component.clone()))
+    }
+
+    /// Returns whether the link to `server` counts as good, for all components that the best plan with this server puts
+    /// there.
     pub fn is_good(&self, server: &str) -> bool {
-        self.servers.get(server).is_some_and(|server| server.is_good)
+        self.links_to(server)
+            .is_some_and(|mut links| links.all(|link| link.is_good))
+    }
+
+    /// Returns the longest round trip with which the link to `server` [is good](Self::is_good). `None` if no plan uses
+    /// the server, or its components have no bound.
+    pub fn bound(&self, server: &str) -> Option<Duration> {
+        let bound = self.links_to(server)?.map(|link| link.bound).min();
+        bound.filter(|bound| *bound < Duration::from_micros(u64::MAX))
+    }
+
+    fn links_to<'a>(&'a self, server: &'a str) -> Option<impl Iterator<Item = &'a Link>> {
+        let is_there = move |assignment: &&Assignment| assignment.server() == Some(server);
+        let (_, plan) = self
+            .plans
+            .iter()
+            .find(|(_, plan)| plan.iter().any(|one| is_there(&one)))?;
+        Some(
+            plan.iter()
+                .filter(is_there)
+                .filter_map(|assignment| self.link(assignment)),
+        )
     }
 
     /// Returns the loss whose fallback is in use. `None` means that everything runs as planned.

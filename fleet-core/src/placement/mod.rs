@@ -79,5 +79,6 @@ pub fn solve(site: &Site) -> Result<Placement, Invalid> {
         fallbacks: fallback::prepare(&state),
         optimal,
         round_trips: answer::round_trips(&state),
+        bounds: answer::bounds(&state),
     })
 }

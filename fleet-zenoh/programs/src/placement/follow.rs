@@ -143,7 +143,10 @@ fn fallback(follower: &Follower) -> Option<String> {
     follower.loss()?;
     let bad = follower.servers().filter(|(name, _)| !follower.is_good(name));
     let bad: Vec<String> = bad
-        .map(|(name, planned)| format!("{name} does not answer within {planned:?}"))
+        .map(|(name, _)| match follower.bound(name) {
+            Some(bound) => format!("{name} does not answer within {bound:?}"),
+            None => format!("{name} does not answer"),
+        })
         .collect();
     let moved = follower
         .current()

@@ -105,7 +105,7 @@ fn a_robot_follows_lost_and_slow_links() {
     let slow = Relay::with(
         &edge,
         Conditions {
-            delay: Duration::from_millis(170),
+            delay: Duration::from_millis(1_100),
             one_lost_of: 0,
         },
     );
@@ -127,7 +127,7 @@ fn a_robot_follows_lost_and_slow_links() {
     until_vision_on(&folder, "robot-1", "cloud-1");
     until_said(
         &folder.join("robot-1"),
-        "edge-1 does not answer within 300ms; fallback: vision on cloud-1",
+        "edge-1 does not answer within 2s; fallback: vision on cloud-1",
     );
     drop(cloud_server);
     until_vision_on(&folder, "robot-1", "robot-1");
