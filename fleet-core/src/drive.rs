@@ -266,7 +266,9 @@ impl<T: Transport, S: Storage> Driver<T, S> {
         self.silenced
     }
 
-    fn flush(&mut self) {
+    /// Stores and sends at once what follows from the commands so far. [`step`](Self::step) and
+    /// [`next_event`](Self::next_event) do that too.
+    pub fn flush(&mut self) {
         let mut outputs: Vec<Output> = core::iter::from_fn(|| self.node.poll_output()).collect();
         if self.is_refused {
             return;

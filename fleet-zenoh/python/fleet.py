@@ -239,6 +239,8 @@ class Fleet:
             f"fleet/{fleet or self.name}/ask/{verb}/{self.caller}",
             payload=json.dumps(question),
             attachment=str(within),
+            # Each priority has a queue of its own on every link, so a halt passes long submissions.
+            priority=zenoh.Priority.REAL_TIME if verb in ("halt", "pause", "resume") else zenoh.Priority.DATA,
             target=zenoh.QueryTarget.ALL,
             consolidation=zenoh.ConsolidationMode.NONE,
             timeout=within,

@@ -253,3 +253,21 @@ fn an_executor_gets_no_turn_of_a_node_whose_journal_fails() {
     until("the journal fails", || !has_turn());
     assert_eq!(handle.ask(|_| ()).wait(LONG), Ok(()), "the node itself goes on");
 }
+
+#[test]
+fn an_urgent_question_passes_a_full_queue_of_commands() {
+    let (runner, _session) = lone();
+    let (handle, (go, wait), (began, has_begun)) = (runner.handle(), channel::<()>(), channel());
+    let block = move |_: &mut Turn<'_>| {
+        began.send(()).unwrap();
+        wait.recv_timeout(LONG).unwrap();
+    };
+    handle.post(block).unwrap();
+    has_begun.recv_timeout(LONG).unwrap();
+    let done = Arc::new(Mutex::new(0));
+    let count = |done: Arc<Mutex<u32>>| handle.post(move |_| *done.lock().unwrap() += 1);
+    while count(done.clone()).is_ok() {}
+    let before_it = handle.ask_first(move |_| *done.lock().unwrap());
+    go.send(()).unwrap();
+    assert_eq!(before_it.wait(LONG), Ok(0));
+}

@@ -11,7 +11,7 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
-use fleet_site::protocol::to_json;
+use fleet_site::protocol::{Verb, to_json};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -26,7 +26,7 @@ const BODY: usize = 64 << 10;
 const FRESH: Duration = Duration::from_millis(300);
 /// The number of answers in the cache.
 const CACHED: usize = 32;
-/// The number of threads for views, and also for orders. Further requests wait.
+/// The number of threads for views, for orders, and for halts. Further requests wait.
 const WORKERS: usize = 8;
 const JSON: &str = "application/json";
 
@@ -51,6 +51,7 @@ struct App {
     cache: Mutex<VecDeque<(Query, Instant, Bytes)>>,
     views: Arc<Semaphore>,
     orders: Arc<Semaphore>,
+    halts: Arc<Semaphore>,
 }
 
 type Shared = State<Arc<App>>;
@@ -83,6 +84,7 @@ pub fn router(backend: Arc<dyn Backend>) -> Router {
         cache: Mutex::default(),
         views: Arc::new(Semaphore::new(WORKERS)),
         orders: Arc::new(Semaphore::new(WORKERS)),
+        halts: Arc::new(Semaphore::new(WORKERS)),
     });
     let file = |kind: &str, parts: &[&str]| {
         get((
@@ -183,7 +185,9 @@ async fn order(
         ));
     }
     let order: Value = read(&headers, &body)?;
-    let answer = blocking(app.orders.clone(), move || {
+    let is_urgent = Verb::named(&verb).is_some_and(|verb| verb.is_urgent(|| &order));
+    let room = if is_urgent { &app.halts } else { &app.orders };
+    let answer = blocking(room.clone(), move || {
         let answer = app.backend.order(&user, &verb, &order)?;
         // The next view must show what the order has changed.
         app.cache().clear();

@@ -13,6 +13,7 @@ use fleet_zenoh::FleetId;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
+use zenoh::qos::Priority;
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
@@ -336,8 +337,12 @@ impl Client {
         question: &Value,
         within: Duration,
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
+        let is_urgent = protocol::Verb::of(key).is_some_and(|(verb, _)| verb.is_urgent(|| question));
         self.session
             .get(key)
+            // Each priority has a queue of its own on every link, so a halt passes long submissions.
+            .priority(if is_urgent { Priority::RealTime } else { Priority::DEFAULT })
+            .express(is_urgent)
             .payload(question.to_string())
             .attachment(within.as_secs_f64().to_string())
             .target(QueryTarget::All)

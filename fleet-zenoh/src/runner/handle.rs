@@ -19,6 +19,13 @@ const PATIENCE: Duration = Duration::from_secs(1);
 
 type Command = Box<dyn FnOnce(&mut Turn<'_>) + Send>;
 
+/// The queue in which a command waits.
+#[derive(Clone, Copy)]
+pub(super) enum Lane {
+    First,
+    Usual,
+}
+
 /// Gives commands to the node of a [`Runner`](super::Runner), from any thread. It is cheap to clone, and no call
 /// blocks.
 #[derive(Clone, Debug)]
@@ -59,7 +66,11 @@ impl Handle {
     /// # Errors
     /// If 1,024 commands already wait, or the node has stopped.
     pub fn post(&self, command: impl FnOnce(&mut Turn<'_>) + Send + 'static) -> Result<(), PostError> {
-        self.mailbox.put(Box::new(command))?;
+        self.put(Lane::Usual, Box::new(command))
+    }
+
+    fn put(&self, lane: Lane, command: Command) -> Result<(), PostError> {
+        self.mailbox.put(lane, command)?;
         self.owner.unpark();
         Ok(())
     }
@@ -72,8 +83,25 @@ impl Handle {
         &self,
         question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Answer<R> {
+        self.ask_in(Lane::Usual, question)
+    }
+
+    /// Like [`ask`](Self::ask), for what must not wait, such as a [halt](Turn::halt). The question goes before all other
+    /// commands and events that wait, and its frames leave at once. Such questions have their own room, and keep their order.
+    pub fn ask_first<R: Send + 'static>(
+        &self,
+        question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Answer<R> {
+        self.ask_in(Lane::First, question)
+    }
+
+    fn ask_in<R: Send + 'static>(
+        &self,
+        lane: Lane,
+        question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Answer<R> {
         let (promise, answer) = answer::pair();
-        let posted = self.post(move |turn| promise.keep(question(turn)));
+        let posted = self.put(lane, Box::new(move |turn| promise.keep(question(turn))));
         match posted {
             Ok(()) => answer,
             Err(PostError::Full) => Answer::failed(AskError::Full),
@@ -124,7 +152,8 @@ pub(super) struct Mailbox {
 
 #[derive(Default)]
 struct Commands {
-    waiting: VecDeque<Command>,
+    /// By [`Lane`].
+    waiting: [VecDeque<Command>; 2],
     /// Whether somebody will come for them.
     open: bool,
 }
@@ -132,31 +161,32 @@ struct Commands {
 impl std::fmt::Debug for Commands {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Commands")
-            .field("waiting", &self.waiting.len())
+            .field("waiting", &self.waiting.each_ref().map(VecDeque::len))
             .field("open", &self.open)
             .finish()
     }
 }
 
 impl Mailbox {
-    fn put(&self, command: Command) -> Result<(), PostError> {
+    fn put(&self, lane: Lane, command: Command) -> Result<(), PostError> {
         let mut commands = self.lock();
         if !commands.open || self.is_stopping() {
             return Err(PostError::Stopped);
         }
-        if commands.waiting.len() >= QUEUE {
+        let waiting = &mut commands.waiting[lane as usize];
+        if waiting.len() >= QUEUE {
             return Err(PostError::Full);
         }
-        commands.waiting.push_back(command);
+        waiting.push_back(command);
         Ok(())
     }
 
-    pub(super) fn next(&self) -> Option<Command> {
-        self.lock().waiting.pop_front()
+    pub(super) fn next(&self, lane: Lane) -> Option<Command> {
+        self.lock().waiting[lane as usize].pop_front()
     }
 
     pub(super) fn is_waiting(&self) -> bool {
-        self.is_stopping() || !self.lock().waiting.is_empty()
+        self.is_stopping() || !self.lock().waiting.iter().all(VecDeque::is_empty)
     }
 
     pub(super) fn is_stopping(&self) -> bool {

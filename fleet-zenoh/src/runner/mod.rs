@@ -15,7 +15,7 @@ use calendar::Calendar;
 pub use fleet_core::Turn;
 use fleet_core::journal::{MemoryStorage, Storage};
 use fleet_core::{Driver, Event, Time, Travel};
-use handle::{Gate, Mailbox};
+use handle::{Gate, Lane, Mailbox};
 pub use handle::{Handle, PostError};
 
 use crate::arrivals::{Arrivals, this_thread};
@@ -233,27 +233,41 @@ where
             let began = Instant::now();
             self.driver.step((self.clock)(), &mut self.travel);
             (self.on_step)(self.driver.transport(), began.elapsed());
-            self.tell();
+            self.tell(mailbox);
             mailbox.set_journal_fails(self.driver.journal_failure().is_some());
             self.rest(mailbox);
         }
         // What was commanded before the end is done and sent.
         self.obey(mailbox, handle::QUEUE);
         self.driver.step((self.clock)(), &mut self.travel);
-        self.tell();
+        self.tell(mailbox);
     }
 
     fn obey(&mut self, mailbox: &Mailbox, most: usize) {
         for _ in 0..most {
-            let Some(command) = mailbox.next() else { break };
+            self.obey_first(mailbox);
+            let Some(command) = mailbox.next(Lane::Usual) else {
+                break;
+            };
             command(&mut self.driver.turn((self.clock)(), &mut self.travel));
         }
     }
 
-    fn tell(&mut self) {
+    fn obey_first(&mut self, mailbox: &Mailbox) {
+        for _ in 0..COMMANDS {
+            let Some(command) = mailbox.next(Lane::First) else {
+                break;
+            };
+            command(&mut self.driver.turn((self.clock)(), &mut self.travel));
+            self.driver.flush();
+        }
+    }
+
+    fn tell(&mut self, mailbox: &Mailbox) {
         while let Some(event) = self.driver.next_event() {
             let mut turn = self.driver.turn((self.clock)(), &mut self.travel);
             (self.on_event)(event, &mut turn);
+            self.obey_first(mailbox);
         }
     }
 

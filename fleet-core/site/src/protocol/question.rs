@@ -1,7 +1,10 @@
 //! The kinds of question.
 
+use std::borrow::Borrow;
+
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 use crate::names;
 
@@ -96,6 +99,24 @@ impl Verb {
             self,
             Verb::List | Verb::Status | Verb::Explain | Verb::Rollout | Verb::Settings
         )
+    }
+
+    /// Returns whether a question with this verb halts or resumes robots. Such a question goes before all others. To
+    /// resume is as urgent as to halt, or an order to resume that has waited would undo a later halt.
+    ///
+    /// `question` is called only if the verb alone does not tell.
+    pub fn is_urgent<V: Borrow<Value>>(self, question: impl FnOnce() -> V) -> bool {
+        let is_for_tasks = |order: &Value| {
+            let is_unset = |value: &Value| {
+                value.is_null() || *value == false || value.as_array().is_some_and(Vec::is_empty)
+            };
+            let mut keys = order.as_object().into_iter().flatten();
+            keys.all(|(key, value)| key == "tasks" || is_unset(value))
+        };
+        match self {
+            Verb::Pause | Verb::Resume => !is_for_tasks(question().borrow()),
+            verb => verb == Verb::Halt,
+        }
     }
 
     /// Returns the verb and the caller of a key that ends in `<verb>/<caller>`.

@@ -5,15 +5,19 @@ use std::time::Duration;
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::TimeZone;
 use fleet_maps::SiteMap;
-use fleet_zenoh::{FleetId, Handle, Turn};
+use fleet_zenoh::{Answer, FleetId, Handle, Turn};
+use serde_json::Value;
+use zenoh::query::Query;
 
 use super::audit::Scribe;
 use crate::ask::Refusal;
 use crate::links::Neighbours;
-use crate::{names, say};
+use crate::{Wrong, names, say};
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
+/// Tasks of one order that the node takes without a break. A halt waits for no more than these.
+const PART: usize = 64;
 
 /// What a request server knows of its orchestrator.
 pub struct Identity {
@@ -45,9 +49,32 @@ impl Context {
         &self,
         question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Result<R, Refusal> {
-        let answer = self.node.ask(question).wait(NODE);
-        answer
-            .map_err(|error| Refusal::for_now(format_args!("the orchestrator does not come to it: {error}")))
+        wait(self.node.ask(question))
+    }
+
+    /// Asks the node before all that waits for it.
+    pub(super) fn ask_first<R: Send + 'static>(
+        &self,
+        question: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
+    ) -> Result<R, Refusal> {
+        wait(self.node.ask_first(question))
+    }
+
+    /// Asks the node about each of the `items`, in order, and in parts between which a halt can pass.
+    pub(super) fn ask_each<T: Clone + Send + 'static, R: Send + 'static>(
+        &self,
+        items: &[T],
+        question: fn(&mut Turn<'_>, T) -> R,
+    ) -> Result<Vec<R>, Refusal> {
+        let ask = |part: Vec<T>| {
+            let answer =
+                move |turn: &mut Turn<'_>| part.into_iter().map(|item| question(turn, item)).collect();
+            self.node.ask(answer)
+        };
+        // All parts are posted first, so that the node takes them in one turn and stores them together.
+        let asked: Vec<Answer<Vec<R>>> = items.chunks(PART).map(<[T]>::to_vec).map(ask).collect();
+        let answers: Result<Vec<_>, _> = asked.into_iter().map(wait).collect();
+        Ok(answers?.into_iter().flatten().collect())
     }
 
     /// Why this orchestrator takes no orders now.
@@ -57,6 +84,11 @@ impl Context {
             _ => Refusal::for_now(SubmitError::NotReady),
         }
     }
+}
+
+fn wait<R>(answer: Answer<R>) -> Result<R, Refusal> {
+    let late = |error| Refusal::for_now(format_args!("the orchestrator does not come to it: {error}"));
+    answer.wait(NODE).map_err(late)
 }
 
 /// Whether an answer may say that this orchestrator leads. Clients prefer that answer, and people take it as a sign
@@ -83,4 +115,16 @@ pub(super) fn robot_ids(list: &[String]) -> Vec<RobotId> {
         .filter_map(|name| names::id(name).ok())
         .map(RobotId::from_u128)
         .collect()
+}
+
+/// The JSON of a question.
+pub(super) fn read(query: &Query) -> Result<Value, Wrong> {
+    let bytes = query
+        .payload()
+        .map(|payload| payload.to_bytes())
+        .unwrap_or_default();
+    if bytes.is_empty() {
+        return Ok(Value::Object(serde_json::Map::new()));
+    }
+    serde_json::from_slice(&bytes).map_err(|error| Wrong::new("", format_args!("is no JSON: {error}")))
 }

@@ -1,7 +1,8 @@
-//! The request server of an orchestrator: a thread beside the node's that answers what people ask, and tells the news.
+//! The request server of an orchestrator: threads beside the node's that answer what people ask, and tell the news.
 
 mod audit;
 mod context;
+mod halts;
 mod news;
 mod orders;
 mod resources;
@@ -31,7 +32,7 @@ use crate::{Wrong, node};
 pub use audit::Scribe;
 use audit::{Outcome, reply};
 pub use context::Identity;
-use context::{Context, busy};
+use context::{Context, busy, read};
 use news::Publishers;
 use views::Auctions;
 use waiting::{LOOK, Waitlist};
@@ -52,6 +53,7 @@ enum Item {
 #[derive(Clone)]
 pub struct Inbox {
     to: SyncSender<Item>,
+    halts: SyncSender<(Verb, Query)>,
     lost: Arc<AtomicU64>,
     /// Questions that wait to be read.
     questions: Arc<AtomicUsize>,
@@ -78,6 +80,12 @@ impl Inbox {
             let message = format!("has {length} bytes, more than the {QUESTION} allowed");
             return self.scribe.refuse(&query, &Wrong::new("", message).into());
         }
+        if let Some(verb) = halts::verb(&query) {
+            if let Err(TrySendError::Full((_, query))) = self.halts.try_send((verb, query)) {
+                self.scribe.refuse(&query, &busy());
+            }
+            return;
+        }
         if self.questions.fetch_add(1, Ordering::Relaxed) >= QUESTIONS {
             self.questions.fetch_sub(1, Ordering::Relaxed);
             return self.scribe.refuse(&query, &busy());
@@ -95,16 +103,17 @@ pub struct Opening {
     health: Board,
     map: Option<SiteMap>,
     from: Receiver<Item>,
+    halts: Receiver<(Verb, Query)>,
 }
 
 /// A running request server, which answers the questions of clients.
 pub struct RequestServer {
     stop: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
+    threads: [JoinHandle<()>; 2],
 }
 
 struct Worker {
-    context: Context,
+    context: Arc<Context>,
     health: Board,
     from: Receiver<Item>,
     lost: Arc<AtomicU64>,
@@ -120,15 +129,18 @@ struct Worker {
 /// A request server that has yet to open; its inbox can be used at once. `scribe` writes down what is ordered.
 pub fn opening(scribe: Scribe) -> Opening {
     let (to, from) = sync_channel(ROOM);
+    let (to_halts, halts) = sync_channel(QUESTIONS);
     let (lost, questions) = (Arc::default(), Arc::default());
     Opening {
         inbox: Inbox {
             to,
+            halts: to_halts,
             lost,
             questions,
             scribe,
         },
         from,
+        halts,
         map: None,
         health: Board::default(),
     }
@@ -175,13 +187,14 @@ impl Opening {
             listen(ask::questions(&me.fleet))?,
             listen(ask::relayed(&me.fleet))?,
         ];
+        let context = Arc::new(Context {
+            me,
+            map: self.map,
+            node,
+            scribe: self.inbox.scribe,
+        });
         let mut worker = Worker {
-            context: Context {
-                me,
-                map: self.map,
-                node,
-                scribe: self.inbox.scribe,
-            },
+            context: context.clone(),
             health: self.health,
             from: self.from,
             lost: self.inbox.lost,
@@ -193,23 +206,25 @@ impl Opening {
             _questions: questions,
         };
         let stop = Arc::new(AtomicBool::new(false));
-        let told = stop.clone();
-        let thread = thread::Builder::new()
-            .name("requests".to_owned())
-            .spawn(move || worker.work(&told))
-            .map_err(|error| format!("no thread could be started: {error}"))?;
-        Ok(RequestServer {
-            stop,
-            thread: Some(thread),
-        })
+        let (told, told_too, orders) = (stop.clone(), stop.clone(), self.halts);
+        let threads = [
+            spawn("halts", move || halts::work(&context, &orders, &told_too))?,
+            spawn("requests", move || worker.work(&told))?,
+        ];
+        Ok(RequestServer { stop, threads })
     }
+}
+
+fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> Result<JoinHandle<()>, String> {
+    let thread = thread::Builder::new().name(name.to_owned()).spawn(work);
+    thread.map_err(|error| format!("no thread could be started: {error}"))
 }
 
 impl RequestServer {
     /// Answers the questions that the server has taken, and closes it. Orders wait for a majority as long as usual.
-    pub fn close(mut self) {
+    pub fn close(self) {
         self.stop.store(true, Ordering::Relaxed);
-        if let Some(thread) = self.thread.take() {
+        for thread in self.threads {
             let _ = thread.join(); // if it panicked that was told already
         }
     }
@@ -262,7 +277,7 @@ impl Worker {
                 let reopened = rests::reopen(context, &Reopen::read(&json()?)?)?;
                 scribe.answer(query, &Outcome::Reopened(reopened));
             }
-            Verb::Pause | Verb::Resume | Verb::Halt => {
+            Verb::Pause | Verb::Resume => {
                 let paused = rests::rest(context, verb, Pause::read(&json()?)?)?;
                 scribe.answer(query, &Outcome::Paused(paused));
             }
@@ -296,15 +311,4 @@ impl Worker {
 
 fn parse<T: DeserializeOwned>(json: Value) -> Result<T, Wrong> {
     serde_json::from_value(json).map_err(|error| Wrong::new("", error))
-}
-
-fn read(query: &Query) -> Result<Value, Wrong> {
-    let bytes = query
-        .payload()
-        .map(|payload| payload.to_bytes())
-        .unwrap_or_default();
-    if bytes.is_empty() {
-        return Ok(Value::Object(serde_json::Map::new()));
-    }
-    serde_json::from_slice(&bytes).map_err(|error| Wrong::new("", format_args!("is no JSON: {error}")))
 }

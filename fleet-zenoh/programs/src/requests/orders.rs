@@ -24,14 +24,9 @@ pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal>
         &Calendar::today(context.me.zone.clone()),
         context.map.as_ref(),
     )?;
-    let content = tasks.clone();
-    let taken = context.ask(move |turn| {
-        let take = |task: Task| {
-            let before = ending(turn.node, &task);
-            let taken = turn.submit(task);
-            taken.map(|()| before)
-        };
-        content.into_iter().map(take).collect::<Vec<_>>()
+    let taken = context.ask_each(&tasks, |turn, task| {
+        let before = ending(turn.node, &task);
+        turn.submit(task).map(|()| before)
     })?;
     let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
     for (task, taken) in tasks.into_iter().zip(taken) {
@@ -64,10 +59,7 @@ pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal>
 /// Calls tasks off.
 pub(super) fn cancel(context: &Context, order: &Cancel) -> Result<Taken, Refusal> {
     let tasks = task_ids(&order.tasks);
-    let called = context.ask(move |turn| {
-        let call = |task| (task, turn.cancel(task));
-        tasks.into_iter().map(call).collect::<Vec<_>>()
-    })?;
+    let called = context.ask_each(&tasks, |turn, task| (task, turn.cancel(task)))?;
     let (mut answer, mut left) = (Cancelled::default(), BTreeMap::new());
     for (task, called) in called {
         match called {

@@ -23,7 +23,7 @@ pub(super) fn rest(context: &Context, verb: Verb, order: Pause) -> Result<Paused
     let group = Group::of(&order);
     let tasks = task_ids(&order.tasks.unwrap_or_default());
     let mut robots = robot_ids(&order.robots.unwrap_or_default());
-    let (tasks, robots, knows_tasks) = context.ask(move |turn| {
+    let (tasks, robots, knows_tasks) = context.ask_first(move |turn| {
         if let Some(group) = &group {
             let members = turn
                 .node

@@ -13,6 +13,7 @@ mod encryption;
 mod events;
 mod fleet_settings;
 mod golden;
+mod halts;
 mod health;
 mod majority;
 mod manifests;
