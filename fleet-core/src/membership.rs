@@ -213,8 +213,8 @@ impl Members {
                 return None;
             }
             let restarted = boot > member.boot;
+            let is_same = member.restriction == restriction && member.robot.speed() == robot.speed();
             (member.robot, member.boot, member.heard) = (robot, boot, now);
-            let is_same = member.restriction == restriction;
             member.restriction = restriction;
             if !restarted {
                 return Some(if is_same { Arrival::Same } else { Arrival::Changed });

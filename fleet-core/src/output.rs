@@ -247,6 +247,14 @@ pub enum Event {
         /// What has happened. [`Lost`](crate::resource::Change::Lost) stops the robot.
         change: crate::resource::Change,
     },
+    /// The leader cannot store its decision on a rollout or on a trial of settings, which therefore stands still. The
+    /// leader keeps trying, and tells of each reason once.
+    NotStored {
+        /// The name of the [document](crate::Node::document).
+        name: String,
+        /// The reason, for people.
+        why: String,
+    },
 }
 
 /// Why a node is kept out of the fleet.

@@ -3,6 +3,7 @@
 mod allocators;
 mod assignment;
 mod auction;
+mod canaries;
 mod change;
 mod clocks;
 mod common;

@@ -47,7 +47,7 @@ fn through(groups: &str) -> (Key, Item) {
 fn trial_items() -> Vec<(Key, Item)> {
     vec![
         (Key::Members("b".into()), Item::Members([ROBOT, ABSENT].into())),
-        value(Layer::Fleet, "speed", 2.0.into()),
+        value(Layer::Group("a".into()), "speed", 2.0.into()),
         value(Layer::Fleet, "promote_after", Value::Integer(10)),
         value(Layer::Fleet, "promote_timeout", Value::Integer(5)),
         through("a, b"),
@@ -254,7 +254,7 @@ fn built_in_parameters_change_what_a_node_does() {
             }
         }
     }
-    assert_eq!((attempts, node.config().attempts), (1, 3));
+    assert_eq!((attempts, node.config().attempts), (1, 1));
     assert!(
         working
             .record(TaskId::from_u128(7))
@@ -264,13 +264,12 @@ fn built_in_parameters_change_what_a_node_does() {
             .is_terminal()
     );
 
+    assert_eq!(node.regime().strategy, Strategy::Centralized);
     set(
         &mut node,
-        Some("a"),
+        None,
         vec![value(Layer::Fleet, "strategy", Value::Text("hybrid".into()))],
     );
-    assert_eq!(node.regime().strategy, Strategy::Centralized);
-    set(&mut node, None, Vec::new());
     assert_eq!(node.regime().strategy, Strategy::Hybrid);
     let mut back = change(node.fleet_settings(), None, Vec::new());
     back.replace(node.fleet_settings().values(), first().values());

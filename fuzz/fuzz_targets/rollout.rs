@@ -39,6 +39,10 @@ enum Message {
         version: u64,
         has_passed: bool,
     },
+    Excused {
+        version: u64,
+        is_excused: bool,
+    },
 }
 
 #[derive(Serialize, Deserialize)]
@@ -74,7 +78,8 @@ impl Part for Updates {
             }
             // A plan that is made of any bytes is seldom valid.
             1 => {
-                let artefact = Artefact::new(&input.value::<String>()?, "file", [0; 32]);
+                let version = input.value::<String>()?;
+                let artefact = Artefact::new(&version, "file", [input.byte()? % 2; 32]);
                 let mut plan = Plan::default();
                 (plan.healthy_for, plan.on_failure) = input.value()?;
                 let start = Command::Start(artefact, plan.into());

@@ -214,6 +214,11 @@ impl Robot {
         self.speed.0
     }
 
+    /// `speed` must be above zero, and no higher than one that was checked.
+    pub(crate) const fn set_speed(&mut self, speed: f64) {
+        self.speed = OrderedFloat(speed);
+    }
+
     /// Returns the first of `needs` that the robot does not meet, or `None` if it meets all.
     pub fn lacks<'a>(&self, needs: &'a Abilities) -> Option<&'a Ability> {
         unmet(needs, &self.abilities, |robot| robot == self.id)

@@ -44,6 +44,7 @@ impl Node {
             robot.change_quorum(config.quorum());
         }
         self.config = config;
+        self.refresh_config();
         Ok(())
     }
 

@@ -24,10 +24,9 @@ impl Node {
         let (now, is_admitted) = (self.calendar.at(now), self.is_admitted());
         // A robot that is still joining sends no heartbeats, so the silence of the witnesses means nothing.
         let expects_answers = self.takes_part() || self.coordinator.is_some();
-        let changed = self.extensions.settings.config(&self.config);
         let mut cx = Context {
             now,
-            config: changed.as_deref().unwrap_or(&self.config),
+            config: self.live_config.as_deref().unwrap_or(&self.config),
             scheme,
             travel,
             out: &mut self.out,
@@ -58,6 +57,7 @@ impl Node {
             }
             parts.step_extensions(is_admitted, &mut cx);
             if cx.out.has_no_own() {
+                self.follow_parameters();
                 return result;
             }
         }

@@ -319,7 +319,9 @@ impl Node {
                     taught = true;
                     self.leave(now, travel);
                     let settings = self.gate.settings_of(witness).to_vec();
-                    match agreement::adopt(&mut self.config, &settings) {
+                    let adopted = agreement::adopt(&mut self.config, &settings);
+                    self.refresh_config();
+                    match adopted {
                         Ok(differences) => self.adopted(witness, differences),
                         Err(invalid) => {
                             let (with, why) = (witness, alloc::format!("{invalid}"));

@@ -3,6 +3,8 @@
 //! A part that the fleet does not use sends nothing, stores nothing and sets no timer. So earlier builds can still join
 //! that fleet and open its journals.
 
+use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Parts;
@@ -18,6 +20,8 @@ use crate::wire::{self, FrameError};
 pub(super) struct Extensions {
     pub(super) resources: super::resources::Resources,
     pub(super) store: Store,
+    /// Why the leader could not store its last decision, for each document.
+    pub(super) not_stored: BTreeMap<&'static str, String>,
     pub(super) settings: super::settings::LiveSettings,
     pub(super) updates: super::updates::Updates,
 }

@@ -44,6 +44,7 @@ pub(crate) mod turn;
 mod updates;
 mod waiting;
 
+use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
@@ -122,6 +123,8 @@ use crate::wire;
 pub struct Node {
     id: NodeId,
     config: Config,
+    /// `config` with the built-in parameters, once the fleet has settings.
+    live_config: Option<Box<Config>>,
     calendar: Calendar,
     /// The calendars of the other nodes.
     clocks: clocks::Clocks,
@@ -276,6 +279,7 @@ impl Node {
             ladder: Ladder::new(config.strategy),
             patience: (config.degrade, config.restore),
             config,
+            live_config: None,
             hearing: Hearing::default(),
             out: Outbox::new(id),
             limiter: Limiter::default(),
@@ -305,9 +309,13 @@ impl Node {
         self.id
     }
 
-    /// Returns the settings that this node uses at present.
+    /// Returns the settings that this node uses at present, with the built-in parameters of the
+    /// [fleet's settings](crate::settings).
     pub const fn config(&self) -> &Config {
-        &self.config
+        match &self.live_config {
+            Some(config) => config,
+            None => &self.config,
+        }
     }
 
     /// Returns the robot on this node, as the node knows it. `None` if the node has no robot.

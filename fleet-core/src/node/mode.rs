@@ -148,6 +148,7 @@ impl Node {
         let (degrade, restore) = self.patience;
         self.config.degrade = suited.degrade.max(degrade);
         self.config.restore = suited.restore.max(restore);
+        self.refresh_config();
         Ok(())
     }
 }

@@ -1,11 +1,11 @@
 //! The [settings of the fleet](crate::settings), as a part of a node.
 
+use alloc::boxed::Box;
 use alloc::sync::Arc;
 
 use super::trial::Evidence;
 use super::turn::Turn;
 use super::{Node, Parts};
-use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::ledger::Stamp;
@@ -27,29 +27,31 @@ pub(super) struct LiveSettings {
     pub(super) evidence: Option<Evidence>,
     parameters: Arc<Parameters>,
     strategy: Option<Strategy>,
-    /// The node's own `Config`, and the same with the built-in parameters.
-    configs: Option<(Config, Arc<Config>)>,
-}
-
-impl LiveSettings {
-    /// Returns `own` with the built-in parameters. `own` itself stays as it is, because nodes compare it when they meet.
-    pub(super) fn config(&mut self, own: &Config) -> Option<Arc<Config>> {
-        if self.parameters.version() == 0 {
-            return None;
-        }
-        self.configs.take_if(|(base, _)| base != own);
-        let (_, config) = self.configs.get_or_insert_with(|| {
-            let mut config = own.clone();
-            self.parameters
-                .iter()
-                .for_each(|(name, value)| built_in::apply(&mut config, name, value));
-            (own.clone(), Arc::new(config))
-        });
-        Some(config.clone())
-    }
+    /// Whether the node has yet to apply `parameters` to its `Config`.
+    has_changed: bool,
+    /// Whether the node's robot was unhealthy after the last input.
+    pub(super) is_ill: bool,
 }
 
 impl Node {
+    /// Applies new parameters, if the last input has brought any.
+    pub(super) fn follow_parameters(&mut self) {
+        if core::mem::take(&mut self.extensions.settings.has_changed) {
+            self.refresh_config();
+        }
+    }
+
+    /// Derives the settings in use from the node's own, which stay as they are because nodes compare them when they meet.
+    /// Call this after each change of either.
+    pub(super) fn refresh_config(&mut self) {
+        let parameters = &self.extensions.settings.parameters;
+        self.live_config = (parameters.version() > 0).then(|| {
+            let mut config = Box::new(self.config.clone());
+            (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
+            config
+        });
+    }
+
     /// Returns the latest settings of the fleet that this node knows.
     pub const fn fleet_settings(&self) -> &FleetSettings {
         &self.extensions.settings.settings
@@ -81,10 +83,11 @@ impl Node {
             .document(DOCUMENT)
             .map(Document::value)
             .map(FleetSettings::decode);
-        let next = present
-            .transpose()?
-            .unwrap_or_default()
-            .changed(change, self.calendar.at(now).utc)?;
+        let next = present.transpose()?.unwrap_or_default().changed_within(
+            change,
+            self.calendar.at(now).utc,
+            crate::store::room(&self.config),
+        )?;
         next.check_against(&self.config)?;
         Ok(self.write_document(now, DOCUMENT, change.expected, next.encode(), travel)?)
     }
@@ -118,15 +121,22 @@ impl Parts<'_> {
             None => of_fleet.clone(),
         };
         if parameters != *live.parameters {
-            (live.parameters, live.configs) = (Arc::new(parameters), None);
+            if let Some(robot) = self.robot.as_mut() {
+                robot.limit_speed(parameters.speed_limit(), cx);
+            }
+            (live.parameters, live.has_changed) = (Arc::new(parameters), true);
             cx.out.event(Event::Parameters(live.parameters.clone()));
         }
+        // A robot that fell ill in an earlier stage of the same values has no excuse in the next.
+        let is_blamed = |evidence: &Evidence| evidence.blames(self.id.robot());
+        let is_same =
+            live.evidence.as_ref().is_some_and(is_blamed) && settings.values() == live.settings.values();
         // The store may commit one version again, under a later ballot.
         let evidence = live
             .evidence
             .take()
             .filter(|evidence| evidence.version() == settings.version());
-        live.evidence = evidence.or_else(|| settings.trial().map(Evidence::new));
+        live.evidence = evidence.or_else(|| Some(Evidence::new(settings.trial()?, live.is_ill && !is_same)));
         live.settings = settings;
         self.follow_strategy(&of_fleet, cx);
     }

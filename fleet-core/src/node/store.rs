@@ -1,5 +1,6 @@
 //! The [store](crate::store) of documents, as a part of a node.
 
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Parts;
@@ -7,6 +8,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::message::Between;
+use crate::output::Event;
 use crate::store::{Host, StoreMessage, WriteError, WriteId};
 
 impl Parts<'_> {
@@ -32,6 +34,31 @@ impl Parts<'_> {
             return Err(WriteError::NotAWitness);
         }
         self.extensions.store.write(name, expected, value, cx)
+    }
+
+    /// Writes a decision of the leader, which decides again at its next look. So only a new reason for a failure is told.
+    pub(super) fn write_decision(
+        &mut self,
+        name: &'static str,
+        expected: u64,
+        value: Result<Vec<u8>, String>,
+        cx: &mut Context<'_>,
+    ) {
+        let write = |value| self.write_document(name, expected, value, cx);
+        match value
+            .map(write)
+            .and_then(|written| written.map_err(|error| error.to_string()))
+        {
+            Ok(_) => _ = self.extensions.not_stored.remove(name),
+            Err(why) => {
+                if self.extensions.not_stored.insert(name, why.clone()).as_ref() != Some(&why) {
+                    cx.out.event(Event::NotStored {
+                        name: name.into(),
+                        why,
+                    });
+                }
+            }
+        }
     }
 
     pub(super) fn handle_store(&mut self, from: NodeId, message: StoreMessage, cx: &mut Context<'_>) {

@@ -1,17 +1,20 @@
 //! Settings on trial: the robots of the staged group report their health, and the leader promotes or rolls back.
 //!
+//! A robot that was unhealthy before it got the version is passed over, like a halted one.
+//!
 //! Each robot measures its own health, so a lost frame can delay a promotion but never cause one. The leader writes its
 //! decision as the next version, so of two leaders, or a leader and a person, only one succeeds. This part needs no
 //! timer, because every node wakes up at each heartbeat.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::ToString;
 use core::time::Duration;
 
 use super::Parts;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::rollout::{KIND, Message};
-use crate::settings::{Change, DOCUMENT, Trial, Verdict};
+use crate::settings::{DOCUMENT, Trial, Verdict};
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 
@@ -23,11 +26,24 @@ pub(super) struct Evidence {
     /// The health of this node's robot on the staged version.
     health: Streak,
     was_healthy: bool,
+    before: Before,
     has_relapsed: bool,
     leadership: Streak,
     /// When each robot has last reported that it has been healthy for long enough.
     proven: BTreeMap<RobotId, Time>,
     relapsed: BTreeSet<RobotId>,
+    /// The robots that still have a fault from before the trial.
+    excused: BTreeSet<RobotId>,
+}
+
+/// The health of this node's robot when it got the version on trial.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Before {
+    /// Or not known: after a restart, the version may be the cause of a fault.
+    Healthy,
+    Ill,
+    /// The robot was ill, and has been healthy since.
+    Recovered,
 }
 
 /// Since when something has been true without a break, and when the node last saw that.
@@ -45,21 +61,38 @@ impl Streak {
 }
 
 impl Evidence {
-    pub(super) fn new(trial: Trial) -> Self {
+    pub(super) fn new(trial: Trial, was_ill: bool) -> Self {
         Evidence {
             trial,
             next_look: Time::ZERO,
             health: Streak::default(),
             was_healthy: false,
+            before: if was_ill { Before::Ill } else { Before::Healthy },
             has_relapsed: false,
             leadership: Streak::default(),
             proven: BTreeMap::new(),
             relapsed: BTreeSet::new(),
+            excused: BTreeSet::new(),
         }
     }
 
     pub(super) const fn version(&self) -> u64 {
         self.trial.version
+    }
+
+    /// Whether this node's `robot` takes part in the trial, and has no fault from before it.
+    pub(super) fn blames(&self, robot: RobotId) -> bool {
+        self.trial.robots.contains(&robot) && self.before != Before::Ill
+    }
+
+    pub(super) fn hear_excuse(&mut self, robot: RobotId, version: u64, is_excused: bool) {
+        if version != self.trial.version || !self.trial.robots.contains(&robot) {
+            return;
+        }
+        match is_excused {
+            true => self.excused.insert(robot),
+            false => self.excused.remove(&robot),
+        };
     }
 
     pub(super) fn hear(&mut self, robot: RobotId, version: u64, has_passed: bool, now: Time) {
@@ -73,12 +106,20 @@ impl Evidence {
         }
     }
 
-    /// Returns whether the robot has passed, once that is decided.
-    fn follow_health(&mut self, is_healthy: bool, cx: &Context<'_>) -> Option<bool> {
+    /// Returns what the robot has to tell the witnesses. A halted robot proves nothing.
+    fn follow_health(&mut self, is_healthy: bool, is_halted: bool, cx: &Context<'_>) -> Option<Message> {
         self.has_relapsed |= self.was_healthy && !is_healthy;
         self.was_healthy = is_healthy;
-        let has_passed = self.health.follow(is_healthy, cx) >= Some(self.trial.healthy_for);
-        (has_passed || self.has_relapsed).then_some(!self.has_relapsed)
+        if is_healthy && self.before == Before::Ill {
+            self.before = Before::Recovered;
+        }
+        let has_proof = self.health.follow(is_healthy && !is_halted, cx) >= Some(self.trial.healthy_for);
+        let (version, has_passed) = (self.trial.version, !self.has_relapsed);
+        let is_excused = self.before == Before::Ill;
+        match has_proof || self.has_relapsed {
+            true => Some(Message::Trial { version, has_passed }),
+            false => (self.before != Before::Healthy).then_some(Message::Excused { version, is_excused }),
+        }
     }
 
     fn verdict(&self, led: Duration, serves: impl Fn(RobotId) -> bool, cx: &Context<'_>) -> Option<Verdict> {
@@ -87,9 +128,10 @@ impl Evidence {
         }
         // A silent robot may have died of the new version. Only people can excuse it, with a drain or a halt.
         let is_fresh = |at: &Time| cx.now.time.since(*at) <= cx.config.suspicion;
-        let mut robots = self.trial.robots.iter().copied();
-        let missing = robots.find(|robot| serves(*robot) && !self.proven.get(robot).is_some_and(is_fresh));
-        if missing.is_none() && self.proven.values().any(is_fresh) {
+        let is_proven = |robot: &RobotId| self.proven.get(robot).is_some_and(is_fresh);
+        let mut serving = self.trial.robots.iter().copied().filter(|robot| serves(*robot));
+        let missing = (serving.clone()).find(|robot| !is_proven(robot) && !self.excused.contains(robot));
+        if missing.is_none() && serving.any(|robot| is_proven(&robot)) {
             return Some(Verdict::Passed);
         }
         (led >= self.trial.healthy_for.saturating_add(self.trial.timeout)).then_some(Verdict::Late(missing))
@@ -99,16 +141,14 @@ impl Evidence {
 impl Parts<'_> {
     /// `checks_pass`: whether all health checks pass that the robot's program reports.
     pub(super) fn step_trial(&mut self, checks_pass: bool, cx: &mut Context<'_>) {
-        let Some(evidence) = &mut self.extensions.settings.evidence else {
+        let (live, robot) = (&mut self.extensions.settings, self.robot.as_ref());
+        live.is_ill = robot.is_some_and(|robot| !robot.restriction().is_none() || !checks_pass);
+        let Some(evidence) = &mut live.evidence else {
             return;
         };
         let now = cx.now.time;
-        let robot = self
-            .robot
-            .as_ref()
-            .filter(|_| evidence.trial.robots.contains(&self.id.robot()));
-        let is_healthy = robot.map(|robot| robot.restriction().is_none() && checks_pass);
-        let has_passed = is_healthy.and_then(|is_healthy| evidence.follow_health(is_healthy, cx));
+        let robot = robot.filter(|_| evidence.trial.robots.contains(&self.id.robot()));
+        let message = robot.and_then(|robot| evidence.follow_health(!live.is_ill, robot.is_halted(), cx));
         let leader = self.coordinator.as_ref();
         let leader = leader.filter(|coordinator| coordinator.leads(now) && !self.hearing.lacks_majority);
         let led = evidence.leadership.follow(leader.is_some(), cx);
@@ -116,9 +156,7 @@ impl Parts<'_> {
             return;
         }
         evidence.next_look = now + cx.config.heartbeat / 2;
-        if let Some(has_passed) = has_passed {
-            let version = evidence.trial.version;
-            let message = Message::Trial { version, has_passed };
+        if let Some(message) = message {
             for witness in cx.config.quorum().all() {
                 cx.out
                     .send_extension(Destination::Node(*witness), Class::State, KIND, &message);
@@ -132,18 +170,10 @@ impl Parts<'_> {
         }
     }
 
-    fn end_trial(&mut self, verdict: Verdict, cx: &Context<'_>) {
+    fn end_trial(&mut self, verdict: Verdict, cx: &mut Context<'_>) {
         let settings = &self.extensions.settings.settings;
-        let after = |change: Option<Change>| settings.changed(&change?, cx.now.utc).ok();
-        let promoted = after(
-            settings
-                .promotion()
-                .filter(|_| matches!(verdict, Verdict::Passed)),
-        );
-        if let Some(next) = promoted.or_else(|| after(settings.retraction(verdict))) {
-            let version = settings.version();
-            // If the write fails, the next look decides again.
-            let _ = self.write_document(DOCUMENT, version, next.encode(), cx);
-        }
+        let next = settings.after_trial(verdict, cx.now.utc, crate::store::room(cx.config));
+        let value = next.map(|next| next.encode()).map_err(|error| error.to_string());
+        self.write_decision(DOCUMENT, settings.version(), value, cx);
     }
 }

@@ -8,16 +8,17 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::ROBOTS;
 use super::plan::{Artefact, Plan, require};
 use super::rules::Wait;
-use super::state::{Rollout, Stage, Step};
+use super::state::{Installed, Progress, Rollout, Stage, Step};
 use super::view::{Seen, View};
 use crate::config::Config;
 use crate::invalid::{Invalid, Problem, at_most};
 
 /// Ids of commands that a rollout remembers.
 const COMMANDS: usize = 16;
+/// Files of earlier rollouts that a rollout remembers.
+const EARLIER: usize = 16;
 
 /// An order of an operator.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -73,6 +74,12 @@ pub enum CommandError {
     /// A stopped rollout was resumed without a choice.
     #[error("the rollout has stopped ({0}): choose retry or skip for the faulty robots")]
     NoChoice(String),
+    /// Robots may run another file under this version, and have no way back from it.
+    #[error("robots may still run another file as version {0}: sign this file as a new version")]
+    OtherFile(String),
+    /// The stored rollout is damaged, or a later release has written it.
+    #[error("this release cannot read the stored rollout: upgrade the orchestrators")]
+    Unreadable,
 }
 
 impl Command {
@@ -105,9 +112,8 @@ impl Command {
 /// Refuses a plan that could never end with this fleet.
 fn check_fit(plan: &Plan, view: &View<'_>, config: &Config) -> Result<(), CommandError> {
     let count = |test: &dyn Fn(&Seen<'_>) -> bool| view.robots.values().filter(|seen| test(seen)).count();
-    match count(&|seen| seen.status.is_some()) {
-        0 => return Err(CommandError::NoRobots),
-        robots => at_most("robots", robots, ROBOTS)?,
+    if count(&|seen| seen.status.is_some()) == 0 {
+        return Err(CommandError::NoRobots);
     }
     let rule = "must be less than the number of such robots, or none of them can be updated";
     require(count(&|_| true) > plan.min_robots as usize, "min_robots", rule)?;
@@ -157,6 +163,7 @@ impl Rollout {
             versions: Vec::new(),
             ticket: 0,
             commands: Vec::new(),
+            earlier: Vec::new(),
         };
         require(
             rollout.window(view.utc) != Some(Wait::NoWindow),
@@ -168,17 +175,50 @@ impl Rollout {
             if is_active || matches!(before.stage, Stage::Running | Stage::RollingBack) {
                 return Err(CommandError::Busy(before.artefact.version));
             }
-            (rollout.ticket, rollout.commands) = (before.ticket, before.commands);
-            if before.artefact.version == rollout.artefact.version {
-                // Only the plan changes: updated robots must still know their way back.
-                (rollout.robots, rollout.versions) = (before.robots, before.versions);
-                for progress in rollout.robots.values_mut() {
-                    (progress.group, progress.outcome, progress.skipped) = (None, None, false);
-                }
-            }
+            rollout.follow_on(before, view)?;
         }
+        let reported = view.robots.values().filter(|seen| seen.status.is_some()).count();
+        at_most(
+            "robots",
+            reported.max(rollout.robots.len()),
+            rollout.capacity(view.room),
+        )?;
         rollout.enrol(view);
         Ok(rollout)
+    }
+
+    /// Takes over what the rollout `before` knows of the files on the robots.
+    fn follow_on(&mut self, mut before: Rollout, view: &View<'_>) -> Result<(), CommandError> {
+        let (version, hash) = (&self.artefact.version, self.artefact.sha256);
+        let may_run = |robot| {
+            let status = view.robots.get(robot).and_then(|seen| seen.status);
+            status.is_none_or(|status| status.version == *version)
+        };
+        let is_other = |(name, file): &Installed| name == version && *file != Some(hash);
+        if before.earlier.iter().any(is_other) && before.robots.keys().any(may_run) {
+            return Err(CommandError::OtherFile(version.clone()));
+        }
+        before.earlier.retain(|installed| !is_other(installed));
+        if before.artefact.version == *version {
+            // Updated robots must still know their way back.
+            (self.robots, self.versions) = (before.robots, before.versions);
+            for progress in self.robots.values_mut() {
+                (progress.group, progress.outcome, progress.skipped) = (None, None, false);
+                let has_installed = progress.has_new && !progress.is_ahead();
+                progress.has_other_file |= has_installed && before.artefact.sha256 != hash;
+            }
+        } else if before.robots.values().any(|progress| progress.has_new) {
+            let is_mixed = before.robots.values().any(Progress::has_other_file);
+            let installed = (
+                before.artefact.version,
+                (!is_mixed).then_some(before.artefact.sha256),
+            );
+            before.earlier.retain(|(name, _)| *name != installed.0);
+            before.earlier.insert(0, installed);
+            before.earlier.truncate(EARLIER);
+        }
+        (self.ticket, self.commands, self.earlier) = (before.ticket, before.commands, before.earlier);
+        Ok(())
     }
 
     fn pause(mut self) -> Result<Self, CommandError> {
@@ -214,7 +254,7 @@ impl Rollout {
         if force {
             (self.plan.min_robots, self.plan.floor) = (0, BTreeMap::new());
         }
-        if self.reason.is_empty() {
+        if self.reason.is_empty() || self.stage == Stage::Paused {
             self.reason = "aborted".into();
         }
         self.robots

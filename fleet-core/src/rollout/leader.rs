@@ -14,6 +14,8 @@ use crate::time::Time;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Leader {
     statuses: BTreeMap<RobotId, (Status, Time)>,
+    /// Since when each robot of `statuses` has reported bad health.
+    ill_since: BTreeMap<RobotId, Time>,
     /// The ticket of each robot's step, and when this witness first saw it.
     steps: BTreeMap<RobotId, (u64, Time)>,
     /// Since when this witness has led without a break.
@@ -27,9 +29,16 @@ impl Leader {
             Some(last) if (last.boot, last.sequence) >= (status.boot, status.sequence) => return,
             None if self.statuses.len() >= limit => {
                 let oldest = self.statuses.iter().map(|(robot, (_, at))| (*at, *robot)).min();
-                oldest.map(|(_, robot)| self.statuses.remove(&robot));
+                if let Some((_, robot)) = oldest {
+                    self.statuses.remove(&robot);
+                    self.ill_since.remove(&robot);
+                }
             }
             _ => {}
+        }
+        match status.healthy_for {
+            Some(_) => _ = self.ill_since.remove(&robot),
+            None => _ = self.ill_since.entry(robot).or_insert(now),
         }
         self.statuses.insert(robot, (status, now));
     }
@@ -103,6 +112,7 @@ impl Leader {
                     (seen.status, seen.silence) = (Some(status), span(*at));
                     seen.is_fresh = now.time.since(*at) <= config.suspicion;
                     seen.serves = status.serves;
+                    seen.illness = span(self.ill_since.get(&robot).copied().unwrap_or(now.time));
                 }
                 // A robot without an installer counts towards the floors.
                 None if boot.is_none() => {
@@ -115,6 +125,7 @@ impl Leader {
         View {
             robots,
             utc: now.utc.as_micros().div_euclid(1_000_000),
+            room: crate::store::room(config),
         }
     }
 }

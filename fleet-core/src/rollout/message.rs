@@ -18,6 +18,8 @@ pub(crate) enum Message {
     /// From a robot to all witnesses, while this version of the fleet's settings is on trial: the robot has been healthy
     /// on it for long enough, or has become unhealthy.
     Trial { version: u64, has_passed: bool },
+    /// From a robot that was unhealthy before it got this version on trial, until it has a result: whether it still is.
+    Excused { version: u64, is_excused: bool },
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -91,7 +93,7 @@ impl Message {
                 Some(Target::Previous(version)) => check_version(version).is_ok(),
                 None => true,
             },
-            Message::Trial { .. } => true,
+            Message::Trial { .. } | Message::Excused { .. } => true,
         }
     }
 }

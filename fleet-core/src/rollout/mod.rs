@@ -7,6 +7,9 @@
 //! - **A robot** takes part once it calls [`Turn::set_software`](crate::Turn::set_software). Its program does each [`Job`]
 //!   from [`Turn::take_update_job`](crate::Turn::take_update_job). The node drains and charges the robot first.
 //!
+//! A file is known by its hash. If a rollout brings another file under the version of the last one, each robot that has
+//! the old file goes back, installs the new one, and proves it like any other robot.
+//!
 //! The leader looks at the rollout twice per heartbeat. For n robots that costs O(n log n), and O(n log n) more for each
 //! robot that it admits. Each decision stores the whole rollout, about 35 bytes per robot.
 

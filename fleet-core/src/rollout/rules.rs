@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::cmp::Reverse;
 
-use super::ROBOTS;
 use super::message::{Activity, Status};
 use super::plan::OnFailure;
 use super::state::{Outcome, Progress, Rollout, Stage, Step};
@@ -41,14 +40,30 @@ pub enum Wait {
     /// As many robots as allowed are being updated.
     #[error("waits for other robots")]
     Others,
+    /// A health check of the robot fails, so the robot could not show that the new version works.
+    #[error("a health check fails")]
+    Unhealthy,
 }
 
-/// Where a robot is to go.
+/// Where a robot is to go. Earlier variants go first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Move {
     /// The last group goes back first.
     Back(Reverse<Option<usize>>),
+    /// The robot has gone back to make way for the right file, and has kept its place in this group.
+    Continue(usize),
+    /// The robot takes a place in this group, and goes back because it runs another file under the same version.
+    Replace(usize),
     Forward(usize),
+}
+
+impl Move {
+    const fn group(self) -> Option<usize> {
+        match self {
+            Move::Back(_) => None,
+            Move::Continue(group) | Move::Replace(group) | Move::Forward(group) => Some(group),
+        }
+    }
 }
 
 /// Counts that each admission needs.
@@ -86,10 +101,11 @@ impl Rollout {
     }
 
     pub(super) fn enrol(&mut self, view: &View<'_>) {
+        let capacity = self.capacity(view.room);
         for (robot, seen) in &view.robots {
             if let Some(status) = seen.status
                 && !self.robots.contains_key(robot)
-                && self.robots.len() < ROBOTS
+                && self.robots.len() < capacity
             {
                 self.set_step(*robot, Step::Idle, seen.status).has_new =
                     status.version == self.artefact.version;
@@ -103,7 +119,11 @@ impl Rollout {
             return false;
         };
         if let Some(status) = settled(progress, seen) {
-            progress.has_new = status.version == self.artefact.version;
+            progress.set_has_new(status.version == self.artefact.version);
+        }
+        let keeps_place = progress.step == Step::Idle && progress.outcome.is_none() && self.stage.goes_on();
+        if keeps_place && seen.is_passed_over(&self.plan) {
+            progress.group = None;
         }
         match judge(progress, seen, &self.artefact.version, &self.plan) {
             Verdict::Wait => {}
@@ -114,8 +134,14 @@ impl Rollout {
                 let progress = self.set_step(robot, Step::Idle, seen.status);
                 match (progress.reverts, outcome) {
                     (false, _) => progress.outcome = Some(outcome),
-                    (true, Outcome::Updated) => progress.has_new = false,
-                    (true, _) => progress.failed_reverts = progress.failed_reverts.saturating_add(1),
+                    (true, Outcome::Updated) => progress.set_has_new(false),
+                    (true, _) => {
+                        progress.failed_reverts = progress.failed_reverts.saturating_add(1);
+                        // The robot keeps the wrong file, so its turn in the group has failed.
+                        if progress.has_other_file && progress.group.is_some() {
+                            progress.outcome.get_or_insert(outcome);
+                        }
+                    }
                 }
             }
         }
@@ -205,22 +231,48 @@ impl Rollout {
     fn end_stage(&mut self, view: &View<'_>) {
         let census = self.census(view);
         let moves = self.moves(view, &census);
-        let is_away = |robot| view.robots[robot].is_away(&self.plan) && !planted::is(Bug::WaitForAbsent);
-        if census.active > 0 || !moves.iter().all(|(_, robot)| is_away(robot)) {
+        let is_away = |(way, robot): &(Move, RobotId)| match way {
+            _ if planted::is(Bug::WaitForAbsent) => false,
+            Move::Back(_) => view.robots[robot].is_away(&self.plan),
+            _ => view.robots[robot].is_passed_over(&self.plan),
+        };
+        if census.active > 0 || !moves.iter().all(is_away) {
             return;
         }
-        let any = |test: fn(&Progress) -> bool| self.robots.values().any(test);
-        let is_tested = any(|progress| progress.skipped || progress.outcome == Some(Outcome::Updated));
+        let is_tested = self.robots.values().any(has_passed);
         match self.stage {
             Stage::RollingBack => self.stage = Stage::RolledBack,
-            Stage::Running if is_tested => self.next_group(),
-            Stage::Running if any(Progress::is_faulty) => {
+            Stage::Running if !is_tested && self.robots.values().any(Progress::is_faulty) => {
                 self.fail(format!("group {}: no robot was updated", self.group + 1))
             }
             // An outage must not carry an untested version past the first group.
-            Stage::Running if moves.is_empty() => self.next_group(),
+            Stage::Running if is_tested || moves.is_empty() => {
+                let (group, needs_person) = (self.group, self.proves_nothing(view, &moves, is_tested));
+                self.next_group();
+                if needs_person && self.stage != Stage::Completed {
+                    self.stage = Stage::Paused;
+                    self.reason = format!("no robot of group {} was updated: resume to go on", group + 1);
+                }
+            }
             _ => {}
         }
+    }
+
+    /// Whether the current group ends without the proof that the robots after it depend on.
+    fn proves_nothing(&self, view: &View<'_>, moves: &[(Move, RobotId)], is_tested: bool) -> bool {
+        let members = || (self.robots.values()).filter(|progress| progress.group == Some(self.group));
+        // A small fleet can have a group that earlier groups have filled.
+        let is_empty =
+            members().next().is_none() && moves.iter().all(|(way, _)| way.group() != Some(self.group));
+        let is_next = |(robot, progress): (&RobotId, &Progress)| {
+            let is_there = view
+                .robots
+                .get(robot)
+                .is_some_and(|seen| !seen.is_passed_over(&self.plan));
+            progress.outcome.is_none() && !progress.is_ahead() && (is_there || !is_tested)
+        };
+        let has_proof = members().any(has_passed) || (is_empty && is_tested);
+        !has_proof && self.robots.iter().any(is_next)
     }
 
     fn next_group(&mut self) {
@@ -242,10 +294,8 @@ impl Rollout {
             let free = moves.filter(|(way, robot)| self.wait(*robot, *way, view, &census).is_none());
             let Some((way, robot)) = free.min() else { return };
             let progress = self.set_step(robot, Step::Preparing, view.robots[&robot].status);
-            progress.reverts = matches!(way, Move::Back(_));
-            if let Move::Forward(group) = way {
-                progress.group = Some(group);
-            }
+            progress.reverts = matches!(way, Move::Back(_) | Move::Replace(_));
+            progress.group = way.group().or(progress.group);
         }
     }
 
@@ -263,17 +313,20 @@ impl Rollout {
         let way = |robot, progress: &Progress| {
             let seen = view.robots.get(robot)?;
             // After a retry, a robot that the new version has made ill must not wait for a place in a group.
-            let is_ill = progress.has_new
-                && progress.outcome.is_none()
-                && seen.status.is_some_and(|status| status.healthy_for.is_none());
+            let is_ill = progress.has_new && progress.outcome.is_none() && seen.is_ill();
             if self.stage.goes_back() || progress.is_faulty() || is_ill {
                 let is_due = progress.has_new && !progress.is_stuck();
                 return is_due.then_some(Move::Back(Reverse(progress.group)));
             }
-            let is_due = self.stage.goes_on() && progress.outcome.is_none();
-            (0..=self.group)
-                .find(|group| is_due && self.has_room(*group, seen, census))
-                .map(Move::Forward)
+            if !self.stage.goes_on() || progress.outcome.is_some() {
+                return None;
+            }
+            let free = || (0..=self.group).find(|group| self.has_room(*group, seen, census));
+            match (progress.has_other_file, progress.group) {
+                (true, group) => group.or_else(free).map(Move::Replace),
+                (false, Some(group)) => Some(Move::Continue(group)),
+                (false, None) => free().map(Move::Forward),
+            }
         };
         let idle = self
             .robots
@@ -302,8 +355,9 @@ impl Rollout {
         if settled(&self.robots[&robot], seen).is_none_or(|status| status.halted) {
             return Some(Wait::Away);
         }
-        let window = self.window(view.utc).filter(|_| matches!(way, Move::Forward(_)));
-        window
+        let unhealthy = seen.is_ill().then_some(Wait::Unhealthy);
+        way.group()
+            .and_then(|_| unhealthy.or_else(|| self.window(view.utc)))
             .or((census.active >= self.plan.at_once).then_some(Wait::Others))
             .or((seen.is_witness && census.is_witness_active).then_some(Wait::Witness))
             .or_else(|| self.shortage(seen, census, 1))
@@ -358,6 +412,11 @@ impl Rollout {
         }
         census
     }
+}
+
+/// Whether the robot has proven the new version, or a person has chosen to go on without that.
+fn has_passed(progress: &Progress) -> bool {
+    progress.skipped || progress.outcome == Some(Outcome::Updated)
 }
 
 /// The status of a robot that is back at work, and that no late order can take out again.

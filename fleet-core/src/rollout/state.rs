@@ -15,6 +15,10 @@ use crate::ids::RobotId;
 const FORMAT: u8 = 1;
 /// How often a robot tries to go back before it needs a person.
 const REVERTS: u8 = 3;
+/// The most bytes that one robot adds to a stored rollout.
+const ROBOT_BYTES: usize = 42;
+/// Bytes for what else grows while a rollout runs: the reason, the commands, and the versions that robots came from.
+const SPARE_BYTES: usize = 600;
 
 /// A rollout, as the witnesses keep it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -37,6 +41,20 @@ pub struct Rollout {
     pub(super) ticket: u64,
     /// The ids of the last commands, so that a repeated command has no effect.
     pub(super) commands: Vec<u64>,
+    /// The files that earlier rollouts left on robots, by version, latest first.
+    #[serde(skip)]
+    pub(super) earlier: Vec<Installed>,
+}
+
+/// A version, and the hash of its file. `None` if robots run different files under this version.
+pub(super) type Installed = (String, Option<[u8; 32]>);
+
+/// What follows a stored rollout, unless it is empty. A build that does not know the appendix ignores it.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct Appendix {
+    earlier: Vec<Installed>,
+    /// [`Progress::has_other_file`] of each robot, in order.
+    other_files: Vec<bool>,
 }
 
 /// How far a rollout is.
@@ -78,6 +96,8 @@ pub struct Progress {
     /// The last order, and the only start of the robot's program that may obey it.
     pub(super) ticket: u64,
     pub(super) boot: u32,
+    #[serde(skip)]
+    pub(super) has_other_file: bool,
 }
 
 /// What a robot was last told to do.
@@ -151,6 +171,17 @@ impl Progress {
         self.outcome.is_some_and(|outcome| outcome != Outcome::Updated)
     }
 
+    /// Returns whether the robot runs another file under the rollout's version. Installers know versions only by name,
+    /// so the robot goes back to its previous version before it installs the right file.
+    pub const fn has_other_file(&self) -> bool {
+        self.has_other_file
+    }
+
+    pub(super) const fn set_has_new(&mut self, has_new: bool) {
+        self.has_new = has_new;
+        self.has_other_file &= has_new;
+    }
+
     /// Whether the robot got the new version without this rollout.
     pub(super) const fn is_ahead(&self) -> bool {
         self.has_new && self.previous.is_none()
@@ -165,15 +196,40 @@ impl Progress {
 impl Rollout {
     /// Returns the bytes of the stored document.
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_allocvec(&(FORMAT, self)).expect("plain data")
+        let mut appendix = Appendix {
+            earlier: self.earlier.clone(),
+            other_files: self.robots.values().map(Progress::has_other_file).collect(),
+        };
+        if !appendix.other_files.contains(&true) {
+            appendix.other_files.clear();
+        }
+        match appendix == Appendix::default() {
+            true => postcard::to_allocvec(&(FORMAT, self)),
+            false => postcard::to_allocvec(&(FORMAT, self, appendix)),
+        }
+        .expect("plain data")
     }
 
     /// Reads a stored document. `None` if it is damaged, or has a later format.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        let rollout: Rollout = postcard::from_bytes(bytes.strip_prefix(&[FORMAT])?).ok()?;
+        let (mut rollout, rest) =
+            postcard::take_from_bytes::<Rollout>(bytes.strip_prefix(&[FORMAT])?).ok()?;
+        if !rest.is_empty() {
+            let appendix: Appendix = postcard::from_bytes(rest).ok()?;
+            rollout.earlier = appendix.earlier;
+            for (progress, has_other_file) in rollout.robots.values_mut().zip(appendix.other_files) {
+                progress.has_other_file = has_other_file;
+            }
+        }
         let mut groups = rollout.robots.values().filter_map(|progress| progress.group);
         let fits = rollout.group < rollout.plan.groups.len() && groups.all(|group| group <= rollout.group);
         (fits && rollout.plan.check().is_ok()).then_some(rollout)
+    }
+
+    /// The most robots with which this rollout always fits into a document of `room` bytes.
+    pub(super) fn capacity(&self, room: usize) -> usize {
+        let fixed = postcard::to_allocvec(&(&self.artefact, &self.plan, &self.earlier)).expect("plain data");
+        super::ROBOTS.min(room.saturating_sub(fixed.len() + SPARE_BYTES) / ROBOT_BYTES)
     }
 
     /// Gives a robot a new order, which replaces all earlier ones.

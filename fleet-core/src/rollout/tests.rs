@@ -17,8 +17,12 @@ enum Kind {
     DiesAfter,
     Sick,
     NoWayBack,
+    /// On any version.
+    Ill,
+    /// From the order to install on.
+    FallsIll,
 }
-use Kind::{Busy, DiesAfter, Fails, Good, NoWayBack, Off, Refuses, Sick};
+use Kind::{Busy, DiesAfter, Fails, FallsIll, Good, Ill, NoWayBack, Off, Refuses, Sick};
 
 const RESTING: Condition = Condition {
     is_at_rest: true,
@@ -34,6 +38,9 @@ struct Machine {
     status: Status,
     heard: u64,
     ordered: u64,
+    healthy: u64,
+    /// The first byte of the hash of each file that was installed.
+    files: Vec<u8>,
 }
 
 impl Machine {
@@ -46,17 +53,27 @@ impl Machine {
             is_at_rest: self.kind != Busy,
             ..RESTING
         };
+        if self.kind == Ill {
+            self.software.healthy = false;
+            self.updater.set_software(self.software.clone(), now);
+        }
+        self.updater.expire(now);
         let mut result = Ok(());
         match (self.updater.take_job(condition), self.kind) {
             (Some(Job::Fetch(_)), Refuses)
             | (Some(Job::Install(_)), Fails)
             | (Some(Job::Revert(_)), NoWayBack) => result = Err("no"),
-            (Some(Job::Install(Artefact { version, .. }) | Job::Revert(version)), _) => {
-                self.software.version = version
+            (Some(Job::Install(artefact)), _) => {
+                self.files.push(artefact.sha256[0]);
+                self.software.version = artefact.version;
             }
+            (Some(Job::Revert(version)), _) => self.software.version = version,
             _ => {}
         }
-        self.software.healthy = !(self.kind == Sick && is_new);
+        self.software.healthy = !(self.kind == Ill || self.kind == Sick && is_new);
+        if self.software.healthy {
+            self.healthy = second;
+        }
         self.updater.set_software(self.software.clone(), now);
         self.updater.finish_job(result);
         self.updater.expire(now);
@@ -76,6 +93,10 @@ struct Fleet {
 }
 
 fn start(change: impl FnOnce(&mut Plan)) -> Command {
+    start_with("2", 7, change)
+}
+
+fn start_with(version: &str, file: u8, change: impl FnOnce(&mut Plan)) -> Command {
     let mut plan = Plan {
         healthy_for: 3,
         timeout: 10,
@@ -84,7 +105,7 @@ fn start(change: impl FnOnce(&mut Plan)) -> Command {
         ..Plan::default()
     };
     change(&mut plan);
-    Command::Start(Artefact::new("2", "robot", [7; 32]), Box::new(plan))
+    Command::Start(Artefact::new(version, "robot", [file; 32]), Box::new(plan))
 }
 
 impl Fleet {
@@ -101,6 +122,8 @@ impl Fleet {
                 status: Status::default(),
                 heard: 0,
                 ordered: 0,
+                healthy: 0,
+                files: Vec::new(),
             };
             machine.run(0);
             machine
@@ -122,6 +145,7 @@ impl Fleet {
                 is_fresh: machine.heard == self.now,
                 serves: machine.software.healthy,
                 silence: Duration::from_secs(self.now - machine.heard),
+                illness: Duration::from_secs(self.now - machine.healthy),
                 in_step: Duration::from_secs(self.now - machine.ordered),
                 ..Seen::default()
             };
@@ -130,6 +154,7 @@ impl Fleet {
         View {
             robots: robots.collect(),
             utc: self.now as i64,
+            room: crate::store::MAX_VALUE,
         }
     }
 
@@ -146,12 +171,17 @@ impl Fleet {
             self.now += 1;
             for (k, machine) in (0..).zip(&mut self.machines) {
                 if let Some(order) = rollout.order(RobotId::from_u128(k), &machine.status) {
+                    if order.install && machine.kind == FallsIll {
+                        machine.kind = Ill;
+                    }
                     machine.updater.obey(order, 1, Time::from_secs(self.now));
                     machine.ordered = self.now;
                 }
                 machine.run(self.now);
             }
             rollout.advance(&self.view());
+            // Another leader may take over at any moment.
+            rollout = Rollout::decode(&rollout.encode()).unwrap();
             self.history.push(
                 self.machines
                     .iter()
@@ -160,7 +190,7 @@ impl Fleet {
             );
         }
         self.history.dedup();
-        self.rollout = Rollout::decode(&rollout.encode());
+        self.rollout = Some(rollout);
     }
 
     fn change(&mut self, robot: usize, kind: Kind) {
@@ -174,6 +204,10 @@ impl Fleet {
 
     fn state(&self) -> (Stage, &str) {
         (self.rollout().stage, self.history.last().unwrap())
+    }
+
+    fn files(&self) -> Vec<&[u8]> {
+        self.machines.iter().map(|machine| &machine.files[..]).collect()
     }
 
     fn wait(&self) -> Option<Wait> {
@@ -316,6 +350,123 @@ fn a_rollback_keeps_the_floor_unless_forced_and_names_stuck_robots() {
     );
 }
 
+#[test]
+fn a_robot_with_a_fault_from_before_is_passed_over_and_catches_up() {
+    for kind in [Ill, FallsIll] {
+        let mut fleet = Fleet::after(&[kind, Good, Good], |_| {});
+        assert_eq!(
+            (fleet.state(), fleet.wait()),
+            ((Stage::Completed, "122"), Some(Wait::Unhealthy))
+        );
+        fleet.change(0, Good);
+        assert_eq!(fleet.state(), (Stage::Completed, "222"));
+    }
+    let all_ill = Fleet::after(&[Ill; 2], |_| {});
+    assert_eq!(
+        (all_ill.state(), all_ill.rollout().group),
+        ((Stage::Running, "11"), 0)
+    );
+}
+
+fn cell(name: &str) -> Group {
+    Group {
+        cells: vec![name.into()],
+        ..Group::default()
+    }
+}
+
+#[test]
+fn a_group_that_has_updated_no_robot_needs_a_person() {
+    let mut passed_over = Fleet::after(&[Good, Ill, Good], |plan| {
+        plan.groups = vec![Group::robots(1), cell("odd"), Group::percent(100)];
+    });
+    assert_eq!(passed_over.state(), (Stage::Paused, "211"));
+    assert!(passed_over.rollout().reason.starts_with("no robot of group 2"));
+    passed_over.command(Command::Resume(None)).unwrap();
+    assert_eq!(passed_over.state(), (Stage::Completed, "212"));
+
+    let mut ahead = Fleet::after(&[Good; 3], |_| {});
+    ahead.machines[1].software.version = "3".into();
+    ahead.run();
+    let groups = vec![cell("odd"), Group::percent(100)];
+    ahead
+        .command(start_with("3", 8, |plan| plan.groups = groups))
+        .unwrap();
+    assert_eq!(ahead.state(), (Stage::Paused, "232"));
+}
+
+#[test]
+fn another_file_under_the_same_version_is_installed_and_proven_group_by_group() {
+    let two_groups = |plan: &mut Plan| {
+        (plan.groups, plan.at_once) = (vec![Group::robots(1), Group::percent(100)], 5);
+        plan.groups[1].approve = true;
+    };
+    let mut fleet = Fleet::after(&[Good; 3], two_groups);
+    fleet.command(start_with("2", 8, two_groups)).unwrap();
+    assert_eq!(fleet.files(), [&[7, 8][..], &[], &[]]);
+    fleet.command(Command::Resume(None)).unwrap();
+    fleet.command(start_with("2", 9, two_groups)).unwrap();
+    assert_eq!(fleet.files(), [&[7, 8, 9][..], &[8], &[8]]);
+    assert_eq!(fleet.state(), (Stage::Paused, "222"));
+    // A new plan for the same file keeps in mind who lacks it.
+    fleet.machines[2].kind = Off;
+    fleet.command(start_with("2", 9, |_| {})).unwrap();
+    fleet.change(2, Good);
+    assert_eq!(fleet.files(), [&[7, 8, 9][..], &[8, 9], &[8, 9]]);
+    fleet.command(Command::Abort { force: false }).unwrap();
+    assert_eq!(fleet.state(), (Stage::RolledBack, "111"));
+}
+
+#[test]
+fn a_robot_that_cannot_leave_the_other_file_fails() {
+    let mut fleet = Fleet::after(&[NoWayBack, Good], |plan| plan.groups = vec![Group::robots(1)]);
+    fleet.command(start_with("2", 8, |_| {})).unwrap();
+    assert_eq!(
+        (fleet.state().0, fleet.files()),
+        (Stage::RolledBack, vec![&[7][..], &[]])
+    );
+}
+
+#[test]
+fn a_version_that_an_earlier_rollout_left_on_robots_takes_no_other_file() {
+    let mut fleet = Fleet::after(&[Good; 2], |_| {});
+    fleet.command(start_with("3", 8, |_| {})).unwrap();
+    fleet.command(Command::Abort { force: false }).unwrap();
+    let refused = fleet.command(start_with("2", 9, |_| {}));
+    assert_eq!(refused, Err(CommandError::OtherFile("2".into())));
+    fleet.command(start_with("4", 10, |_| {})).unwrap();
+    fleet.command(start_with("2", 9, |_| {})).unwrap();
+    assert_eq!(fleet.files(), [[7, 8, 10, 9]; 2]);
+}
+
+#[test]
+fn a_rollout_that_could_outgrow_a_frame_is_refused_at_its_start() {
+    let fleet = Fleet::after(&[Good; 20], |_| {});
+    let view = View {
+        room: fleet.rollout().encode().len() - 1,
+        ..fleet.view()
+    };
+    let refused = start(|_| {}).apply(0, None, &view, &Config::new(NodeId::from_u128(100)));
+    assert!(refused.unwrap_err().to_string().starts_with("robots: "));
+}
+
+#[test]
+fn the_appendix_and_the_excuse_keep_their_bytes() {
+    let mut rollout = Fleet::after(&[Good; 2], |_| {}).rollout().clone();
+    let plain = rollout.encode();
+    rollout.earlier = vec![("1".into(), None)];
+    rollout.robots.values_mut().next().unwrap().has_other_file = true;
+    assert_eq!(rollout.encode(), [&plain[..], &[1, 1, b'1', 0, 2, 1, 0]].concat());
+    // This is how a build without the appendix reads.
+    let earlier_build: Rollout = postcard::from_bytes(&rollout.encode()[1..]).unwrap();
+    assert_eq!(earlier_build.encode(), plain);
+    let excuse = Message::Excused {
+        version: 5,
+        is_excused: true,
+    };
+    assert_eq!(postcard::to_allocvec(&excuse).unwrap(), [3, 5, 1]);
+}
+
 fn order(ticket: u64) -> message::Order {
     let target = Some(message::Target::Previous("1".into()));
     message::Order {
@@ -354,6 +505,7 @@ fn the_largest_rollout_fits_into_a_document() {
         .map(|k| (RobotId::from_u128(!k), progress.clone()))
         .collect();
     assert!(rollout.encode().len() < 45_000);
+    assert_eq!(rollout.capacity(crate::store::MAX_VALUE), ROBOTS);
 }
 
 #[test]

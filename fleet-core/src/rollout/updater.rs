@@ -17,7 +17,7 @@ pub struct Software {
     pub version: String,
     /// The robot's cell, or empty.
     pub cell: String,
-    /// Whether all health checks pass.
+    /// Whether all health checks pass. A robot installs no new version while this is false.
     pub healthy: bool,
     /// Whether the body stands still, in a state in which its program may restart.
     pub safe: bool,
@@ -149,6 +149,8 @@ impl Updater {
         let job = match self.order.target.as_ref().filter(|_| self.job.is_none())? {
             Target::New(artefact) if self.missing().is_some() => Job::Fetch(artefact.clone()),
             _ if !self.order.install || !self.is_ready(condition) => return None,
+            // The new version would get the blame for this fault.
+            Target::New(_) if !self.software.healthy => return None,
             Target::New(artefact) => Job::Install(artefact.clone()),
             Target::Previous(version) => Job::Revert(version.clone()),
         };
@@ -202,7 +204,12 @@ impl Updater {
         period: Duration,
     ) -> Option<Status> {
         let (ticket, activity) = (self.order.ticket, self.activity(condition));
-        if now < self.next_status && (ticket, activity) == (self.sent.ticket, self.sent.activity) {
+        let sent = (
+            self.sent.ticket,
+            self.sent.activity,
+            self.sent.healthy_for.is_some(),
+        );
+        if now < self.next_status && (ticket, activity, self.healthy_since.is_some()) == sent {
             return None;
         }
         self.next_status = now + period;

@@ -26,6 +26,8 @@ pub(super) fn judge(progress: &Progress, seen: &Seen<'_>, new: &str, plan: &Plan
     let is_overdue = seen.in_step.as_secs() >= (plan.timeout + plan.healthy_for).into();
     let verdict = match (progress.step, status) {
         (Step::Preparing, _) if seen.is_away(plan) => Verdict::Postpone,
+        // A fault from before the installation says nothing about the new version.
+        (Step::Preparing, _) if seen.is_ill() && !progress.reverts => Verdict::Postpone,
         (Step::Preparing, Some(status)) => preparing(progress, status),
         (Step::Installing, Some(status)) => installing(progress, status, new, is_late),
         (Step::Proving, Some(status)) => proving(progress, status, new, plan),
@@ -63,6 +65,8 @@ fn installing(progress: &Progress, status: &Status, new: &str, is_late: bool) ->
     let has_arrived = (status.version == new) != progress.reverts;
     match status.activity {
         Activity::Failed => failed(Fault::Installer),
+        // The robot fell ill after the order, and does not begin.
+        Activity::Ready if status.healthy_for.is_none() && !progress.reverts => Verdict::Postpone,
         Activity::Busy | Activity::Ready => Verdict::Wait,
         Activity::Idle if !has_arrived => failed(Fault::WrongVersion),
         Activity::Idle if progress.reverts => Verdict::End(Outcome::Updated),

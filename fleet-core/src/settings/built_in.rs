@@ -13,6 +13,11 @@ pub(super) const PROMOTE_AFTER: &str = "promote_after";
 pub(super) const PROMOTE_TIMEOUT: &str = "promote_timeout";
 pub(super) const PROMOTE_THROUGH: &str = "promote_through";
 
+/// Users may declare this one, to give it a default and a range of their own.
+pub(super) const SPEED: &str = "speed";
+/// The lowest limit of the speed, in metres a second. To stop a robot, people halt it.
+pub(super) const SLOWEST: f64 = 0.01;
+
 const STRATEGIES: [(&str, Strategy); 3] = [
     ("centralized", Strategy::Centralized),
     ("distributed", Strategy::Distributed),
@@ -26,6 +31,7 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
         "attempts" => range(Value::Integer(1), 1.0, 1000.0),
         "auction" | "gather" | "reoffer" => range(1.0.into(), 0.01, 3600.0),
         "charge_below" => range(0.0.into(), 0.0, 1.0),
+        SPEED => Parameter::new(1.0.into()).with_range(Some(SLOWEST), None),
         PROMOTE_AFTER | PROMOTE_TIMEOUT => range(1.0.into(), 1.0, 604_800.0),
         PROMOTE_THROUGH => Parameter::new(Value::Text(String::new())),
         "strategy" => Parameter::new(Value::Text("hybrid".into()))
@@ -36,7 +42,12 @@ pub(super) fn parameter(name: &str) -> Option<Parameter> {
 
 /// Whether coordinators use the parameter, so that it cannot differ between robots.
 pub(super) fn is_fleet_wide(name: &str) -> bool {
-    name != "charge_below" && parameter(name).is_some()
+    !matches!(name, "charge_below" | SPEED) && parameter(name).is_some()
+}
+
+/// Whether the parameter changes what coordinators do. They run no staged version.
+pub(super) fn is_for_orchestrators(name: &str) -> bool {
+    is_fleet_wide(name) && !matches!(name, PROMOTE_AFTER | PROMOTE_TIMEOUT | PROMOTE_THROUGH)
 }
 
 /// Overrides the field `name`, if that is a built-in number.

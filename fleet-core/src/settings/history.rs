@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::layers::{self, Item, Key, Parameters, Values};
-use super::{SettingsError, built_in, invalid, stages};
+use super::{SettingsError, built_in, canaries, invalid, stages};
 use crate::config::Config;
 use crate::ids::RobotId;
 use crate::store::{MAX_VALUE, WriteError};
@@ -20,7 +20,9 @@ const REVISIONS: usize = 100;
 /// The values leave room for the revision that replaces them all.
 const VALUE_BYTES: usize = 24_000;
 /// Longest name of a writer, and longest reason, in bytes.
-const NOTE: usize = 256;
+pub(super) const NOTE: usize = 256;
+/// Bytes that a staged version leaves free, for the revision that rolls it back.
+const ROLLBACK_BYTES: usize = 2 * NOTE + 64;
 
 /// Items to set, and with `None` to remove.
 type Edits = Vec<(Key, Option<Item>)>;
@@ -65,7 +67,7 @@ pub struct Change {
     /// The only group that is to run the new version. Other robots keep the latest version that was not staged.
     /// `None` gives all robots the new version, with everything that was staged before.
     pub stage: Option<String>,
-    /// Any number. A writer that has missed the answer looks for it in the history.
+    /// Any number. It helps a writer that has missed the answer to [find its change](FleetSettings::version_made_by).
     pub request: u64,
     edits: Edits,
 }
@@ -129,6 +131,29 @@ impl FleetSettings {
         self.history.iter().find(|revision| revision.version == version)
     }
 
+    /// Returns the version that `change` has made. `None` if it has not taken effect, or the history no longer has it.
+    pub fn version_made_by(&self, change: &Change) -> Option<u64> {
+        let made = self.revision(change.expected.saturating_add(1))?;
+        let values = self.values_at(made.version)?;
+        // Writers need not draw their numbers, so the number alone proves nothing.
+        let mut wanted = self.values_at(change.expected).unwrap_or_else(|| values.clone());
+        edit(&mut wanted, &change.edits);
+        let is_same = (made.request, &made.who, &made.why, &made.stage, values)
+            == (change.request, &change.who, &change.why, &change.stage, wanted);
+        is_same.then_some(made.version)
+    }
+
+    /// What the latest version for all robots said.
+    pub(super) fn stable_values(&self) -> Option<Values> {
+        self.values_at(self.stable_version(self.version())?)
+    }
+
+    /// Checks that the group of a staged version runs all that the version changes.
+    pub(super) fn check_stage(&self) -> Result<(), SettingsError> {
+        let check = |group| canaries::check(&self.stable_values().unwrap_or_default(), &self.values, group);
+        self.stage().map_or(Ok(()), check)
+    }
+
     /// Returns what the latest version says.
     pub const fn values(&self) -> &Values {
         &self.values
@@ -180,8 +205,19 @@ impl FleetSettings {
     /// Returns the settings as they are after `change`.
     ///
     /// # Errors
-    /// If the change is for another version, or its result is not valid or too large.
+    /// If the change is for another version, or its result is not valid or too large. Or if the change is staged, and has
+    /// a value that no robot of its group would run.
     pub fn changed(&self, change: &Change, now: UtcTime) -> Result<Self, SettingsError> {
+        self.changed_within(change, now, MAX_VALUE)
+    }
+
+    /// The same, for a document of at most `room` bytes.
+    pub(crate) fn changed_within(
+        &self,
+        change: &Change,
+        now: UtcTime,
+        room: usize,
+    ) -> Result<Self, SettingsError> {
         let (expected, present) = (change.expected, self.version());
         if expected != present {
             return Err(SettingsError::Conflict { expected, present });
@@ -204,7 +240,8 @@ impl FleetSettings {
             request: change.request,
             undo: edits(&next.values, &self.values),
         });
-        next.trim()?;
+        next.check_stage()?;
+        next.trim(room.saturating_sub(if change.stage.is_some() { ROLLBACK_BYTES } else { 0 }))?;
         Ok(next)
     }
 
@@ -245,23 +282,27 @@ impl FleetSettings {
         Ok(())
     }
 
-    /// Forgets old revisions until the document fits.
-    fn trim(&mut self) -> Result<(), SettingsError> {
-        while self.history.len() > REVISIONS || self.encode().len() > MAX_VALUE {
+    /// Forgets old revisions until the document has at most `limit` bytes.
+    fn trim(&mut self, limit: usize) -> Result<(), SettingsError> {
+        while self.history.len() > REVISIONS || self.encode().len() > limit {
             let stable = self.history.iter().position(|revision| revision.stage.is_none());
             let stable =
                 stable.ok_or_else(|| invalid("stage", "too much is staged: promote it or roll it back"))?;
             if stable + 1 < self.history.len() {
                 self.oldest = self.history[stable].version;
                 self.history.drain(..=stable);
-                continue;
+            } else if stable > 0 {
+                // Only staged revisions precede the latest. They are merged, so that the way back stays.
+                let before = self.values_at(self.oldest).unwrap_or_default();
+                self.history.drain(..stable);
+                self.history[0].undo = edits(&self.values, &before);
+            } else if self.oldest < self.version() {
+                // The way back gives way, or values that fill half of the room could never change again.
+                (self.oldest, self.history[0].undo) = (self.version(), Vec::new());
+            } else {
+                let bytes = self.encode().len();
+                return Err(WriteError::TooLarge { bytes, limit }.into());
             }
-            // Only staged revisions precede the latest. They are merged, so that a rollback is always possible.
-            let before = self.values_at(self.oldest).unwrap_or_default();
-            let undo = edits(&self.values, &before);
-            self.history.drain(..stable);
-            self.history[0].undo = undo;
-            break;
         }
         Ok(())
     }

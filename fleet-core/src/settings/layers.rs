@@ -114,6 +114,14 @@ impl Parameters {
         self.values.get(name).map(|(value, _)| value)
     }
 
+    /// Returns the highest speed that the parameter `speed` allows, in metres a second, and at least 0.01. `None` if no
+    /// number is set.
+    ///
+    /// The node plans with the lower of this limit and the robot's own speed. A [`Body`](crate::Body) must keep to it.
+    pub fn speed_limit(&self) -> Option<f64> {
+        Some(self.get(built_in::SPEED)?.as_f64()?.max(built_in::SLOWEST))
+    }
+
     /// Returns the layer that sets the value of a parameter. `None` for a default.
     pub fn layer(&self, name: &str) -> Option<&Layer> {
         self.values.get(name)?.1.as_ref()
@@ -173,7 +181,7 @@ fn check_item(all: &Values, key: &Key, item: &Item) -> Result<(), String> {
         ));
     }
     match (key, item) {
-        (Key::Parameter(_), _) if built_in::parameter(name).is_some() => {
+        (Key::Parameter(_), _) if name != built_in::SPEED && built_in::parameter(name).is_some() => {
             Err("is built in: set it without a declaration".into())
         }
         (Key::Parameter(_), Item::Parameter(parameter)) => parameter.check(),

@@ -6,7 +6,10 @@
 //!
 //! A staged version that sets the built-in `promote_after` is *on trial*. The leader promotes it when each robot of its
 //! group has been healthy on it for so many seconds: to the next group in `promote_through`, or to all robots. The leader
-//! rolls it back if one of them becomes unhealthy, or is `promote_timeout` seconds late.
+//! rolls it back if one of them becomes unhealthy, or is `promote_timeout` seconds late. A version can be staged only if
+//! its group runs each value that it changes.
+//!
+//! The parameter `speed` limits a robot's speed: see [`Parameters::speed_limit`].
 //!
 //! # Example
 //! ```
@@ -27,6 +30,7 @@
 //! ```
 
 pub(crate) mod built_in;
+mod canaries;
 mod history;
 mod layers;
 mod stages;

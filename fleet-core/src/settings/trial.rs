@@ -6,9 +6,11 @@ use alloc::string::String;
 use core::time::Duration;
 
 use super::built_in::{PROMOTE_AFTER, PROMOTE_TIMEOUT};
+use super::history::NOTE;
 use super::stages::{groups, of_fleet};
-use super::{Change, FleetSettings, layers};
+use super::{Change, FleetSettings, SettingsError, layers};
 use crate::ids::RobotId;
+use crate::time::UtcTime;
 
 /// The default of `promote_timeout`.
 const TIMEOUT: Duration = Duration::from_secs(300);
@@ -30,7 +32,7 @@ pub(crate) struct Trial {
 pub(crate) enum Verdict {
     Passed,
     Unhealthy(RobotId),
-    /// The time is over, and this robot has not shown its health. `None` if the group has no robot in service.
+    /// The time is over, and this robot has not shown its health. `None` if the group has no healthy robot in service.
     Late(Option<RobotId>),
 }
 
@@ -45,29 +47,42 @@ impl FleetSettings {
         })
     }
 
-    /// The change that gives the staged version to the next group, or after the last group to all robots.
-    pub(crate) fn promotion(&self) -> Option<Change> {
-        let group = self.stage()?;
-        let mut change = Change::new(self, WHO, &format!("promoted: {group} has stayed healthy"));
-        let mut later = groups(self.values()).skip_while(|earlier| *earlier != group);
-        change.stage = later.nth(1).map(String::from);
-        Some(change)
-    }
-
-    /// The change that brings back the last version that all robots had.
-    pub(crate) fn retraction(&self, verdict: Verdict) -> Option<Change> {
+    /// The settings after the leader has promoted the version on trial, or rolled it back. They fit into `room` bytes.
+    pub(crate) fn after_trial(
+        &self,
+        verdict: Verdict,
+        now: UtcTime,
+        room: usize,
+    ) -> Result<Self, SettingsError> {
         let why = match verdict {
-            Verdict::Passed => "the history has no room for another stage".into(),
+            Verdict::Passed => match self.promoted(now, room) {
+                Ok(promoted) => return Ok(promoted),
+                Err(error) => format!("{error}"),
+            },
             Verdict::Unhealthy(robot) => format!("{robot} became unhealthy"),
             Verdict::Late(Some(robot)) => format!("{robot} has not shown its health in time"),
-            Verdict::Late(None) => "no robot of the group is in service".into(),
+            Verdict::Late(None) => "no robot of the group is healthy and in service".into(),
         };
         let mut change = Change::new(self, WHO, &format!("rolled back: {why}"));
+        while change.why.len() > NOTE {
+            change.why.pop();
+        }
         change.stage = None;
         change.replace(
             self.values(),
-            &self.values_at(self.stable_version(self.version())?)?,
+            &self.stable_values().ok_or(SettingsError::Unreadable)?,
         );
-        Some(change)
+        self.changed_within(&change, now, room)
+    }
+
+    /// Gives the staged version to the next group, or after the last group to all robots.
+    fn promoted(&self, now: UtcTime, room: usize) -> Result<Self, SettingsError> {
+        // An earlier build may have staged what no robot of the group runs.
+        self.check_stage()?;
+        let group = self.stage().unwrap_or_default();
+        let mut change = Change::new(self, WHO, &format!("promoted: {group} has stayed healthy"));
+        let mut later = groups(self.values()).skip_while(|earlier| *earlier != group);
+        change.stage = later.nth(1).map(String::from);
+        self.changed_within(&change, now, room)
     }
 }

@@ -9,6 +9,7 @@ use crate::health::{Level, Status};
 use crate::ids::TaskId;
 use crate::place::{Place, Point, Pose};
 use crate::robot::{Battery, Robot};
+use crate::settings::Parameters;
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -18,6 +19,8 @@ pub(super) struct Body {
     place: Place,
     heading: f64,
     speed: f64,
+    /// The speed without a limit.
+    top_speed: f64,
     battery: Option<Battery>,
     /// Seconds from empty to full.
     charging_time: f64,
@@ -66,6 +69,7 @@ impl Body {
             place: robot.pose().place,
             heading: robot.pose().heading(),
             speed: robot.speed(),
+            top_speed: robot.speed(),
             battery: robot.battery().copied(),
             charging_time: charging_time.as_secs_f64().max(1.0),
             command: Command::Stand,
@@ -317,6 +321,23 @@ impl drive::Body for Body {
     fn halt(&mut self) {
         (self.frozen, self.halts) = (None, self.halts + 1);
         self.follow(Command::Stand, Duration::MAX);
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        let speed = self
+            .top_speed
+            .min(parameters.speed_limit().unwrap_or(f64::INFINITY));
+        let (stretch, now) = (std::mem::replace(&mut self.speed, speed) / speed, self.settled);
+        if stretch == 1.0 || !self.is_driving() {
+            return;
+        }
+        let later = |at: Time| now + seconds(at.since(now).as_secs_f64() * stretch);
+        self.until = later(self.until);
+        if let Some((here, _)) = along(&self.route, now) {
+            let ahead = self.route[leg(&self.route, now)..].iter();
+            let ahead = ahead.map(|(at, point)| (later(*at), *point));
+            self.route = [(now, here)].into_iter().chain(ahead).collect();
+        }
     }
 
     fn look(&mut self, _now: Time) -> Progress {

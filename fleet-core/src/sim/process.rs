@@ -171,7 +171,11 @@ impl Sim {
                 self.set_out(slot);
                 self.show(slot, observer);
             } else if body.next() != next {
-                self.plan_milestone(slot);
+                match event {
+                    // Observers must see the new times of a drive.
+                    Event::Parameters(_) => self.show(slot, observer),
+                    _ => self.plan_milestone(slot),
+                }
             }
         }
         match event {

@@ -28,6 +28,7 @@ use crate::time::Time;
 use register::{Marks, Register};
 
 pub use crate::ledger::Document;
+pub(crate) use write::room;
 pub use write::{Outcome, WriteError, WriteId};
 
 /// Documents whose names begin with this also reach all robots.

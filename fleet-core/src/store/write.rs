@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::send::{send, send_to_witnesses};
 use super::{Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage};
+use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
@@ -151,6 +152,11 @@ impl Write {
     }
 }
 
+/// The longest value that a node with these settings writes.
+pub(crate) fn room(config: &Config) -> usize {
+    MAX_VALUE.min(config.limits.frame.saturating_sub(OVERHEAD))
+}
+
 impl Store {
     pub(crate) fn write(
         &mut self,
@@ -159,10 +165,7 @@ impl Store {
         value: Vec<u8>,
         cx: &Context<'_>,
     ) -> Result<WriteId, WriteError> {
-        let (bytes, limit) = (
-            value.len(),
-            MAX_VALUE.min(cx.config.limits.frame.saturating_sub(OVERHEAD)),
-        );
+        let (bytes, limit) = (value.len(), room(cx.config));
         if !(1..=MAX_NAME).contains(&name.len()) {
             return Err(WriteError::Name);
         }

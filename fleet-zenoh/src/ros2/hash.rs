@@ -92,6 +92,7 @@ fn the_hashes_are_those_of_the_fields() {
     assert_eq!(hash::<StringMessage>(), StringMessage::HASH);
     assert_eq!(hash::<DiagnosticArray>(), DiagnosticArray::HASH);
     assert_eq!(hash::<BatteryState>(), BatteryState::HASH);
+    assert_eq!(hash::<SpeedLimit>(), SpeedLimit::HASH);
     assert_eq!(hash::<PoseStamped>(), PoseStamped::HASH);
     assert_eq!(hash::<GoalStatusArray>(), GoalStatusArray::HASH);
 }

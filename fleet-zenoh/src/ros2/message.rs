@@ -118,6 +118,21 @@ messages! {
         "RIHS01_10f3786d7d40fd2b54367835614bff85d4ad3b5dab62bf8bca0cc232d73b4cd8";
     GoalStatusArray: "action_msgs/msg/GoalStatusArray",
         "RIHS01_6c1684b00f177d37438febe6e709fc4e2b0d4248dca4854946f9ed8b30cda83e";
+    SpeedLimit: "nav2_msgs/msg/SpeedLimit",
+        "RIHS01_83d8e4e842559f4d9a988b19d31b162216ec738536389f98438d1a166f91845a";
+}
+
+fields! {
+    /// The highest speed that Nav2's controller may command.
+    #[non_exhaustive]
+    SpeedLimit as "nav2_msgs/msg/SpeedLimit" {
+        /// The time of the limit.
+        header: Header,
+        /// Whether the limit is in per cent of the robot's highest speed, and not in metres a second.
+        percentage: bool,
+        /// The limit. 0 lifts it.
+        speed_limit: f64,
+    }
 }
 
 fields! {

@@ -45,6 +45,7 @@ impl View<'_> {
 fn state(progress: &Progress) -> Option<&'static str> {
     match progress.step {
         Step::Idle if progress.is_stuck() => Some("stuck"),
+        Step::Idle if progress.has_other_file() && !progress.is_faulty() => Some("runs another file"),
         Step::Idle => progress
             .outcome
             .filter(|_| progress.is_faulty())

@@ -78,6 +78,7 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
             false,
             format!("the settings are now version {}", parameters.version()),
         ),
+        Event::NotStored { name, why } => (true, format!("the leader cannot change {name}: {why}")),
         Event::Conflict(task) => (
             true,
             format!("two different tasks are named {}", names.task(*task)),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fleet_core::rollout::{Command, Outcome, Progress, Step};
+use fleet_core::rollout::{Command, CommandError, Outcome, Progress, Step};
 use fleet_core::{Node, Time};
 use serde::{Deserialize, Serialize};
 
@@ -109,7 +109,11 @@ impl Rollout {
             groups: rollout.map(|rollout| rollout.plan.groups.len()),
             reason: rollout
                 .map(|rollout| rollout.reason.clone())
-                .filter(|reason| !reason.is_empty()),
+                .filter(|reason| !reason.is_empty())
+                .or_else(|| {
+                    node.has_unreadable_rollout()
+                        .then(|| CommandError::Unreadable.to_string())
+                }),
             robots: robots.into_iter().map(row).collect(),
         }
     }
@@ -138,7 +142,8 @@ pub struct RobotRollout {
 
 fn step(progress: &Progress) -> Option<&'static str> {
     match progress.step {
-        Step::Idle => progress.is_stuck().then_some("stuck"),
+        Step::Idle if progress.is_stuck() => Some("stuck"),
+        Step::Idle => progress.has_other_file().then_some("runs another file"),
         _ if progress.reverts => Some("going back"),
         Step::Preparing => Some("preparing"),
         Step::Installing => Some("installing"),

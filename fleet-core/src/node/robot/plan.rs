@@ -138,6 +138,10 @@ impl Plan {
         self.schedule.set_battery(battery);
     }
 
+    pub(super) fn set_speed(&mut self, speed: f64) {
+        self.schedule.set_speed(speed);
+    }
+
     pub(super) fn set_chargers(&mut self, docks: &[Place], chargers: Option<Chargers>) {
         self.schedule.set_docks(docks);
         self.schedule.set_chargers(chargers);

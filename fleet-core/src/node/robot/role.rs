@@ -3,6 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use ordered_float::OrderedFloat;
+
 use super::bidder::Bidder;
 use super::choose::Chooser;
 use super::heartbeat::{Heartbeats, Leader};
@@ -38,12 +40,15 @@ pub(crate) struct RobotRole {
     service: Service,
     bidder: Bidder,
     heartbeats: Heartbeats,
+    /// The speed that the robot has without a limit.
+    top_speed: OrderedFloat<f64>,
 }
 
 /// Starting and leaving.
 impl RobotRole {
     pub(crate) fn new(robot: Robot, boot: u32, config: &Config) -> Self {
         RobotRole {
+            top_speed: robot.speed().into(),
             service: Service::new(robot.id()),
             work: Work::new(robot, config),
             bidder: Bidder::default(),
@@ -59,6 +64,7 @@ impl RobotRole {
             service: self.service.anew(),
             bidder: Bidder::default(),
             heartbeats: self.heartbeats.anew(boot),
+            top_speed: self.top_speed,
         }
     }
 
@@ -351,6 +357,15 @@ impl RobotRole {
     pub(crate) fn set_body_unsafe(&mut self, is_unsafe: bool, takes_part: bool, cx: &mut Context<'_>) {
         let given = self.service.set_body_unsafe(is_unsafe);
         self.restrict(given, takes_part, cx);
+    }
+
+    /// From now on the robot plans with at most this speed, and tells the witnesses so.
+    pub(crate) fn limit_speed(&mut self, limit: Option<f64>, cx: &mut Context<'_>) {
+        let speed = self.top_speed.0.min(limit.unwrap_or(f64::INFINITY));
+        if speed != self.state().speed() {
+            self.work.set_speed(speed, cx);
+            self.heartbeats.repeat_introduction(cx.now.time);
+        }
     }
 
     /// With a `charge` in percent, the robot hands over the tasks that it has not begun, and takes no more.

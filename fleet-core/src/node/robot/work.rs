@@ -170,6 +170,12 @@ impl Work {
         ))
     }
 
+    pub(super) fn set_speed(&mut self, speed: f64, cx: &mut Context<'_>) {
+        self.robot.set_speed(speed);
+        self.plan.set_speed(speed);
+        self.replan(cx);
+    }
+
     /// Brings the schedule up to now: it begins where the robot is, or when the work in hand began.
     pub(super) fn replan(&mut self, cx: &mut Context<'_>) {
         let at_work = self.motion.at_work();

@@ -16,6 +16,11 @@ impl Node {
         self.extensions.updates.rollout.as_ref()
     }
 
+    /// Returns whether the stored rollout is damaged, or has a later format. This witness then leaves it alone.
+    pub const fn has_unreadable_rollout(&self) -> bool {
+        self.extensions.updates.version > 0 && self.rollout().is_none()
+    }
+
     /// Returns why robots wait whose turn in the rollout has come. Ask the leader.
     pub fn rollout_waits(&self, now: Time) -> BTreeMap<RobotId, Wait> {
         let known = self.rollout().zip(self.rollout_view(now));
@@ -65,6 +70,9 @@ impl Turn<'_> {
             return Ok(true);
         }
         let view = node.rollout_view(self.now).ok_or(WriteError::NotAWitness)?;
+        if node.has_unreadable_rollout() {
+            return Err(CommandError::Unreadable);
+        }
         let next = command.apply(id, node.rollout(), &view, &node.config)?;
         match self.write_document(DOCUMENT, node.extensions.updates.version, next.encode()) {
             Ok(_) | Err(WriteError::Busy) => Ok(false),

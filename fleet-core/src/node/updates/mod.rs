@@ -67,6 +67,11 @@ impl Parts<'_> {
                     evidence.hear(from.robot(), version, has_passed, cx.now.time);
                 }
             }
+            (Message::Excused { version, is_excused }, _) => {
+                if let Some(evidence) = &mut self.extensions.settings.evidence {
+                    evidence.hear_excuse(from.robot(), version, is_excused);
+                }
+            }
             _ => {}
         }
         Ok(())
@@ -131,8 +136,7 @@ impl Parts<'_> {
         next.advance(&updates.view(coordinator, cx.now, cx.config));
         if next != *rollout {
             let version = updates.version;
-            // If the write fails, the next look decides again.
-            let _ = self.write_document(DOCUMENT, version, next.encode(), cx);
+            self.write_decision(DOCUMENT, version, Ok(next.encode()), cx);
         }
     }
 }

@@ -9,7 +9,7 @@
 //! | C2 | A node that keeps its journal never returns to an older version. |
 //! | C3 | A robot runs exactly the values of one version, and a staged one only if it is in the group. |
 //! | C4 | When the faults end, a change succeeds, and all robots run it and report it. |
-//! | C5 | The leader gives a version on trial to the next group only after each robot of its group was healthy on it for the stated time. A rollback restores exactly the values from before. |
+//! | C5 | The leader gives a version on trial to the next group only after a robot of its group, and each that was not ill before, was healthy on it for the stated time. A rollback restores exactly the values from before. |
 //! | C6 | When the faults end, every trial ends: a good version reaches all robots, and a bad one is rolled back. |
 //!
 //! In every third storm, a second fleet goes through such faults with versions on trial.

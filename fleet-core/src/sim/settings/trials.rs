@@ -44,6 +44,8 @@ struct Trials {
     runs: [Option<Run>; ROBOTS],
     /// Each robot and version where the robot has been healthy for long enough.
     proven: BTreeSet<(usize, u64)>,
+    /// Each robot and version where the robot was ill when it got the version.
+    excused: BTreeSet<(usize, u64)>,
     /// The newest settings that a node has had.
     latest: FleetSettings,
 }
@@ -194,7 +196,10 @@ impl Storm {
                     }
                 }
                 Event::Parameters(parameters) if at < ROBOTS => {
-                    trials.runs[at] = Some(Run::of(&parameters, now))
+                    if trials.runs[at].is_some_and(|run| run.healthy_since.is_none()) {
+                        trials.excused.insert((at, parameters.version()));
+                    }
+                    trials.runs[at] = Some(Run::of(&parameters, now));
                 }
                 _ => {}
             }
@@ -238,11 +243,10 @@ impl Trials {
                 false => Err(("C5", format!("version {version} is not the one before the trial"))),
             };
         }
-        if let Some(at) = GROUPS[step]
-            .1
-            .iter()
-            .find(|at| !self.proven.contains(&(**at, tried)))
-        {
+        let mut robots = GROUPS[step].1.iter().map(|at| (*at, tried));
+        let has_proof = robots.clone().any(|run| self.proven.contains(&run));
+        let is_missing = |run: &_| !(self.proven.contains(run) || (has_proof && self.excused.contains(run)));
+        if let Some((at, _)) = robots.find(is_missing) {
             return Err((
                 "C5",
                 format!("version {tried} was promoted without the health of robot {at}"),

@@ -80,6 +80,8 @@ struct Machine {
     started: Time,
     /// The longest time in good health on the new version.
     proven: Option<Duration>,
+    /// A fault that has nothing to do with the update lasts from the start until then.
+    ill_until: Time,
     /// Whether the update keeps a healthy robot from work.
     is_out: bool,
     /// The state of the body, if it ever installed when it should not have.
@@ -242,7 +244,7 @@ impl Updates {
         let healthy = match defect.filter(|_| machine.has_new) {
             Some(Defect::Unhealthy) => false,
             Some(Defect::Relapses) => (age * 2).as_secs() < self.setup.plan.healthy_for.into(),
-            _ => true,
+            _ => now >= machine.ill_until,
         };
         machine.proven = machine.proven.max((healthy && machine.has_new).then_some(age));
         Software {
@@ -264,6 +266,9 @@ impl Updates {
             _ => {
                 let machine = self.machines.entry(robot).or_default();
                 machine.unready = unready(&sim.slots[slot], &self.setup.plan).or(machine.unready.take());
+                if matches!(job, Job::Install(_)) && sim.now < machine.ill_until {
+                    machine.unready = Some("a health check failed".into());
+                }
                 machine.has_new = matches!(job, Job::Install(_)) && defect != Some(Defect::FallsBack);
                 let restart = (defect != Some(Defect::Dies)).then_some(self.setup.install);
                 return sim.befall(

@@ -30,7 +30,7 @@ pub const COVERED: &[&str] = &[
 
 /// Runs a fleet, its faults and a rollout, all drawn from `seed`. Checks the promises for tasks, and these:
 ///
-/// - `U1`: no robot installs while it has a task, moves or lacks charge.
+/// - `U1`: no robot installs while it has a task, moves, lacks charge or has a fault from before.
 /// - `U2`: the update never takes the fleet below a floor.
 /// - `U3`: no rollout goes on while a group exceeds a threshold.
 /// - `U4`: a robot that counts as updated was healthy on the new version for the stated time.
@@ -44,6 +44,12 @@ pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
         retries: random.below(3),
         seen: BTreeSet::new(),
     };
+    for robot in &storm.robots {
+        if random.chance(0.15) {
+            let machine = trial.updates.machines.entry(robot.id()).or_default();
+            machine.ill_until = time(random.between(5.0, 60.0));
+        }
+    }
     // Robots restart until the rollout ends, so the fleet is not calm before that.
     let mut tasks = Invariants::of(&storm.config, &storm.robots, Time::NEVER);
     let (violation, over) = match Sim::new(storm.setup()) {

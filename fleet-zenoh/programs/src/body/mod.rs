@@ -37,7 +37,8 @@ pub trait Body: Send {
     fn time_left(&self) -> Option<Duration> {
         None
     }
-    /// Use these values from the settings of the fleet from now on. By default the body ignores them.
+    /// Use these values from the settings of the fleet from now on, and keep to their
+    /// [speed limit](Parameters::speed_limit). By default the body ignores them.
     fn configure(&mut self, _parameters: &Parameters) {}
     /// Returns the position and heading of the body.
     fn pose(&self) -> Pose;

@@ -2,12 +2,14 @@
 
 mod grants;
 mod sensors;
+mod speed;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
 use fleet_core::resource::Grant;
+use fleet_core::settings::Parameters;
 use fleet_core::{Place, Point, Pose, Robot, Stop, Task};
 use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
@@ -18,6 +20,7 @@ use crate::setup::Ros2Table;
 use crate::{Wrong, names, ros2, say, tasks};
 use grants::Grants;
 use sensors::Sensors;
+use speed::Speed;
 
 /// How long a program that ends waits until the robot stands still.
 const STOPPING: Duration = Duration::from_secs(3);
@@ -40,6 +43,7 @@ pub struct Ros2 {
     work_timeout: Duration,
     sensors: Sensors,
     grants: Grants,
+    speed: Speed,
     places: Box<dyn Fn(Place) -> Option<Target> + Send>,
     act: Act,
     pose: Pose,
@@ -81,6 +85,10 @@ impl Ros2 {
             "grant_topic",
             table.grant_topic.as_deref().unwrap_or("resource_grants"),
         )?;
+        let speed = table.resolve(
+            "speed_topic",
+            table.speed_topic.as_deref().unwrap_or("speed_limit"),
+        )?;
         let every = table.every()?;
         let resolve =
             |key, name: &Option<String>| name.as_ref().map(|name| table.resolve(key, name)).transpose();
@@ -115,6 +123,7 @@ impl Ros2 {
                 names::robot(robot.id()),
                 every,
             ),
+            speed: Speed::new(node.publisher(&speed).map_err(wrong)?, every, robot.speed()),
             places: Box::new(|_| None),
             act: Act::Nothing,
             pose: robot.pose(),
@@ -210,6 +219,7 @@ impl Body for Ros2 {
 
     fn look(&mut self, now: Instant) -> Doing {
         self.grants.publish_if_due(now);
+        self.speed.publish_if_due(now);
         let drive = self.navigator.look(now);
         let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
         self.read_sensors(now);
@@ -235,6 +245,10 @@ impl Body for Ros2 {
             (Act::Charging(to), ..) => self.charge.is_none_or(|charge| charge >= *to),
         };
         if is_done { Doing::Finished } else { Doing::Busy }
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        self.speed.set(parameters.speed_limit());
     }
 
     fn pose(&self) -> Pose {

@@ -1,17 +1,20 @@
 use std::time::{Duration, Instant};
 
+use fleet_core::settings::Parameters;
 use fleet_core::{Battery, Place, Pose, Robot, Stop, Task};
 
 use super::way::Way;
 use super::{Body, Doing};
 use crate::map::RobotMap;
 
-/// A simulated body. It drives at the robot's speed, works for the service time of each stop, and drains and
-/// charges its battery.
+/// A simulated body. It drives at the robot's speed or the fleet's limit, works for the service time of each stop, and
+/// drains and charges its battery.
 #[derive(Clone, Debug)]
 pub struct Simulated {
     place: Place,
     speed: f64,
+    /// The speed without a limit.
+    top_speed: f64,
     battery: Option<Battery>,
     /// From empty to full.
     charging_time: Duration,
@@ -37,6 +40,7 @@ impl Simulated {
         Simulated {
             place: robot.pose().place,
             speed: robot.speed(),
+            top_speed: robot.speed(),
             battery: robot.battery().copied(),
             charging_time: charging_time.max(Duration::from_secs(1)),
             doing: Act::Nothing,
@@ -156,6 +160,12 @@ impl Body for Simulated {
             Act::Working(left) => Some(left),
             Act::Nothing | Act::Charging(_) => None,
         }
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        self.speed = self
+            .top_speed
+            .min(parameters.speed_limit().unwrap_or(f64::INFINITY));
     }
 
     fn pose(&self) -> Pose {

@@ -183,7 +183,7 @@ fn status(asker: &Asker, wait: bool, json: bool) -> Result<(), Failure> {
 
 fn headline(answer: &protocol::Rollout) -> String {
     let Some(stage) = &answer.stage else {
-        return "no rollout was started".into();
+        return answer.reason.clone().unwrap_or("no rollout was started".into());
     };
     let (version, [group, groups]) = (
         show::plain(&answer.version),

@@ -52,9 +52,8 @@ pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Re
 
 fn change_settings(turn: &mut Turn<'_>, change: &Change) -> Result<Progress, String> {
     let settings = turn.node.fleet_settings();
-    let next = settings.revision(change.expected.saturating_add(1));
-    if let Some(revision) = next.filter(|revision| revision.request == change.request) {
-        return Ok(Progress::Stored(revision.version));
+    if let Some(version) = settings.version_made_by(change) {
+        return Ok(Progress::Stored(version));
     }
     // All orchestrators get the order, and would outbid each other.
     if !turn.leads() || settings.version() < change.expected {

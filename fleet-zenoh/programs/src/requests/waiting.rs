@@ -129,7 +129,10 @@ fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
         (Want::Accepted(_), _) => Seen::Accepted, // one that is forgotten had ended long ago
         (Want::Ended, Some(record)) if !record.state.settled => Seen::NotYet,
         (Want::Ended, Some(record)) => Seen::Ended(record.state.phase.clone()),
-        (Want::Ended, None) => Seen::Ended(Phase::Cancelled),
+        // Of a task that ended long ago, the node keeps only how it ended.
+        (Want::Ended, None) => {
+            (node.state(task)).map_or(Seen::NotYet, |state| Seen::Ended(state.phase.clone()))
+        }
     }
 }
 

@@ -94,6 +94,11 @@ impl Teller {
                 "orders to stand still",
                 format!("{me} stands still, as people ordered"),
             ),
+            Event::NotStored { name, why } => line(
+                Level::ERROR,
+                "decisions that were not stored",
+                format!("{me} cannot store its decision on {name}, and keeps trying: {why}"),
+            ),
             Event::Resumed => line(
                 Level::INFO,
                 "orders to go on",

@@ -45,6 +45,8 @@ pub struct Ros2Table {
     pub battery_topic: Option<String>,
     /// The topic on which the robot shows slot and epoch to doors and lifts.
     pub grant_topic: Option<String>,
+    /// The topic on which Nav2's controller takes a limit of the speed.
+    pub speed_topic: Option<String>,
     /// The action that does the work at a stop.
     pub work_action: Option<String>,
     /// The service that does the work at a stop.

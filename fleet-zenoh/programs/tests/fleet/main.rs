@@ -1,6 +1,7 @@
 //! The programs, as processes of their own on this machine.
 
 mod astray;
+mod canaries;
 mod chaos;
 mod clocks;
 mod commands;

@@ -216,6 +216,18 @@ impl Fleet {
         )
     }
 
+    /// Refuses to stage a version to a group of robots that the fleet does not have.
+    fn check_group(&self, after: &FleetSettings) -> Result<(), Failure> {
+        let Some(group) = after.stage() else { return Ok(()) };
+        let is_known = |robot: &RobotId| self.robots.contains_key(&names::robot(*robot));
+        match after.values().get(&Key::Members(group.into())) {
+            Some(Item::Members(members)) if members.iter().any(is_known) => Ok(()),
+            _ => Err(Failure::Refused(format!(
+                "stage: no robot of {group} has reported, so none would try the change: start one, or correct members.{group}"
+            ))),
+        }
+    }
+
     fn change(&self, wanted: Source, how: &How, asks: bool) -> Result<(), Failure> {
         let before = &self.settings;
         let mut change = Change::new(
@@ -227,6 +239,7 @@ impl Fleet {
         (change.expected, change.stage) = (how.expect.unwrap_or(before.version()), wanted.stage);
         change.request = node::process();
         let after = before.changed(&change, node::utc())?;
+        self.check_group(&after)?;
         if !self.json {
             print::change(before, &after);
         }

@@ -121,22 +121,22 @@ fn settings_come_from_a_folder_and_from_the_command_line() {
     fails(&set(&["speed=1,5"]), 2, "must be a number");
     fails(&set(&["charge_below=0.95"]), 1, "charge_to");
     fails(&set(&["speed=1", "--stage", "frist"]), 2, "no such group");
-    assert!(
-        set(&[
-            "robot.robot-1.speed=0.2",
-            "robot.a.b.speed=1",
-            "--unset",
-            "speed",
-            "--stage",
-            "first"
-        ])
-        .status
-        .success()
+    fails(
+        &set(&["robot.a.b.speed=1", "--stage", "first"]),
+        2,
+        "robot.a.b.speed: no robot of first",
     );
-    runs(&fleet, [(6, 0.2), (5, 2.0)]);
+    fails(
+        &set(&["auction=3600", "--stage", "first"]),
+        2,
+        "is for the orchestrators",
+    );
+    let staged = set(&["robot.robot-1.speed=1.0", "--unset", "speed", "--stage", "first"]);
+    assert!(staged.status.success(), "{staged:?}");
+    runs(&fleet, [(6, 1.0), (5, 2.0)]);
     fails(&set(&["speed=1"]), 1, "staged to first");
     fleet.json(&["settings", "promote", "--why", "works"]);
-    runs(&fleet, [(7, 0.2), (7, 1.0)]);
+    runs(&fleet, [(7, 1.0), (7, 1.0)]);
 
     let revision = &fleet.json(&["settings", "history"])[5];
     assert_eq!([&revision["who"], &revision["why"]], ["anna", "wet floor"]);

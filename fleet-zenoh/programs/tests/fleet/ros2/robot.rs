@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use fleet_core::{Place, Point};
 use fleet_deploy::body::{Body, Doing, Ros2, Target};
 use fleet_deploy::setup::Settings;
-use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped, StringMessage};
+use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped, SpeedLimit, StringMessage};
 use serde_json::Value;
 use zenoh::Wait;
 
@@ -167,6 +167,27 @@ fn a_door_hears_the_slot_and_the_epoch_of_the_robot_even_if_it_listens_late() {
         serde_json::from_str::<Value>(&message.data).unwrap(),
         serde_json::json!({ "robot": "robot-7", "resource": "gate", "slot": 0, "epoch": epoch })
     );
+}
+
+#[test]
+fn the_controller_hears_the_speed_limit_even_if_it_listens_late() {
+    let site = Site::new("ros2-speed", "");
+    site.fleet
+        .json(&["settings", "set", "speed=0.3", "--why", "wet floor"]);
+    until("the robot runs it", || {
+        (site.fleet.json(&["settings", "status"])[0]["runs"] == 1).then_some(())
+    });
+    let ros = client(&site.endpoint);
+    let limits = ros.declare_subscriber("0/robot_7/speed_limit/**").wait().unwrap();
+    let next = || {
+        let sample = limits.recv_timeout(LONG).unwrap().unwrap();
+        let limit = SpeedLimit::decode(&sample.payload().to_bytes()).unwrap();
+        (limit.percentage, limit.speed_limit)
+    };
+    assert_eq!(next(), (false, 0.3));
+    site.fleet
+        .json(&["settings", "set", "--unset", "speed", "--why", "dry"]);
+    until("the limit is lifted", || (next() == (false, 0.0)).then_some(()));
 }
 
 #[test]
