@@ -23,6 +23,7 @@ import argparse
 import json
 import os
 import queue
+import re
 import signal
 import sys
 import time
@@ -61,6 +62,39 @@ class NotYet(Silence):
     """It is not done in time, or not known to be: ask again."""
 
 
+def id_of(name: str) -> str:
+    """The id of a task or a robot, as answers and news have it. That of a name of more than 15 characters is a UUID."""
+    if re.fullmatch(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", name):
+        short = re.fullmatch(rb"([\w.-]{1,15})\x00+", uuid.UUID(name).bytes)
+        return short[1].decode() if short else name.lower()
+    if not re.fullmatch(r"[A-Za-z0-9_.-]{1,64}", name):
+        raise ValueError(f"'{name}' is neither a UUID nor a name of 1 to 64 ASCII letters, digits, '-', '_' and '.'")
+    if len(name) <= 15:
+        return name
+    # FNV-1a of 128 bits, with its last bit set.
+    number = 0x6C62272E07BB014262B821756295C58D
+    for byte in name.encode():
+        number = (number ^ byte) * ((1 << 88) + 0x13B) % (1 << 128)
+    return str(uuid.UUID(int=number | 1))
+
+
+def name_of(message: Json, identifier: str) -> str:
+    """The name that people gave to an id in an answer, a listed task or a piece of news."""
+    own = message.get("name")
+    return str(own if own and own_id(message) == identifier else message.get("names", {}).get(identifier, identifier))
+
+
+def own_id(message: Json) -> Any:
+    """The id whose name is in `name`."""
+    return message.get("id") or message.get("task") or message.get("robot")
+
+
+def long_names(answers: Iterable[Json]) -> Json:
+    """The field `names` of several answers together; nothing if they have none."""
+    names = {identifier: name for answer in answers for identifier, name in answer.get("names", {}).items()}
+    return {"names": names} if names else {}
+
+
 class Fleet:
     """A fleet, as people see it.
 
@@ -96,15 +130,12 @@ class Fleet:
 
         To submit a task again under its id is harmless.
         """
-        sums: dict[str, list[Any]] = {"accepted": [], "refused": [], "ended": []}
-        for part in parts(predecessors_first(list(tasks))):
-            answer = self.ask("submit", {"tasks": part})
-            for field, of in sums.items():
-                of.extend(answer.get(field, []))
-        return sums
+        answers = [self.ask("submit", {"tasks": part}) for part in parts(predecessors_first(list(tasks)))]
+        fields = ("accepted", "refused", "ended")
+        return {field: [item for answer in answers for item in answer.get(field, [])] for field in fields} | long_names(answers)
 
     def cancel(self, tasks: Iterable[str]) -> Json:
-        """Calls tasks off, by their ids."""
+        """Calls tasks off, by their names or ids."""
         return self.ask("cancel", {"tasks": list(tasks)})
 
     def reopen(self, tasks: Iterable[str]) -> Json:
@@ -283,15 +314,21 @@ def merged(answers: list[Json]) -> Json:
     """What the orchestrators did together. Each knows the tasks and robots that it has heard of, which may not be all."""
     tasks, robots = ({name for answer in answers for name in answer[field]} for field in ("tasks", "robots"))
     refused = {refusal["id"]: refusal for answer in answers for refusal in answer["refused"] if refusal["id"] not in tasks}
-    return answers[0] | {"tasks": sorted(tasks), "robots": sorted(robots), "refused": list(refused.values())}
+    return (
+        answers[0] | long_names(answers) | {"tasks": sorted(tasks), "robots": sorted(robots), "refused": list(refused.values())}
+    )
 
 
 def settings(connect: Iterable[str], certs: str | Path | None = None) -> zenoh.Config:
     """The settings of a session that connects to orchestrators and looks for nobody else."""
+    connect = list(connect)
+    for endpoint in connect:
+        if not re.match(r"\w+/[^/]+:\d+($|[?#])", endpoint):
+            raise ValueError(f"connect: '{endpoint}' is no address: write {'tls' if certs else 'tcp'}/HOST:PORT")
     config = zenoh.Config()
     fields: Json = {
         "mode": "peer",
-        "connect/endpoints": list(connect),
+        "connect/endpoints": connect,
         "connect/timeout_ms": -1,
         "connect/exit_on_failure": False,
         "listen/endpoints": [],
@@ -492,9 +529,16 @@ def perform(fleet: Fleet, given: argparse.Namespace) -> int:
     if not isinstance(answer, dict):
         return 0
     if answer.get("unconfirmed"):
-        print(f"fleet.py: not confirmed by {', '.join(answer['unconfirmed'])}", file=sys.stderr)
+        print(
+            f"fleet.py: not confirmed by {', '.join(name_of(answer, robot) for robot in answer['unconfirmed'])}", file=sys.stderr
+        )
         return 4
     return 1 if answer.get("refused") else 0
+
+
+def without_sources(message: str) -> str:
+    """An error without the places in source files that Zenoh adds."""
+    return re.sub(r" at \S+\.rs:\d+\.?", "", message)
 
 
 def main() -> int:
@@ -513,7 +557,7 @@ def main() -> int:
         print(f"fleet.py: {error}", file=sys.stderr)
     except (OSError, ValueError, zenoh.ZError) as error:
         code = 2
-        print(f"fleet.py: {error}", file=sys.stderr)
+        print(f"fleet.py: {without_sources(str(error))}", file=sys.stderr)
     except KeyboardInterrupt:
         code = 130
     return code

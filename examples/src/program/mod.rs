@@ -8,6 +8,26 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use values::{fading, seconds, topology};
 
+/// Prints a line as `println!` does, but does not panic if the reader has gone, as `head` does.
+macro_rules! outln {
+    ($($text:tt)*) => {{
+        use std::io::Write as _;
+        if let Err(error) = writeln!(std::io::stdout(), $($text)*) && error.kind() != std::io::ErrorKind::BrokenPipe {
+            $crate::program::errln!("error: the output cannot be written: {error}");
+            std::process::exit(1);
+        }
+    }};
+}
+
+/// The same for `eprintln!`.
+macro_rules! errln {
+    ($($text:tt)*) => {{
+        use std::io::Write as _;
+        let _ = writeln!(std::io::stderr(), $($text)*);
+    }};
+}
+pub(crate) use {errln, outln};
+
 /// A flag that becomes true on SIGINT, SIGTERM and SIGHUP. A second signal does not wait for the end of what takes long:
 /// it ends the program at once, with 130.
 ///

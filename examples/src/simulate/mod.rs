@@ -14,7 +14,7 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::program::{check_writable, stop_on_signal};
+use crate::program::{check_writable, errln, stop_on_signal};
 use crate::report;
 use crate::run::{self, Choices, Recorder, Summary};
 use crate::scenario::{Operations, Reveal, Scenario};
@@ -40,7 +40,7 @@ pub fn main() -> ExitCode {
     match simulate(&args) {
         Ok(code) => code,
         Err(error) => {
-            eprintln!("error: {error}");
+            errln!("error: {error}");
             ExitCode::from(1)
         }
     }
@@ -54,7 +54,7 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let scenario = &input.scenario;
     let choices = args.choices().or_scenario(scenario)?;
     if !args.quiet {
-        scenario.notes.iter().for_each(|note| eprintln!("note: {note}"));
+        scenario.notes.iter().for_each(|note| errln!("note: {note}"));
     }
     if args.page.live {
         live::run(args, &input, operations, &choices, &stop)?;
@@ -191,22 +191,24 @@ impl Run {
         )?;
         if self.interrupted {
             let tasks = &summary.tasks;
-            eprintln!(
+            errln!(
                 "interrupted after {:.0} simulated seconds: {} of {} tasks were done; no report was written",
-                summary.duration, tasks.done, tasks.submitted
+                summary.duration,
+                tasks.done,
+                tasks.submitted
             );
             return Ok(ExitCode::from(130));
         }
         if !args.no_report {
             self.write_report(&args.report, scenario, &summary)?;
             if !args.quiet {
-                eprintln!("report: {}", args.report.display());
+                errln!("report: {}", args.report.display());
             }
         }
         if summary.complete || self.until.is_some() {
             return Ok(ExitCode::SUCCESS);
         }
-        eprintln!(
+        errln!(
             "error: {} of {} tasks were left when no robot had done anything for an hour; the report says why",
             self.sim.open() + self.sim.coming(),
             summary.tasks.total

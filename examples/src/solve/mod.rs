@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use crate::instances::{Format, Instance, Table, check};
-use crate::program::stop_on_signal;
+use crate::program::{errln, outln, stop_on_signal};
 use answer::Answer;
 use args::Args;
 use clap::Parser;
@@ -31,7 +31,7 @@ pub fn main() -> ExitCode {
     let stop = match stop_on_signal() {
         Ok(stop) => stop,
         Err(error) => {
-            eprintln!("error: {error}");
+            errln!("error: {error}");
             return ExitCode::from(1);
         }
     };
@@ -47,16 +47,16 @@ pub fn main() -> ExitCode {
                 answers.push(answer);
             }
             Err(error) => {
-                eprintln!("error: {error}");
+                errln!("error: {error}");
                 wrong = true;
             }
         }
     }
     if !args.json && !answers.is_empty() {
-        println!("{}", answer::table(&answers));
+        outln!("{}", answer::table(&answers));
     }
     if stop.load(Ordering::Relaxed) {
-        eprintln!("interrupted: what is printed is the best that was found until then");
+        errln!("interrupted: what is printed is the best that was found until then");
         return ExitCode::from(130);
     }
     ExitCode::from(u8::from(wrong))
@@ -69,10 +69,10 @@ fn solve(file: &Path, args: &Args, stop: &AtomicBool) -> Result<Answer, Error> {
         format => route(&Instance::read(file, format)?, args, stop).map_err(|error| within(file, &error))?,
     };
     for what in answer.wrong() {
-        eprintln!("error: {}", within(file, &what));
+        errln!("error: {}", within(file, &what));
     }
     if args.json {
-        println!("{}", serde_json::to_string(&answer)?);
+        outln!("{}", serde_json::to_string(&answer)?);
     }
     if let Some(folder) = &args.out {
         let path = folder.join(format!("{}.json", answer.name()));
@@ -97,7 +97,7 @@ fn route(instance: &Instance, args: &Args, stop: &AtomicBool) -> Result<Answer, 
     let goal = args.goal.unwrap_or(instance.goal);
     if !args.json {
         let (robots, tasks) = (instance.robots.len(), instance.tasks.len());
-        eprintln!("{}: {robots} robots, {tasks} tasks", instance.name);
+        errln!("{}: {robots} robots, {tasks} tasks", instance.name);
     }
     let began = Instant::now();
     let spent = |rounds| {

@@ -79,19 +79,6 @@ function stamper(context, radius) {
   };
 }
 
-const isInSight = ([x, y]) => toX(x) >= 0 && toX(x) <= mapView.width && toY(y) >= 0 && toY(y) <= mapView.height;
-
-function drawPlaces(context) {
-  const places = data.places.filter(([, at]) => isInSight(at));
-  context.fillStyle = colours.muted;
-  [context.textAlign, context.textBaseline] = ["center", "top"];
-  for (const [name, [x, y]] of places) {
-    context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
-    if (places.length <= 40) context.fillText(name, toX(x), toY(y) + 9);
-  }
-  drawNames(context, data.levels.map(({ name, from }) => [name, toX(from) + 8, Math.max(toY(area.top), 0) + 12]));
-}
-
 function drawRobots(context) {
   const now = performance.now();
   const isCrowded = state.robots.size > 120;

@@ -65,14 +65,6 @@ const TIME = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const clock = (t) => (data.speed ? new Date(t * 1000).toISOString().slice(11, 19) : TIME.format(t * 1000));
 const fromNow = (t) => (t < state.fleet.now ? `${roughly(state.fleet.now - t)} ago` : `in ${roughly(t - state.fleet.now)}`);
 
-// A point as an operator types it: its name, or x, y and its level.
-function placeText(at) {
-  if (!at) return "a place without a position";
-  const named = data.places.find(([, [x, y]]) => x === at[0] && y === at[1]);
-  const level = data.levels.findLast(({ from }) => from <= at[0]);
-  return named?.[0] ?? [(at[0] - (level?.shift ?? 0)).toFixed(1), at[1].toFixed(1), level?.name].filter(Boolean).join(", ");
-}
-
 function linkText(link) {
   return link?.round_trip ? `${number(link.round_trip * 1000)} ms, ${percent(link.loss)} lost` : null;
 }
@@ -81,3 +73,6 @@ function awardText({ cost, second, bidders }) {
   if (bidders === 0) return "by the fleet's plan";
   return `bid ${points(cost)}${second === null ? "" : `, next best ${points(second)}`}`;
 }
+
+// A point as an operator types it: its name, or x, y and its level.
+const placeText = (at) => (at ? placeName(at) ?? pointText(at) : "a place without a position");

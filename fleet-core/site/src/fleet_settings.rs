@@ -10,6 +10,15 @@ use toml::{Table, Value as Toml};
 /// Returns the robot of a name, or why there is none.
 pub type FindRobot<'a> = &'a dyn Fn(&str) -> Result<RobotId, String>;
 
+/// Returns the robots that `values` name, in their keys and as members of groups.
+pub fn robots_in(values: &Values) -> impl Iterator<Item = RobotId> {
+    values.iter().flat_map(|entry| match entry {
+        (Key::Value(Layer::Robot(robot), _), _) => vec![*robot],
+        (_, Item::Members(robots)) => robots.iter().copied().collect(),
+        _ => Vec::new(),
+    })
+}
+
 /// The tables of one file of settings.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]

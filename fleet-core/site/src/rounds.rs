@@ -130,7 +130,7 @@ impl Round {
             moments: Moments::new(&table.when, &table.except, settings.zone.clone())?,
             labels: lines
                 .iter()
-                .map(|(_, task)| (task.id(), label(task.id())))
+                .map(|(_, task)| (task.id(), names::label(task.id())))
                 .collect(),
             tasks: lines.into_iter().map(|(_, task)| task).collect(),
             due_within: within("due_within", table.due_within)?,
@@ -210,7 +210,11 @@ impl Round {
         }
         spec.due = self.due_within.map(|within| moment + within);
         spec.deadline = self.deadline_within.map(|within| moment + within);
-        let name = self.name_of(task.id(), moment).unwrap_or_default();
+        let mut name = self.name_of(task.id(), moment).unwrap_or_default();
+        // The id is that of the label, as in earlier builds. People see the task's whole name.
+        if let Some((long, at)) = task.name().zip(name.rfind("Z.")) {
+            name.replace_range(at + "Z.".len().., long);
+        }
         Ok(task.with_spec(spec)?.named(&name)?)
     }
 }
@@ -265,16 +269,6 @@ fn read_tasks(
             "line {line}: a recurring task has no fixed moments: use due_within and deadline_within"
         )),
         None => Ok(found.good),
-    }
-}
-
-/// Returns the name of a task, or 16 digits if its id holds no name. A name in an id has at most 15 characters.
-fn label(task: TaskId) -> String {
-    let (name, (high, low)) = (names::task(task), task.uuid().as_u64_pair());
-    if name == task.to_string() {
-        format!("{:016x}", high ^ low)
-    } else {
-        name
     }
 }
 

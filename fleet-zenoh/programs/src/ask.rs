@@ -17,13 +17,15 @@ use zenoh::qos::Priority;
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
-use crate::Wrong;
 use crate::answers::Sender;
+use crate::{Wrong, names};
 
 /// The largest size of a question, in bytes.
 pub const QUESTION: usize = 1 << 20;
 /// The most tasks that one question may have.
 pub const TASKS: usize = protocol::TASKS;
+/// The most long names that go with one question.
+const NAMES: usize = 256;
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// With less time left, what cannot be done yet is not asked for again.
@@ -112,6 +114,11 @@ pub fn patience(query: &Query) -> Option<Duration> {
     let seconds = query.attachment()?.try_to_string().ok()?.parse().ok()?;
     let within = Duration::try_from_secs_f64(seconds).ok()?;
     Some(within.saturating_sub(WAY).max(within / 2))
+}
+
+/// The long names of the ids in a question, as its caller has sent them.
+pub(crate) fn long_names(query: &Query) -> impl Iterator<Item = &str> {
+    query.parameters().values("names").take(NAMES)
 }
 
 /// Why an orchestrator does not do what it was asked.
@@ -338,12 +345,19 @@ impl Client {
         within: Duration,
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
         let is_urgent = protocol::Verb::of(key).is_some_and(|(verb, _)| verb.is_urgent(|| question));
+        let question = question.to_string();
+        // Settings have only the ids of robots. Earlier builds skip the parameter, and would refuse a key.
+        let names = names::json::long_in(&question).take(NAMES).map(|(_, name)| name);
+        let selector = match names.collect::<Vec<_>>().join("|") {
+            names if names.is_empty() => key.to_owned(),
+            names => format!("{key}?names={names}"),
+        };
         self.session
-            .get(key)
+            .get(selector)
             // Each priority has a queue of its own on every link, so a halt passes long submissions.
             .priority(if is_urgent { Priority::RealTime } else { Priority::DEFAULT })
             .express(is_urgent)
-            .payload(question.to_string())
+            .payload(question)
             .attachment(within.as_secs_f64().to_string())
             .target(QueryTarget::All)
             .consolidation(ConsolidationMode::None)
@@ -357,6 +371,7 @@ impl Client {
 fn judge<A: DeserializeOwned>(bytes: &[u8]) -> Result<Received<A>, Refusal> {
     let answer: Value = serde_json::from_slice(bytes)
         .map_err(|error| Wrong::new("", format_args!("the answer is no JSON: {error}")))?;
+    names::json::note(&answer);
     let unreadable = |error| {
         Wrong::new(
             "",

@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use fleet_core::{Config, Event, Invalid, Node, NodeId, TaskId, Turn};
+use fleet_core::{Config, Event, Invalid, Node, NodeId, RobotId, TaskId, Turn};
 use fleet_site::events::{EventLog, Health, Map, Names, Observation};
 use fleet_zenoh::Handle;
 use tracing::warn;
@@ -146,6 +146,10 @@ impl Queue {
             true => self.push(|| Observation::event(node::utc(), turn.node, event)),
             false => _ = self.counts.dropped.fetch_add(1, Ordering::Relaxed),
         }
+    }
+
+    pub(crate) fn left(&self, robot: RobotId) {
+        self.push(|| Observation::left(node::utc(), robot));
     }
 
     fn push(&self, observation: impl FnOnce() -> Observation) {

@@ -72,7 +72,7 @@ impl Log {
     /// In one call, so that a process that is killed leaves whole lines.
     fn write(&mut self, line: &serde_json::Value) {
         if let Some(file) = &mut self.file
-            && let Err(error) = file.write_all(format!("{line}\n").as_bytes())
+            && let Err(error) = file.write_all((names::json::line(line) + "\n").as_bytes())
         {
             error!("robot.log: {error}");
         }

@@ -2,6 +2,7 @@
 
 use fleet_core::NodeId;
 pub use fleet_site::names::{NameError, id, name, node, readable, robot, task};
+pub(crate) use fleet_site::names::{for_people, json, keep, load, note_event, note_node, save, shown};
 use fleet_zenoh::certs::Role;
 
 /// The id that the certificate of `name` has in this role: that of a node is its UUID.

@@ -1,10 +1,15 @@
 //! What is printed for people.
 
-use std::fmt::Arguments;
+use std::fmt::{Arguments, Display};
 use std::io::{self, ErrorKind, Write};
 
-/// One line. Whoever reads our output may stop reading: then there is nobody to go on for.
+/// One line for people, with names in the place of ids.
 pub(crate) fn line(text: Arguments<'_>) {
+    data(&crate::names::readable(&text.to_string()));
+}
+
+/// One line as it is, such as JSON. Whoever reads our output may stop reading: then there is nobody to go on for.
+pub(crate) fn data(text: &impl Display) {
     let mut out = io::stdout().lock();
     let printed = writeln!(out, "{text}").and_then(|()| out.flush());
     match printed {
@@ -23,3 +28,8 @@ macro_rules! outln {
     ($($text:tt)*) => { $crate::out::line(format_args!($($text)*)) };
 }
 pub(crate) use outln;
+
+/// Prints a line for people on the standard error, and does not panic if nobody reads it.
+pub(crate) fn remark(text: impl Display) {
+    let _ = writeln!(io::stderr(), "{}", crate::names::for_people(&text.to_string()));
+}

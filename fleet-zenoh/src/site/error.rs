@@ -1,6 +1,6 @@
 use std::fmt;
 
-use fleet_site::Wrong;
+use fleet_site::{Wrong, names};
 
 /// Why a robot could not join its site, or did not leave it in good order. The text names the setting, and says what to do.
 #[derive(Clone, PartialEq, Eq, thiserror::Error)]
@@ -16,13 +16,13 @@ impl fmt::Debug for Error {
 
 impl From<String> for Error {
     fn from(text: String) -> Self {
-        Error(text)
+        Error(names::for_people(&text))
     }
 }
 
 impl From<Wrong> for Error {
     fn from(wrong: Wrong) -> Self {
-        Error(wrong.to_string())
+        wrong.to_string().into()
     }
 }
 

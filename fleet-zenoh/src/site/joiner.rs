@@ -2,14 +2,18 @@
 
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::channel;
+use std::thread;
 use std::time::Duration;
 
 use fleet_core::journal::Journal;
 use fleet_core::{Body, Driver, Event, Node, Place, RobotId, Turn};
 use fleet_site::settings::Settings;
 use fleet_site::{Wrong, names};
+use tracing::{error, warn};
 
 use super::access::AccessList;
+use super::given_names::GivenNames;
+use super::handshake::wrong_certificate;
 use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
@@ -17,6 +21,9 @@ use super::node::{self, Disk};
 use super::{Error, keys, session};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
+
+/// How long each step may take when a robot that nobody answers looks at the orchestrators' certificates.
+const HANDSHAKE: Duration = Duration::from_secs(2);
 
 type OnEvent = Box<dyn FnMut(&Event, &mut Turn<'_>) + Send>;
 type OnStep = Box<dyn FnMut(&Metered<ZenohTransport>, Duration) + Send>;
@@ -67,6 +74,7 @@ impl Joiner {
             .map_err(|error| Wrong::new("fleet", error))?;
         let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
         let id = robot.id();
+        names::keep(&names::robot(id));
         let config = match settings.config.is_witness(id.node()) {
             true => settings.witness_config(map.get().as_ref())?,
             false => settings.config.clone(),
@@ -123,7 +131,18 @@ impl Joiner {
         let (id, fleet, map, mut on_event) = (self.id, self.fleet, self.map, self.on_event);
         let access = AccessList::new(self.link.tls.clone());
         session::warn_of_missing_address(&self.link);
+        let link = self.link.clone();
+        if link.connect.is_empty()
+            && link.listen.is_empty()
+            && !link.multicast
+            && !self.node.config().is_witness(id.node())
+        {
+            error!(
+                "link.connect: is missing, so this robot has no address of an orchestrator, and gets no tasks: give --connect tcp/HOST:PORT"
+            );
+        }
         let session = session::open(&self.link, stop)?;
+        let mut given_names = GivenNames::tell(&session, &fleet, id.node())?;
         let witnesses = self.node.config().witnesses.iter().copied();
         let neighbours = Neighbours::of(&session, &fleet, id.node(), witnesses)?;
         let transport = ZenohTransport::join(&session, Seat::robot(fleet.clone(), id));
@@ -137,7 +156,16 @@ impl Joiner {
         let (tell, events) = channel();
         let measured = neighbours.clone();
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
+            given_names.follow(&event, turn.node);
+            names::note_event(&event, turn.node);
             on_event(&event, turn);
+            if matches!(&event, Event::Joined { heard, .. } if heard.is_empty()) && link.tls.is_some() {
+                let link = link.clone();
+                let look =
+                    move || wrong_certificate(&link, HANDSHAKE).inspect(|why| warn!("link.connect: {why}"));
+                // Without a thread there is only this hint less.
+                let _ = thread::Builder::new().spawn(look);
+            }
             access.follow(&event, turn.node);
             if matches!(event, Event::Joined { .. }) {
                 // A newcomer has only now learned who the orchestrators are.

@@ -57,7 +57,7 @@ impl<B: Body> Member<B> {
     ) -> Self {
         Member {
             executor: Executor::new(body),
-            name: names::robot(id),
+            name: names::shown(id.uuid().as_u128()),
             clock: Box::new(monotonic()),
             follower,
             following: Following::new(network.neighbours.clone()),
@@ -134,7 +134,10 @@ impl<B: Body> Member<B> {
                 && let Some(given) = self.drain()
             {
                 let current = self.task().map_or("nothing".to_owned(), names::task);
-                info!("{name}: drains: gives back {given}, finishes {current}");
+                info!(
+                    "{name}: drains: gives back {given}, finishes {}",
+                    names::readable(&current)
+                );
             }
         }
         self.end().inspect(|()| info!("{name}: drained and stopped"))

@@ -13,6 +13,8 @@
 
 mod access;
 mod error;
+mod given_names;
+mod handshake;
 mod joiner;
 mod keys;
 pub mod links;
@@ -52,8 +54,11 @@ pub mod shared {
         pub use crate::site::map::{Planner, announce, hash, is_about_map, serve};
     }
     pub mod session {
+        pub use crate::site::given_names::GivenNames;
+        pub use crate::site::handshake::wrong_certificate;
         pub use crate::site::session::{
-            certificate, check_holder, of_robot, open, warn_of_missing_address, zenoh,
+            NAMES, certificate, check_holder, holder, of_robot, open, take_fleet, warn_of_missing_address,
+            zenoh,
         };
     }
 }
@@ -101,6 +106,7 @@ pub fn join_until(settings: impl AsRef<Path>, mut body: impl Body, stop: &Atomic
     for key in file.keys_of_programs() {
         warn!("{key}: has no effect here: only the programs of a site use it");
     }
+    session::take_fleet(&mut file);
     let settings = Settings::of(file)?;
     let (link, id) = (&settings.link, settings.as_robot()?.id());
     if link.connect.is_empty()

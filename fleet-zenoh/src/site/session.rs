@@ -4,13 +4,16 @@ use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use fleet_core::NodeId;
-use fleet_site::settings::{LinkTable, Mode, Settings, span};
+use fleet_site::settings::{LinkTable, Mode, Settings, SettingsFile, span};
 use fleet_site::{Wrong, names};
 use zenoh::Session;
 
 use super::node;
-use crate::certs::Role;
-use crate::{Tls, ZenohSettings};
+use crate::certs::{Identity, Role};
+use crate::{Access, Tls, ZenohSettings};
+
+/// The file with long names, in the folder of a certificate or of an authority. Certificates have only ids.
+pub const NAMES: &str = "holders.names";
 
 /// Opens a session. A client waits for its first link, and says so, until `stop` is set.
 pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
@@ -51,6 +54,7 @@ pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<
     (settings.send_buffer, settings.batch) = (table.send_buffer, table.batch);
     settings.receive_buffer = table.receive_buffer;
     settings.tls = tls;
+    check_addresses(&settings)?;
     // Says which field no session would take.
     settings.config().map_err(|error| match error {
         crate::SettingsError::TooShort { field, least, is } => Wrong::new(
@@ -70,6 +74,42 @@ pub fn zenoh(table: &LinkTable, connect: &[String], tls: Option<Tls>) -> Result<
         error => Wrong::new("link", error),
     })?;
     Ok(settings)
+}
+
+/// Zenoh's own error for a mistyped address is a dump of its parser's state, and it takes one without a port.
+fn check_addresses(link: &ZenohSettings) -> Result<(), Wrong> {
+    let is_address = |endpoint: &&String| {
+        let address = endpoint
+            .split(['#', '?'])
+            .next()
+            .and_then(|start| start.split_once('/'));
+        let parts = address.and_then(|(_, address)| address.rsplit_once(':'));
+        parts.is_some_and(|(host, port)| {
+            !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
+        })
+    };
+    let protocol = if link.tls.is_some() { "tls" } else { "tcp" };
+    for (field, endpoints) in [("link.listen", &link.listen), ("link.connect", &link.connect)] {
+        if let Some(wrong) = endpoints.iter().find(|endpoint| !is_address(endpoint)) {
+            let message = format!("'{wrong}' is no address: write {protocol}/HOST:PORT");
+            return Err(Wrong::new(field, message));
+        }
+    }
+    Ok(())
+}
+
+/// Takes the fleet's name from the certificate, unless `file` has one.
+pub fn take_fleet(file: &mut SettingsFile) {
+    if let (None, Some(tls)) = (&file.fleet, &file.tls) {
+        // What is wrong with the folder is said when the session opens.
+        let access = Access::read(&tls.folder.join("access.json")).ok();
+        file.fleet = access.map(|access| access.fleet().to_string());
+    }
+}
+
+/// Returns whose certificate this is, in words such as `the robot r1`.
+pub fn holder(identity: &Identity) -> String {
+    format!("the {} {}", identity.role(), names::readable(identity.id()))
 }
 
 /// Warns if the programs that find this one by gossip or multicast will refuse its certificate. It is no error, as links by
@@ -93,9 +133,14 @@ pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
     let Some(table) = &settings.tls else {
         return Ok(None);
     };
+    names::load(&table.folder.join(NAMES));
     let tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
     if tls.fleet().to_string() != settings.fleet {
-        let message = format!("is of the fleet {}, and this is {}", tls.fleet(), settings.fleet);
+        let message = format!(
+            "is of the fleet {0}, and this is {1}: write --fleet {0}, or use a certificate of {1}",
+            tls.fleet(),
+            settings.fleet
+        );
         return Err(Wrong::new("tls.folder", message));
     }
     Ok(Some(tls))
@@ -105,7 +150,7 @@ pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
 pub fn check_holder(tls: Option<&Tls>, role: Role, id: NodeId) -> Result<(), Wrong> {
     match tls.map(Tls::identity) {
         Some(is) if is.role() != role || is.node() != Some(id) => {
-            let name = names::node(id);
+            let (is, name) = (holder(is), names::shown(id.uuid().as_u128()));
             let message = format!(
                 "has the certificate of {is}, and this is {name}: fleetctl certs issue {role} {name}"
             );

@@ -18,6 +18,7 @@ use serde_json::Value;
 use super::Failure;
 use super::args::Args;
 use super::input::Input;
+use crate::program::errln;
 use crate::run::Choices;
 use crate::scenario::Operations;
 use world::World;
@@ -104,7 +105,7 @@ fn serve(args: &LiveArgs, backend: Simulated) -> Result<Server, String> {
     };
     let server = server.map_err(|error| format!("--http: {error}"))?;
     let url = format!("http://{}", http::reachable(server.address()));
-    eprintln!("live page: {url} (Ctrl-C ends the simulation)");
+    errln!("live page: {url} (Ctrl-C ends the simulation)");
     if !args.no_open && std::io::stderr().is_terminal() {
         let _ = open::that_detached(&url); // without a desktop, the line above is enough
     }

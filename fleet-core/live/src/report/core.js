@@ -1,6 +1,7 @@
 // The data, the moment shown, what is selected, and small helpers.
 
 const data = JSON.parse($("data").textContent);
+Object.assign(data, { places: [], levels: [] }, data.site);
 const { robots, tasks } = data;
 const duration = Math.max(data.duration, 1e-3);
 const OUTCOMES = { done: "Done", failed: "Failed", cancelled: "Cancelled", unserved: "Not served" };
@@ -20,8 +21,16 @@ const robotLink = (index) => link(robotName(index), () => selectRobot(index));
 const taskLink = (index) => link(taskName(index), () => selectTask(index));
 const timeLink = (t) => link(clock(t), () => seek(t), { "aria-label": `Go to ${clock(t)}` });
 
-// Seconds since the start, as m:ss or h:mm:ss, with tenths where the run is short.
+// What the clock of a real site adds to `t`. The sum counts seconds since 1970 as that clock shows them.
+const shiftAt = (t) => (data.clock ? (data.clock.findLast(([from]) => from <= t) ?? data.clock[0])[1] : 0);
+const siteTime = (t) => new Date((t + shiftAt(t)) * 1000).toISOString();
+const dayOf = (t) => siteTime(t).slice(0, 10);
+const spansDays = Boolean(data.clock) && dayOf(0) !== dayOf(duration);
+
+// The site's clock, with the day unless it is the report's only one. A simulation has seconds since the start, as m:ss or
+// h:mm:ss, with tenths where the run is short.
 function clock(t) {
+  if (data.clock) return siteTime(t).slice(spansDays || dayOf(t) !== dayOf(0) ? 5 : 11, 19).replace("T", " ");
   const tenths = duration < 60;
   const total = tenths ? Math.round(t * 10) / 10 : Math.round(t);
   const pad = (value) => String(value).padStart(2, "0");

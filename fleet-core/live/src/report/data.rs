@@ -23,7 +23,8 @@ pub struct Report {
     pub summary: Vec<SummaryGroup>,
     /// The obstacles, if there are any.
     pub map: Option<MapPicture>,
-    /// The part of the plane to show where there is no map. Empty: whatever holds all robots and tasks.
+    /// The part of the plane to show where there is no map. Empty: whatever holds all robots and tasks. With a map, only
+    /// `min_x` and `min_y` count: they are its lower left corner.
     pub bounds: Bounds,
     /// Where robots charge.
     pub chargers: Vec<[f64; 2]>,
@@ -89,7 +90,7 @@ pub struct MapPicture {
     /// How many cells a row has.
     pub columns: usize,
     /// One character a cell, the top row first: `.` is free, anything else an obstacle. The cell in column `c` of row
-    /// `r` has its centre at `x = (c + 0.5) * cell`, `y = (rows.len() - r - 0.5) * cell`.
+    /// `r` has its centre at `x = (c + 0.5) * cell`, `y = (rows.len() - r - 0.5) * cell` from the map's corner.
     pub rows: Vec<String>,
     /// The side of a cell in metres.
     pub cell: f64,

@@ -27,7 +27,9 @@ function sizeGantt() {
   const tall = AXIS + robots.length * gantt.row;
   $("gantt-rows").style.height = `${tall}px`;
   ganttCanvas.style.height = `${Math.min(tall, ganttScroll.clientHeight || tall)}px`;
-  gantt.label = ganttScroll.clientWidth < 560 ? 76 : 116;
+  // Long names often differ only at their ends.
+  const longest = robots.reduce((most, _, index) => Math.max(most, robotName(index).length), 0);
+  gantt.label = ganttScroll.clientWidth < 560 ? 76 : clamp(longest * 7.5 + 18, 116, ganttScroll.clientWidth / 3);
   changed();
 }
 

@@ -32,6 +32,9 @@ struct Content<'a> {
     report: &'a Report,
     #[serde(skip_serializing_if = "Option::is_none")]
     resources: Option<serde_json::Value>,
+    /// The clock, the places and the levels of a real site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    site: Option<serde_json::Value>,
 }
 
 /// Returns `report` as one HTML page.
@@ -42,6 +45,7 @@ pub fn render(report: &Report) -> String {
         &Content {
             report,
             resources: None,
+            site: None,
         },
     )
     .expect("a Vec takes everything");
@@ -62,6 +66,15 @@ pub fn write(path: impl AsRef<Path>, report: &Report) -> io::Result<()> {
 /// # Errors
 /// As [`write()`].
 pub fn write_with(path: &Path, report: &Report, resources: Option<serde_json::Value>) -> io::Result<()> {
+    write_of_site(path, report, resources, None)
+}
+
+pub(crate) fn write_of_site(
+    path: &Path,
+    report: &Report,
+    resources: Option<serde_json::Value>,
+    site: Option<serde_json::Value>,
+) -> io::Result<()> {
     let Some(name) = path.file_name() else {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,
@@ -72,7 +85,15 @@ pub fn write_with(path: &Path, report: &Report, resources: Option<serde_json::Va
     hidden.push(name);
     hidden.push(format!(".{}.part", std::process::id()));
     let part = path.with_file_name(hidden);
-    let written = write_part(&part, &Content { report, resources }).and_then(|()| fs::rename(&part, path));
+    let written = write_part(
+        &part,
+        &Content {
+            report,
+            resources,
+            site,
+        },
+    )
+    .and_then(|()| fs::rename(&part, path));
     if written.is_err() {
         // What matters is the first error; the file may not even exist.
         let _ = fs::remove_file(&part);

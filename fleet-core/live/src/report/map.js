@@ -4,9 +4,9 @@ const area = mapArea();
 const counters = {};
 
 function mapArea() {
-  if (data.map) return { left: 0, bottom: 0, right: data.map.columns * data.map.cell, top: data.map.rows.length * data.map.cell };
   const box = data.bounds;
   let [left, bottom, right, top] = [box.min_x, box.min_y, box.max_x, box.max_y];
+  if (data.map) return { left, bottom, right: left + data.map.columns * data.map.cell, top: bottom + data.map.rows.length * data.map.cell };
   if (!(right > left && top > bottom)) {
     [left, bottom, right, top] = [Infinity, Infinity, -Infinity, -Infinity];
     const hold = (x, y) => {
@@ -34,6 +34,7 @@ function drawMap(context, width, height) {
   }
   drawGround(context);
   drawResources(context, resourcesAt(shown.t));
+  drawPlaces(context);
   const open = drawTasks(context);
   drawPlan(context);
   if ($("trails").checked) drawTrails(context);

@@ -26,4 +26,5 @@ mod json;
 mod thin;
 
 pub use data::*;
+pub(crate) use html::write_of_site;
 pub use html::{grouped, render, write, write_with};

@@ -69,6 +69,11 @@ function definitions(rows) {
 const outcomeColour = { done: "work", failed: "broken", cancelled: "idle", unserved: "cut_off" };
 const outcomeTone = { done: "good", failed: "bad" };
 
+function stopText(at) {
+  const name = placeName(at);
+  return `${name ? `${name} ` : ""}(${pointText(at)})`;
+}
+
 function taskPanel(index) {
   const task = tasks[index];
   const time = (t) => (t === null || t === undefined ? null : timeLink(t));
@@ -85,7 +90,7 @@ function taskPanel(index) {
       ["Robot", task.robot === null ? null : robotLink(task.robot)],
       ["Submitted", time(task.submitted)], ["Release", time(task.release)], ["Due", time(task.due)], ["Deadline", time(task.deadline)],
       ["Set out", time(task.started)], [task.outcome === "done" ? "Finished" : "Ended", time(task.finished)], ["Late by", late],
-      [task.stops.length === 1 ? "Stop" : "Stops", task.stops.map(([x, y]) => `(${x.toFixed(1)}, ${y.toFixed(1)})`).join(" → ")],
+      [task.stops.length === 1 ? "Stop" : "Stops", task.stops.map(stopText).join(" → ")],
     ]),
     ...auctionBlocks(task),
     logBlock(task),

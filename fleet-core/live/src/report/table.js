@@ -26,7 +26,7 @@ function filterTasks() {
   const column = COLUMNS.find(({ id }) => id === listed.sort);
   const fits = (task, i) => {
     if ((priority && task.priority !== priority) || (outcome && task.outcome !== outcome)) return false;
-    const texts = [taskName(i), task.id, robotOf(task), task.reason ?? ""];
+    const texts = [taskName(i), task.id, robotOf(task), task.reason ?? "", ...task.stops.map((at) => placeName(at) ?? "")];
     return texts.some((text) => text.toLowerCase().includes(wanted));
   };
   listed.rows = tasks.map((task, i) => i).filter((i) => fits(tasks[i], i));

@@ -3,9 +3,11 @@
 const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800, 86400];
 // Round times between two others, at most `most` of them.
 function timeTicks(from, to, most) {
-  const step = STEPS.find((size) => (to - from) / size <= most) ?? 86400 * Math.ceil((to - from) / 86400 / most);
-  const ticks = [];
-  for (let i = Math.ceil(from / step); i * step <= to; i += 1) ticks.push(i * step);
+  // A label with the day is wider, and the site's clock has no tenths.
+  const least = Math.max((to - from) / (spansDays ? most * 0.7 : most), data.clock ? 1 : 0);
+  const step = STEPS.find((size) => size >= least) ?? 86400 * Math.ceil(least / 86400);
+  const [ticks, shift] = [[], shiftAt(from)];
+  for (let i = Math.ceil((from + shift) / step); i * step - shift <= to; i += 1) ticks.push(i * step - shift);
   return ticks;
 }
 

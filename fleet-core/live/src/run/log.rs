@@ -434,6 +434,11 @@ impl RunLog {
     }
 }
 
+/// Why a robot has declined, in words. The ids in a run are not always those that people know.
+pub(super) fn refusal(why: &Decline) -> String {
+    why.describe(&|_| "another robot".to_owned())
+}
+
 /// How many robots gave which reason, the most frequent first.
 fn grouped(declined: &[(RobotId, Decline)]) -> Vec<(Decline, usize)> {
     let mut counts = BTreeMap::new();
@@ -467,7 +472,7 @@ fn auction(robots: &BTreeMap<RobotId, usize>, closed: f64, awarded: &Awarded) ->
     story.keep_best(BIDS);
     for (id, why) in &awarded.declined {
         if let Some(robot) = robot(id) {
-            story.decline(robot, &why.to_string());
+            story.decline(robot, &refusal(why));
         }
     }
     story

@@ -429,8 +429,8 @@ fn outcome(life: &Life) -> TaskOutcome {
 /// Why nobody took a task, in words: "31 robots: cannot inspect; 1 robot: is charging".
 fn refusals(groups: &[(Decline, usize)]) -> String {
     let group = |(why, count): &(Decline, usize)| match count {
-        1 => format!("1 robot: {why}"),
-        count => format!("{count} robots: {why}"),
+        1 => format!("1 robot: {}", super::log::refusal(why)),
+        count => format!("{count} robots: {}", super::log::refusal(why)),
     };
     groups.iter().map(group).collect::<Vec<_>>().join("; ")
 }

@@ -1,4 +1,4 @@
-// The floor: its view, its gestures, and the symbols on it. The page defines `area`, `data.map` and `data.chargers`.
+// The floor: its view, its gestures, and the symbols on it. The page defines `area`, and `map`, `chargers`, `places` and `levels` in `data`.
 
 const SYMBOLS = { broken: "cross", cut_off: "ring" };
 const mapCanvas = $("map");
@@ -213,4 +213,25 @@ function steerMap(hover, click) {
     event.preventDefault();
     event.stopPropagation();
   });
+}
+
+const isInSight = ([x, y]) => toX(x) >= 0 && toX(x) <= mapView.width && toY(y) >= 0 && toY(y) <= mapView.height;
+
+function drawPlaces(context) {
+  const places = data.places.filter(([, at]) => isInSight(at));
+  context.fillStyle = colours.muted;
+  [context.textAlign, context.textBaseline] = ["center", "top"];
+  for (const [name, [x, y]] of places) {
+    context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
+    if (places.length <= 40) context.fillText(name, toX(x), toY(y) + 9);
+  }
+  drawNames(context, data.levels.map(({ name, from }) => [name, toX(from) + 8, Math.max(toY(area.top), 0) + 12]));
+}
+
+const placeName = (at) => data.places.find(([, [x, y]]) => x === at[0] && y === at[1])?.[0];
+
+// A point in the coordinates of its level.
+function pointText(at) {
+  const level = data.levels.findLast(({ from }) => from <= at[0]);
+  return [(at[0] - (level?.shift ?? 0)).toFixed(1), at[1].toFixed(1), level?.name].filter(Boolean).join(", ");
 }

@@ -83,7 +83,10 @@ impl History {
             _ if at >= period.end => {}
             LogEvent::Log(header) => self.header = Some(*header),
             LogEvent::Task(details) => self.describe(*details),
-            LogEvent::Robot { robot, abilities } => self.robots.entry(robot).or_default().extend(abilities),
+            LogEvent::Robot { robot, abilities } => {
+                crate::names::keep(&robot);
+                self.robots.entry(robot).or_default().extend(abilities);
+            }
             LogEvent::Unknown => {}
             LogEvent::Resource(details) => _ = self.resources.insert(details.name.clone(), *details),
             entry if at < period.start => {
@@ -96,6 +99,7 @@ impl History {
             // Every orchestrator sees the robots. The first log that covers a moment counts.
             LogEvent::State(_)
             | LogEvent::Gone { .. }
+            | LogEvent::Left { .. }
             | LogEvent::Joined { .. }
             | LogEvent::Messages { .. }
             | LogEvent::Health(_)

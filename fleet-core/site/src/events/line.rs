@@ -8,6 +8,7 @@ use fleet_core::{Abilities, Decline, Priority, Terms};
 use serde::{Deserialize, Serialize};
 
 use super::{Health, Picture, ResourceDetails, ResourceUse, RolloutState, Update};
+use crate::names;
 
 pub(super) const FORMAT: u32 = 1;
 /// Bytes of `,"crc":"12345678"}` and the line break.
@@ -67,6 +68,8 @@ pub enum LogEvent {
     Rollout(Box<RolloutState>),
     /// A robot has taken a step in a rollout.
     Update(Box<Update>),
+    /// A robot has drained and stopped. A line `gone` follows.
+    Left { robot: String },
     /// A line that a later release has added.
     #[serde(other)]
     Unknown,
@@ -86,6 +89,9 @@ pub struct Header {
     pub run: u32,
     /// The floor, if there is a map.
     pub map: Option<Picture>,
+    /// The site's time zone, such as `Europe/Berlin`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
 }
 
 /// The description of a task, as it was submitted.
@@ -94,6 +100,9 @@ pub struct Header {
 #[allow(missing_docs)] // as in `TaskSpec`
 pub struct TaskDetails {
     pub task: String,
+    /// The task's name, if `task` is not that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
     pub submitted: f64,
     pub priority: Priority,
     pub needs: Abilities,
@@ -186,7 +195,7 @@ impl Line {
     /// lost or moved line is found.
     pub(super) fn write(&self, chain: &mut u32, text: &mut Vec<u8>) {
         let start = text.len();
-        serde_json::to_writer(&mut *text, self).expect("lines are serialisable");
+        text.extend(names::json::line(self).bytes());
         text.pop();
         *chain = crc(*chain, &text[start..]);
         text.extend(suffix(*chain).bytes());
@@ -197,6 +206,9 @@ impl Line {
         let (body, end) = text.split_at(text.len().checked_sub(SUFFIX)?);
         *chain = crc(*chain, body);
         if end == suffix(*chain).as_bytes() {
+            if str::from_utf8(body).is_ok_and(|body| body.contains("\"name")) {
+                names::json::note(&serde_json::from_slice(text).ok()?);
+            }
             return serde_json::from_slice(text).ok();
         }
         *chain = u32::from_str_radix(str::from_utf8(&end[8..16]).ok()?, 16).ok()?;

@@ -95,6 +95,11 @@ impl Log {
         }
     }
 
+    pub(super) fn left(&mut self, at: f64, robot: RobotId) {
+        let robot = self.names.robot(robot);
+        self.push(at, LogEvent::Left { robot });
+    }
+
     pub(super) fn conditions(&mut self, at: f64, conditions: Conditions) {
         if self.header.run > 1 && self.ticks_in_fleet <= CATCH_UP {
             return;

@@ -5,6 +5,9 @@ use fleet_core::{Euclidean, Place, Point, Travel};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+/// A picture has at most this many named places.
+const PLACES: usize = 5_000;
+
 /// The map that a coordinator plans with.
 #[derive(Clone)]
 #[non_exhaustive]
@@ -39,6 +42,12 @@ pub struct Picture {
     height: u32,
     /// Numbers of free and of blocked pixels in turn, row by row from the top.
     runs: Vec<u32>,
+    /// The named places, each with its position.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub places: Vec<(String, [f64; 2])>,
+    /// The [levels](Map::levels).
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub levels: Vec<(String, f64, f64)>,
 }
 
 impl Map {
@@ -49,7 +58,28 @@ impl Map {
             Map::Site(map) => map.sketch(),
             Map::SimulatedSite(map) => (map.sketch().0, Point::default()),
         };
-        Some(Picture::of(&grid, origin))
+        let mut picture = Picture::of(&grid, origin);
+        if let Map::Site(map) = self {
+            let place = |(name, point): (&str, Point)| Some((name.to_owned(), self.position(point.into())?));
+            picture.places = map.places().take(PLACES).filter_map(place).collect();
+            picture.levels = Map::levels(map);
+        }
+        Some(picture)
+    }
+
+    /// Returns the levels of `map`, which lie side by side in its picture. Each has its name, the x at which it begins, and
+    /// the amount by which x is larger than the level's own.
+    pub fn levels(map: &SiteMap) -> Vec<(String, f64, f64)> {
+        let ((grid, corner), mut levels) = (map.sketch(), Vec::<(String, f64, f64)>::new());
+        for column in 0..grid.width() {
+            let x = corner.x() + f64::from(column) * grid.cell_size();
+            let location = map.locate(Point::new(x, corner.y()));
+            let is_new = |level: &&str| levels.last().is_none_or(|(last, ..)| last != level);
+            if let Some(level) = location.level.filter(is_new) {
+                levels.push((level.to_owned(), x, x - location.point.x()));
+            }
+        }
+        levels
     }
 
     /// Returns the position of `place`, to the millimetre.
@@ -105,6 +135,8 @@ impl Picture {
             width,
             height,
             runs,
+            places: Vec::new(),
+            levels: Vec::new(),
         }
     }
 

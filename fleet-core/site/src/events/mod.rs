@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 use fleet_core::membership::Member;
 use fleet_core::node::Recording;
-use fleet_core::{Event, Node, Task, Time, UtcTime, rollout};
+use fleet_core::{Event, Node, RobotId, Task, Time, UtcTime, rollout};
 use fleet_encryption::Keys;
 
 use conditions::Conditions;
@@ -33,7 +33,7 @@ pub use line::{Award, Header, Line, LogEvent, Progress, RobotState, TaskDetails}
 use log::Log;
 pub use map::{Map, Picture};
 pub use names::Names;
-pub use read::{ReadError, read};
+pub use read::{ReadError, read, zone};
 use recording::RecordingWriter;
 pub use replay::{Ending, Replayed, recorded_runs, replay};
 
@@ -49,6 +49,8 @@ pub struct Options {
     pub keep_recordings: Option<u64>,
     /// The keys for the files. If there is a current key, all files are encrypted.
     pub keys: Keys,
+    /// The site's time zone, such as `Europe/Berlin`. Reports show its clock.
+    pub zone: Option<String>,
 }
 
 impl Options {
@@ -59,6 +61,7 @@ impl Options {
             keep: 1 << 30,
             keep_recordings: Some(4 << 30),
             keys: Keys::default(),
+            zone: None,
         }
     }
 }
@@ -76,6 +79,7 @@ enum Content {
     Tick(Time, Vec<Member>, Option<Recording>, Option<Conditions>),
     Health(Vec<Health>),
     Conditions(Conditions),
+    Left(RobotId),
 }
 
 impl Observation {
@@ -108,6 +112,14 @@ impl Observation {
         Observation {
             at: at.as_secs_f64(),
             content: Box::new(Content::Tick(now, robots, recording, conditions)),
+        }
+    }
+
+    /// Notes that `robot` has drained and stopped. Do this before the event that it is lost.
+    pub fn left(at: UtcTime, robot: RobotId) -> Self {
+        Observation {
+            at: at.as_secs_f64(),
+            content: Box::new(Content::Left(robot)),
         }
     }
 
@@ -145,6 +157,7 @@ impl EventLog {
             node: node.to_owned(),
             run,
             map: map.picture(),
+            zone: options.zone.clone(),
         };
         let recording = options
             .keep_recordings
@@ -165,6 +178,10 @@ impl EventLog {
             Content::Event(event, task) => self.log.event(at, &event, task),
             Content::Conditions(conditions) => {
                 self.log.conditions(at, conditions);
+                Ok(())
+            }
+            Content::Left(robot) => {
+                self.log.left(at, robot);
                 Ok(())
             }
             Content::Health(programs) => {

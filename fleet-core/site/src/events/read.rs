@@ -8,7 +8,7 @@ use std::path::Path;
 use fleet_encryption::{End, Keys, Kind, decrypt};
 
 use super::files::{self, EVENTS};
-use super::line::{FORMAT, Line};
+use super::line::{FORMAT, Header, Line};
 
 /// No writer makes a larger file.
 const MAX_FILE: u64 = 512 << 20;
@@ -58,6 +58,17 @@ pub fn read(path: &Path, keys: &Keys, mut each: impl FnMut(Line)) -> Result<Vec<
         damage.extend(read_file(&part.path, keys, &mut each)?);
     }
     Ok(damage)
+}
+
+/// Returns the site's time zone, if the latest file of a log names one.
+pub fn zone(path: &Path, keys: &Keys) -> Option<String> {
+    let file = match path.is_file() {
+        true => path.to_owned(),
+        false => files::list(path, EVENTS).ok()?.pop()?.path,
+    };
+    let (content, _) = load(&file, keys).ok()?;
+    let header: Header = serde_json::from_slice(content.split(|byte| *byte == b'\n').next()?).ok()?;
+    header.zone
 }
 
 fn read_file(path: &Path, keys: &Keys, each: &mut impl FnMut(Line)) -> Result<Vec<String>, ReadError> {

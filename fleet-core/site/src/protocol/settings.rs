@@ -7,6 +7,7 @@ use fleet_core::settings::Change;
 use serde::{Deserialize, Serialize};
 
 use super::question::{Question, Verb};
+use crate::fleet_settings::robots_in;
 use crate::names;
 
 /// Asks for the [`SettingsState`].
@@ -38,6 +39,9 @@ pub struct SettingsState {
     pub settings: Vec<u8>,
     /// The version that each robot runs, if it has reported one.
     pub robots: BTreeMap<String, Option<u64>>,
+    /// The long names of the robots that the settings name, by id.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub names: BTreeMap<String, String>,
 }
 
 impl SettingsState {
@@ -53,7 +57,11 @@ impl SettingsState {
                 .chain(reports)
                 .map(|(robot, version)| (names::robot(robot), version)),
         );
+        let named: Vec<String> = robots_in(node.fleet_settings().values())
+            .map(names::robot)
+            .collect();
         SettingsState {
+            names: named.iter().flat_map(|id| names::json::long_in(id)).collect(),
             leads,
             settings: node.fleet_settings().encode(),
             robots,

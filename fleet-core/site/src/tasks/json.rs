@@ -162,6 +162,7 @@ impl Task {
         let is_shown =
             |need: &Ability| need.robot().is_some() || (need.action().is_some() && !task.lacks_actions());
         let needs = task.needs().iter().filter(|need| !is_shown(need));
+        names::note_task(task);
         Task {
             id: names::task(task.id()),
             stops: task.stops().iter().enumerate().map(stop).collect(),

@@ -19,8 +19,13 @@ const ADDED: &[&str] = &[
     "unsold",
 ];
 
-/// Leaves of a listed task what can be submitted. Other objects stay as they are.
+/// Leaves of a listed task what can be submitted, and writes its ids as names. Other objects lose only `name` and `names`.
 pub fn submittable(task: &mut Map<String, Value>) {
+    without_state(task);
+    crate::names::json::spell_out(task);
+}
+
+fn without_state(task: &mut Map<String, Value>) {
     if !["phase", "epoch", "submitted"]
         .iter()
         .all(|field| task.contains_key(*field))

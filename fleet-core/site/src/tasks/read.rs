@@ -98,7 +98,7 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     for (stop, action) in actions {
         task = task.with_action(stop, action)?;
     }
-    Ok(names::keep(task, &id)?)
+    Ok(names::give(task, &id)?)
 }
 
 fn stop(value: &Value) -> Result<Stop, Wrong> {

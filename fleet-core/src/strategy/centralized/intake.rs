@@ -21,10 +21,10 @@ pub enum SubmitError {
     #[error("this node is no witness")]
     NotCoordinator,
     /// A different task has this id already.
-    #[error("id: {0} is another task's already")]
+    #[error("id: another task is called {0} already")]
     OtherContent(TaskId),
     /// This witness knows no task with this id.
-    #[error("id: {0} is no task's")]
+    #[error("id: there is no task {0}")]
     Unknown(TaskId),
     /// No robot can be at the place of this stop.
     #[error("stops[{stop}].place: {error}")]

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use fleet_site::protocol::{GetStatus, List, Question, Received, Status, TaskPage, TaskState, Verb, to_json};
 use fleet_zenoh::certs::{Identity, Role};
+use fleet_zenoh::site::shared::session::wrong_certificate;
 use fleet_zenoh::{SettingsError, Tls, ZenohSettings};
 use zenoh::query::{ConsolidationMode, QueryTarget};
 use zenoh::{Session, Wait};
@@ -33,6 +34,7 @@ pub(super) struct Asker {
     end: Option<Instant>,
     /// Whom the certificate names.
     holder: Option<Identity>,
+    link: ZenohSettings,
 }
 
 impl Asker {
@@ -43,24 +45,32 @@ impl Asker {
     pub(super) fn open(args: &CommandLine) -> Result<Self, Failure> {
         let end = args.timeout.map(|timeout| Instant::now() + timeout);
         let mut settings = Settings::read(&args.common)?;
-        settings.link.listen.clear(); // the file may be an orchestrator's, and nobody connects to this program
+        // The file may be an orchestrator's, and nobody connects to this program.
+        let listen = std::mem::take(&mut settings.link.listen);
+        if settings.link.connect.is_empty() {
+            settings.link.connect = listen.iter().map(|endpoint| on_this_machine(endpoint)).collect();
+        }
         if settings.link.connect.is_empty() && !settings.link.multicast {
-            let message =
-                "connect: names nobody: give --connect, FLEET_CONNECT, or a settings file with link.connect";
+            let message = "connect: there is no address of an orchestrator: give --connect tcp/HOST:PORT, FLEET_CONNECT, or a settings file with link.connect";
             return Err(Failure::Input(message.into()));
         }
         let link = settings.session_of_people()?;
         let caller = caller(args, link.tls.as_ref())?;
         let within = args.timeout.unwrap_or(ANSWER);
         let holder = link.tls.as_ref().map(|tls| tls.identity().clone());
-        let session = open(link, within)?;
+        let session = open(&link, within)?;
         let client = Client {
             session,
             fleet: settings.fleet,
             caller,
             within,
         };
-        Ok(Asker { client, end, holder })
+        Ok(Asker {
+            client,
+            end,
+            holder,
+            link,
+        })
     }
 
     /// The session and the fleet.
@@ -135,6 +145,16 @@ impl Asker {
                 "not allowed: {name} is an observer, who may not {verb}: use the certificate of an operator"
             );
         }
+        let info = self.client.session.info();
+        let has_link = info
+            .peers_zid()
+            .wait()
+            .chain(info.routers_zid().wait())
+            .next()
+            .is_some();
+        if !has_link {
+            return no_link(&self.link, within / 2, self.client.within);
+        }
         let fleets = self.other_fleets(within);
         let (fleet, seconds) = (&self.client.fleet, self.client.within.as_secs_f64());
         if !fleets.is_empty() {
@@ -202,13 +222,14 @@ pub(super) fn pages(
 }
 
 /// Opens the session, or gives up. Zenoh itself may try for much longer where nothing answers, and cannot be told to stop.
-fn open(link: ZenohSettings, within: Duration) -> Result<Session, Failure> {
+fn open(link: &ZenohSettings, within: Duration) -> Result<Session, Failure> {
     let end = Instant::now() + within;
     let is_client = link.mode == fleet_zenoh::Mode::Client;
     let (tell, told) = mpsc::channel();
+    let own = link.clone();
     let opening = thread::Builder::new().spawn(move || {
         // If nobody waits for it any more, the program ends.
-        let _ = tell.send(link.open_unless(|| Instant::now() >= end));
+        let _ = tell.send(own.open_unless(|| Instant::now() >= end));
     });
     opening.map_err(|error| Failure::Input(format!("link: {error}")))?;
     match told.recv_timeout(within) {
@@ -216,8 +237,21 @@ fn open(link: ZenohSettings, within: Duration) -> Result<Session, Failure> {
         Ok(Err(error)) if !(is_client && matches!(error, SettingsError::Open(_))) => {
             Err(Failure::Input(format!("link: {error}")))
         }
-        _ => Err(Failure::Silence(AskError::Silence(within).to_string())),
+        _ => Err(Failure::Silence(no_link(link, OTHERS / 2, within))),
     }
+}
+
+/// Why there is no link after the command has `waited`.
+fn no_link(link: &ZenohSettings, within: Duration, waited: Duration) -> String {
+    let silence = || AskError::Silence(waited).to_string();
+    wrong_certificate(link, within).map_or_else(silence, |why| format!("connect: {why}"))
+}
+
+/// The address under which this machine reaches a program that listens at `endpoint`.
+fn on_this_machine(endpoint: &str) -> String {
+    endpoint
+        .replace("/0.0.0.0:", "/127.0.0.1:")
+        .replace("/[::]:", "/[::1]:")
 }
 
 /// Who asks. With a certificate nobody can ask as somebody else.

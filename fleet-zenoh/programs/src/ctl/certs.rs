@@ -7,6 +7,7 @@ use clap::Subcommand;
 use fleet_core::UtcTime;
 use fleet_site::protocol::Configure;
 use fleet_zenoh::certs::{Authority, CertsError, Identity, Issued, Request, Role, State};
+use fleet_zenoh::site::shared::session::NAMES;
 use serde::Serialize;
 
 use super::{Asker, CommandLine, Failure, show};
@@ -158,6 +159,7 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
         return init(&certs.authority, common, now, json);
     }
     let mut authority = open(&certs.authority)?;
+    names::load(&certs.authority.join(NAMES));
     match &certs.verb {
         Verb::Init => {}
         Verb::Issue {
@@ -202,6 +204,7 @@ pub(super) fn run(certs: &Certs, args: &CommandLine) -> Result<(), Failure> {
         Verb::Publish => publish(authority.sign_access(now)?, args)?,
         Verb::List => list(authority.list(), now, json),
     }
+    names::save(&certs.authority.join(NAMES), 0).map_err(|error| crate::Wrong::new("--authority", error))?;
     Ok(())
 }
 
@@ -246,6 +249,16 @@ fn validity(days: Option<u64>) -> Option<Duration> {
 }
 
 fn issued(issued: &Issued, into: &Path, advice: &str, json: bool) {
+    let name = holder(&issued.identity);
+    if issued
+        .identity
+        .node()
+        .is_some_and(|node| names::node(node) != name)
+    {
+        names::keep(&name);
+        // Without the file, errors about this certificate show its id.
+        let _ = std::fs::write(into.join(NAMES), name + "\n");
+    }
     let now = issued.issued;
     let mut value = certificate(issued, now);
     value.folder = Some(into.display().to_string());
@@ -298,9 +311,7 @@ fn list(issued: &[Issued], now: UtcTime, json: bool) {
 
 /// The name by which people know the holder of a certificate.
 fn holder(identity: &Identity) -> String {
-    identity
-        .node()
-        .map_or_else(|| identity.id().to_owned(), names::node)
+    names::readable(identity.id())
 }
 
 /// A certificate in words, such as `certificate 3 of the robot robot-17`.

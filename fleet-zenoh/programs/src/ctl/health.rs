@@ -22,7 +22,7 @@ pub struct Health {
 pub(super) fn run(asker: &Asker, args: &Health, json: bool) -> Result<(), Failure> {
     let health = ask(asker)?;
     let level = if let Some(name) = &args.node {
-        // The fleet knows a long name only as a UUID.
+        // The answer has the id of a long name.
         let known = names::id(name).map_or(name.clone(), names::name);
         let unknown = || {
             Failure::Refused(format!(

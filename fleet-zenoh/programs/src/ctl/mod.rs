@@ -33,7 +33,7 @@ pub use deprecated::{Args, Verb as Command};
 
 use crate::Wrong;
 use crate::ask::{AskError, Client};
-use crate::out::outln;
+use crate::out::{self, outln};
 
 /// Why a command did not succeed. Each has an exit code.
 #[derive(Debug, thiserror::Error)]
@@ -86,7 +86,7 @@ pub fn main() -> ExitCode {
     match obey(&crate::cli::parse("fleetctl")) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            eprintln!("error: {failure}");
+            out::remark(format_args!("error: {failure}"));
             ExitCode::from(failure.code())
         }
     }

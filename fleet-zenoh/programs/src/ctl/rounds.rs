@@ -1,6 +1,7 @@
 //! `fleetctl rounds`: checks the rounds of a settings file, and shows when they are due.
 
 use fleet_core::UtcTime;
+use fleet_core::recurring::Timetable;
 use fleet_files::moment::Calendar;
 use serde::Serialize;
 
@@ -43,12 +44,13 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
     }
     let calendar = Calendar::today(settings.zone.clone());
     let row = |(at, round): &(UtcTime, &Round)| {
-        let names = round.names(*at);
+        let tasks = round.tasks(*at);
+        let first = tasks.first().and_then(|task| task.name()).map(str::to_owned);
         vec![
             calendar.show(at.as_micros()),
             round.name().to_owned(),
-            names.len().to_string(),
-            names.first().cloned().unwrap_or_default(),
+            tasks.len().to_string(),
+            first.unwrap_or_default(),
         ]
     };
     show::table(

@@ -9,7 +9,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::Failure;
-use crate::out::outln;
+use crate::names;
+use crate::out::{self, outln};
 
 /// JSON, or what `table` prints.
 pub(super) fn answer<T: Serialize + ?Sized>(answer: &T, json: bool, table: impl FnOnce(&T)) {
@@ -20,12 +21,15 @@ pub(super) fn answer<T: Serialize + ?Sized>(answer: &T, json: bool, table: impl 
 }
 
 pub(super) fn as_json(answer: &impl Serialize) {
-    outln!("{}", to_json(answer));
+    let mut json = to_json(answer);
+    names::json::add_long(&mut json);
+    out::data(&json);
 }
 
 /// Fails with the tasks that were refused, if there are any.
 pub(super) fn refusals(refused: &[RefusedTask]) -> Result<(), Failure> {
-    let line = |task: &RefusedTask| format!("\n{}: {}: {}", task.id, task.field, task.message);
+    let line =
+        |task: &RefusedTask| format!("\n{}: {}", task.id, crate::Wrong::new(&task.field, &task.message));
     let lines: String = refused.iter().map(line).collect();
     match refused.len() {
         0 => Ok(()),
@@ -49,7 +53,7 @@ pub(super) fn table(head: &[&str], rows: impl Iterator<Item = Vec<String>>) {
         .load_style(TableStyle::new())
         .set_header(head.iter().map(|head| head.to_uppercase()));
     for row in rows {
-        table.add_row(row);
+        table.add_row(row.iter().map(|cell| names::readable(cell)));
     }
     outln!("{}", table.trim_fmt());
 }

@@ -10,7 +10,8 @@ use serde_json::Value;
 use super::args::{CommandLine, Submit};
 use super::asker::Asker;
 use super::{Failure, show};
-use crate::out::outln;
+use crate::names;
+use crate::out::{self, outln};
 use crate::setup::Settings;
 use crate::tasks::places::Written;
 use crate::tasks::{self, NewIds};
@@ -50,8 +51,8 @@ fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Ve
     found
         .remarks
         .iter()
-        .for_each(|remark| eprintln!("{name}: {remark}"));
-    found.bad.iter().for_each(|line| eprintln!("{line}"));
+        .for_each(|remark| out::remark(format_args!("{name}: {remark}")));
+    found.bad.iter().for_each(out::remark);
     if !found.bad.is_empty() && !submit.keep_going {
         let lines = if found.bad.len() == 1 { "line" } else { "lines" };
         let message = format!(
@@ -77,10 +78,13 @@ fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Ve
 /// Shows what was read, and asks nobody.
 fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     if json {
-        return outln!(
-            "{}",
-            tasks.iter().map(|task| places.json(task)).collect::<Value>()
-        );
+        let described = |task: &Task| {
+            let mut json = places.json(task);
+            json["id"] = names::task(task.id()).into();
+            names::json::add_all(&mut json);
+            json
+        };
+        return out::data(&tasks.iter().map(described).collect::<Value>());
     }
     let moment = |moment: Option<UtcTime>| moment.map(|moment| calendar.show(moment.as_micros()));
     let row = |task: &Task| {
@@ -155,7 +159,8 @@ fn submit(asker: &Asker, tasks: Vec<Task>, places: &Written, json: bool) -> Resu
 fn parts(tasks: &[Task], places: &Written) -> Vec<Vec<Value>> {
     let (mut parts, mut bytes) = (Vec::<Vec<Value>>::new(), 0);
     for task in tasks {
-        let value = places.json(task);
+        let mut value = places.json(task);
+        value.as_object_mut().into_iter().for_each(names::json::spell_out);
         let length = value.to_string().len() + 1;
         match parts.last_mut() {
             Some(part) if part.len() < TASKS && bytes + length <= PART => part.push(value),

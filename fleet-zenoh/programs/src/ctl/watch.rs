@@ -66,6 +66,7 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
         if let Some(news) = heard
             .and_then(|sample| serde_json::from_slice::<Received<News>>(&sample.payload().to_bytes()).ok())
         {
+            crate::names::json::note(news.json());
             show::answer(&news, json, |news| tell(news));
         } else if until_done && left == Some(0) {
             return Ok(());

@@ -158,7 +158,7 @@ impl Report {
 
     pub(super) fn print(&self, as_json: bool) {
         if as_json {
-            return outln!("{}", self.json());
+            return crate::out::data(&self.json());
         }
         let phases: Vec<String> = self
             .phases

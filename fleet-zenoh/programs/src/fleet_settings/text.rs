@@ -162,8 +162,17 @@ pub(crate) fn from_item(item: &Item) -> Toml {
 
 /// Returns a key as a TOML file has it.
 pub(crate) fn show_key(key: &Key) -> String {
+    key_with(key, names::name)
+}
+
+/// The same, with the name of a robot also if that is long.
+pub(crate) fn named_key(key: &Key) -> String {
+    key_with(key, names::shown)
+}
+
+fn key_with(key: &Key, name_of: fn(u128) -> String) -> String {
     match key {
-        Key::Value(Layer::Robot(robot), name) => match names::robot(*robot) {
+        Key::Value(Layer::Robot(robot), name) => match name_of(robot.uuid().as_u128()) {
             robot if robot.contains('.') => format!("robot.\"{robot}\".{name}"),
             robot => format!("robot.{robot}.{name}"),
         },

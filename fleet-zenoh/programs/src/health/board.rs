@@ -24,6 +24,8 @@ const OFFSETS: usize = 8;
 #[derive(Clone, Default)]
 pub(crate) struct Board {
     entries: Arc<Mutex<BTreeMap<String, Latest>>>,
+    /// The programs whose last report said that they stop on purpose, and when it came.
+    stopped: Arc<Mutex<BTreeMap<String, Instant>>>,
     offset_limits: Option<Threshold>,
     /// The seconds by which this machine's clock is ahead of the fleet's, if the fleet has outvoted it.
     own_error: Arc<Mutex<Option<f64>>>,
@@ -67,6 +69,11 @@ impl Board {
             .remove(&name)
             .map(|entry| (entry.clock, entry.is_responsive))
             .unwrap_or_default();
+        let mut stopped = lock(&self.stopped);
+        stopped.remove(&name);
+        if report.last && stopped.len() < PROGRAMS {
+            stopped.insert(name.clone(), heard);
+        }
         let has_room = entries.len() < PROGRAMS;
         if has_room && !report.last {
             let offset = report.sent - (node::utc() - heard.elapsed()).as_secs_f64();
@@ -100,6 +107,12 @@ impl Board {
 
     pub(super) fn forget_old(&self, now: Instant) {
         lock(&self.entries).retain(|_, entry| now - entry.heard < KEEP);
+        lock(&self.stopped).retain(|_, heard| now - *heard < KEEP);
+    }
+
+    /// Returns whether the program `name` has said that it stops on purpose.
+    pub(crate) fn has_stopped(&self, name: &str) -> bool {
+        lock(&self.stopped).contains_key(name)
     }
 
     pub(crate) fn snapshot(&self) -> Snapshot {

@@ -39,7 +39,7 @@ async fn metrics(state: Shared) -> Response {
     let turn = TURN.acquire().await;
     let text = tokio::task::spawn_blocking(move || {
         let _turn = turn;
-        scrape::text(&state)
+        scrape::text(&state).map(|text| crate::names::readable(&text))
     });
     match text.await {
         Ok(Ok(text)) => ([(header::CONTENT_TYPE, OPEN_METRICS)], text).into_response(),

@@ -1,5 +1,6 @@
 //! An orchestrator: coordinator and witness.
 
+mod name_file;
 mod network;
 mod observers;
 mod storage;
@@ -122,6 +123,7 @@ impl Orchestrator<'_> {
             joined: joined.clone(),
             folder: restored.folder,
             counters: self.monitoring.counters(),
+            board: self.monitoring.board(),
             history: self.history.clone(),
             log: self.records.events.queue(),
             spans: self.records.tracer.clone().map(OrchestratorSpans::new),
@@ -206,6 +208,7 @@ impl Orchestrator<'_> {
                 ));
             }
             page.keep();
+            self.records.names.keep(&handle);
             self.records.events.tick_if_due(&handle, &self.monitoring.board());
             node.reader.say(&handle);
             node.holds.keep(&handle);

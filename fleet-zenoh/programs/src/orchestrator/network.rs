@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 
 use fleet_core::NodeId;
 use fleet_zenoh::link::Metered;
+use fleet_zenoh::site::shared::session::GivenNames;
 use fleet_zenoh::{Blocklist, Seat, ZenohSettings, ZenohTransport};
 use zenoh::Session;
 use zenoh::query::Queryable;
@@ -16,6 +17,7 @@ use crate::setup::{Settings, warn_of_missing_address};
 pub(super) struct Network {
     pub(super) neighbours: Neighbours,
     _map: Option<Queryable<()>>,
+    _names: GivenNames,
     pub(super) session: Session,
 }
 
@@ -32,6 +34,7 @@ impl Network {
         let (fleet, witnesses) = (&settings.fleet, settings.config.witnesses.iter().copied());
         Ok(Network {
             _map: map.map(|map| map::serve(&session, fleet, map)).transpose()?,
+            _names: GivenNames::tell(&session, fleet, id)?.and_hear_all()?,
             neighbours: Neighbours::of(&session, fleet, id, witnesses)?.and_all(&session, fleet, id)?,
             session,
         })

@@ -3,16 +3,19 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use fleet_core::Event;
+use fleet_core::membership::Member;
+use fleet_core::message::Activity;
+use fleet_core::{Event, Node, RobotId};
 use fleet_zenoh::Turn;
 
 use crate::access::AccessList;
 use crate::folder::Folder;
+use crate::health::Board;
 use crate::metrics::Counters;
 use crate::page::SharedHistory;
 use crate::requests::Inbox;
 use crate::traces::OrchestratorSpans;
-use crate::{events, holds, say, scheduler};
+use crate::{events, holds, names, say, scheduler};
 
 /// The receivers of events. They run on the node's thread, which waits for them.
 pub(super) struct Observers {
@@ -20,6 +23,7 @@ pub(super) struct Observers {
     pub(super) joined: Arc<AtomicU32>,
     pub(super) folder: Folder,
     pub(super) counters: Counters,
+    pub(super) board: Board,
     pub(super) history: SharedHistory,
     pub(super) log: events::Queue,
     pub(super) spans: Option<OrchestratorSpans>,
@@ -32,6 +36,7 @@ pub(super) struct Observers {
 
 impl Observers {
     pub(super) fn tell(&mut self, event: Event, turn: &mut Turn<'_>) {
+        names::note_event(&event, turn.node);
         self.counters.count(&event, turn);
         if let Event::Joined { boot, .. } = event {
             self.joined.store(boot, Ordering::Relaxed);
@@ -40,14 +45,31 @@ impl Observers {
             }
         }
         self.history.note(&event);
+        let left = self.has_left(&event, turn.node);
+        left.into_iter().for_each(|robot| self.log.left(robot));
         self.log.tell(&event, turn);
         if let Some(spans) = &mut self.spans {
             spans.tell(&event, turn);
         }
         self.access.follow(&event, turn.node);
         self.holds.tell(&event, turn);
-        self.teller.tell(&event, turn);
+        match left {
+            Some(robot) => self.teller.left(robot),
+            None => self.teller.tell(&event, turn),
+        }
         self.inbox.tell(&event, turn);
         self.plans.tell(event);
+    }
+
+    /// The robot of an event that it is lost, if it was stopped on purpose, or was out of service and at no task.
+    fn has_left(&self, event: &Event, node: &Node) -> Option<RobotId> {
+        let Event::RobotLost(robot) = *event else {
+            return None;
+        };
+        let is_at_rest = |member: &Member| {
+            member.robot().id() == robot && matches!(member.activity(), Activity::Idle | Activity::Charging)
+        };
+        let is_drained = node.drain_of(robot).is_some() && node.members().any(is_at_rest);
+        (is_drained || self.board.has_stopped(&names::robot(robot))).then_some(robot)
     }
 }

@@ -8,6 +8,7 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use tracing::warn;
 
+use super::name_file::NameFile;
 use crate::access::AccessList;
 use crate::events::Events;
 use crate::folder::Folder;
@@ -38,6 +39,7 @@ pub(super) struct Records {
     pub(super) tracer: Option<Tracer>,
     pub(super) audit: Audit,
     pub(super) scribe: Scribe,
+    pub(super) names: NameFile,
     reports: Option<Reports>,
 }
 
@@ -58,6 +60,8 @@ pub(super) fn open(
     let node = events.coordinator(settings.config.clone(), id, boot);
     let mut node = node::restored(node, kept.entries, clock())?;
     node.set_map(map::hash(map));
+    let kept_names = NameFile::open(&settings.data, &name);
+    names::note_node(&node);
 
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
@@ -83,6 +87,7 @@ pub(super) fn open(
             tracer,
             audit,
             scribe,
+            names: kept_names,
             reports,
         },
     ))
@@ -90,7 +95,8 @@ pub(super) fn open(
 
 impl Records {
     /// Writes and sends what still waits.
-    pub(super) fn close(self) {
+    pub(super) fn close(mut self) {
+        self.names.save();
         self.events.close();
         self.tracer.iter().for_each(Tracer::close);
         if let Some(reports) = self.reports {

@@ -3,9 +3,10 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use fleet_core::{Euclidean, Point, Travel};
+use fleet_core::{Euclidean, Travel};
 use fleet_live::{Backend, Credentials, Query, Site, User};
 use fleet_maps::SiteMap;
+use fleet_site::events::Map;
 use fleet_site::protocol::Verb;
 use serde_json::Value;
 
@@ -39,7 +40,7 @@ impl Orchestrator {
     ) -> Self {
         let mut site = Site::new(
             &settings.fleet.to_string(),
-            &names::node(views.id),
+            &names::shown(views.id.uuid().as_u128()),
             &settings.config,
             ORDERS,
         );
@@ -63,15 +64,8 @@ fn add_map(site: &mut Site, map: &SiteMap) {
     let (grid, corner) = map.sketch();
     site.set_floor(&grid, corner);
     site.set_places(map.places());
-    // The levels lie side by side in the picture.
-    let mut last = None;
-    for column in 0..grid.width() {
-        let x = corner.x() + f64::from(column) * grid.cell_size();
-        let location = map.locate(Point::new(x, corner.y()));
-        if let Some(level) = location.level.filter(|_| location.level != last) {
-            site.add_level(level, x, x - location.point.x());
-        }
-        last = location.level;
+    for (level, from, shift) in Map::levels(map) {
+        site.add_level(&level, from, shift);
     }
 }
 

@@ -7,6 +7,7 @@ use fleet_core::health::Level;
 use fleet_core::{Event, NodeId, RobotId, TaskId, Turn};
 use fleet_live::{Answer, History, Names, Query, Reason, View};
 use fleet_maps::SiteMap;
+use fleet_site::protocol::Health;
 use fleet_zenoh::Handle;
 
 use super::peers::{Peers, Responder};
@@ -115,11 +116,18 @@ impl Views {
 
     /// Adds the health reports and the quality of links, which the node does not know.
     fn with_health(&self, query: &Query, mut view: Answer) -> Answer {
+        let named = |mut health: Health| {
+            health
+                .nodes
+                .iter_mut()
+                .for_each(|node| node.node = names::readable(&node.node));
+            health
+        };
         match query {
-            Query::Fleet => view.add_health(&self.board.answer(|_, level| level != Level::Ok)),
+            Query::Fleet => view.add_health(&named(self.board.answer(|_, level| level != Level::Ok))),
             Query::Robot(name) => {
                 let known = names::id(name).map(names::name).unwrap_or_default();
-                view.add_health(&self.board.answer(|node, _| node == known));
+                view.add_health(&named(self.board.answer(|node, _| node == known)));
             }
             _ => {}
         }
@@ -144,11 +152,11 @@ struct SiteNames;
 
 impl Names for SiteNames {
     fn task(&self, task: TaskId) -> String {
-        names::task(task)
+        names::shown(task.uuid().as_u128())
     }
 
     fn node(&self, node: NodeId) -> String {
-        names::node(node)
+        names::shown(node.uuid().as_u128())
     }
 
     fn task_id(&self, name: &str) -> Option<TaskId> {

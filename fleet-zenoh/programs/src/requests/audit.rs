@@ -28,10 +28,9 @@ pub(super) enum Outcome {
 
 /// Sends an answer. Whether anybody still waits for it is not known.
 pub(super) fn reply(query: &Query, answer: &impl Serialize) {
-    if let Err(error) = query
-        .reply(query.key_expr().clone(), to_json(answer).to_string())
-        .wait()
-    {
+    let mut json = to_json(answer);
+    names::json::add_all(&mut json);
+    if let Err(error) = query.reply(query.key_expr().clone(), json.to_string()).wait() {
         warn!("an answer could not be sent: {error}");
     }
 }
@@ -191,9 +190,10 @@ impl Scribe {
     /// Under its id, and by its name as well.
     fn task(&self, mut record: AuditRecord, task: Option<&str>, why: &str) {
         let id = task.and_then(|name| names::id(name).ok()).map(TaskId::from_u128);
-        let name = task.filter(|name| id.is_none_or(|id| id.to_string() != **name));
+        let name = task.map(names::readable);
+        let name = name.filter(|name| id.is_none_or(|id| id.to_string() != *name));
         record.task = id;
-        let parts = [name.unwrap_or_default(), why];
+        let parts = [name.unwrap_or_default(), names::readable(why)];
         record.why = parts
             .into_iter()
             .filter(|part| !part.is_empty())

@@ -3,6 +3,7 @@
 mod audit;
 mod context;
 mod halts;
+mod mistakes;
 mod news;
 mod orders;
 mod resources;
@@ -259,6 +260,9 @@ impl Worker {
         let Some((verb, caller)) = Verb::of(query.key_expr().as_str()) else {
             return Err(Wrong::new("", "the key must be fleet/<fleet>/ask/<verb>/<caller>").into());
         };
+        if verb == Verb::Configure {
+            ask::long_names(query).for_each(crate::names::keep);
+        }
         let json = || read(query);
         match verb {
             Verb::Submit => {

@@ -13,7 +13,7 @@ use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
 
 use super::context::{Context, Identity};
-use crate::node;
+use crate::{names, node};
 
 /// Time between two news of robots.
 const ROBOTS: Duration = Duration::from_secs(1);
@@ -108,6 +108,8 @@ impl Publishers {
         } else {
             &self.robots
         };
-        let _ = publisher.put(to_json(news).to_string()).wait(); // news may be lost
+        let mut json = to_json(news);
+        names::json::add_all(&mut json);
+        let _ = publisher.put(json.to_string()).wait(); // news may be lost
     }
 }

@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use super::audit::Outcome;
 use super::context::{Context, robot_ids, task_ids};
+use super::mistakes::{name_in_use, no_task};
 use super::waiting::{Taken, Want};
 use crate::ask::Refusal;
 use crate::tasks::{places, predecessors_first, submittable, task_in};
@@ -24,10 +25,22 @@ pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal>
         &Calendar::today(context.me.zone.clone()),
         context.map.as_ref(),
     )?;
-    let taken = context.ask_each(&tasks, |turn, task| {
-        let before = ending(turn.node, &task);
-        turn.submit(task).map(|()| before)
-    })?;
+    let on_map = |task: &Task| (task.clone(), context.map.clone());
+    let taken = context.ask_each(
+        &tasks.iter().map(on_map).collect::<Vec<_>>(),
+        |turn, (task, map)| {
+            let before = ending(turn.node, &task);
+            match turn.submit(task.clone()) {
+                Ok(()) => Ok(before),
+                Err(SubmitError::NotReady) => Err(None),
+                Err(SubmitError::OtherContent(_)) => Err(Some(format!(
+                    "id: {}",
+                    name_in_use(turn.node, &task, map.as_ref())
+                ))),
+                Err(error) => Err(Some(error.to_string())),
+            }
+        },
+    )?;
     let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
     for (task, taken) in tasks.into_iter().zip(taken) {
         match taken {
@@ -44,10 +57,8 @@ pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal>
                 let error = format!("id: {}: a task of another id can still be done", ended(&phase));
                 answer.refused.push(RefusedTask::new(task.id(), &error));
             }
-            Err(SubmitError::NotReady) => return Err(context.not_ready()),
-            Err(error) => answer
-                .refused
-                .push(RefusedTask::new(task.id(), &error.to_string())),
+            Err(None) => return Err(context.not_ready()),
+            Err(Some(error)) => answer.refused.push(RefusedTask::new(task.id(), &error)),
         }
     }
     Ok(Taken {
@@ -59,13 +70,20 @@ pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal>
 /// Calls tasks off.
 pub(super) fn cancel(context: &Context, order: &Cancel) -> Result<Taken, Refusal> {
     let tasks = task_ids(&order.tasks);
-    let called = context.ask_each(&tasks, |turn, task| (task, turn.cancel(task)))?;
+    let called = context.ask_each(&tasks, |turn, task| {
+        let called = turn.cancel(task).map_err(|error| match error {
+            SubmitError::NotReady => None,
+            SubmitError::Unknown(_) => Some(format!("id: {}", no_task(turn.node, task, "cancel"))),
+            error => Some(error.to_string()),
+        });
+        (task, called)
+    })?;
     let (mut answer, mut left) = (Cancelled::default(), BTreeMap::new());
     for (task, called) in called {
         match called {
             Ok(_) => drop(left.insert(task, Want::Ended)),
-            Err(SubmitError::NotReady) => return Err(context.not_ready()),
-            Err(error) => answer.refused.push(RefusedTask::new(task, &error.to_string())),
+            Err(None) => return Err(context.not_ready()),
+            Err(Some(error)) => answer.refused.push(RefusedTask::new(task, &error)),
         }
     }
     Ok(Taken {

@@ -8,6 +8,7 @@ use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, Verb};
 use fleet_zenoh::Turn;
 
 use super::context::{Context, robot_ids, task_ids};
+use super::mistakes::no_task;
 use crate::ask::Refusal;
 use crate::{Wrong, names};
 
@@ -105,22 +106,22 @@ impl Group {
 }
 
 /// Why a task is not to be told anything any more, if so.
-fn ended(node: &Node, task: TaskId) -> Result<(), String> {
+fn ended(node: &Node, task: TaskId, verb: &str) -> Result<(), String> {
     match node.state(task).map(|state| &state.phase) {
-        None => Err(format!("id: there is no task {}", names::task(task))),
+        None => Err(format!("id: {}", no_task(node, task, verb))),
         Some(phase) if phase.is_terminal() => Err(format!("id: it has ended: {}", phase.name())),
         Some(_) => Ok(()),
     }
 }
 
 fn pause(turn: &mut Turn<'_>, task: TaskId, rest: bool) -> Result<(), String> {
-    ended(turn.node, task)?;
+    ended(turn.node, task, if rest { "pause" } else { "resume" })?;
     let paused = turn.pause(task, rest);
     paused.map_err(|error| error.to_string())
 }
 
 fn reopen_one(turn: &mut Turn<'_>, task: TaskId) -> Result<(), String> {
-    ended(turn.node, task)?;
+    ended(turn.node, task, "reopen")?;
     if let Some(robot) = works(turn.node, task, turn.now) {
         let robot = names::robot(robot);
         return Err(format!(

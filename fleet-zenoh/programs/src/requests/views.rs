@@ -113,7 +113,14 @@ pub(super) fn explain(
         (found, leads(turn))
     })?;
     let Some(found) = found else {
-        let message = format!("{} is no task's that this orchestrator keeps", names::task(task));
+        let message = context.ask(move |turn| match turn.node.state(task) {
+            Some(state) => format!(
+                "{} is {}, and too old for its details to be kept",
+                names::task(task),
+                state.phase.name()
+            ),
+            None => super::mistakes::no_task(turn.node, task, "explain"),
+        })?;
         return Err(Wrong::new("id", message).into());
     };
     let mut answer = Explanation::default();

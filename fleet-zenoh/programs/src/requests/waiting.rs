@@ -10,6 +10,7 @@ use zenoh::query::Query;
 
 use super::audit::{Outcome, Scribe};
 use super::context::{Context, busy};
+use super::mistakes::name_in_use;
 use crate::ask::{self, Refusal};
 use crate::names;
 
@@ -50,7 +51,7 @@ enum Seen {
     NotYet,
     Accepted,
     /// Another task has the id.
-    Conflict,
+    Conflict(String),
     Ended(Phase),
 }
 
@@ -124,7 +125,9 @@ impl Waitlist {
 fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
     let record = node.record(task);
     match (want, record) {
-        (Want::Accepted(content), Some(record)) if record.task != content => Seen::Conflict,
+        (Want::Accepted(content), Some(record)) if record.task != content => {
+            Seen::Conflict(name_in_use(node, &content, None))
+        }
         (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
         (Want::Accepted(_), _) => Seen::Accepted, // one that is forgotten had ended long ago
         (Want::Ended, Some(record)) if !record.state.settled => Seen::NotYet,
@@ -142,9 +145,8 @@ impl Waiting {
         match (&mut self.answer, seen) {
             (_, Seen::NotYet) => return,
             (Outcome::Submitted(answer), Seen::Accepted) => answer.accepted.push(name),
-            (Outcome::Submitted(answer), Seen::Conflict) => {
-                let error = "id: is another task's already: take another id";
-                answer.refused.push(RefusedTask::new(task, error));
+            (Outcome::Submitted(answer), Seen::Conflict(why)) => {
+                answer.refused.push(RefusedTask::new(task, &format!("id: {why}")));
             }
             (Outcome::Cancelled(answer), Seen::Ended(Phase::Cancelled)) => answer.cancelled.push(name),
             (Outcome::Cancelled(answer), Seen::Ended(Phase::Done)) => answer.done.push(name),

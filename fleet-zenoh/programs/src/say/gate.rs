@@ -12,8 +12,9 @@ pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
     let me = names::node(node.id());
     match event {
         Event::Joined { boot, heard } if heard.is_empty() && node.unanswered().next().is_some() => {
-            let text =
-                format!("{me} takes part in the fleet, start {boot}; no orchestrator has answered yet");
+            let text = format!(
+                "{me} is up, start {boot}, and no orchestrator has answered yet: check link.connect, and with certificates that their access.json lists {me}"
+            );
             line(Level::WARN, "times that it joined", text)
         }
         Event::Joined { boot, heard } => {
@@ -49,9 +50,9 @@ pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
         }
         Event::Recalled { tasks } => {
             let text = format!(
-                "this orchestrator began with an empty data folder. It has learned of {tasks} open tasks from the robots. On the \
-                 first start that is normal. If the folder was lost, submit the missing tasks again: with the same ids that does \
-                 no harm"
+                "this orchestrator began with an empty data folder. On the first start that is normal. Open tasks that clients have \
+                 submitted since, or that robots still knew: {tasks}. If the folder was lost, submit the missing tasks again: with \
+                 the same ids that does no harm"
             );
             line(Level::WARN, "memories that were lost", text)
         }

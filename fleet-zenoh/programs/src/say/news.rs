@@ -114,6 +114,15 @@ impl Teller {
         }
     }
 
+    /// Says that `robot` has left in good order, in place of the event that it is lost.
+    pub(crate) fn left(&mut self, robot: RobotId) {
+        self.lost.insert(robot);
+        let text = format!("{} has drained and left", names::robot(robot));
+        if let Some(line) = line(Level::INFO, "robots that have left", text) {
+            let _ = self.to.try_send(line);
+        }
+    }
+
     fn about_robot(&mut self, event: &Event, turn: &Turn<'_>) -> Option<Line> {
         match event {
             Event::RobotJoined(robot) => {
@@ -219,8 +228,15 @@ fn is_impossible(declined: &[(RobotId, Decline)]) -> bool {
 }
 
 fn reasons(declined: &[(RobotId, Decline)]) -> String {
-    let reason = |(robot, decline): &(RobotId, Decline)| format!("{} {decline}", names::robot(*robot));
-    let mut reasons: Vec<String> = declined.iter().take(NAMED).map(reason).collect();
+    // All robots but the one that a task is for give the same reason.
+    let is_for_another =
+        |decline: &Decline| matches!(decline, Decline::Needs(need) if need.robot().is_some());
+    let (others, declined): (Vec<_>, Vec<_>) =
+        declined.iter().partition(|(_, decline)| is_for_another(decline));
+    let words = |decline: &Decline| decline.describe(&|id| names::name(id.as_u128()));
+    let mut reasons = Vec::from_iter(others.first().map(|(_, decline)| words(decline)));
+    let named = declined.iter().take(NAMED);
+    reasons.extend(named.map(|(robot, decline)| format!("{} {}", names::robot(*robot), words(decline))));
     if declined.len() > NAMED {
         reasons.push(format!("and {} more cannot either", declined.len() - NAMED));
     }

@@ -34,8 +34,7 @@ fn way() -> Option<&'static SyncSender<Item>> {
 fn work(from: &Receiver<Item>) {
     for item in from {
         match item {
-            // Nobody is there to be told if this fails.
-            Item::Line(line) => drop(io::stderr().write_all(&line)),
+            Item::Line(line) => print(&line),
             Item::Flush(done) => drop(done.send(())),
         }
         let lost = LOST.swap(0, Ordering::Relaxed);
@@ -55,8 +54,14 @@ pub(super) fn write(lines: Vec<u8>) {
             way.try_send(Item::Line(lines))
                 .map_err(|_| LOST.fetch_add(1, Ordering::Relaxed)),
         ),
-        None => drop(io::stderr().write_all(&lines)),
+        None => print(&lines),
     }
+}
+
+fn print(lines: &[u8]) {
+    let lines = crate::names::for_people(&String::from_utf8_lossy(lines));
+    // Nobody is there to be told if this fails.
+    let _ = io::stderr().write_all(lines.as_bytes());
 }
 
 /// Waits until all that was said is written.

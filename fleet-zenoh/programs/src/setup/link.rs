@@ -3,7 +3,7 @@
 use fleet_core::NodeId;
 use fleet_site::settings::Mode;
 use fleet_zenoh::certs::Role;
-use fleet_zenoh::site::shared::session::{self, certificate, check_holder, zenoh};
+use fleet_zenoh::site::shared::session::{self, certificate, check_holder, holder, zenoh};
 use fleet_zenoh::{Tls, ZenohSettings};
 
 use super::Settings;
@@ -30,7 +30,7 @@ impl Settings {
             let message = format!(
                 "has the certificate of {}, and people need one of an operator or an observer: \
                  fleetctl certs issue operator NAME",
-                tls.identity()
+                holder(tls.identity())
             );
             return Err(Wrong::new("tls.folder", message));
         }
@@ -77,7 +77,10 @@ impl Settings {
             .map(Tls::identity)
             .filter(|is| is.role() != Role::Orchestrator)
         {
-            let message = format!("has the certificate of {is}: fleetctl certs issue orchestrator scheduler");
+            let message = format!(
+                "has the certificate of {}: fleetctl certs issue orchestrator scheduler",
+                holder(is)
+            );
             return Err(Wrong::new("tls.folder", message));
         }
         let mut settings = zenoh(&self.link, &self.link.connect, tls)?;
@@ -118,7 +121,7 @@ impl Settings {
         if let Some(tls) = &tls
             && tls.identity().role() != Role::Router
         {
-            let is = tls.identity();
+            let is = holder(tls.identity());
             let message = format!("has the certificate of {is}: fleetctl certs issue router NAME");
             return Err(Wrong::new("tls.folder", message));
         }

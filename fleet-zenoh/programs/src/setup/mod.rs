@@ -101,7 +101,8 @@ impl Settings {
         Settings::of(file, tables)
     }
 
-    pub(crate) fn of(file: SettingsFile, tables: Tables) -> Result<Self, Wrong> {
+    pub(crate) fn of(mut file: SettingsFile, tables: Tables) -> Result<Self, Wrong> {
+        session::take_fleet(&mut file);
         let metrics = file.metrics.as_deref().map(fleet_live::http::address).transpose();
         let site = site::Settings::of(file)?;
         let mut settings = Settings {

@@ -83,7 +83,7 @@ impl Tracer {
             // The start may come from the clock of another machine.
             start_time: system_time(period.start.min(period.end)),
             end_time: system_time(period.end),
-            attributes: vec![KeyValue::new("fleet.task", name)],
+            attributes: vec![KeyValue::new("fleet.task", names::readable(&name))],
             dropped_attributes_count: 0,
             events: Default::default(),
             links: Default::default(),

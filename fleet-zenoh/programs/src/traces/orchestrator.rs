@@ -50,7 +50,7 @@ impl OrchestratorSpans {
     fn auction(&self, award: &Awarded) {
         let mut span = self.tracer.span(award.task, "auction", award.opened..node::utc());
         span.attributes.extend([
-            KeyValue::new("fleet.robot", names::robot(award.robot)),
+            KeyValue::new("fleet.robot", names::shown(award.robot.uuid().as_u128())),
             KeyValue::new("fleet.epoch", i64::from(award.epoch.count)),
             KeyValue::new("fleet.cost", award.cost.value()),
             KeyValue::new("fleet.bids", award.bids.len() as i64),

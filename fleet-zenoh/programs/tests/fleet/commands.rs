@@ -49,7 +49,7 @@ fn people_submit_list_watch_explain_and_cancel() {
     );
     assert_eq!(output.status.code(), Some(1));
     assert!(
-        err(&output).contains("a: id: ") && err(&output).contains("another task's"),
+        err(&output).contains("a: id: ") && err(&output).contains("stops[0].x = 5.0, not 6.0"),
         "{}",
         err(&output)
     );
@@ -83,7 +83,7 @@ fn people_submit_list_watch_explain_and_cancel() {
     );
     let output = fleet.ctl(&["explain", "nobody"]);
     assert!(
-        output.status.code() == Some(1) && err(&output).contains("id: nobody"),
+        output.status.code() == Some(1) && err(&output).contains("id: there is no task nobody"),
         "{}",
         err(&output)
     );

@@ -166,9 +166,9 @@ fn check_report(trio: &Trio) {
         1
     );
     assert!(report.map.is_some() && report.events.iter().any(|event| event.text == "o2: o2 leads"));
-    assert_eq!(report.robots[0].keyframes.last().unwrap()[1..], [4.0, 4.0]);
-    // The picture starts at (-7, -5), and a stop is drawn at the centre of its pixel.
-    assert_eq!(report.tasks[2].stops, [[4.01, 4.01]]);
+    assert_eq!(report.robots[0].keyframes.last().unwrap()[1..], [-3.0, -1.0]);
+    assert_eq!(report.tasks[2].stops, [[-3.0, -1.0]]);
+    assert_eq!([report.bounds.min_x, report.bounds.min_y], [-7.0, -5.0]);
 }
 
 fn check_mcap(trio: &Trio) {

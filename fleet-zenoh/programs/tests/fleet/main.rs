@@ -19,6 +19,7 @@ mod health;
 mod majority;
 mod manifests;
 mod maps;
+mod names;
 mod namespaces;
 mod offload;
 mod orders;

@@ -254,3 +254,29 @@ fn python_reads_moments_and_lists_as_fleetctl_does() {
         "{answer}"
     );
 }
+
+#[test]
+fn the_client_finds_ids_by_name_and_names_by_id() {
+    if !is_there() {
+        return;
+    }
+    let (fleet, long) = (Fleet::new("python-names", 0), "WMS-2026-12-26-000417");
+    let script = format!(
+        "from fleet import *\n\
+         with Fleet('python-names', ['{}'], within=20) as fleet:\n \
+          answer = fleet.submit([{{'id': name, 'stops': [{{'x': 1, 'y': 1}}]}} for name in ('{long}', 'short')])\n \
+          assert sorted(answer['accepted']) == sorted(map(id_of, ('{long}', 'short'))), answer\n \
+          print(id_of('{long}'), name_of(answer, id_of('{long}')), sorted(task['name'] for task in fleet.tasks()))",
+        fleet.endpoint
+    );
+    let mut command = Command::new(env::var("FLEET_PYTHON").unwrap_or_else(|_| "python3".into()));
+    command.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../python"));
+    let output = command.args(["-B", "-c", &script]).output().unwrap();
+    let id = fleet_deploy::names::name(fleet_deploy::names::id(long).unwrap());
+    assert_eq!(
+        out(&output),
+        format!("{id} {long} ['{long}', 'short']\n"),
+        "{}",
+        err(&output)
+    );
+}

@@ -87,11 +87,7 @@ pub(super) fn rollouts(history: &History) -> Option<SummaryGroup> {
 
 /// Who waited for which resource, and who held it.
 pub(super) fn resources(history: &History, roster: &Roster<'_>) -> ResourceLog {
-    let ([x, y], mut all) = (roster.origin, history.resources.clone());
-    for area in all.values_mut().flat_map(|details| &mut details.areas) {
-        *area = [area[0] - x, area[1] - y, area[2] - x, area[3] - y];
-    }
-    let mut log = ResourceLog::of(all.into_values().collect());
+    let mut log = ResourceLog::of(history.resources.values().cloned().collect());
     // For each resource and robot: the request, and whether it is granted.
     let mut open = BTreeMap::<&str, BTreeMap<&String, (usize, bool)>>::new();
     for line in &history.lines {
@@ -116,7 +112,7 @@ pub(super) fn resources(history: &History, roster: &Roster<'_>) -> ResourceLog {
         for name in usage.holders.iter().chain(&usage.waiting) {
             let user = match roster.robots.get(name.as_str()) {
                 Some(robot) if !usage.watched.contains(name) => User::Robot(*robot),
-                _ => User::Watched(name.clone()),
+                _ => User::Watched(fleet_site::names::readable(name)),
             };
             let wanted = || vec![usage.resource.clone()];
             let (request, is_granted) = open

@@ -44,8 +44,14 @@ impl<'a> Feed<'a> {
             }
             LogEvent::Gone { robot } => {
                 let robot = *self.roster.robots.get(robot.as_str())?;
-                self.timelines[robot].lose(now);
-                self.log.notes.push((now, Note::Lost(robot)));
+                if self.timelines[robot].lose(now) {
+                    self.log.notes.push((now, Note::Lost(robot)));
+                }
+            }
+            LogEvent::Left { robot } => {
+                self.timelines[*self.roster.robots.get(robot.as_str())?].lose(now);
+                let text = format!("{robot} has drained and left.");
+                self.log.notes.push((now, Note::Text(FleetEventKind::Note, text)));
             }
             LogEvent::Messages { kinds } => self.messages(now, kinds),
             LogEvent::Note { text, fault } => {
@@ -137,9 +143,8 @@ impl<'a> Feed<'a> {
         if self.timelines[robot].hear(now, &state.activity) {
             self.log.notes.push((now, Note::Back(robot)));
         }
-        let (body, [left, bottom]) = (&mut self.log.bodies[robot], self.roster.origin);
-        body.keyframes
-            .extend(state.position.map(|[x, y]| [now, x - left, y - bottom]));
+        let body = &mut self.log.bodies[robot];
+        body.keyframes.extend(state.position.map(|[x, y]| [now, x, y]));
         // The page shows whole per cents.
         let is_new = |level: &f64| {
             body.charge

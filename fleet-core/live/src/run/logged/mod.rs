@@ -3,17 +3,20 @@
 mod conditions;
 mod feed;
 mod roster;
+mod site;
 mod timeline;
 
+use std::path::Path;
 use std::time::Duration;
 
 use feed::Feed;
+use fleet_files::moment::{Calendar, TimeZone};
 use fleet_site::events::History;
 use roster::Roster;
 use serde_json::Value;
 
 use super::log::BodyLog;
-use crate::report::{Fact, Report};
+use crate::report::{Fact, Report, write_of_site};
 
 /// The longest period of one report.
 const MAX_DAYS: f64 = 31.0;
@@ -26,6 +29,24 @@ const SIMULATED_ONLY: [&str; 3] = ["promises broken", "copies lost", "computing 
 /// If the history is empty, or longer than 31 days.
 pub fn report_of_history(history: &History) -> Result<Report, String> {
     tell_history(history).map(|(report, _)| report)
+}
+
+/// Writes the report of `history` as an HTML page, with the names of the site's places and its clock in `zone`.
+///
+/// # Errors
+/// As [`report_of_history`], or if the file cannot be written.
+pub fn write_history(path: &Path, history: &History, zone: &TimeZone) -> Result<(), String> {
+    let (mut report, resources) = tell_history(history)?;
+    let (start, calendar) = (history.lines[0].at, Calendar::today(zone.clone()));
+    report
+        .facts
+        .insert(0, Fact::new("start", calendar.show((start * 1e6) as i64)));
+    let clock = site::clock(start, report.duration, zone);
+    if clock.is_some() {
+        report.facts.insert(1, Fact::new("clock", calendar.zone()));
+    }
+    write_of_site(path, &report, resources, Some(site::describe(history, clock)))
+        .map_err(|error| format!("{}: {error}", path.display()))
 }
 
 /// Returns the report of `history`, and the story of its resources for [`write_with`](crate::report::write_with).
@@ -73,15 +94,17 @@ pub fn tell_history(history: &History) -> Result<(Report, Option<Value>), String
         .tasks
         .iter_mut()
         .for_each(|task| task.id.clone_from(&task.name));
-    report.facts = facts(history, roster.origin);
+    site::place(&mut report, history);
+    site::name(&mut report, history);
+    report.facts = facts(history);
     report.summary.extend(conditions::rollouts(history));
     Ok((report, log.resources.story()))
 }
 
-fn facts(history: &History, [x, y]: [f64; 2]) -> Vec<Fact> {
+fn facts(history: &History) -> Vec<Fact> {
     let mut facts = vec![
         Fact::new("source", "event log"),
-        Fact::new("positions", format!("from heartbeats, relative to ({x}, {y})")),
+        Fact::new("positions", "from heartbeats"),
         Fact::new(
             "messages",
             "from and to one orchestrator; only the latter count as delivered",

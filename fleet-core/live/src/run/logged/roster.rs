@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fleet_core::{Invalid, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
 use fleet_site::events::{History, LogEvent, TaskDetails};
+use fleet_site::names::readable;
 
 use crate::run::log::RunLog;
 
@@ -13,14 +14,11 @@ pub(super) struct Roster<'a> {
     pub(super) tasks: BTreeMap<&'a str, usize>,
     /// Times in the report count from here.
     pub(super) start: f64,
-    /// Positions in the report count from here.
-    pub(super) origin: [f64; 2],
 }
 
 impl<'a> Roster<'a> {
     /// Returns the roster, and a log in which its tasks are submitted.
     pub(super) fn of(history: &'a History, start: f64) -> Result<(Self, RunLog), Invalid> {
-        let picture = history.header.as_ref().and_then(|header| header.map.as_ref());
         let (robots, tasks) = (robots(history), tasks(history));
         let roster = Roster {
             robots: robots.iter().copied().zip(0..).collect(),
@@ -30,7 +28,6 @@ impl<'a> Roster<'a> {
                 .zip(0..)
                 .collect(),
             start,
-            origin: picture.map_or([0.0; 2], |picture| picture.origin),
         };
         let robots = robots.iter().zip(0..).map(|(name, id)| {
             let mut spec = RobotSpec::new(RobotId::from_u128(id), Place::at(0.0, 0.0));
@@ -67,7 +64,7 @@ impl<'a> Roster<'a> {
     }
 
     fn named(&self, details: &TaskDetails, id: u128) -> Result<(String, Task), Invalid> {
-        let stop = |[x, y]: &[f64; 2]| Stop::at(Place::at(x - self.origin[0], y - self.origin[1]));
+        let stop = |[x, y]: &[f64; 2]| Stop::at(Place::at(*x, *y));
         let mut spec = TaskSpec::new(TaskId::from_u128(id), details.stops.iter().map(stop).collect());
         (spec.priority, spec.needs) = (details.priority, details.needs.clone());
         [spec.release, spec.due, spec.deadline] =
@@ -84,7 +81,14 @@ fn robots(history: &History) -> Vec<&str> {
         _ => None,
     });
     let mut names = Vec::from_iter(names.collect::<BTreeSet<_>>());
-    names.sort_by_key(|name| (name.trim_end_matches(|c: char| c.is_ascii_digit()), name.len()));
+    names.sort_by_cached_key(|id| {
+        let name = readable(id);
+        (
+            name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned(),
+            name.len(),
+            name,
+        )
+    });
     names
 }
 

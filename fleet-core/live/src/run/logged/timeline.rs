@@ -33,11 +33,12 @@ impl Timeline {
         silence.map(|(_, until)| *until = Some(now)).is_some()
     }
 
-    pub(super) fn lose(&mut self, now: f64) {
+    /// Returns whether a silence begins.
+    pub(super) fn lose(&mut self, now: f64) -> bool {
         self.moments.push((now, Activity::Idle));
-        if self.silences.last().is_none_or(|(_, until)| until.is_some()) {
-            self.silences.push((now, None));
-        }
+        let begins = self.silences.last().is_none_or(|(_, until)| until.is_some());
+        self.silences.extend(begins.then_some((now, None)));
+        begins
     }
 
     pub(super) fn phase(&mut self, now: f64, task: TaskId, phase: &Phase) {

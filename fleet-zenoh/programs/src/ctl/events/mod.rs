@@ -8,16 +8,15 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use fleet_files::moment::Calendar;
-use fleet_live::report::{self, Fact};
-use fleet_live::run::tell_history;
+use fleet_files::moment::{self, Calendar, TimeZone};
+use fleet_live::run::write_history;
 use fleet_site::events::{self, History, ReadError};
 use serde::Serialize;
 
 use super::{Failure, show};
-use crate::Wrong;
-use crate::out::outln;
+use crate::out::{self, outln};
 use crate::setup::{Common, Settings};
+use crate::{Wrong, names};
 use logs::logs;
 
 /// What to do with event logs.
@@ -87,11 +86,7 @@ pub(super) fn run(command: &Command, common: &Common, json: bool) -> Result<(), 
         }
         Command::Report { selection, out } => {
             let history = selection.history(&settings)?;
-            let (mut report, resources) = tell_history(&history).map_err(Failure::Input)?;
-            let start = Calendar::today(settings.site.zone).show((history.lines[0].at * 1e6) as i64);
-            report.facts.insert(0, Fact::new("start", start));
-            report::write_with(out, &report, resources)
-                .map_err(|error| Wrong::new(out.display().to_string(), error))?;
+            write_history(out, &history, &selection.zone(&settings)?).map_err(Failure::Input)?;
             written(out, history, json)
         }
     };
@@ -124,10 +119,7 @@ impl Selection {
         for log in logs(&self.logs, settings) {
             damage.extend(events::read(&log, &keys, |line| {
                 if period.contains(&line.at) {
-                    outln!(
-                        "{}",
-                        serde_json::to_string(&line).expect("lines are serialisable")
-                    );
+                    out::data(&names::json::line(&line));
                 }
             })?);
         }
@@ -151,8 +143,18 @@ impl Selection {
         Ok(history)
     }
 
+    /// The site's time zone, as the logs have it. Settings that name another zone than this machine's override it.
+    fn zone(&self, settings: &Settings) -> Result<TimeZone, Wrong> {
+        let (keys, logs) = (settings.keys()?, logs(&self.logs, settings));
+        let logs = logs.iter().filter(|_| settings.zone == TimeZone::system());
+        let logged = logs
+            .filter_map(|log| events::zone(log, &keys))
+            .find_map(|name| moment::zone(Some(&name)).ok());
+        Ok(logged.unwrap_or_else(|| settings.zone.clone()))
+    }
+
     fn period(&self, settings: &Settings) -> Result<Range<f64>, Wrong> {
-        let calendar = Calendar::today(settings.zone.clone());
+        let calendar = Calendar::today(self.zone(settings)?);
         let seconds = |flag, text: &Option<String>, default| match text {
             Some(text) => calendar
                 .read(text)

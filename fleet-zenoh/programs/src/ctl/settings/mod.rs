@@ -2,19 +2,20 @@
 
 mod print;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{IsTerminal, stdin};
 use std::path::PathBuf;
 
 use clap::Subcommand;
 use fleet_core::RobotId;
 use fleet_core::settings::{Change, FleetSettings, Item, Key, SettingsError, Values};
+use fleet_site::fleet_settings::robots_in;
 use fleet_site::protocol::{Configure, GetSettings};
 use serde::Serialize;
 
 use super::{Asker, Failure, show};
 use crate::fleet_settings::text::{self, Source};
-use crate::out::outln;
+use crate::out::{self, outln};
 use crate::{names, node};
 
 /// What to do with the settings.
@@ -228,6 +229,18 @@ impl Fleet {
         }
     }
 
+    /// A mistyped name is a valid one, and so is that of a robot which comes tomorrow.
+    fn warn_of_unknown_robots(&self, wanted: &Values) {
+        let mut new = wanted.clone();
+        new.retain(|key, item| self.settings.values().get(key) != Some(item));
+        let named: BTreeSet<String> = robots_in(&new).map(names::robot).collect();
+        for robot in named.iter().filter(|robot| !self.robots.contains_key(*robot)) {
+            out::remark(format_args!(
+                "warning: no robot {robot} has reported to this fleet: compare the name with fleetctl status. The setting takes effect when it joins"
+            ));
+        }
+    }
+
     fn change(&self, wanted: Source, how: &How, asks: bool) -> Result<(), Failure> {
         let before = &self.settings;
         let mut change = Change::new(
@@ -243,6 +256,7 @@ impl Fleet {
         if !self.json {
             print::change(before, &after);
         }
+        self.warn_of_unknown_robots(after.values());
         let changes = !how.dry_run && (before.values(), before.stage()) != (after.values(), after.stage());
         if changes {
             if asks {

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::ctl::show;
 use crate::fleet_settings::Exported;
-use crate::fleet_settings::text::{self, from_item, from_value, show_key};
+use crate::fleet_settings::text::{self, from_item, from_value, named_key, show_key};
 use crate::names;
 use crate::out::outln;
 
@@ -67,7 +67,9 @@ pub(super) fn values(settings: &FleetSettings, version: u64, values: &Values, js
     }
     outln!("# version {version}");
     stage.iter().for_each(|group| outln!("stage = {group:?}"));
-    items.for_each(|(key, item)| outln!("{key} = {item}"));
+    for (key, item) in values {
+        outln!("{} = {}", named_key(key), from_item(item));
+    }
 }
 
 pub(super) fn parameters(parameters: &Parameters, json: bool) {
@@ -90,9 +92,9 @@ pub(super) fn parameters(parameters: &Parameters, json: bool) {
 pub(super) fn diff(before: &Values, after: &Values) {
     for (key, old, new) in differences(before, after) {
         old.iter()
-            .for_each(|item| outln!("- {} = {}", show_key(key), from_item(item)));
+            .for_each(|item| outln!("- {} = {}", named_key(key), from_item(item)));
         new.iter()
-            .for_each(|item| outln!("+ {} = {}", show_key(key), from_item(item)));
+            .for_each(|item| outln!("+ {} = {}", named_key(key), from_item(item)));
     }
 }
 

@@ -65,10 +65,14 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
         } else {
             Level::Error
         };
-        network.message = format!("does not hear {}", silent.join(", "));
+        network.message = names::readable(&format!("does not hear {}", silent.join(", ")));
     }
     let membership = match node.kept_out() {
-        Some(why) => Status::new("node", Level::Error, say::kept_out(&names::node(node.id()), why)),
+        Some(why) => Status::new(
+            "node",
+            Level::Error,
+            names::readable(&say::kept_out(&names::node(node.id()), why)),
+        ),
         None => Status::new(
             "node",
             Level::Ok,

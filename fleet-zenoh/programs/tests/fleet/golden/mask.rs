@@ -38,6 +38,16 @@ fn mask(value: &mut Value, varies: bool) {
         Value::String(text) if varies => *text = digits(text),
         Value::Array(items) => items.iter_mut().for_each(|item| mask(item, varies)),
         Value::Object(fields) => {
+            // The recorded build had no `name` beside an id. All ids here are their own names.
+            let id = ["id", "task", "robot"]
+                .iter()
+                .find_map(|key| fields.get(*key)?.as_str());
+            if id.is_some()
+                && !fields.contains_key("common_name")
+                && fields.get("name").and_then(Value::as_str) == id
+            {
+                fields.remove("name");
+            }
             let is_user = fields.contains_key("watched");
             for (key, field) in fields {
                 match (key.as_str(), &mut *field) {

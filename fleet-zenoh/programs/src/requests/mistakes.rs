@@ -1,0 +1,87 @@
+//! What to tell people whose order names a task that it cannot mean.
+
+use std::collections::BTreeSet;
+
+use fleet_core::{Node, Task, TaskId};
+use fleet_maps::SiteMap;
+use fleet_site::protocol::{self, to_json};
+use serde_json::Value;
+
+use crate::names;
+
+/// Characters of a value that a message quotes.
+const QUOTED: usize = 80;
+
+/// Says that there is no such task. If a robot has the name, says how to give it the order `verb`.
+pub(super) fn no_task(node: &Node, task: TaskId, verb: &str) -> String {
+    let name = names::task(task);
+    let is_robot = node
+        .members()
+        .any(|member| member.robot().id().uuid() == task.uuid());
+    let hint = match verb {
+        _ if !is_robot => String::new(),
+        "pause" | "resume" => format!(", but a robot: write fleetctl {verb} --robot {name}"),
+        _ => ", but a robot: fleetctl list shows its tasks".to_owned(),
+    };
+    format!("there is no task {name}{hint}")
+}
+
+/// Says how `new` differs from the task that has its name, and what to do.
+pub(super) fn name_in_use(node: &Node, new: &Task, map: Option<&SiteMap>) -> String {
+    let name = names::task(new.id());
+    let Some(record) = node.record(new.id()) else {
+        return format!("another task is called {name} already: take another id");
+    };
+    let [old, new] = [&*record.task, new].map(|task| to_json(&protocol::Task::of(task, map)));
+    let mut found = Vec::new();
+    compare("", &old, &new, &mut found);
+    let differences = match found.len() {
+        0 => String::new(),
+        1..=3 => format!(" (it has {})", found.join("; ")),
+        more => format!(
+            " (it has {}; {} more differences)",
+            found[..3].join("; "),
+            more - 3
+        ),
+    };
+    let advice = match record.state.phase.is_terminal() {
+        true => "That one has ended: take another id".to_owned(),
+        false => {
+            format!("To change that task, run fleetctl cancel {name}, and submit the new one with another id")
+        }
+    };
+    format!("a different task is called {name} already{differences}. {advice}")
+}
+
+/// Adds the fields at and below `path` that differ.
+fn compare(path: &str, old: &Value, new: &Value, found: &mut Vec<String>) {
+    match (old, new) {
+        _ if old == new || path == "name" => {}
+        (Value::Object(ours), Value::Object(theirs)) => {
+            for key in ours.keys().chain(theirs.keys()).collect::<BTreeSet<_>>() {
+                let path = format!("{path}.{key}");
+                compare(path.trim_start_matches('.'), &old[key], &new[key], found);
+            }
+        }
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            for (k, (old, new)) in old.iter().zip(new).enumerate() {
+                compare(&format!("{path}[{k}]"), old, new, found);
+            }
+        }
+        (Value::Array(old), Value::Array(new)) if path == "stops" => {
+            found.push(format!("{} stops, not {}", old.len(), new.len()));
+        }
+        _ => found.push(format!("{path} = {}, not {}", quoted(old), quoted(new))),
+    }
+}
+
+fn quoted(value: &Value) -> String {
+    let text = match value {
+        Value::Null => return "none".to_owned(),
+        value => names::readable(&value.to_string()),
+    };
+    match text.char_indices().nth(QUOTED) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text,
+    }
+}
