@@ -128,6 +128,9 @@ class Fleet:
     def submit(self, tasks: Iterable[Json]) -> Json:
         """Submits `tasks`: what a majority of the orchestrators has, what was refused, and what had ended before.
 
+        A stop can name what to do there: `{"site": "shelf", "action": "pick", "parameters": {"item": "box-7"}}`.
+        What the robot says of it is in the `results` of `explain`, `tasks` and `news`.
+
         To submit a task again under its id is harmless.
         """
         answers = [self.ask("submit", {"tasks": part}) for part in parts(predecessors_first(list(tasks)))]

@@ -102,7 +102,11 @@ fn abilities(task: &Task) -> impl Iterator<Item = &Ability> {
 }
 
 fn check_needs(classes: &[Class<'_>], task: &Task) -> Result<(), Wrong> {
-    let had = |need| classes.iter().any(|class| class.abilities.contains(need));
+    let had = |need: &Ability| classes.iter().any(|class| class.abilities.contains(need));
+    if let Some((k, action)) = task.actions().find(|(_, action)| !had(&action.need())) {
+        let message = format!("no robot has {:?} among its `actions`", action.name());
+        return Err(Wrong::new(format!("stops[{k}].action"), message));
+    }
     match abilities(task).find(|need| !had(need)) {
         Some(need) => Err(Wrong::new(
             "needs",

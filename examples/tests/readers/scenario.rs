@@ -216,3 +216,24 @@ fn all_of_a_team_name_each_other_if_one_names_them() {
         }
     }
 }
+
+#[test]
+fn a_stop_has_an_action_that_some_robot_must_announce() {
+    let folder = folder("actions");
+    let read = |actions: &str| {
+        let text = format!(
+            "open_floor = {{ width = 9.0, height = 9.0 }}\n[[robots]]\nactions = [{actions}]\n\
+             [[task]]\nname = 'a'\nstops = [{{ x = 1.0, y = 1.0 }}]\n[[task]]\nname = 'b'\nafter = ['a']\n\
+             stops = [{{ x = 2.0, y = 1.0, action = 'pick', parameters = {{ item = 'box', count = 2 }} }}]\n"
+        );
+        open(write(&folder, "actions.toml", text))
+    };
+    let scenario = read("'pick'").unwrap();
+    let action = task(&scenario, "b").task.action(0).unwrap();
+    assert_eq!(action.to_string(), "pick count=2; item=box");
+    let error = read("'drop'").unwrap_err().to_string();
+    assert!(
+        error.contains("stops[0].action: no robot has \"pick\""),
+        "{error}"
+    );
+}

@@ -12,7 +12,7 @@ const SCRIPT = "</script><img src=x onerror=alert(1)>";
 const SCENARIO = `
 name = "<b>yard</b>"
 map = "yard.map"
-robots = [{ name = "post", at = [[20, 10]] }, { name = "cart", count = 3, abilities = ["carry"] }, { name = "wreck", at = [[1, 1]], abilities = ["fly"] }]
+robots = [{ name = "post", at = [[20, 10]] }, { name = "cart", count = 3, abilities = ["carry"], actions = ["pick"] }, { name = "wreck", at = [[1, 1]], abilities = ["fly"] }]
 task = [{ name = "long", stops = [{ x = 3.5, y = 3.5, service = 9000 }], needs = ["carry"] }]
 tasks = [{ name = "later", count = 30, needs = ["carry"] }]
 breakdown = [{ robot = "wreck", at = 3.0 }]
@@ -99,6 +99,14 @@ test("the form names a mistake, and takes stops from the map", async () => {
   await page.click("#map");
   await page.button("Submit").click();
   await page.shows("#inspector", /picked.*Stop 120\.\d, 10\.\d/);
+});
+
+test("the form takes an action, and the details show it", async () => {
+  await submit(page, { task: "grip", stops: "2, 2\n3, 3", actions: "\npick item" });
+  await page.shows("#form-error", /Stop 2.*must be like/);
+  await page.fill("[name=actions]", "\npick item=<b>box</b>");
+  await page.button("Submit").click();
+  await page.shows("#inspector", /grip.*Stop 2.*pick item=<b>box<\/b>/);
 });
 
 test("a robot is drained, and returns", async () => {

@@ -231,6 +231,11 @@ pub(crate) struct Stop {
     pub(crate) at: Position,
     pub(crate) service: f64,
     pub(crate) done: bool,
+    /// The action with its parameters, as people write it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) action: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) result: Option<String>,
 }
 
 /// The bid with which a robot chose a task itself.

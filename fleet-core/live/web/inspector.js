@@ -48,7 +48,10 @@ function facts(rows) {
 
 function taskDetails(task) {
   const why = reasonText(task);
-  const stop = ({ at, service, done }, i) => [`Stop ${i + 1}`, [placeText(at), service && span(service), done && "done"].filter(Boolean).join(" · ")];
+  const stop = ({ at, action, service, done, result }, i) => [
+    [`Stop ${i + 1}`, [placeText(at), action, service && span(service), done && "done"].filter(Boolean).join(" · ")],
+    [`Result ${i + 1}`, result],
+  ];
   return [
     chips(phaseText(task), ...(task.paused && !hasEnded(task) ? ["Paused"] : []), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
     taskButtons(task),
@@ -58,7 +61,7 @@ function taskDetails(task) {
       Submitted: moment(task.submitted), Release: task.release > task.submitted + 1 && moment(task.release),
       Due: moment(task.due), Deadline: moment(task.deadline),
       After: taskLinks(task.after), Team: taskLinks(task.team), "Failed tries": task.failures, Note: task.note,
-      ...Object.fromEntries(task.stops.map(stop)),
+      ...Object.fromEntries(task.stops.flatMap(stop)),
     }),
     task.robot && block("Why this robot", auctionPart(task)),
   ];
@@ -78,15 +81,21 @@ function auctionPart({ name, robot, auction, choice, detour }) {
   return el("div", {}, note("No running orchestrator remembers this auction."), adds);
 }
 
+// How the abilities begin by which a robot announces its actions.
+const OF_ACTION = "robot.action.";
+
 function robotDetails(detail) {
   const robot = state.robots.get(detail.name);
   if (!robot) return null;
+  const isAction = (ability) => ability.startsWith(OF_ACTION);
   return [
     chips(robotMark(robot), ...remarks(robot)),
     robotButtons(robot),
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
-      "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.join(", "), Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),
+      "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),
+      Actions: detail.abilities.filter(isAction).map((ability) => ability.slice(OF_ACTION.length)).join(", "),
+      Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),
       Version: detail.software?.version, "Update waits": detail.software?.waits, "Update error": detail.software?.error,
     }),
     block("Schedule", schedulePart(detail.stops)),

@@ -82,6 +82,15 @@ function draftStops() {
   });
 }
 
+// An empty line is a stop without an action. The orchestrator reads the parameters.
+function draftActions() {
+  const lines = form.actions.value.trim() ? form.actions.value.trimEnd().split("\n") : [];
+  return lines.map((line) => {
+    const [, action, parameters] = line.trim().match(/^(\S+)\s*(.*)$/) ?? [];
+    return { action, parameters };
+  });
+}
+
 function draftPlaces() {
   const shift = (level) => data.levels.find(({ name }) => name === level)?.shift ?? 0;
   return draftStops().map(({ site, x, y, level }) => (site ? data.places.find(([name]) => name === site)?.[1] : [x + shift(level), y]));
@@ -96,9 +105,11 @@ function addStop(at) {
 let draft = null;
 
 async function submitDraft() {
+  const work = draftActions();
+  if (work.length > draftStops().length) return update($("form-error"), "There are more actions than stops.");
   draft ??= {
     id: form.task.value.trim(), priority: form.priority.value, note: form.note.value,
-    stops: draftStops().map((stop) => ({ ...stop, service: Number(form.service.value) })),
+    stops: draftStops().map((stop, k) => ({ ...stop, ...work[k], service: Number(form.service.value) })),
     needs: form.needs.value.split(/[\s,;]+/).filter(Boolean),
     due: form.due.value ? Math.round(state.fleet.now + form.due.value * 60) : undefined,
   };

@@ -78,6 +78,8 @@ pub enum Waiting {
     RobotsChoose,
     /// Another witness leads. Ask that one, because it knows more.
     Elsewhere,
+    /// The task has come to this witness through an earlier build, [without its actions](crate::Task::lacks_actions).
+    ActionsLost,
     /// The robot of the task cannot go on. For example, it waits for a resource, or its battery is empty.
     RobotHindered {
         /// The robot that owns the task.
@@ -158,9 +160,11 @@ impl Decline {
     /// Returns the reason in words. `name` gives the name for the id of a robot.
     pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
         match self {
-            Decline::Needs(need) => need
-                .robot()
-                .map_or_else(|| self.to_string(), |only| only_for(only, name)),
+            Decline::Needs(need) => match (need.robot(), need.action()) {
+                (Some(only), _) => only_for(only, name),
+                (_, Some(action)) => format!("does not have the action {action}"),
+                _ => self.to_string(),
+            },
             _ => self.to_string(),
         }
     }
@@ -230,6 +234,10 @@ impl Waiting {
             }
             Waiting::RobotsChoose => "robots choose for themselves, and none has claimed it".to_string(),
             Waiting::Elsewhere => "another witness leads, and knows more".to_string(),
+            Waiting::ActionsLost => {
+                "an earlier build has dropped its actions: upgrade all orchestrators, or submit it again"
+                    .to_string()
+            }
             Waiting::RobotHindered {
                 robot: owner,
                 condition,

@@ -299,6 +299,8 @@ fn no_robot_starts_a_task_whose_actions_an_earlier_leader_has_dropped() {
                 .task
                 .lacks_actions()
         );
+        let why = site.nodes[&witness(0)].why_waiting(site.now, task_id(1));
+        assert_eq!(why, Some(fleet_core::Waiting::ActionsLost));
         // After its upgrade the leader gets the actions from the others.
         site.heal();
         site.earlier.remove(0);

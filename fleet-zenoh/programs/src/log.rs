@@ -5,6 +5,8 @@
 //! | `up`, `down` | the robot's process begins, ends in good order |
 //! | `start` | the robot sets out to a task |
 //! | `begin` | its work at the first stop begins |
+//! | `action` | it begins the `action` of a `stop`, with its `parameters` |
+//! | `result` | its body has finished the work at a stop, with this `result` |
 //! | `stop` | it must leave the task; `at` is the last moment at which it was allowed to act on it |
 //! | `end` | it has finished the last stop |
 //! | `failed`, `back` | it could not do it, gives it back |
@@ -14,7 +16,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use fleet_core::{Epoch, RobotId, TaskId, UtcTime};
+use fleet_core::{Action, Epoch, RobotId, TaskId, UtcTime};
 use serde::Deserialize;
 use serde_json::json;
 use tracing::error;
@@ -64,9 +66,26 @@ impl Log {
         if let Some(spans) = &mut self.spans {
             spans.tell(at, what, task, epoch, why);
         }
+        self.write(&self.line(at, what, (task, epoch), why));
+    }
+
+    pub(crate) fn action(&mut self, at: UtcTime, owned: (TaskId, Epoch), stop: usize, action: &Action) {
+        let mut line = self.line(at, "action", owned, "");
+        (line["stop"], line["action"]) = (stop.into(), action.name().into());
+        line["parameters"] = json!(BTreeMap::from_iter(action.parameters()));
+        self.write(&line);
+    }
+
+    pub(crate) fn result(&mut self, at: UtcTime, owned: (TaskId, Epoch), result: &str) {
+        let mut line = self.line(at, "result", owned, "");
+        line["result"] = result.into();
+        self.write(&line);
+    }
+
+    fn line(&self, at: UtcTime, what: &str, (task, epoch): (TaskId, Epoch), why: &str) -> serde_json::Value {
         let period = [epoch.count, epoch.boot];
         let (robot, task) = (&self.robot, names::task(task));
-        self.write(&json!({ "at": at.as_secs_f64(), "robot": robot, "what": what, "task": task, "epoch": period, "why": why }));
+        json!({ "at": at.as_secs_f64(), "robot": robot, "what": what, "task": task, "epoch": period, "why": why })
     }
 
     /// In one call, so that a process that is killed leaves whole lines.
@@ -142,6 +161,7 @@ pub fn judge(lines: &[Line]) -> Verdict {
             };
             match line.what.as_str() {
                 "start" => at_it = Some((task, line.at)),
+                "action" | "result" => {}
                 "begin" => {
                     let begun = verdict.begun.entry(task.to_owned()).or_insert(line.at);
                     *begun = begun.min(line.at);

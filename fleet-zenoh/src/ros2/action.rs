@@ -119,6 +119,11 @@ impl Action {
         self.poll(now);
     }
 
+    /// Returns how the latest goal stood at the last [`poll`](Self::poll).
+    pub(super) const fn progress(&self) -> &Progress {
+        &self.progress
+    }
+
     /// Notes that the server has sent feedback for a goal.
     pub(super) fn hear_feedback(&mut self, goal: &Uuid, now: Instant) {
         if let Some(sent) = self.sent.as_mut().filter(|sent| sent.id == *goal) {

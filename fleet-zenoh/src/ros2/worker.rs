@@ -78,6 +78,19 @@ impl Worker {
         }
     }
 
+    /// Returns the text at the start of an action's result, once the work is [`Done`](Work::Done). `None` if it is
+    /// empty or missing, and for a service.
+    pub fn result(&self) -> Option<String> {
+        let Server::Action(action) = &self.0 else {
+            return None;
+        };
+        let Progress::Ended(GoalState::Succeeded, reply) = action.progress() else {
+            return None;
+        };
+        let (_, text) = cdr::decode_start::<(GoalState, String)>(reply).ok()?;
+        Some(text).filter(|text| !text.is_empty())
+    }
+
     /// Returns how the work gets on, and asks again what was not answered.
     pub fn look(&mut self, now: Instant) -> Work {
         let action = match &mut self.0 {

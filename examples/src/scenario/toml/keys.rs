@@ -80,6 +80,8 @@ pub(super) struct RobotsKeys {
     #[serde(default)]
     pub(super) abilities: Vec<String>,
     #[serde(default)]
+    pub(super) actions: Vec<String>,
+    #[serde(default)]
     pub(super) capacity: Vec<f64>,
     pub(super) battery: Option<BatteryKeys>,
 }

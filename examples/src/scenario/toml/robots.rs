@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use fleet_core::{BatterySpec, Place, Point, Robot, RobotId, RobotSpec, limits};
+use fleet_core::{Ability, BatterySpec, Place, Point, Robot, RobotId, RobotSpec, limits};
 use rand::rngs::Xoshiro256PlusPlus;
 
 use super::floor::{Zones, place};
@@ -100,9 +100,14 @@ fn robot(group: &RobotsKeys, rng: &mut Xoshiro256PlusPlus, id: RobotId, at: Poin
         .as_ref()
         .map(|keys| battery(keys, rng))
         .transpose()?;
+    let mut abilities = values::abilities("abilities", &group.abilities)?;
+    for action in &group.actions {
+        abilities
+            .insert(Ability::of_action(action).map_err(|invalid| Wrong::new("actions", invalid.problem))?);
+    }
     let robot = Robot::new(RobotSpec {
         speed: between(rng, speed),
-        abilities: values::abilities("abilities", &group.abilities)?,
+        abilities,
         capacity: group.capacity.clone(),
         battery,
         ..RobotSpec::new(id, Place::Point(at))

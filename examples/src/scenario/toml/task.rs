@@ -80,7 +80,18 @@ fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Value>, Wrong> {
             None => ("service".to_owned(), keys.service),
         };
         values::seconds(&key, service)?;
-        stops.push(json!({ "x": point.x(), "y": point.y(), "service": service }));
+        let (action, parameters) = (&stop.action, &stop.parameters);
+        // JSON would turn what is not finite into null.
+        for (name, value) in parameters.iter().filter_map(toml::Value::as_table).flatten() {
+            if value.as_float().is_some_and(|number| !number.is_finite()) {
+                return Err(Wrong::new(
+                    format!("stops[{k}].parameters.{name}"),
+                    "must be a finite number",
+                ));
+            }
+        }
+        let (x, y) = (point.x(), point.y());
+        stops.push(json!({ "x": x, "y": y, "service": service, "action": action, "parameters": parameters }));
     }
     let load = values::load("load", &keys.load)?;
     match &mut stops[..] {

@@ -93,6 +93,19 @@ impl<'de> Visitor<'de> for SpotVisitor {
 pub(super) struct StopKeys {
     pub(super) spot: Spot,
     pub(super) service: Option<f64>,
+    pub(super) action: Option<String>,
+    pub(super) parameters: Option<toml::Value>,
+}
+
+impl StopKeys {
+    const fn at(spot: Spot) -> Self {
+        StopKeys {
+            spot,
+            service: None,
+            action: None,
+            parameters: None,
+        }
+    }
 }
 
 #[derive(Deserialize)]
@@ -103,6 +116,8 @@ struct StopTable {
     cell: Option<[u32; 2]>,
     site: Option<String>,
     service: Option<f64>,
+    action: Option<String>,
+    parameters: Option<toml::Value>,
 }
 
 impl<'de> Deserialize<'de> for StopKeys {
@@ -121,14 +136,11 @@ impl<'de> Visitor<'de> for StopVisitor {
     }
 
     fn visit_str<E: Error>(self, name: &str) -> Result<StopKeys, E> {
-        SpotVisitor
-            .visit_str(name)
-            .map(|spot| StopKeys { spot, service: None })
+        SpotVisitor.visit_str(name).map(StopKeys::at)
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<StopKeys, A::Error> {
-        let spot = SpotVisitor.visit_seq(items)?;
-        Ok(StopKeys { spot, service: None })
+        SpotVisitor.visit_seq(items).map(StopKeys::at)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, keys: A) -> Result<StopKeys, A::Error> {
@@ -160,6 +172,8 @@ impl<'de> Visitor<'de> for StopVisitor {
         Ok(StopKeys {
             spot,
             service: table.service,
+            action: table.action,
+            parameters: table.parameters,
         })
     }
 }

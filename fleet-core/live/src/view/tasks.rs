@@ -89,13 +89,22 @@ impl View<'_> {
     pub(super) fn task(&self, name: &str) -> Option<Task> {
         let record = self.node.record(self.names.task_id(name)?)?;
         let task = &record.task;
+        let results = self.node.results(task.id());
         let stop = |(k, stop): (usize, &Stop)| shapes::Stop {
             at: position(stop.place),
             service: stop.service.as_secs_f64(),
             done: k < stops_done(record),
+            action: task.action(k).map(ToString::to_string),
+            result: results
+                .iter()
+                .find(|result| result.stop() == k)
+                .map(|result| result.text().to_owned()),
         };
         let named = |tasks: &[TaskId]| tasks.iter().map(|task| self.names.task(*task)).collect();
-        let needs = task.needs().iter().filter(|need| need.robot().is_none());
+        let needs = task
+            .needs()
+            .iter()
+            .filter(|need| need.robot().is_none() && need.action().is_none());
         // The route begins at the robot only if that robot is heading for this task.
         let is_next = |robot: &RobotId| match self.node.why_waiting(self.now, task.id()) {
             None | Some(Waiting::Planned { tasks: 1, .. }) => true,

@@ -42,6 +42,6 @@ pub use robot::{Link, RobotState, RobotStatus};
 pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
 pub use settings::{Configure, GetSettings, SettingsState, Stored};
 pub use status::{DroppedFrames, GetStatus, Status, TaskCounts};
-pub use task::{Award, Bid, Declined, Explanation, TaskPage, TaskState};
+pub use task::{Award, Bid, Declined, Explanation, StopResult, TaskPage, TaskState};
 
 pub use crate::tasks::json::{Label, Location, Stop, Task};

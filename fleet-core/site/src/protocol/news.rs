@@ -6,7 +6,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use super::json::present;
 use super::robot::RobotState;
-use super::task::{epoch, failure, waiting};
+use super::task::{StopResult, epoch, failure, waiting};
 use crate::names;
 
 /// One piece of news. It is about a task if it names one, and otherwise about a robot.
@@ -36,6 +36,9 @@ pub struct News {
     /// The ownership of an award or a new phase, as in [`TaskState`](super::TaskState).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<(u32, u32, String)>,
+    /// The results of the task so far, with a new phase.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<StopResult>,
     /// How the robot is, if `what` is `state`.
     #[serde(flatten, deserialize_with = "state")]
     pub state: Option<RobotState>,

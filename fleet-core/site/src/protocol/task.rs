@@ -40,6 +40,9 @@ pub struct TaskState {
     /// How many stops are done, while the task runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stops_done: Option<u32>,
+    /// What the robots' bodies have said of their work. [`of`](Self::of) leaves this empty.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<StopResult>,
 }
 
 impl TaskState {
@@ -57,11 +60,34 @@ impl TaskState {
             submitted: record.submitted.as_secs_f64(),
             failures: state.failures,
             paused: record.order.paused,
+            results: Vec::new(),
             stops_done: match state.phase {
                 Phase::Running(stops) => Some(stops),
                 _ => None,
             },
         }
+    }
+}
+
+/// What a robot's body has said of its work at a stop.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct StopResult {
+    /// The number of the stop, from 0.
+    pub stop: usize,
+    /// What the body has said.
+    pub text: String,
+}
+
+impl StopResult {
+    /// Describes the results that `node` keeps of `task`.
+    pub fn all(node: &fleet_core::Node, task: fleet_core::TaskId) -> Vec<Self> {
+        let describe = |result: &fleet_core::StopResult| StopResult {
+            stop: result.stop(),
+            text: result.text().to_owned(),
+        };
+        node.results(task).iter().map(describe).collect()
     }
 }
 

@@ -111,6 +111,9 @@ impl Fleet {
         config: &Config,
     ) -> Waiting {
         let task = &record.task;
+        if task.lacks_actions() {
+            return Waiting::ActionsLost;
+        }
         let nobody = || Waiting::NoRobot(self.why_nobody(task, row, queue, now, config));
         if self.strategy.robots_choose() || !self.leading {
             // This witness asks no robot, but it knows those that cannot take the task.

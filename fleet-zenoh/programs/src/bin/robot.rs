@@ -43,6 +43,9 @@ struct Args {
     /// Metres a second
     #[arg(long, value_name = "SPEED", env = "ROBOT_SPEED")]
     speed: Option<f64>,
+    /// The actions that the robot can do at a stop, as pick,inspect
+    #[arg(long, value_name = "NAMES", env = "ROBOT_ACTIONS", value_delimiter = ',')]
+    actions: Option<Vec<String>>,
     /// The file that its execution log is added to
     #[arg(long, value_name = "FILE", env = "ROBOT_LOG")]
     log: Option<PathBuf>,
@@ -103,6 +106,10 @@ fn run(args: &Args) -> Result<(), String> {
         .clone()
         .or(table.site.take().filter(|_| args.at.is_none()));
     table.speed = args.speed.or(table.speed);
+    if let Some(actions) = &args.actions {
+        let names = actions.iter().map(|name| name.trim().to_owned());
+        table.actions = names.filter(|name| !name.is_empty()).collect();
+    }
     table.body = args.body.or(table.body);
     if table.body == Some(BodyKind::Ros2) {
         settings.ros2.get_or_insert_default();

@@ -7,16 +7,32 @@ use fleet_core::drive::Notice;
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Place, Pose, Progress, Task, Time, UtcTime};
+use fleet_core::{Action, Place, Pose, Progress, Task, Time, UtcTime};
 
 use super::{Body, Doing};
+
+/// What the execution log is told of a body.
+pub(crate) enum Logged {
+    Notice(Notice),
+    /// The body begins this action at the stop with this number.
+    Action(usize, Action),
+    /// What the body has said of its latest work.
+    Result(String),
+}
 
 pub(crate) struct Adapter<B> {
     pub(crate) body: B,
     /// For the execution log, each with its moment.
-    pub(crate) notices: Sender<(UtcTime, Notice)>,
+    pub(crate) notices: Sender<(UtcTime, Logged)>,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
+}
+
+impl<B> Adapter<B> {
+    fn log(&self, what: Logged) {
+        // The log is closed when the program ends.
+        let _ = self.notices.send((crate::node::utc(), what));
+    }
 }
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
@@ -25,7 +41,16 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
+        if let Some(action) = task.action(stop) {
+            self.log(Logged::Action(stop, action.clone()));
+        }
         self.body.execute(task, &task.stops()[stop], Instant::now());
+    }
+
+    fn result(&mut self) -> Option<String> {
+        let result = self.body.result()?;
+        self.log(Logged::Result(result.clone()));
+        Some(result)
     }
 
     fn halt(&mut self) {
@@ -61,8 +86,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     }
 
     fn notice(&mut self, notice: &Notice) {
-        // The log is closed when the program ends.
-        let _ = self.notices.send((crate::node::utc(), notice.clone()));
+        self.log(Logged::Notice(notice.clone()));
     }
 
     fn time_left(&self) -> Option<Duration> {

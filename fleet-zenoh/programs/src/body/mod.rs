@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Place, Pose, Stop, Task};
+use fleet_core::{Action, Place, Pose, Stop, Task};
 
-pub(crate) use adapter::Adapter;
+pub(crate) use adapter::{Adapter, Logged};
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 
@@ -24,8 +24,13 @@ pub trait Body: Send {
     fn drive(&mut self, to: Place, now: Instant);
     /// The next `drive` leads through these resources. Pass slot and epoch on to their doors and lifts.
     fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
-    /// Starts the work at this `stop` of `task`. The body is already there.
+    /// Starts the work at this `stop` of `task`. The body is already there. [`action`] says what to do.
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant);
+    /// Returns the result of the work that has just finished, such as a reading. The orchestrators keep its first 512
+    /// bytes with the task.
+    fn result(&mut self) -> Option<String> {
+        None
+    }
     /// Starts to charge up to the level `to`, from 0 to 1. The body is already at the charger.
     fn charge(&mut self, to: f64, now: Instant);
     /// Stops driving, working or charging in a safe way, and stands still.
@@ -55,6 +60,17 @@ pub trait Body: Send {
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }
+}
+
+/// Returns the action of the `stop` that [`Body::execute`] was given, if it has one.
+pub fn action<'a>(task: &'a Task, stop: &Stop) -> Option<&'a Action> {
+    task.action(number(task, stop)?)
+}
+
+/// The number of `stop` in `task`. By address first: two stops of a task can be equal.
+fn number(task: &Task, stop: &Stop) -> Option<usize> {
+    let number = task.stops().iter().position(|other| std::ptr::eq(other, stop));
+    number.or_else(|| task.stops().iter().position(|other| other == stop))
 }
 
 /// The progress of a body with its current command.

@@ -4,13 +4,14 @@ mod grants;
 mod sensors;
 mod speed;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Place, Point, Pose, Robot, Stop, Task};
+use fleet_core::{Ability, Place, Point, Pose, Robot, Stop, Task};
 use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
 use tracing::warn;
@@ -41,6 +42,8 @@ pub struct Ros2 {
     navigator: Navigator,
     worker: Option<Worker>,
     work_timeout: Duration,
+    /// Whether the latest work was an action of its task. Other work has no result.
+    has_action: bool,
     sensors: Sensors,
     grants: Grants,
     speed: Speed,
@@ -100,6 +103,11 @@ impl Ros2 {
                 "give this or ros2.work_service, not both",
             ));
         }
+        if action.is_none() && robot.abilities().iter().find_map(Ability::action).is_some() {
+            let message =
+                "need ros2.work_action: only its goal can tell the robot an action and its parameters";
+            return Err(Wrong::new("robot.actions", message));
+        }
 
         let Some(session) = ros2::connect(&table.session()?, || stop.load(Ordering::Relaxed))? else {
             return Ok(None);
@@ -117,6 +125,7 @@ impl Ros2 {
             navigator,
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
+            has_action: false,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
             grants: Grants::new(
                 node.publisher(&grants).map_err(wrong)?,
@@ -196,14 +205,19 @@ impl Body for Ros2 {
             self.act = Act::Waiting(now + stop.service);
             return;
         };
-        // By address first: two stops of a task can be equal.
-        let index = task.stops().iter().position(|other| std::ptr::eq(other, stop));
-        let index = index.or_else(|| task.stops().iter().position(|other| other == stop));
-        worker.start(
-            &json!({ "stop": index, "task": tasks::json(task) }).to_string(),
-            now,
-        );
-        self.act = Act::Working(now + self.work_timeout);
+        let mut goal = json!({ "stop": super::number(task, stop), "task": tasks::json(task) });
+        let action = super::action(task, stop);
+        if let Some(action) = action {
+            goal["action"] = action.name().into();
+            goal["parameters"] = json!(BTreeMap::from_iter(action.parameters()));
+        }
+        worker.start(&goal.to_string(), now);
+        (self.act, self.has_action) = (Act::Working(now + self.work_timeout), action.is_some());
+    }
+
+    fn result(&mut self) -> Option<String> {
+        let worker = self.worker.as_ref().filter(|_| self.has_action)?;
+        worker.result()
     }
 
     fn charge(&mut self, to: f64, _now: Instant) {

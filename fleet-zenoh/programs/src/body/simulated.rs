@@ -8,7 +8,7 @@ use super::{Body, Doing};
 use crate::map::RobotMap;
 
 /// A simulated body. It drives at the robot's speed or the fleet's limit, works for the service time of each stop, and
-/// drains and charges its battery.
+/// drains and charges its battery. The result of an action is `simulated`, followed by the action.
 #[derive(Clone, Debug)]
 pub struct Simulated {
     place: Place,
@@ -24,6 +24,8 @@ pub struct Simulated {
     map: Option<(RobotMap, u64)>,
     /// When it was last looked at.
     seen: Instant,
+    /// What it will say of its latest work.
+    result: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -47,6 +49,7 @@ impl Simulated {
             way: None,
             map: None,
             seen: now,
+            result: None,
         }
     }
 
@@ -109,8 +112,13 @@ impl Body for Simulated {
         self.way = Way::find(map.as_ref(), self.place, to);
     }
 
-    fn execute(&mut self, _task: &Task, stop: &Stop, now: Instant) {
+    fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
+        self.result = super::action(task, stop).map(|action| format!("simulated {action}"));
         self.act(Act::Working(stop.service), now);
+    }
+
+    fn result(&mut self) -> Option<String> {
+        self.result.take()
     }
 
     fn charge(&mut self, to: f64, now: Instant) {

@@ -85,7 +85,33 @@ pub(super) fn stops(task: &Task) -> String {
             (None, None) => format!("({x}, {y})"),
         }
     };
-    task.stops.iter().map(stop).collect::<Vec<_>>().join(" ")
+    let with_action = |one: &Stop| match &one.action {
+        Some(action) => format!("{}:{}", stop(one), plain(action)),
+        None => stop(one),
+    };
+    task.stops.iter().map(with_action).collect::<Vec<_>>().join(" ")
+}
+
+/// Prints what is to be done at each stop, and what has come of it.
+fn actions(state: &TaskState) {
+    for (k, stop) in state.task.stops.iter().enumerate() {
+        if let Some(action) = &stop.action {
+            let parameters = stop
+                .parameters
+                .iter()
+                .map(|(key, value)| format!(" {key}={value}"));
+            let text = format!("{action}{}", parameters.collect::<Vec<_>>().join(";"));
+            outln!("stop {}: {}", k + 1, printable(&text));
+        }
+        for result in state.results.iter().filter(|result| result.stop == k) {
+            outln!("result of stop {}: {}", k + 1, printable(&result.text));
+        }
+    }
+}
+
+/// `text` in one line, and without characters that a terminal would obey.
+pub(super) fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
 }
 
 /// Why a task has failed, or nobody works at it.
@@ -242,6 +268,7 @@ pub(super) fn explain(answer: &Explanation) {
             outln!("{} {}", decline.robot, decline.reason);
         }
     };
+    actions(state);
     if let Some(award) = &answer.award {
         let rival = match award.second {
             Some(second) => format!("the next best price was {}", points(second)),

@@ -106,5 +106,12 @@ fn tell(news: &News) {
     );
     let reason = news.reason().or(state.and_then(|state| state.waits.as_deref()));
     line.extend(reason.map(|reason| format!(" reason {reason}")));
+    for result in &news.results {
+        line += &format!(
+            "; result of stop {}: {}",
+            result.stop.saturating_add(1),
+            show::printable(&result.text)
+        );
+    }
     outln!("{line}");
 }

@@ -21,12 +21,13 @@ pub(super) const ORCHESTRATORS: usize = 3;
 /// How long processes may take to end in good order.
 const END: Duration = Duration::from_secs(60);
 /// Variables that would overrule the settings, besides those that all programs have.
-const OURS: [&str; 6] = [
+const OURS: [&str; 7] = [
     "FLEET_HTTP_URL",
     "FLEET_METRICS",
     "ORCHESTRATOR_ID",
     "ROBOT_ID",
     "ROBOT_SPEED",
+    "ROBOT_ACTIONS",
     "ROBOT_LOG",
 ];
 

@@ -20,7 +20,7 @@ use std::thread::{self, JoinHandle};
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Cancel, Drain, Explain, List, Pause, Reopen, Submit, Verb};
+use fleet_site::protocol::{Cancel, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb};
 use fleet_zenoh::{Handle, Turn};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -46,8 +46,8 @@ const QUESTIONS: usize = 64;
 /// What comes to the request server.
 enum Item {
     Question(Query),
-    /// When it happened; and why nobody takes the task, if it is about that.
-    Event(Box<Event>, UtcTime, Option<Waiting>),
+    /// When it happened; and why nobody takes the task, if it is about that; and the task's results.
+    Event(Box<Event>, UtcTime, Option<Waiting>, Vec<StopResult>),
 }
 
 /// The handle through which other threads reach the request server.
@@ -69,7 +69,11 @@ impl Inbox {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
                 _ => None,
             };
-            let item = Item::Event(Box::new(event.clone()), node::utc(), why);
+            let results = match event {
+                Event::Task { task, .. } => StopResult::all(turn.node, *task),
+                _ => Vec::new(),
+            };
+            let item = Item::Event(Box::new(event.clone()), node::utc(), why, results);
             self.lost
                 .fetch_add(u64::from(self.to.try_send(item).is_err()), Ordering::Relaxed);
         }
@@ -241,9 +245,9 @@ impl Worker {
                         self.context.scribe.refuse(&query, &refusal);
                     }
                 }
-                Ok(Item::Event(event, at, why)) => {
+                Ok(Item::Event(event, at, why, results)) => {
                     self.auctions.note(&event);
-                    self.news.tell(&self.context, &event, at, why.as_ref());
+                    self.news.tell(&self.context, &event, at, why.as_ref(), results);
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use fleet_core::{Event, RobotId, UtcTime, Waiting};
-use fleet_site::protocol::{News, RobotState, to_json};
+use fleet_site::protocol::{News, RobotState, StopResult, to_json};
 use zenoh::pubsub::Publisher;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
@@ -62,8 +62,16 @@ impl Publishers {
     }
 
     /// Tells of an event. `why` is the reason why its task waits.
-    pub(super) fn tell(&self, context: &Context, event: &Event, at: UtcTime, why: Option<&Waiting>) {
+    pub(super) fn tell(
+        &self,
+        context: &Context,
+        event: &Event,
+        at: UtcTime,
+        why: Option<&Waiting>,
+        results: Vec<StopResult>,
+    ) {
         if let Some(mut news) = News::of(event, context.me.id, at) {
+            news.results = results;
             why.into_iter().for_each(|why| news.set_waiting(why));
             self.publish(&news);
         }

@@ -6,7 +6,7 @@ use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, RobotId, TaskId, Waiting};
 use fleet_site::protocol::{
-    Award, Declined, Explain, Explanation, GetStatus, List, Status, TASKS, TaskPage, TaskState,
+    Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, TASKS, TaskPage, TaskState,
 };
 use fleet_zenoh::Turn;
 
@@ -136,13 +136,20 @@ fn task_id(name: &str) -> Option<TaskId> {
     names::id(name).ok().map(TaskId::from_u128)
 }
 
-/// A task, and why nobody works at it. The node's thread only copies it.
-type Seen = (TaskRecord, Option<Waiting>);
+/// A task, why nobody works at it, and its results. The node's thread only copies them.
+type Seen = (TaskRecord, Option<Waiting>, Vec<StopResult>);
 
 fn seen(turn: &Turn<'_>, record: &TaskRecord) -> Seen {
-    (record.clone(), turn.why_waiting(record.task.id()))
+    let task = record.task.id();
+    (
+        record.clone(),
+        turn.why_waiting(task),
+        StopResult::all(turn.node, task),
+    )
 }
 
-fn described(context: &Context, (record, waits): &Seen) -> TaskState {
-    TaskState::of(record, waits.as_ref(), context.map.as_ref())
+fn described(context: &Context, (record, waits, results): &Seen) -> TaskState {
+    let mut state = TaskState::of(record, waits.as_ref(), context.map.as_ref());
+    state.results.clone_from(results);
+    state
 }

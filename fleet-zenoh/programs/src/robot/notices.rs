@@ -7,12 +7,13 @@ use fleet_core::{Body, Epoch, TaskId, UtcTime};
 use fleet_zenoh::site::Member;
 use tracing::warn;
 
+use crate::body::Logged;
 use crate::log::Log;
 use crate::metrics::Counters;
 use crate::node;
 
 pub(super) struct Notices {
-    notices: Receiver<(UtcTime, Notice)>,
+    notices: Receiver<(UtcTime, Logged)>,
     /// The task that the notices are about.
     started: Option<(TaskId, Epoch)>,
     standstill: Option<Standstill>,
@@ -21,7 +22,7 @@ pub(super) struct Notices {
 }
 
 impl Notices {
-    pub(super) const fn new(notices: Receiver<(UtcTime, Notice)>, log: Log, counters: Counters) -> Self {
+    pub(super) const fn new(notices: Receiver<(UtcTime, Logged)>, log: Log, counters: Counters) -> Self {
         Notices {
             notices,
             started: None,
@@ -46,7 +47,19 @@ impl Notices {
 
     /// Writes a line for each new notice.
     pub(super) fn write(&mut self, robot: &Member<impl Body>) {
-        while let Ok((mut at, notice)) = self.notices.try_recv() {
+        while let Ok((mut at, logged)) = self.notices.try_recv() {
+            let notice = match (logged, self.started) {
+                (Logged::Notice(notice), _) => notice,
+                (Logged::Action(stop, action), Some(started)) => {
+                    self.log.action(at, started, stop, &action);
+                    continue;
+                }
+                (Logged::Result(result), Some(started)) => {
+                    self.log.result(at, started, &result);
+                    continue;
+                }
+                (_, None) => continue,
+            };
             let (what, why) = match notice {
                 Notice::Started { task, epoch, .. } => {
                     self.started = Some((task, epoch));

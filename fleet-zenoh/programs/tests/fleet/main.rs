@@ -1,5 +1,6 @@
 //! The programs, as processes of their own on this machine.
 
+mod actions;
 mod astray;
 mod canaries;
 mod chaos;

@@ -48,6 +48,25 @@ fn the_client_can_be_started_by_its_name() {
 }
 
 #[test]
+fn a_program_in_python_orders_an_action_and_reads_its_result() {
+    if !is_there() {
+        return;
+    }
+    let fleet = Fleet::with("python-action", 1, "robot.actions = ['pick']");
+    let ask = |arguments: &[&str], input: &str| {
+        let mut command = python("python-action", &fleet.endpoint);
+        json(&fed(command.args(["--timeout", "20"]).args(arguments), input))
+    };
+    let task = r#"{"id": "a", "stops": [{"x": 5, "y": 5, "action": "pick", "parameters": {"count": 2}}]}"#;
+    assert_eq!(ask(&["submit", "-"], task)["accepted"][0], "a");
+    crate::processes::until("it is done", || (fleet.task("a").0 == "done").then_some(()));
+    assert_eq!(
+        ask(&["explain", "a"], "")["results"][0]["text"],
+        "simulated pick count=2"
+    );
+}
+
+#[test]
 fn a_program_in_python_submits_and_watches() {
     if !is_there() {
         return;

@@ -240,6 +240,32 @@ fn an_action_does_the_work_at_each_stop() {
 }
 
 #[test]
+fn the_goal_names_the_action_of_the_stop_and_its_result_is_kept() {
+    let site = Site::new(
+        "ros2-result",
+        "robot.actions = ['inspect']\nros2.work_action = 'work'",
+    );
+    let [drive, work] = [NAVIGATE, "work"].map(|action| Server::new(&site.endpoint, action));
+    submit(
+        &site.fleet,
+        "id,x,y,to_x,to_y,to_action,to_parameters\nt,1,0,1,0,inspect,gauge=3\n",
+    );
+    for (action, gauge) in [(None, None), (Some("inspect"), Some(3))] {
+        drive.end(&drive.next(true), SUCCEEDED, "");
+        let goal = work.next(true);
+        let told: Value = serde_json::from_slice(&goal[24..goal.len() - 1]).unwrap();
+        assert_eq!(
+            (told["action"].as_str(), told["parameters"]["gauge"].as_u64()),
+            (action, gauge)
+        );
+        work.end(&goal, SUCCEEDED, "4.2 bar");
+    }
+    wait_for_phase(&site.fleet, "t", "done");
+    let results = &site.fleet.json(&["explain", "t"])["results"];
+    assert_eq!(*results, serde_json::json!([{ "stop": 1, "text": "4.2 bar" }]));
+}
+
+#[test]
 fn a_service_does_the_work_or_fails_or_takes_too_long() {
     let site = Site::new(
         "ros2-service",
