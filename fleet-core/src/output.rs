@@ -81,9 +81,10 @@ pub enum Event {
     /// [`Begun`](crate::Report::Begun) again if the node has refused it with
     /// [`NotTogether`](crate::ReportError::NotTogether).
     Together(TaskId),
-    /// The robot must go to this charger and charge, until the next [`Start`](Self::Start).
+    /// The robot must go to this charger and charge, until the next [`Start`](Self::Start). If it cannot, call
+    /// [`leave_charger`](crate::Turn::leave_charger).
     Charge {
-        /// The place of the nearest charger.
+        /// The place of the charger.
         at: Place,
     },
     /// The robot must go to this refuge and wait there. It was cut off from the witnesses, and so it lost a task with

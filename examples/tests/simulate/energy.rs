@@ -4,7 +4,8 @@ use serde_json::Value;
 
 use crate::program::{folder, run};
 
-const FLOOR: &str = "duration = 6000\nchargers = [[2, 2]]\nopen_floor = { width = 120, height = 8 }\n";
+const FLOOR: &str =
+    "duration = 6000\nchargers = [{ x = 2, y = 2 }]\nopen_floor = { width = 120, height = 8 }\n";
 
 fn summary(test: &str, scenario: &str, choice: &str) -> Value {
     let folder = folder(test);
@@ -31,8 +32,8 @@ fn both_are_done(test: &str, scenario: &str) {
 
 #[test]
 fn a_robot_charges_before_a_task_from_which_it_would_not_get_back() {
-    let scenario = "task = [{ stops = [[72, 2]] }, { at = 1500, stops = [[8, 2]] }]
-        robots = [{ at = [[2, 2]], battery = { capacity = 2000, level = 0.5, reserve = 0.1, per_metre = 10 } }]";
+    let scenario = "task = [{ stops = [{ x = 72, y = 2 }] }, { at = 1500, stops = [{ x = 8, y = 2 }] }]
+        robots = [{ at = [{ x = 2, y = 2 }], battery = { capacity = 2000, level = 0.5, reserve = 0.1, per_metre = 10 } }]";
     both_are_done("way-back", scenario);
 }
 
@@ -41,10 +42,10 @@ fn a_robot_leaves_a_queue_before_its_battery_is_empty() {
     let scenario = "resources = [{ name = 'press', kind = 'bay', regions = [[30, 0, 34, 4]] }]
         [[robots]]
         name = 'mains'
-        at = [[28, 2]]
+        at = [{ x = 28, y = 2 }]
         [[robots]]
         name = 'mobile'
-        at = [[20, 2]]
+        at = [{ x = 20, y = 2 }]
         battery = { capacity = 4e5, level = 0.4, reserve = 0.1, per_metre = 150, per_second = 100 }
         [[task]]
         robot = 'mains'
@@ -52,16 +53,16 @@ fn a_robot_leaves_a_queue_before_its_battery_is_empty() {
         [[task]]
         robot = 'mobile'
         at = 15
-        stops = [[33, 2]]";
+        stops = [{ x = 33, y = 2 }]";
     both_are_done("long-queue", scenario);
 }
 
 #[test]
 fn the_summary_and_the_report_count_empty_robots_and_tasks_that_no_charge_allows() {
-    let scenario = "task = [{ stops = [[110, 2]] }]
+    let scenario = "task = [{ stops = [{ x = 110, y = 2 }] }]
         robots = [
-            { at = [[2, 2]], battery = { capacity = 1000, per_metre = 10 } },
-            { at = [[60, 2]], battery = { capacity = 1000, level = 0.2, per_metre = 10 } },
+            { at = [{ x = 2, y = 2 }], battery = { capacity = 1000, per_metre = 10 } },
+            { at = [{ x = 60, y = 2 }], battery = { capacity = 1000, level = 0.2, per_metre = 10 } },
         ]";
     let folder = folder("ran-empty");
     fs::write(folder.join("site.toml"), format!("{FLOOR}{scenario}")).unwrap();

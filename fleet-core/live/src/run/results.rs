@@ -91,7 +91,9 @@ impl RunLog {
 }
 
 fn is_out_of_range(life: &Life) -> bool {
-    let is_open = life.phase == Some(Phase::Open);
+    // No event tells the phase of a task that no robot ever had.
+    let is_open = |phase: &Phase| !phase.is_owned() && !phase.is_terminal();
+    let is_open = life.phase.as_ref().is_none_or(is_open);
     is_open && life.unsold.iter().any(|(why, _)| *why == Decline::OutOfRange)
 }
 
