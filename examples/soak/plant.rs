@@ -10,6 +10,7 @@ pub(crate) fn parse(name: &str) -> Result<Bug, String> {
             .chain(Bug::OF_SETTINGS)
             .chain(Bug::OF_RESOURCES)
             .chain(Bug::OF_ENERGY)
+            .chain(Bug::OF_LOADS)
             .chain(Bug::OF_UPDATES)
     };
     let found = all().find(|bug| bug.name() == name);

@@ -68,9 +68,8 @@ pub enum Event {
     },
     /// The robot must stop this task safely, at once.
     ///
-    /// It must also put down everything that it carries for the task, because the plan counts on that room. After
-    /// [`Later`](StopReason::Later) and [`Paused`](StopReason::Paused) it keeps the load, because it will continue the
-    /// task.
+    /// It keeps what it carries for the task: a later `Start` may go on from the same stop. Otherwise the load takes its
+    /// room until it is [cleared](crate::Node::clear_load).
     Stop {
         /// The task to stop.
         task: TaskId,
@@ -176,8 +175,8 @@ pub enum Event {
     /// Another witness has a different task with this id. The fleet accepts at most one of the two. A witness reports
     /// this.
     Conflict(TaskId),
-    /// The robot of this task is lost, and the task does not go to another robot by itself
-    /// ([`OnLoss::Ask`](crate::OnLoss::Ask)). It waits until its robot is back, or until you call
+    /// The robot of this task is lost or has left it, and the task does not go to another robot by itself
+    /// ([`OnLoss::Ask`](crate::OnLoss::Ask)). It waits until its robot goes on, or until you call
     /// [`reopen`](crate::Node::reopen). The leader reports this.
     Lost {
         /// The task that waits.
@@ -256,6 +255,13 @@ pub enum Event {
         /// The reason, for people.
         why: String,
     },
+    /// A majority of the witnesses has stored the robot's commitment to this task. Report
+    /// [`Ready`](crate::Report::Ready) again if the node has refused it with
+    /// [`NotCommitted`](crate::ReportError::NotCommitted).
+    Committed(TaskId),
+    /// A robot may carry a load that no task moves on. The leader reports this once, and
+    /// [`stranded_loads`](crate::Node::stranded_loads) lists the load until it is cleared.
+    Stranded(Box<crate::ledger::Commitment>),
 }
 
 /// Why a node is kept out of the fleet.

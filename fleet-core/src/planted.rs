@@ -76,6 +76,10 @@ pub enum Bug {
     DriveUnsafe,
     /// Plans and waiting robots forget the way to a charger.
     NoWayBack,
+    /// A robot takes the load of a task that it has left for put down.
+    ForgetLoad,
+    /// A robot works at a stop before a majority of the witnesses has stored its commitment.
+    ActBeforeCommit,
 }
 
 impl Bug {
@@ -121,6 +125,9 @@ impl Bug {
     /// The known bugs that break the promises about health and energy. Storms with resources find them.
     pub const OF_ENERGY: [Bug; 2] = [Bug::DriveUnsafe, Bug::NoWayBack];
 
+    /// The bugs that only a fleet with loads can have.
+    pub const OF_LOADS: [Bug; 2] = [Bug::ForgetLoad, Bug::ActBeforeCommit];
+
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
         Bug::UpdateAtWork,
@@ -137,6 +144,8 @@ impl Bug {
             Bug::NoDriftMargin => "no-drift-margin",
             Bug::EpochReuse => "epoch-reuse",
             Bug::NoFencing => "no-fencing",
+            Bug::ForgetLoad => "forget-load",
+            Bug::ActBeforeCommit => "act-before-commit",
             Bug::TrustOffers => "trust-offers",
             Bug::SlotWithoutMajority => "slot-without-majority",
             Bug::ForgetSlots => "forget-slots",

@@ -18,6 +18,7 @@ mod improve;
 mod join;
 mod journal;
 mod ledger;
+mod loads;
 mod model;
 mod network;
 mod node;

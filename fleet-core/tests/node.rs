@@ -21,6 +21,7 @@ mod hearing;
 mod hybrid;
 mod life;
 mod limits;
+mod loads;
 mod loss;
 mod modes;
 mod orders;

@@ -6,7 +6,7 @@ mod damage;
 mod details;
 mod entries;
 mod format;
-mod golden;
+pub(crate) mod golden;
 mod messages;
 mod neighbours;
 

@@ -145,6 +145,10 @@ class Fleet:
         """Lets others have tasks that wait for their lost robot."""
         return self.ask("reopen", {"tasks": list(tasks)})
 
+    def clear(self, robot: str, task: str | None = None) -> Json:
+        """Tells the fleet that a stranded load is off `robot`: that of `task`, or all."""
+        return self.ask("clear", {"robot": robot, "task": task})
+
     def drain(self, robots: Iterable[str] = (), *, everyone: bool = False, how: str = "reassign", undo: bool = False) -> Json:
         """Takes robots out of service, or back into it. `how` is `finish`, `reassign` or `cancel`."""
         return self.ask("drain", {"robots": list(robots), "all": everyone, "how": how, "undo": undo})

@@ -50,6 +50,11 @@ pub(crate) struct Fleet {
     pub(crate) witnesses: Vec<Witness>,
     pub(crate) resources: Vec<ResourceUse>,
     pub(crate) alerts: Vec<Alert>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) stranded: Vec<Stranded>,
+    /// The tasks that wait for a person, after their robots have begun them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) committed: Vec<String>,
     pub(crate) rollout: Option<Rollout>,
     pub(crate) robots: Vec<RobotRow>,
     /// The state of each robot, and why it stands. This is no column of `robots`: earlier builds could not read that.
@@ -74,6 +79,17 @@ pub(crate) struct Witness {
     pub(crate) silent: bool,
     #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub(crate) link: Option<Option<Link>>,
+}
+
+/// A load that no task moves on.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Stranded {
+    pub(crate) robot: String,
+    pub(crate) task: Option<String>,
+    pub(crate) load: Vec<f64>,
+    pub(crate) certain: bool,
+    pub(crate) at: Option<[f64; 2]>,
 }
 
 /// One kind of trouble, with the first of the nodes, robots or tasks that have it.

@@ -31,7 +31,7 @@ function renderInspector() {
   const { selected: { kind, name }, detail } = state;
   const close = el("button", { type: "button", class: "close", "aria-label": "Close the details", click: () => select() }, "×");
   const empty = el("p", { class: "empty" }, detail === null ? `The fleet knows no ${kind} of this name.` : "Loading…");
-  update($("inspector"), el("div", { class: "top" }, el("h2", {}, name), close), detail ? { task: taskDetails, robot: robotDetails }[kind](detail) : empty);
+  update($("inspector"), el("div", { class: "top" }, el("h2", {}, name), close), detail ? { task: taskDetails, robot: robotDetails }[kind](detail) : [empty, ...strandedLoads((load) => load[kind] === name)]);
 }
 
 const chips = (...contents) => el("div", { class: "chips" }, contents.map((content) => el("span", { class: "chip" }, content)));
@@ -55,6 +55,7 @@ function taskDetails(task) {
   return [
     chips(phaseText(task), ...(task.paused && !hasEnded(task) ? ["Paused"] : []), priorityMark(task), ...task.needs.map((need) => `Needs ${need}`)),
     taskButtons(task),
+    ...strandedLoads((load) => load.task === task.name),
     why && el("p", { class: "why" }, `${capital(why)}.`),
     facts({
       Robot: task.robot && robotLink(task.robot), "Only for": task.only_for && robotLink(task.only_for),
@@ -91,6 +92,7 @@ function robotDetails(detail) {
   return [
     chips(robotMark(robot), ...remarks(robot)),
     robotButtons(robot),
+    ...strandedLoads((load) => load.robot === robot.name),
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
       "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),

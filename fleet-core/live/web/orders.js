@@ -36,7 +36,7 @@ async function send(verb, order) {
 
 // `confirm` resolves to more fields of the order, or to nothing if the operator goes back.
 function orderButton(text, verb, order, confirm = () => ({})) {
-  const subject = (order.tasks ?? order.robots)[0];
+  const subject = order.robot ?? (order.tasks ?? order.robots)[0];
   const click = async () => {
     const more = await confirm();
     if (!more) return;
@@ -58,7 +58,20 @@ function taskButtons(task) {
   return actions(
     task.paused ? orderButton("Resume", "resume", order) : orderButton("Pause", "pause", order),
     orderButton("Cancel", "cancel", order, sure(`Cancel ${task.name}?`, "Its robot stops work on it. This cannot be undone.", "Cancel the task")),
-    state.robots.get(task.robot)?.silence ? orderButton("Reopen", "reopen", order, reopen) : null);
+    state.robots.get(task.robot)?.silence || state.fleet.committed?.includes(task.name) ? orderButton("Reopen", "reopen", order, reopen) : null);
+}
+
+const loadText = ({ robot, task, load, certain, at }) =>
+  `${robot} ${certain ? "carries" : "may carry"} the load of ${task ?? "finished tasks"} (${load.join(", ")}), at ${placeText(at)}`;
+
+// The stranded loads that `fit`, each with the button that clears it.
+function strandedLoads(fit) {
+  const row = (load) => {
+    const confirm = sure(`Is the load off ${load.robot}?`, "The robot gets its room back, and does not go on with the task.", "Clear the load");
+    return el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`),
+      actions(orderButton("Clear load", "clear", { robot: load.robot, task: load.task }, confirm)));
+  };
+  return (state.fleet.stranded ?? []).filter(fit).map(row);
 }
 
 function robotButtons(robot) {

@@ -54,7 +54,9 @@ function rolloutAlerts() {
 }
 
 function renderAlerts() {
-  const alerts = [...state.fleet.alerts, ...healthAlerts(), ...rolloutAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
+  const [load] = state.fleet.stranded ?? [];
+  const withLoad = (alert) => (load && alert.text === "Robots with a stranded load" ? { ...alert, detail: loadText(load) } : alert);
+  const alerts = [...state.fleet.alerts.map(withLoad), ...healthAlerts(), ...rolloutAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
   const item = ({ level, text, kind, names: subjects, total, detail }) => el("li", { swatch: LEVELS[level].colour, "data-key": text },
     el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : null);
   update($("alerts"), alerts.map(item));

@@ -252,6 +252,7 @@ fn read_tasks(
     let mut ids = NewIds::from(TaskId::from_u128(1));
     let today = moment::Calendar::today(settings.zone.clone());
     let found = tasks::read_placed(&bytes, None, &mut ids, &today, &mut |task| {
+        tasks::default_on_loss(task, settings.on_loss_with_load);
         places::resolve(task, map)
     });
     if let Some(bad) = found.bad.first() {

@@ -76,14 +76,16 @@ pub enum Assurance {
     BestEffort,
 }
 
-/// What happens to a task when its robot has fallen silent and the lease has run out.
+/// What happens to a task when its robot is lost, or leaves the task after it has begun.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OnLoss {
-    /// Another robot gets the task. This is the default.
+    /// Another robot gets the task, and starts at the first stop. A load stays on the former robot, and is
+    /// [named](crate::Node::stranded_loads). This is the default.
     #[default]
     Retry,
-    /// The task waits until its robot returns, or until a person [reopens](crate::Node::reopen) it for another robot.
+    /// The task waits until its robot goes on with it, or until a person [reopens](crate::Node::reopen) it for another
+    /// robot.
     Ask,
 }
 
@@ -272,6 +274,11 @@ impl Task {
     /// Returns the places to visit, in order; never empty.
     pub fn stops(&self) -> &[Stop] {
         &self.0.stops
+    }
+
+    /// Returns whether the robot picks up or puts down a load at any stop.
+    pub fn has_load(&self) -> bool {
+        self.stops().iter().any(|stop| stop.load != Load::ZERO)
     }
 
     /// Returns the earliest time at which the work at the first stop may begin. `None` means at once.

@@ -87,6 +87,15 @@ pub enum Waiting {
         /// What hinders it.
         condition: Condition,
     },
+    /// A robot has begun the task and does not go on. No other robot gets the task until it is
+    /// [reopened](crate::Node::reopen).
+    #[non_exhaustive]
+    Committed {
+        /// The robot, which is heard.
+        robot: RobotId,
+        /// Why the robot has left the task, in words.
+        why: String,
+    },
 }
 
 /// One reason why robots do not take a task, and the robots that it holds for.
@@ -193,6 +202,10 @@ impl Waiting {
                 let silent = list(&mut silent.iter().map(|node| name(node.uuid())));
                 format!("there is no majority: silent are {silent}")
             }
+            Waiting::Committed { robot: owner, why } => format!(
+                "its robot {} has begun it and stopped ({why}): it waits for this robot, or to be reopened",
+                robot(owner)
+            ),
             Waiting::Paused => "it is paused".to_string(),
             Waiting::After { task, phase } => {
                 let phase = phase.as_ref().map_or("unknown", Phase::name);

@@ -58,7 +58,7 @@ pub trait Body {
     /// Gives the body the values from the [settings of the fleet](crate::settings) that it must use from now on.
     fn configure(&mut self, _parameters: &Parameters) {}
 
-    /// Tells the body what has become of its task, for a log or to put down a load.
+    /// Tells the body what has become of its task, for a log or a display.
     fn notice(&mut self, _notice: &Notice) {}
 
     /// Returns how long the latest command will still take, counted from the last `look`. A body that does not know
@@ -73,6 +73,14 @@ pub trait Body {
     /// `pose` have the coordinates of that level. Otherwise they have those of the fleet's plane, as stops always do.
     fn rides_lifts(&self) -> bool {
         false
+    }
+
+    /// Returns whether the body stops by itself, within its lease, when the program dies or loses its link to the body.
+    ///
+    /// Return `false` for a vehicle that goes on with its orders. The robot then [commits](crate::ledger::Commitment) to
+    /// each exclusive task, and a begun task goes to no other robot until a person reopens it.
+    fn stops_by_itself(&self) -> bool {
+        true
     }
 
     /// Returns new readings of the body's components. Each step calls this.
@@ -115,8 +123,7 @@ pub enum Notice {
     Done,
     /// The robot has left the task, and the body was halted.
     ///
-    /// The body keeps its load after [`Later`](StopReason::Later) and [`Paused`](StopReason::Paused). After the other
-    /// reasons the plan assumes that it puts the load down.
+    /// The body keeps its load. If it puts the load down, call [`clear_load`](crate::Node::clear_load).
     #[non_exhaustive]
     Stopped {
         /// Why. `None` if the program ends.
@@ -183,6 +190,10 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn rides_lifts(&self) -> bool {
         (**self).rides_lifts()
+    }
+
+    fn stops_by_itself(&self) -> bool {
+        (**self).stops_by_itself()
     }
 
     fn health(&mut self) -> Vec<Status> {

@@ -10,6 +10,7 @@ use super::query::{NodeAccess, Query, Reply, Standstill};
 use crate::epoch::Epoch;
 use crate::health::Level;
 use crate::ids::TaskId;
+use crate::load::Load;
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
@@ -47,6 +48,9 @@ pub struct Executor<B: Body> {
     doubt: Option<Standstill>,
     /// A report that the node has not answered. Nothing goes on before it has.
     unsent: Option<(TaskId, Report)>,
+    /// The task for which the body has picked up or put down just before a halt, until the node knows.
+    loaded: Option<TaskId>,
+    looked: Time,
     /// The hash of a new map, until the node has it.
     map: Option<u64>,
     is_suspended: bool,
@@ -103,6 +107,8 @@ impl<B: Body> Executor<B> {
             stage: Stage::Ask,
             doubt: None,
             unsent: None,
+            loaded: None,
+            looked: Time::ZERO,
             map: None,
             is_suspended: false,
             is_unsafe: false,
@@ -143,6 +149,9 @@ impl<B: Body> Executor<B> {
             Event::Together(_) if matches!(self.stage, Stage::AtStop(Standstill::Team, _)) => {
                 self.stage = Stage::AtStop(Standstill::Team, now);
             }
+            Event::Committed(_) if matches!(self.stage, Stage::AtStop(Standstill::Commitment, _)) => {
+                self.stage = Stage::AtStop(Standstill::Commitment, now);
+            }
             Event::Parameters(parameters) => self.body.configure(parameters),
             _ => {}
         }
@@ -156,7 +165,9 @@ impl<B: Body> Executor<B> {
         if !matches!(self.stage, Stage::Rest | Stage::Wait(_)) || now >= self.next_tell {
             self.check(now, node);
         }
+        self.report_load(node);
         let progress = self.body.look(now);
+        self.looked = now;
         self.is_busy = progress == Progress::Busy;
         if self.is_held_back() {
             return;
@@ -244,6 +255,11 @@ impl<B: Body> Executor<B> {
         matches!(self.goal, Goal::Charger(_))
     }
 
+    #[cfg(feature = "sim")]
+    pub(crate) const fn has_load_to_report(&self) -> bool {
+        self.loaded.is_some()
+    }
+
     /// When a step is due although the body has not finished and no event has come.
     pub(crate) fn due(&self) -> Time {
         match self.stage {
@@ -279,6 +295,14 @@ impl<B: Body> Executor<B> {
 
     /// Halts the body. It keeps its goal, and sets out again when it may.
     fn halt(&mut self) {
+        // The work may have ended since the last look, and must not be done twice. A body that acts while it is looked
+        // at gets no more time for that.
+        let loads = |job: &&Job| self.stage == Stage::Work && job.task.stops()[job.stop].load != Load::ZERO;
+        if let Some(task) = self.job().filter(loads).map(|job| job.task.id())
+            && self.body.look(self.looked) == Progress::Finished
+        {
+            self.loaded = Some(task);
+        }
         self.body.halt();
         (self.stage, self.is_busy) = (Stage::Ask, false);
     }
@@ -371,7 +395,8 @@ impl<B: Body> Executor<B> {
 
     /// The node's events stop the body in time. This check covers events that are late, and a node that hangs.
     fn check(&mut self, now: Time, node: &mut impl NodeAccess) {
-        if self.unsent.is_some() && self.send(node).is_none() {
+        self.report_load(node);
+        if self.loaded.is_some() || (self.unsent.is_some() && self.send(node).is_none()) {
             return self.set_doubt(Some(Standstill::Node));
         }
         let Some((reply, _)) = self.exchange(now, node, |_| ()) else {
@@ -393,6 +418,18 @@ impl<B: Body> Executor<B> {
         // A `Stop` is usually on its way with the reason. But while the journal fails, it can overtake its `Start`.
         if !reply.is_in_hand && self.job().is_some_and(|job| now > job.permitted + ASK_AGAIN) {
             self.head_for(Goal::Idle);
+        }
+    }
+
+    /// Tells the node of work that has ended just before a halt.
+    fn report_load(&mut self, node: &mut impl NodeAccess) {
+        let Some(task) = self.loaded else { return };
+        let Some(is_taken) = node.with_turn(move |turn| turn.report(task, Report::StopDone).is_ok()) else {
+            return self.set_doubt(Some(Standstill::Node));
+        };
+        self.loaded = None;
+        if is_taken && self.task() == Some(task) {
+            self.leave_stop();
         }
     }
 
@@ -452,7 +489,9 @@ impl<B: Body> Executor<B> {
 
     fn begin_work(&mut self, now: Time, task: Arc<Task>, stop: usize, node: &mut impl NodeAccess) {
         let id = task.id();
-        let answer = self.exchange(now, node, move |turn| turn.report(id, Report::Begun));
+        let stops_by_itself = self.body.stops_by_itself();
+        let ready = Report::Ready { stops_by_itself };
+        let answer = self.exchange(now, node, move |turn| turn.report(id, ready));
         let Some((reply, Some(result))) = answer.filter(|_| self.doubt.is_none()) else {
             return;
         };
@@ -468,6 +507,7 @@ impl<B: Body> Executor<B> {
             Err(ReportError::NotReleased) => {
                 Stage::AtStop(Standstill::Release, now + reply.until(task.release()))
             }
+            Err(ReportError::NotCommitted) => Stage::AtStop(Standstill::Commitment, now + ASK_AGAIN),
             Err(ReportError::NotTogether) => Stage::AtStop(Standstill::Team, Time::NEVER),
             _ => Stage::Wait(now + ASK_AGAIN),
         };
@@ -484,10 +524,17 @@ impl<B: Body> Executor<B> {
             task,
             self.body.result().map_or(Report::StopDone, Report::StopDoneWith),
         ));
-        match (self.send(node), &mut self.goal) {
+        self.stage = Stage::Ask;
+        match self.send(node) {
             // The node has stopped the task at this very moment, and its event is on the way.
-            (Some(false), _) => self.halt(),
-            (_, Goal::Task(job)) if job.stop + 1 < job.task.stops().len() => {
+            Some(false) => self.halt(),
+            _ => self.leave_stop(),
+        }
+    }
+
+    fn leave_stop(&mut self) {
+        match &mut self.goal {
+            Goal::Task(job) if job.stop + 1 < job.task.stops().len() => {
                 job.stop += 1;
                 self.halt();
             }

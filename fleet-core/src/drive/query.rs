@@ -55,6 +55,9 @@ pub enum Standstill {
     /// A safety check fails: the body [reports](super::Body::health) that, or the program has
     /// [restricted](crate::Node::restrict) the robot with [`Effect::Abort`](crate::health::Effect::Abort).
     Safety,
+    /// The robot is at its stop, and no majority of the witnesses has stored its
+    /// [commitment](crate::ledger::Commitment) yet.
+    Commitment,
 }
 
 impl fmt::Display for Standstill {
@@ -68,6 +71,7 @@ impl fmt::Display for Standstill {
             Standstill::Resource => "the robot waits for a resource",
             Standstill::Release => "the robot waits for the release of its task",
             Standstill::Path => "the map has no path from the robot's pose to its goal",
+            Standstill::Commitment => "the robot waits until the witnesses have stored its commitment",
             Standstill::Team => "the robot waits for its team",
             Standstill::Safety => "a safety check fails",
         })

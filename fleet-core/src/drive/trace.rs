@@ -97,6 +97,8 @@ impl<'a> Line<'a> {
             Event::Start { task, .. } => Line::debug("start this task").task(task.id()).robot(me),
             Event::Stop { task, why } => Line::debug("stop this task").task(*task).robot(me).detail(why),
             Event::Together(task) => Line::debug("the team is complete").task(*task).robot(me),
+            Event::Committed(task) => Line::debug("the commitment is stored").task(*task).robot(me),
+            Event::Stranded(load) => Line::warn("a load is stranded").robot(load.robot()).detail(load),
             Event::Charge { at } => Line::debug("go and charge").robot(me).detail(at),
             Event::Resource { change, .. } => {
                 Line::debug("a request for resources has changed").detail(change)

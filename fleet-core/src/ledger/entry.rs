@@ -1,5 +1,6 @@
 //! What a witness writes down before it acts on it.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -81,6 +82,8 @@ pub enum Entry {
     Result(crate::stop_result::StopResult),
     /// The resources that a robot stands in, or may stand in. Only sites with resources write this.
     Presence(crate::resource::PresenceRecord),
+    /// What a robot may have done for a task, and what it carries. Only tasks that need a commitment write this.
+    Commitment(Box<super::Commitment>),
 }
 
 /// Why bytes could not be read as an entry.
@@ -101,7 +104,7 @@ impl Entry {
     pub(crate) fn is_final(&self) -> bool {
         match self {
             Entry::Record(record) => record.state.settled,
-            Entry::Buried { .. } | Entry::Drain { .. } | Entry::Halt(_) => true,
+            Entry::Buried { .. } | Entry::Drain { .. } | Entry::Halt(_) | Entry::Commitment(_) => true,
             _ => false,
         }
     }

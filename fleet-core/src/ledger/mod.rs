@@ -30,6 +30,8 @@
 //!   task of a team.
 //! - **L3** and **L5**, nothing waits for ever: nodes repeat what matters until it is noted, and the leases of a lost
 //!   robot run out. The leader decides again what was left undecided.
+//! - **B1**, no load is lost from sight: a robot works at a stop only when a majority has stored its [`Commitment`]. So
+//!   each majority has a witness that knows what the robot may carry, and that refuses the task to others if it must.
 //!
 //! While the set of witnesses changes, [`Quorum`](crate::Quorum) says which majorities count, and why they still meet.
 //!
@@ -37,6 +39,8 @@
 //! was cancelled on one side of a split while it was finished on the other.
 
 mod claimant;
+pub(crate) mod commitment;
+mod commitments;
 mod details;
 mod digest;
 mod document;
@@ -54,6 +58,8 @@ mod sync;
 mod witness;
 
 pub use claimant::{Claimant, Lease};
+pub use commitment::Commitment;
+pub(crate) use commitments::Commitments;
 pub(crate) use digest::{Differences, Sums, fingerprint};
 pub(crate) use document::Stamp;
 pub use document::{Document, DocumentChange};

@@ -9,6 +9,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Between;
 use crate::record::{Phase, TaskRecord};
+use crate::task::OnLoss;
 use crate::time::Time;
 
 /// An acceptance or an end that a majority has yet to store.
@@ -188,8 +189,9 @@ impl Witness {
         if other_content {
             self.store(Entry::Record(record));
             self.miss_actions(task);
-        } else if !after.phase.is_owned() || before == after {
-            // Who owns it, and how far they are, robots go on saying: that need not survive a restart.
+        } else if !after.phase.is_owned() || before == after || record.task.on_loss() == OnLoss::Ask {
+            // Who owns it, and how far they are, robots go on saying. That must survive a restart only if the task waits
+            // for a robot that is lost.
             let state = after.clone();
             self.store(Entry::State { task, state, order });
         }

@@ -193,6 +193,7 @@ impl Witness {
             Entry::Drain { .. }
             | Entry::Halt(_)
             | Entry::Started(_)
+            | Entry::Commitment(_)
             | Entry::Document { .. }
             | Entry::Resource(_)
             | Entry::Presence(_) => {}

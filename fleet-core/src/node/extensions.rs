@@ -69,6 +69,9 @@ impl Parts<'_> {
             Some(crate::resource::PRESENCE_KIND) => {
                 self.handle_presence(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(crate::ledger::commitment::KIND) => {
+                self.handle_commitments(from, wire::decode_extension(frame, limit)?, cx)
+            }
             Some(crate::rollout::KIND) => {
                 self.handle_update(from, wire::decode_extension(frame, limit)?, cx)?
             }
@@ -87,6 +90,9 @@ impl Parts<'_> {
         self.step_resources(is_admitted, cx);
         if !is_admitted {
             return;
+        }
+        if let Some(robot) = self.robot {
+            robot.step_commitments(cx);
         }
         self.step_store(cx);
         self.step_settings(cx);

@@ -14,6 +14,7 @@
 mod calendar;
 mod change;
 mod clocks;
+mod commitments;
 mod dispatch;
 mod documents;
 mod drops;
@@ -477,9 +478,9 @@ impl Node {
     /// Tells the node how its robot got on with a task that [`Event::Start`] gave it.
     ///
     /// # Errors
-    /// The node refuses the report, and nothing has changed. After `NotReleased` and `NotTogether` the robot stays at
-    /// the stop and reports again later. After `NotStarted` it waits for `Event::Start`. After `NotOwned` it stops the
-    /// task.
+    /// The node refuses the report, and nothing has changed. After `NotReleased`, `NotTogether` and `NotCommitted` the
+    /// robot stays at the stop and reports again later.
+    /// After `NotStarted` it waits for `Event::Start`. After `NotOwned` it stops the task.
     pub fn report(
         &mut self,
         now: Time,
@@ -487,7 +488,9 @@ impl Node {
         report: Report,
         travel: &mut dyn Travel,
     ) -> Result<(), ReportError> {
-        if report == Report::Begun && self.missing_at_stop(task, now).next().is_some() {
+        if matches!(report, Report::Begun | Report::Ready { .. })
+            && self.missing_at_stop(task, now).next().is_some()
+        {
             return Err(ReportError::NoResource);
         }
         self.with(now, travel, |parts, cx| match &mut parts.robot {

@@ -60,8 +60,9 @@ impl Node {
         self.command(now, travel, |coordinator, cx| coordinator.pause(task, rest, cx))
     }
 
-    /// Gives a task to another robot, if it [waits](crate::Event::Lost) for its lost robot. The other robot gets it
-    /// when the lease of the lost one has run out.
+    /// Gives a task to another robot, if it [waits](crate::Event::Lost) for its robot. The other robot gets it when the
+    /// lease has run out, and starts at the first stop. A load on the former robot stays
+    /// [stranded](Self::stranded_loads).
     ///
     /// Only the witness that leads can do this. Another witness returns `false`, as the leader does if no robot owns
     /// the task.

@@ -49,6 +49,7 @@ pub(super) enum Input<'a> {
     Hold(Time, &'a str, &'a str, Duration),
     Agree(&'a str, &'a str),
     Free(Time, RobotId, #[serde(borrow)] Option<&'a str>),
+    ClearLoad(Time, RobotId, Option<TaskId>),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -131,6 +131,7 @@ impl Replay {
             Input::Reopen(now, task) => _ = node.as_mut()?.reopen(now, task, travel),
             Input::Drain(now, robot, drain) => _ = node.as_mut()?.drain(now, robot, drain, travel),
             Input::Halt(now, robot, halt) => _ = node.as_mut()?.halt(now, robot, halt, travel),
+            Input::ClearLoad(now, robot, task) => _ = node.as_mut()?.clear_load(now, robot, task, travel),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {
                 _ = node.as_mut()?.change_witnesses(now, edition, old, new)

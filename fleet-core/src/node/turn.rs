@@ -113,9 +113,9 @@ impl Turn<'_> {
     /// Tells the node how its robot got on with `task`, which [`Event::Start`](crate::Event::Start) gave it.
     ///
     /// # Errors
-    /// The node refuses the report, and nothing has changed. After `NotReleased` and `NotTogether` the robot stays at
-    /// the stop and reports again later. After `NotStarted` it waits for `Event::Start`. After `NotOwned` it stops the
-    /// task.
+    /// The node refuses the report, and nothing has changed. After `NotReleased`, `NotTogether` and `NotCommitted` the
+    /// robot stays at the stop and reports again later.
+    /// After `NotStarted` it waits for `Event::Start`. After `NotOwned` it stops the task.
     pub fn report(&mut self, task: TaskId, report: Report) -> Result<(), ReportError> {
         self.node.report(self.now, task, report, self.travel)
     }

@@ -56,9 +56,21 @@ impl Job {
         standing: &Standing,
         travel: &mut T,
     ) -> Option<Self> {
-        let mut stops = Vec::with_capacity(task.stops().len());
+        Job::of_rest(key, task, 0, standing, travel)
+    }
+
+    /// Prepares what is left of `task` after so many stops. Returns `None` also if nothing is left.
+    pub(crate) fn of_rest<T: Travel + ?Sized>(
+        key: u32,
+        task: &Task,
+        stops_done: usize,
+        standing: &Standing,
+        travel: &mut T,
+    ) -> Option<Self> {
+        let rest = task.stops().get(stops_done..).filter(|rest| !rest.is_empty())?;
+        let mut stops = Vec::with_capacity(rest.len());
         let mut before = None;
-        for stop in task.stops() {
+        for stop in rest {
             let leg = before
                 .map_or(Some(0.0), |from| way(travel, from, stop.place))?
                 .into();

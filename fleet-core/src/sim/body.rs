@@ -1,5 +1,6 @@
 //! A robot's body: it drives along the map at its speed, works, and uses and takes up charge.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::happening::Doing;
@@ -7,6 +8,7 @@ use crate::action::Action;
 use crate::drive::{self, Progress};
 use crate::health::{Level, Status};
 use crate::ids::TaskId;
+use crate::load::Load;
 use crate::place::{Place, Point, Pose};
 use crate::robot::{Battery, Robot};
 use crate::settings::Parameters;
@@ -38,6 +40,10 @@ pub(super) struct Body {
     halts: u64,
     /// The stop of its latest work, and the action that it was given for it.
     pub(super) action: (usize, Option<Action>),
+    /// What it carries, for each task. `None` stands for all finished tasks.
+    cargo: BTreeMap<Option<TaskId>, Load>,
+    /// The stop of its latest work, how the end of that work changes its load, and whether the stop is the last.
+    stop: (usize, Load, bool),
     safety: Safety,
     is_empty: bool,
 }
@@ -81,6 +87,8 @@ impl Body {
             frozen: None,
             halts: 0,
             action: (0, None),
+            cargo: BTreeMap::new(),
+            stop: (0, Load::ZERO, false),
             safety: Safety::default(),
             is_empty: false,
         }
@@ -121,6 +129,23 @@ impl Body {
             Command::Charge => Some(Doing::Charging),
             _ => None,
         }
+    }
+
+    /// While it works: the task, and the number of the stop.
+    pub(super) const fn stop_at_work(&self) -> Option<(TaskId, usize)> {
+        match self.command {
+            Command::Work(task) => Some((task, self.stop.0)),
+            _ => None,
+        }
+    }
+
+    pub(super) const fn cargo(&self) -> &BTreeMap<Option<TaskId>, Load> {
+        &self.cargo
+    }
+
+    /// A person takes off the load of `task`.
+    pub(super) fn take_off(&mut self, task: Option<TaskId>) {
+        self.cargo.retain(|of, _| task != *of);
     }
 
     pub(super) fn set_unsafe(&mut self, now: Time, fails: bool) {
@@ -282,6 +307,13 @@ impl Body {
         match self.command {
             Command::NoWay => return true,
             Command::Drive(to) => self.place = to,
+            Command::Work(task) => {
+                let ((_, change, is_last), cargo) = (self.stop, &mut self.cargo);
+                let load = cargo.remove(&Some(task)).unwrap_or_default() + change;
+                let of = Some(task).filter(|_| !is_last);
+                let load = cargo.remove(&of).unwrap_or_default() + load;
+                cargo.extend((load != Load::ZERO).then_some((of, load)));
+            }
             // Times are in whole microseconds; full is full.
             Command::Charge => self.battery = self.battery.map(|battery| battery.at_level(1.0)),
             _ => {}
@@ -305,6 +337,7 @@ impl drive::Body for Body {
 
     fn work(&mut self, task: &Task, stop: usize) {
         self.action = (stop, task.action(stop).cloned());
+        self.stop = (stop, task.stops()[stop].load, stop + 1 == task.stops().len());
         self.follow(Command::Work(task.id()), task.stops()[stop].service);
     }
 

@@ -65,6 +65,7 @@ pub struct Invariants {
     /// How long an idle robot and a task that it could do may both wait once all is calm.
     idle: Duration,
     traffic: Traffic,
+    loads: super::loads::Checks,
     config: Config,
     next_look: Time,
     /// What a robot has just set out for, for the first time.
@@ -191,6 +192,7 @@ impl Invariants {
             calm,
             idle: longest_wait(config),
             traffic: Traffic::new(config, robots.len()),
+            loads: super::loads::Checks::default(),
             config: config.clone(),
             next_look: calm,
             set_out: None,
@@ -230,6 +232,9 @@ impl Invariants {
         let now = sim.now();
         if let Err(what) = self.traffic.check(now, self.tasks.len()) {
             self.fail(now, "L7", what);
+        }
+        if let Err(what) = self.loads.look(sim) {
+            self.fail(now, "B1", what);
         }
         let before = if self.moment.0 == now { self.moment.1 } else { 0 };
         self.moment = (now, before + 1);
@@ -274,6 +279,9 @@ impl Invariants {
 
     /// L1: a robot sets out for nothing that keeps a more urgent task of its own waiting.
     fn nothing_urgent_waits(&mut self, sim: &Sim, robot: Process, task: &Task) {
+        if sim.has_begun(robot, task.id()) {
+            return;
+        }
         let tasks = self.tasks.iter();
         let tasks = tasks.map(|(id, known)| (*id, Arc::clone(&known.task))).collect();
         if let Some(waits) = sim.made_to_wait(robot, task, &tasks) {
@@ -368,8 +376,18 @@ impl Invariants {
             0 => Duration::ZERO,
             failures => self.config.pause_after(failures),
         };
+        // A robot whose load is stranded, and a task that its commitment keeps, wait for a person.
+        let (committed, loaded) = sim.kept_by_commitments();
+        for (_, body) in self
+            .robots
+            .iter_mut()
+            .filter(|(body, _)| loaded.contains(&body.robot))
+        {
+            body.idle_since = body.idle_since.map(|_| now);
+        }
         let open: BTreeMap<TaskId, Duration> = sim
             .records()
+            .filter(|record| !committed.contains(&record.task.id()))
             .filter(|record| record.state.phase == Phase::Open && !record.order.stops())
             .filter(|record| record.task.after().iter().all(|before| done.contains(before)))
             .map(|record| (record.task.id(), pause(record.state.failures)))
@@ -621,6 +639,7 @@ impl Observer for Invariants {
                 ..
             }
         );
+        self.loads.observe(happening);
         match happening {
             Happening::Submitted(task) => {
                 let known = Known {

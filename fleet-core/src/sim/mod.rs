@@ -22,6 +22,7 @@ mod draw;
 mod energy;
 mod happening;
 mod invariants;
+mod loads;
 mod mishap;
 mod network;
 mod operator;

@@ -76,6 +76,10 @@ impl Piloted {
         !self.has_resources && self.due() <= now
     }
 
+    pub(super) fn task(&self) -> Option<crate::ids::TaskId> {
+        self.executor.task()
+    }
+
     pub(super) fn is_blocked(&self) -> bool {
         self.is_running() && self.executor.standstill() == Some(Standstill::Resource)
     }
@@ -87,7 +91,8 @@ impl Piloted {
 
     fn due(&self) -> Time {
         // Without resources an idle robot is in nobody's way.
-        let has_business = self.has_resources || self.executor.has_goal();
+        let has_business =
+            self.has_resources || self.executor.has_goal() || self.executor.has_load_to_report();
         match self.is_running() && has_business {
             true => self.executor.due(),
             false => Time::NEVER,
@@ -100,7 +105,13 @@ impl Piloted {
         let goes = self.is_driving() || (standstill.is_none() && self.executor.has_goal());
         let waits = matches!(
             standstill,
-            Some(Standstill::Resource | Standstill::Path | Standstill::Release | Standstill::Team)
+            Some(
+                Standstill::Resource
+                    | Standstill::Path
+                    | Standstill::Release
+                    | Standstill::Team
+                    | Standstill::Commitment
+            )
         );
         let doing = self.occupation().unwrap_or(match task {
             Some(task) if goes => Doing::Travelling(task),

@@ -186,9 +186,9 @@ fn run(
     };
     sim.plan_watched(storm);
     sim.plan_halts(storm);
-    if !storm.config.resources.is_empty() {
-        sim.attend(Time::ZERO, std::time::Duration::from_secs(15));
-    }
+    // A person who unloads a robot while the network is split could not tell the robot in time.
+    sim.tending.from = storm.calm();
+    sim.attend(Time::ZERO, std::time::Duration::from_secs(15));
     sim.plan_safety_faults(storm);
     for (until, calm) in [(storm.calm(), false), (storm.end(), true)] {
         if calm {

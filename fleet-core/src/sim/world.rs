@@ -121,6 +121,7 @@ pub struct Sim {
     pub(super) coming: VecDeque<(Time, Task)>,
     pub(super) client: Client,
     pub(super) operator: Operator,
+    pub(super) tending: super::loads::Tending,
     pub(super) pool: bool,
     /// Tasks submitted and not ended.
     pub(super) live: BTreeSet<TaskId>,
@@ -171,6 +172,7 @@ impl Sim {
             coming: VecDeque::new(),
             client: Client::default(),
             operator: Operator::default(),
+            tending: super::loads::Tending::default(),
             pool: false,
             live: BTreeSet::new(),
             plight: Plight::default(),

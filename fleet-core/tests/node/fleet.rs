@@ -18,6 +18,9 @@ use crate::node::witnesses::Hand;
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
+/// The kind of the frames that carry commitments.
+const COMMITMENTS: u8 = 68;
+
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;
 
@@ -40,6 +43,8 @@ pub(crate) struct Fleet {
     /// Tasks that never two robots may act on at a time: looked at after everything that happens.
     pub(crate) exclusive: Vec<u128>,
     pub(crate) queue: VecDeque<(NodeId, NodeId, Message)>,
+    /// The frames with commitments that are on their way.
+    commitments: VecDeque<(NodeId, NodeId, std::sync::Arc<[u8]>)>,
     /// Whether a message gets lost.
     pub(crate) lose: Lose,
     /// Every message with its addressee, lost ones included: for saying them again much later.
@@ -90,6 +95,7 @@ impl Fleet {
             exclusive: Vec::new(),
             config,
             queue: VecDeque::new(),
+            commitments: VecDeque::new(),
             lose: Box::new(|_, _, _| false),
             sent: Vec::new(),
             said: Vec::new(),
@@ -161,6 +167,10 @@ impl Fleet {
     /// Delivers one message; `false` if there is none.
     pub(crate) fn step(&mut self) -> bool {
         (0..self.nodes.len()).for_each(|k| self.collect(k));
+        if let Some((from, to, frame)) = self.commitments.pop_front() {
+            self.deliver_frame(from, to, &frame);
+            return true;
+        }
         let Some((from, to, message)) = self.queue.pop_front() else {
             return false;
         };
@@ -190,6 +200,14 @@ impl Fleet {
                 Output::Event(event) => {
                     self.note(from, &event);
                     self.told.push((self.now, from, event));
+                }
+                // Such a frame holds no `Message`. It is lost if an empty release would be.
+                Output::Send(outgoing) if outgoing.frame[1] == COMMITMENTS => {
+                    if let Destination::Node(to) = outgoing.to
+                        && !(self.lose)(from, to, &Message::Release(Vec::new()))
+                    {
+                        self.commitments.push_back((from, to, outgoing.frame));
+                    }
                 }
                 Output::Send(outgoing) => {
                     let message = wire::decode(&outgoing.frame, self.config.limits.frame).unwrap();

@@ -11,7 +11,7 @@ use fleet_core::{
     RobotSpec, Stop, TaskSpec, UtcTime,
 };
 
-use crate::node::fleet::{CHIEF, Fleet, Order, robot, task, task_id};
+use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
 
 fn urgent(k: u128, x: f64) -> TaskSpec {
     let mut spec = task(k, x);
@@ -302,7 +302,7 @@ fn news_that_is_repeated_counts_once() {
 }
 
 #[test]
-fn a_robot_puts_down_what_it_carried_for_a_task_that_it_lost() {
+fn a_robot_that_puts_down_what_it_carried_for_a_lost_task_has_room_again() {
     let full = Load::new(&[1.0]).unwrap();
     let mut carrier = robot(1, 0.0);
     carrier.capacity = vec![1.0];
@@ -315,6 +315,9 @@ fn a_robot_puts_down_what_it_carried_for_a_task_that_it_lost() {
         fleet.work(1, 1);
         assert_eq!(fleet.phase(1), Phase::Running(1));
         fleet.report(1, 1, report);
+        let now = fleet.now;
+        let cleared = fleet.robot(1).clear_load(now, robot_id(1), None, &mut Euclidean);
+        assert_eq!(cleared, Ok(true));
     }
     // It has room for the same task again, after the pause that a failure brings.
     let pause = fleet.config.reoffer.as_secs_f64();

@@ -17,11 +17,13 @@ const LOOK: Duration = Duration::from_secs(1);
 /// So many rounds are named when orchestrators differ.
 const NAMED: usize = 5;
 
-/// Makes `node` compare the site's zone and its `rounds` with the other orchestrators'. Whichever leads would submit
-/// other tasks, or the same ones at other times.
+/// Makes `node` compare the site's zone, its default for loads and its `rounds` with the other orchestrators'. Whichever
+/// leads would submit other tasks, or the same ones at other times.
 pub(crate) fn agree(node: &mut Node, settings: &Settings, rounds: &[Round]) -> Result<(), String> {
     let zone = settings.zone.iana_name().filter(|_| settings.names_zone);
+    let on_loss = fleet_site::protocol::to_json(&settings.on_loss_with_load);
     node.agree_on("zone", zone.unwrap_or("not set"))
+        .and_then(|()| node.agree_on("on_loss_with_load", on_loss.as_str().unwrap_or_default()))
         .and_then(|()| node.agree_on("round", &summary(rounds)))
         .map_err(|invalid| invalid.to_string())
 }

@@ -151,6 +151,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/hold/{id}",
         "ask/update/{id}",
         "ask/reopen/{id}",
+        "ask/clear/{id}",
         "ask/pause/{id}",
         "ask/resume/{id}",
         "ask/halt/{id}",

@@ -1,4 +1,4 @@
-//! What an operator does during a run: `[[settings]]` and `[rollout]`.
+//! What an operator does during a run: `[[settings]]`, `[rollout]` and `rescue`.
 
 use fleet_core::Time;
 use fleet_core::settings::Values;
@@ -17,6 +17,7 @@ use crate::scenario::{Scenario, Wrong};
 pub(crate) struct Operations {
     changes: Vec<(Origin, Change)>,
     rollout: Option<UpdateSetup>,
+    rescue: Option<std::time::Duration>,
 }
 
 struct Change {
@@ -39,7 +40,13 @@ impl Operations {
         changes.sort_by_key(|(_, change)| change.at);
         let rollout = file.rollout.map(|keys| rollout::read(keys, &names)).transpose();
         let rollout = rollout.map_err(|wrong| document.wrong(wrong.within("rollout")))?;
-        Ok(Operations { changes, rollout })
+        let rescue = file.rescue.map(|seconds| values::seconds("rescue", seconds));
+        let rescue = rescue.transpose().map_err(|wrong| document.wrong(wrong))?;
+        Ok(Operations {
+            changes,
+            rollout,
+            rescue,
+        })
     }
 
     /// Plans the changes of the settings in `sim`, and returns the rollout, which must then drive `sim`.
@@ -47,6 +54,9 @@ impl Operations {
         for (origin, Change { at, values, stage }) in self.changes {
             sim.change_settings(at, values, stage)
                 .map_err(|error| origin.wrong(error))?;
+        }
+        if let Some(patience) = self.rescue {
+            sim.attend(Time::ZERO, patience);
         }
         Ok(self.rollout.map(Updates::new))
     }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::ledger::TaskRecord;
-use fleet_core::{Ability, Condition, RobotId};
+use fleet_core::ledger::{Commitment, TaskRecord};
+use fleet_core::{Ability, Condition, RobotId, TaskId, Waiting};
 
 use super::View;
-use crate::shapes::Alert;
+use crate::shapes::{Alert, Stranded, position};
 
 /// An alert names this many robots or tasks, and counts the others.
 const NAMED: usize = 5;
@@ -47,10 +47,51 @@ impl View<'_> {
             of_robots("ERROR", "Robots with an empty battery", |it| {
                 *it == Condition::Empty
             }),
+            alert(
+                "WARN",
+                "Tasks that wait for a person",
+                "task",
+                self.committed().collect(),
+                |task| names.task(task),
+            ),
+            alert(
+                "WARN",
+                "Robots with a stranded load",
+                "robot",
+                self.loaded(),
+                |robot| names.robot(robot),
+            ),
             of_tasks("No robot has what these tasks need", self.impossible(active)),
             of_tasks("Overdue tasks", active.iter().copied().filter(is_late).collect()),
         ];
         alerts.into_iter().flatten().collect()
+    }
+
+    /// The begun tasks that have left their robots, and that no other robot gets.
+    pub(super) fn committed(&self) -> impl Iterator<Item = TaskId> + '_ {
+        let barring = self.node.commitments().into_iter().filter(Commitment::bars);
+        barring.filter_map(|one| one.task()).filter(|task| {
+            let why = self.node.why_waiting(self.now, *task);
+            matches!(why, Some(Waiting::Committed { .. } | Waiting::RobotGone { .. }))
+        })
+    }
+
+    fn loaded(&self) -> Vec<RobotId> {
+        let mut robots: Vec<RobotId> = self.node.stranded_loads().iter().map(Commitment::robot).collect();
+        robots.sort_unstable();
+        robots.dedup();
+        robots
+    }
+
+    pub(super) fn stranded(&self) -> Vec<Stranded> {
+        let row = |load: &Commitment| Stranded {
+            robot: self.names.robot(load.robot()),
+            task: load.task().map(|task| self.names.task(task)),
+            load: load.load().amounts(),
+            certain: load.is_certain(),
+            at: position(load.place()),
+        };
+        self.node.stranded_loads().iter().map(row).collect()
     }
 
     /// Open tasks that need abilities which no living robot has.

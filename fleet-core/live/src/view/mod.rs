@@ -84,6 +84,8 @@ impl<'a> View<'a> {
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
             alerts: self.alerts(&active, &conditions),
+            stranded: self.stranded(),
+            committed: self.committed().map(|task| self.names.task(task)).collect(),
             rollout: self.rollout(),
             robots: self.robots(&active),
             conditions: self.conditions(&conditions),

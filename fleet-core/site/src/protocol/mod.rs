@@ -18,6 +18,7 @@
 
 mod health;
 mod json;
+mod loads;
 mod news;
 mod orders;
 mod outcomes;
@@ -31,6 +32,7 @@ mod task;
 
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
+pub use loads::{Clear, Cleared, StrandedLoad};
 pub use news::{News, reopening};
 pub use orders::{Cancel, Drain, Explain, Halt, List, Pause, Reopen, Submit, TASKS};
 pub use outcomes::{

@@ -14,7 +14,7 @@ use crate::names;
 #[serde(default)]
 #[non_exhaustive]
 pub struct News {
-    /// Of a task: `accepted`, `conflict`, `lost`, `duplicated`, `awarded`, `unsold`, or its new phase. Of a robot:
+    /// Of a task: `accepted`, `conflict`, `lost`, `stranded`, `duplicated`, `awarded`, `unsold`, or its new phase. Of a robot:
     /// `joined`, `gone`, `drained` or `state`.
     pub what: String,
     /// When it happened, in seconds since 1970.
@@ -78,6 +78,7 @@ impl News {
                 epoch: Some(epoch(*ownership)),
                 ..news(phase.name(), Some(*task), None)
             },
+            Event::Stranded(load) => news("stranded", load.task(), Some(load.robot())),
             Event::Drained(robot) => news("drained", None, Some(*robot)),
             Event::RobotJoined(robot) => news("joined", None, Some(*robot)),
             Event::RobotLost(robot) => news("gone", None, Some(*robot)),

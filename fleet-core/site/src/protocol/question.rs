@@ -58,10 +58,12 @@ pub enum Verb {
     Configure,
     /// Frees the resources that a lost robot holds.
     Free,
+    /// Clears a stranded load.
+    Clear,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 16] = [
+    const ALL: [(Verb, &str); 17] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -78,6 +80,7 @@ impl Verb {
         (Verb::Settings, "settings"),
         (Verb::Configure, "configure"),
         (Verb::Free, "free"),
+        (Verb::Clear, "clear"),
     ];
 
     /// Returns the name of the verb in keys.

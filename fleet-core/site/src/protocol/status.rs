@@ -9,6 +9,7 @@ use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::health::Health;
+use super::loads::StrandedLoad;
 use super::question::{Question, Verb};
 use super::resources::ResourceUse;
 use super::robot::{Link, RobotState, RobotStatus};
@@ -75,6 +76,9 @@ pub struct Status {
     pub frames_dropped_by: Vec<DroppedFrames>,
     /// How many pieces of news found the queue full.
     pub news_dropped: u64,
+    /// The loads that are stranded on robots.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stranded: Vec<StrandedLoad>,
 }
 
 impl Status {
@@ -109,6 +113,7 @@ impl Status {
             tasks,
             robots: node.members().map(robot).collect(),
             resources: ResourceUse::all(node, now, names::node),
+            stranded: StrandedLoad::all(node, map),
             frames_dropped: node.dropped(),
             frames_dropped_by: node.drops().map(dropped).collect(),
             ..Status::default()

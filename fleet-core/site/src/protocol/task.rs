@@ -8,6 +8,7 @@ use fleet_core::{Cost, Decline, Epoch, Phase, RobotId, Waiting};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+use super::loads::StrandedLoad;
 use crate::names;
 use crate::tasks::json::Task;
 
@@ -43,6 +44,9 @@ pub struct TaskState {
     /// What the robots' bodies have said of their work. [`of`](Self::of) leaves this empty.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub results: Vec<StopResult>,
+    /// The loads of the task that are stranded on robots.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stranded: Vec<StrandedLoad>,
 }
 
 impl TaskState {
@@ -61,6 +65,7 @@ impl TaskState {
             failures: state.failures,
             paused: record.order.paused,
             results: Vec::new(),
+            stranded: Vec::new(),
             stops_done: match state.phase {
                 Phase::Running(stops) => Some(stops),
                 _ => None,
@@ -103,6 +108,9 @@ pub struct TaskPage<T = TaskState> {
     /// Whether the orchestrator leads.
     #[serde(default)]
     pub leads: bool,
+    /// All stranded loads, also those of tasks that are not kept any more.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stranded: Vec<StrandedLoad>,
 }
 
 /// The answer to [`Explain`](super::Explain).

@@ -46,6 +46,8 @@ pub struct SettingsFile {
     /// The file of the site's map.
     pub map: Option<PathBuf>,
     placement: Option<IgnoredAny>,
+    /// The `on_loss` of tasks that have a load and name none.
+    pub on_loss_with_load: Option<fleet_core::OnLoss>,
     /// Where robots can charge.
     pub chargers: Vec<[f64; 2]>,
     /// Where robots retreat to that were cut off and lost their task.

@@ -45,6 +45,8 @@ pub struct Settings {
     pub names_orchestrators: bool,
     /// The rounds: tasks that are submitted by a calendar.
     pub rounds: Vec<RoundTable>,
+    /// The `on_loss` of tasks that have a load and name none.
+    pub on_loss_with_load: fleet_core::OnLoss,
     /// The resources, before they are placed on the map.
     pub resources: Vec<ResourceTable>,
     /// How this program connects to the others.
@@ -100,6 +102,7 @@ impl Settings {
             names_orchestrators: !file.orchestrators.is_empty(),
             names_zone: file.zone.is_some(),
             rounds: file.round,
+            on_loss_with_load: file.on_loss_with_load.unwrap_or_default(),
             resources: file.resources,
             link: file.link,
             tls: file.tls,
@@ -120,6 +123,7 @@ impl Settings {
             config,
             names_orchestrators: false,
             rounds: Vec::new(),
+            on_loss_with_load: fleet_core::OnLoss::default(),
             resources: Vec::new(),
             link: LinkTable::default(),
             tls: None,

@@ -10,6 +10,7 @@ mod ids;
 pub(crate) mod json;
 mod lines;
 mod listed;
+mod on_loss;
 pub mod places;
 mod read;
 
@@ -28,6 +29,7 @@ pub use fields::Fields;
 pub use ids::NewIds;
 pub use json::json;
 pub use listed::submittable;
+pub use on_loss::default_on_loss;
 pub use read::{FIELDS, task, task_in, task_with};
 
 /// What a line of a file says of a task.

@@ -94,6 +94,8 @@ pub struct Written {
     /// If there is one, mistakes are found before anybody is asked.
     map: Option<SiteMap>,
     places: Vec<Map<String, Value>>,
+    /// The tasks that say what `on_loss` they want. Only the orchestrators know the default for the others.
+    with_on_loss: std::collections::BTreeSet<u128>,
 }
 
 impl Written {
@@ -107,6 +109,11 @@ impl Written {
     /// # Errors
     /// If a place is incomplete, or no robot can stand there.
     pub fn set_aside(&mut self, task: &mut Value) -> Result<(), Wrong> {
+        if !task["on_loss"].is_null() {
+            let name = Fields::of(task)?.name("id")?;
+            self.with_on_loss
+                .extend(name.and_then(|name| crate::names::id(&name).ok()));
+        }
         each_stop(task, |stop| {
             let has_site = !stop["site"].is_null();
             if let (Some(point), Some(map)) = (point(stop, self.map.as_ref())?, &self.map) {
@@ -129,6 +136,13 @@ impl Written {
     /// The task as JSON, with its places as they were written.
     pub fn json(&self, task: &Task) -> Value {
         let mut value = super::json(task);
+        let is_left_to_site = task.has_load() && !self.with_on_loss.contains(&task.id().uuid().as_u128());
+        if let Some(fields) = value
+            .as_object_mut()
+            .filter(|_| is_left_to_site && task.on_loss() == fleet_core::OnLoss::Retry)
+        {
+            fields.remove("on_loss");
+        }
         for stop in value["stops"]
             .as_array_mut()
             .into_iter()

@@ -69,7 +69,7 @@ impl Robot for Chooser<'_> {
         let is_able = self.work.robot().lacks(task.needs()).is_none()
             && !task.lacks_actions()
             && !self.service.restriction().forbids(task.needs(), false);
-        is_able && !done && !self.work.tasks().has_fellow_of(task)
+        is_able && !done && !self.work.commitments().forbid(task) && !self.work.tasks().has_fellow_of(task)
     }
 
     fn restriction(&self) -> &Restriction {

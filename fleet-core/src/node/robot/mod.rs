@@ -10,6 +10,7 @@
 //! | `heartbeat`, `recall` | tell the witnesses how the robot stands |
 //! | `price`, `energy` | say what one more task costs, or why the robot declines it; and when the robot must charge |
 //! | `work` | keeps the leases, the plan and the body in step |
+//! | `commitments` | what the robot may have done, and what it carries |
 //! | `motion`, `news` | what the body was told to do; what the witnesses were told of tasks |
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
@@ -18,6 +19,7 @@
 mod bidder;
 mod charging;
 mod choose;
+mod commitments;
 mod energy;
 mod fences;
 mod heartbeat;

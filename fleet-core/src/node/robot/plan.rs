@@ -120,17 +120,30 @@ impl Plan {
         displaced
     }
 
-    /// Takes out a task that the body is through with, and that leaves `aboard` on the robot.
-    pub(super) fn close(&mut self, task: TaskId, aboard: Load, cx: &mut Context<'_>) {
+    /// Puts what is left of a begun task first. No other task may have begun. Returns `false` if there is no way.
+    pub(super) fn add_begun(&mut self, task: TaskId, job: &Job, cx: &mut Context<'_>) -> bool {
+        let others = self.schedule.jobs();
+        let jobs: Vec<&Job> = [job].into_iter().chain(&others).collect();
+        let Some(schedule) = self.schedule.rebuilt(&jobs, cx.travel) else {
+            return false;
+        };
+        self.schedule = schedule;
+        self.schedule.begin();
+        self.keys.insert(job.key(), task);
+        true
+    }
+
+    /// Takes out a task that the body is through with.
+    pub(super) fn close(&mut self, task: TaskId, cx: &mut Context<'_>) {
         if let Some(key) = self.key_of(task) {
             self.keys.remove(&key);
-            self.schedule.abandon(key, aboard, cx.travel);
+            self.schedule.abandon(key, Load::ZERO, cx.travel);
         }
     }
 
     /// Takes out a task before its turn has ended.
-    pub(super) fn abandon(&mut self, task: TaskId, aboard: Load, cx: &mut Context<'_>) {
-        self.close(task, aboard, cx);
+    pub(super) fn abandon(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        self.close(task, cx);
         self.has_shrunk = true;
     }
 
@@ -147,10 +160,12 @@ impl Plan {
         self.schedule.set_chargers(chargers);
     }
 
-    /// Lets the schedule begin at this place and time.
-    pub(super) fn restart(&mut self, place: Place, at: UtcTime, cx: &mut Context<'_>) {
-        let load = self.schedule.start().load;
-        self.schedule.restart(Start { place, at, load }, cx.travel);
+    /// Lets the schedule begin at this place and time, with this load.
+    pub(super) fn restart(&mut self, place: Place, at: UtcTime, load: Load, cx: &mut Context<'_>) {
+        if !self.schedule.restart(Start { place, at, load }, cx.travel) {
+            let start = self.schedule.start();
+            self.schedule.restart(Start { load, ..start }, cx.travel);
+        }
     }
 
     /// Where and when the schedule begins, if its first stop is one of `task`, at which work has `begun`.

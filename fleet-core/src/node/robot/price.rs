@@ -38,6 +38,9 @@ pub(super) fn of_task(
     if tasks.is_one_team_too_many(task) {
         return Err(Decline::Team);
     }
+    if work.commitments().forbid(task) {
+        return Err(Decline::Load);
+    }
     if is_barred(task, work.robot(), cx) {
         return Err(Decline::Unreachable);
     }

@@ -44,7 +44,10 @@ pub(super) fn send_records<'a>(
         ..TaskRecord::new(task.clone(), now)
     });
     let given_back = news.pending().filter(|(.., news)| **news != News::Done);
-    let given_back = given_back.map(|(task, epoch, _)| TaskRecord {
+    let given_back = given_back.map(|(task, epoch, _)| (task, epoch));
+    // The robot claims these again. Until then, their commitments keep others from them.
+    let given_back = given_back.chain(work.commitments().waiting());
+    let given_back = given_back.map(|(task, epoch)| TaskRecord {
         state: TaskState {
             epoch,
             ..TaskState::open()

@@ -8,7 +8,8 @@ use crate::limits;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Report {
-    /// The robot is at the next stop, and its work there begins.
+    /// The robot is at the next stop, and its work there begins. This does not wait for a commitment: prefer
+    /// [`Ready`](Self::Ready).
     Begun,
     /// The work at this stop is finished. After the last stop the task is done.
     StopDone,
@@ -21,6 +22,12 @@ pub enum Report {
     /// As [`StopDone`](Self::StopDone), with a [result](crate::Node::results) of the work. The node keeps its first 512
     /// bytes.
     StopDoneWith(String),
+    /// As [`Begun`](Self::Begun), but the node refuses this until a majority of the witnesses has stored the
+    /// [commitment](crate::ledger::Commitment) that the task needs, if it needs one.
+    Ready {
+        /// What [`Body::stops_by_itself`](crate::Body::stops_by_itself) returns.
+        stops_by_itself: bool,
+    },
 }
 
 /// Why a node refused a report. Nothing has changed.
@@ -46,11 +53,19 @@ pub enum ReportError {
     /// The stop is in a resource that the robot does not hold. Follow [`Node::next_move`](crate::Node::next_move).
     #[error("the stop is in a resource that the robot does not hold: ask for the next move first")]
     NoResource,
+    /// No majority of the witnesses has stored the robot's commitment yet. Stay at the stop and report
+    /// [`Ready`](Report::Ready) again after [`Event::Committed`](crate::Event::Committed).
+    #[error("the commitment is not stored yet: wait for the event that tells so")]
+    NotCommitted,
 }
 
 /// At most [`limits::NOTE_BYTES`] of it: it is repeated with every heartbeat until it is noted.
-pub(super) fn shortened(mut reason: String) -> String {
-    let most = reason.len().min(limits::NOTE_BYTES);
+pub(super) fn shortened(reason: String) -> String {
+    shortened_to(reason, limits::NOTE_BYTES)
+}
+
+pub(super) fn shortened_to(mut reason: String, bytes: usize) -> String {
+    let most = reason.len().min(bytes);
     let end = (0..=most).rev().find(|end| reason.is_char_boundary(*end));
     reason.truncate(end.unwrap_or(0));
     reason

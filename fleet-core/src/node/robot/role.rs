@@ -19,7 +19,8 @@ use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
-use crate::ledger::Entry;
+use crate::ledger::commitment::CommitmentMessage;
+use crate::ledger::{Commitment, Entry};
 use crate::message::{Forfeit, Halt, Heard, Message};
 use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
@@ -50,7 +51,7 @@ impl RobotRole {
         RobotRole {
             top_speed: robot.speed().into(),
             service: Service::new(robot.id()),
-            work: Work::new(robot, config),
+            work: Work::new(robot, boot, config),
             bidder: Bidder::default(),
             heartbeats: Heartbeats::new(boot),
         }
@@ -60,7 +61,7 @@ impl RobotRole {
     /// go on from those that were sent. It owns nothing.
     pub(crate) fn begin_anew(&self, boot: u32, first_ask: u32, config: &Config) -> Self {
         RobotRole {
-            work: self.work.anew(first_ask.max(self.last_ask()), config),
+            work: self.work.anew(boot, first_ask.max(self.last_ask()), config),
             service: self.service.anew(),
             bidder: Bidder::default(),
             heartbeats: self.heartbeats.anew(boot),
@@ -75,11 +76,13 @@ impl RobotRole {
 
     /// What the robot must remember over a restart.
     pub(crate) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        self.service.halt_order().map(Entry::Halt).into_iter()
+        let halt = self.service.halt_order().map(Entry::Halt);
+        halt.into_iter().chain(self.work.commitments().memory())
     }
 
     /// Takes over what was written down before the restart. Returns whether the robot is to stand still.
     pub(crate) fn recover(&mut self, entries: &[Entry]) -> bool {
+        self.work.recover(entries);
         self.service.recover_halt(entries);
         self.is_halted()
     }
@@ -166,6 +169,7 @@ impl RobotRole {
     }
 
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
+        self.step_commitments(cx);
         self.work.give_up_overdue(cx);
         energy::watch(&mut self.work, &self.service, cx);
         self.work.steer(&self.service, cx);
@@ -175,7 +179,8 @@ impl RobotRole {
     }
 
     pub(crate) fn next_timeout(&self, config: &Config) -> Time {
-        self.work.tasks().next_expiry(config).min(self.heartbeats.due())
+        let due = self.heartbeats.due().min(self.work.commitments().due());
+        self.work.tasks().next_expiry(config).min(due)
     }
 
     fn steer_and_claim(&mut self, cx: &mut Context<'_>) {
@@ -259,6 +264,31 @@ impl RobotRole {
         self.work.set_quorum(quorum);
         // The sooner all of them are asked, the better.
         self.heartbeats.make_due();
+    }
+}
+
+/// Commitments.
+impl RobotRole {
+    pub(crate) fn commitments(&self) -> impl Iterator<Item = &Commitment> {
+        self.work.commitments().iter()
+    }
+
+    pub(crate) fn handle_commitments(
+        &mut self,
+        from: NodeId,
+        message: CommitmentMessage,
+        cx: &mut Context<'_>,
+    ) {
+        self.work.handle_commitments(from, message, &self.service, cx);
+        self.steer_and_claim(cx);
+    }
+
+    pub(crate) fn step_commitments(&mut self, cx: &mut Context<'_>) {
+        self.work.step_commitments(cx);
+    }
+
+    pub(crate) fn clear_load(&mut self, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
+        self.work.clear_load(task, cx)
     }
 }
 

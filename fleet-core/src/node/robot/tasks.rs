@@ -53,6 +53,12 @@ impl Held {
         }
     }
 
+    /// The same for a task that the robot has begun under an earlier epoch.
+    pub(super) fn going_on_after(mut self, stops_done: u32) -> Self {
+        (self.stops_done, self.team) = (Some(stops_done), None);
+        self
+    }
+
     pub(super) fn id(&self) -> TaskId {
         self.task.id()
     }
@@ -91,15 +97,12 @@ impl Held {
         Some(self.task.stops().get(self.finished())?.place)
     }
 
-    /// What the finished stops have left on the robot.
-    pub(super) fn aboard(&self) -> Load {
-        let loads = self
-            .task
-            .stops()
-            .iter()
-            .take(self.finished())
-            .map(|stop| stop.load);
-        loads.fold(Load::ZERO, |sum, load| sum + load)
+    /// Whether a robot that carries `aboard` stays between empty and `capacity` at the stops that are left.
+    pub(super) fn fits(&self, mut aboard: Load, capacity: Load) -> bool {
+        self.task.stops().iter().skip(self.finished()).all(|stop| {
+            aboard = aboard + stop.load;
+            stop.load == Load::ZERO || (aboard.fits(&capacity) && Load::ZERO.fits(&aboard))
+        })
     }
 
     fn finished(&self) -> usize {
@@ -278,7 +281,10 @@ impl Tasks {
 
     /// Keeps a refusal for the strategy, if the robot `me` chose the task itself.
     pub(super) fn note_refusal(&mut self, task: TaskId, refusal: Refusal, me: NodeId) {
-        if self.get(task).is_some_and(|held| held.from == me) {
+        if self
+            .get(task)
+            .is_some_and(|held| held.from == me && !self.is_resumed(held))
+        {
             // Of all that was said against it, the highest epoch tells under which it may be had.
             let refusal = match (refusal, self.barrier(task)) {
                 (Refusal::Stale(_) | Refusal::Taken(_), Some(barrier)) => Refusal::Stale(barrier),
@@ -286,6 +292,11 @@ impl Tasks {
             };
             self.refusals.insert(task, refusal);
         }
+    }
+
+    /// Whether the robot claims a begun task again. Its strategy has not chosen that.
+    fn is_resumed(&self, held: &Held) -> bool {
+        held.has_begun() && held.is_exclusive() && !self.was_granted(held.id())
     }
 
     pub(super) fn take_refusals(&mut self) -> BTreeMap<TaskId, Refusal> {

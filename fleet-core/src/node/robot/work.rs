@@ -3,28 +3,29 @@
 //! Each task that the robot claims is in its plan, and the body works only on a task that the robot may act on. Other
 //! parts can read all of this, but change it only through the methods here.
 
+mod reports;
+mod resume;
+
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::charging::{Charging, Want};
+use super::commitments::Commitments;
 use super::fences::Fences;
 use super::motion::Motion;
 use super::news::FinalNews;
 use super::plan::Plan;
-use super::report::{Report, ReportError, shortened};
 use super::service::Service;
 use super::tasks::{Held, Tasks};
-use super::team::Meeting;
 use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
-use crate::ledger::Claimant;
-use crate::load::Load;
+use crate::ledger::{Claimant, Entry};
 use crate::message::{Activity, Forfeit, Heard, Message, News, Refusal};
 use crate::output::StopReason;
 use crate::place::{Place, Pose};
@@ -33,7 +34,6 @@ use crate::record::Order;
 use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote};
-use crate::stop_result::StopResult;
 use crate::task::Alone;
 use crate::time::Time;
 use crate::transport::Class;
@@ -47,6 +47,7 @@ pub(super) struct Work {
     plan: Plan,
     motion: Motion,
     charging: Charging,
+    commitments: Commitments,
 }
 
 /// What has come of a report that fits the task in hand.
@@ -59,8 +60,9 @@ pub(super) enum Reported {
 
 /// How the robot stands.
 impl Work {
-    pub(super) fn new(robot: Robot, config: &Config) -> Self {
+    pub(super) fn new(robot: Robot, boot: u32, config: &Config) -> Self {
         Work {
+            commitments: Commitments::new(robot.id(), boot),
             tasks: Tasks::new(Claimant::new(config.quorum(), config.lease)),
             news: FinalNews::default(),
             fences: Fences::default(),
@@ -72,12 +74,21 @@ impl Work {
     }
 
     /// The same robot without a task. Its heartbeats are numbered after `last_ask`.
-    pub(super) fn anew(&self, last_ask: u32, config: &Config) -> Self {
+    pub(super) fn anew(&self, boot: u32, last_ask: u32, config: &Config) -> Self {
         Work {
             tasks: Tasks::new(Claimant::new(config.quorum(), config.lease).asking_after(last_ask)),
             news: self.news.anew(),
-            ..Work::new(self.robot.clone(), config)
+            commitments: self.commitments.anew(boot),
+            ..Work::new(self.robot.clone(), boot, config)
         }
+    }
+
+    pub(super) fn recover(&mut self, entries: &[Entry]) {
+        self.commitments.recover(entries);
+    }
+
+    pub(super) const fn commitments(&self) -> &Commitments {
+        &self.commitments
     }
 
     pub(super) const fn robot(&self) -> &Robot {
@@ -182,7 +193,7 @@ impl Work {
         let (place, at) = at_work
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
-        self.plan.restart(place, at, cx);
+        self.plan.restart(place, at, self.commitments.aboard(), cx);
         let docks = cx.config.docks_of(&self.robot);
         self.plan
             .set_chargers(&docks, self.charging.expected(&self.robot, cx));
@@ -213,10 +224,17 @@ impl Work {
 
     /// Forgets a task without a word to the witnesses, and stops the body if it is at that task.
     pub(super) fn drop_task(&mut self, task: TaskId, why: StopReason, cx: &mut Context<'_>) -> Option<Held> {
+        let (barrier, here) = (self.tasks.barrier(task), self.robot.pose().place);
         let held = self.tasks.remove(task)?;
+        let left = match &why {
+            StopReason::Lost(why) => why.clone(),
+            _ => Forfeit::LeaseLost,
+        };
+        self.commitments
+            .leave(task, News::Forfeited(left), barrier, here, cx);
         self.motion.stop(task, why, cx);
         self.replan(cx);
-        self.plan.abandon(task, held.aboard(), cx);
+        self.plan.abandon(task, cx);
         Some(held)
     }
 
@@ -321,7 +339,9 @@ impl Work {
 
     /// Takes what a witness's answer to a heartbeat says of leases, news and teams.
     pub(super) fn take_answer(&mut self, from: NodeId, heard: &Heard, cx: &mut Context<'_>) {
+        self.commitments.see_build(from, heard, &self.tasks, cx);
         for (task, refusal) in self.tasks.count_answer(from, heard, cx.now.time) {
+            self.commitments.refused(task, refusal, cx);
             self.not_granted(task, refusal, cx);
         }
         self.news.count_answer(from, heard, self.tasks.quorum());
@@ -370,9 +390,12 @@ impl Work {
 
     /// Tells how the ownership of a task ended, and keeps that for the heartbeats.
     fn tell_end(&mut self, held: &Held, news: News, cx: &mut Context<'_>) {
-        self.news.add(held, news.clone());
         self.fence(held.id(), held.epoch(), cx);
-        self.tell(held.id(), held.epoch(), news, cx);
+        // With this news the witnesses would open the task for other robots.
+        if news == News::Done || !self.commitments.keep(held.id()) {
+            self.news.add(held, news.clone());
+            self.tell(held.id(), held.epoch(), news, cx);
+        }
     }
 }
 
@@ -392,97 +415,16 @@ impl Work {
         Ok(())
     }
 
-    pub(super) fn take_report(
-        &mut self,
-        task: TaskId,
-        report: Report,
-        cx: &mut Context<'_>,
-    ) -> Result<Reported, ReportError> {
-        self.tasks.owned(task, cx.now.time).ok_or(ReportError::NotOwned)?;
-        match report {
-            Report::Begun => return self.begin_stop(task, cx),
-            Report::StopDone => self.end_stop(task, cx)?,
-            Report::StopDoneWith(text) => {
-                self.keep_result(task, text)?;
-                self.end_stop(task, cx)?;
-            }
-            Report::Failed(reason) => self.finish(task, News::Failed(shortened(reason)), cx),
-            Report::GiveBack => self.forfeit(task, Forfeit::Application, cx),
-        }
-        Ok(Reported::Accepted)
+    /// Gives a task back, and does not claim it again.
+    fn give_up(&mut self, task: TaskId, why: Forfeit, cx: &mut Context<'_>) {
+        self.commitments.give_up(task);
+        self.forfeit(task, why, cx);
     }
 
-    fn begin_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<Reported, ReportError> {
-        self.motion.check(task, false)?;
-        let release = self.tasks.get(task).and_then(|held| held.task().release());
-        if release.is_some_and(|release| release > cx.now.utc) {
-            return Err(ReportError::NotReleased);
-        }
-        match self
-            .tasks
-            .meet_team(task, cx.now.time)
-            .ok_or(ReportError::NotOwned)?
-        {
-            Meeting::Together => {}
-            Meeting::Arrived => return Ok(Reported::WaitsForTeam),
-            Meeting::Waiting => return Err(ReportError::NotTogether),
-        }
-        self.motion.begin_work(cx.now.utc);
-        let first = self.tasks.begin(task);
-        self.replan(cx);
-        self.put_first(task, cx);
-        if let Some(epoch) = first {
-            self.tell(task, epoch, News::Started, cx);
-        }
-        Ok(Reported::Accepted)
-    }
-
-    fn keep_result(&mut self, task: TaskId, text: String) -> Result<(), ReportError> {
-        self.motion.check(task, true)?;
-        let held = self.tasks.get(task).ok_or(ReportError::NotOwned)?;
-        let stop = held.stops_done().unwrap_or(0) as usize;
-        self.news
-            .add_result(&StopResult::new(task, stop, held.epoch(), text));
-        Ok(())
-    }
-
-    fn end_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
-        self.motion.check(task, true)?;
-        self.motion.end_work();
-        let (done, held) = self.tasks.finish_stop(task).ok_or(ReportError::NotOwned)?;
-        let (epoch, has_more) = (held.epoch(), held.next_stop().is_some());
-        self.put_first(task, cx);
-        self.plan.complete(cx.now.utc);
-        if has_more {
-            self.tell(task, epoch, News::Progress(done), cx);
-        } else {
-            self.finish(task, News::Done, cx);
-        }
-        Ok(())
-    }
-
-    /// The body is through with a task, one way or the other.
-    fn finish(&mut self, task: TaskId, news: News, cx: &mut Context<'_>) {
-        self.motion.put_down(task);
-        let Some(held) = self.tasks.remove(task) else {
-            return;
-        };
-        self.replan(cx);
-        // After its last stop a task leaves aboard what it loaded for good.
-        let aboard = if news == News::Done {
-            Load::ZERO
-        } else {
-            held.aboard()
-        };
-        self.plan.close(task, aboard, cx);
-        self.tell_end(&held, news, cx);
-    }
-
-    /// Work on `task` has begun, so what was planned before it comes later now.
-    fn put_first(&mut self, task: TaskId, cx: &mut Context<'_>) {
-        for job in self.plan.begin(task, cx) {
-            self.put_back_or_forfeit(&job, cx);
-        }
+    /// Whether what the robot carries keeps it from a task that it has planned before.
+    fn is_too_loaded_for(&self, held: &Held) -> bool {
+        let is_forbidden = !held.has_begun() && self.commitments.forbid(held.task());
+        is_forbidden || !held.fits(self.commitments.aboard(), self.robot.capacity())
     }
 
     fn put_back_or_forfeit(&mut self, job: &Job, cx: &mut Context<'_>) {
@@ -593,8 +535,14 @@ impl Work {
         }
     }
 
-    /// Gives back the last tasks until the battery and `allowance` joules last for the rest.
+    /// Gives back the first tasks while there is no room for them, and
+    /// the last ones until the battery and `allowance` joules last for the rest.
     pub(super) fn shed(&mut self, allowance: f64, cx: &mut Context<'_>) {
+        while let Some(held) = self.plan.next_task().and_then(|task| self.tasks.get(task))
+            && self.is_too_loaded_for(held)
+        {
+            self.give_up(held.id(), Forfeit::Displaced, cx);
+        }
         while let Some(task) = self.plan.beyond_battery(allowance, cx)
             && !self.tasks.get(task).is_some_and(Held::has_begun)
         {

@@ -21,7 +21,7 @@ impl Storm {
     /// Adds resources, drawn from the seed, that overlap and lie in each other's way. The chargers become resources.
     ///
     /// Every third storm is crowded: most robots soon need a charger, and watched robots take resources too. In another
-    /// third the batteries are small.
+    /// third the batteries are small. Tasks get [loads](Self::with_loads).
     #[must_use]
     pub fn with_resources(mut self) -> Self {
         let mut random = Random::new(self.seed ^ STREAM);
@@ -54,7 +54,7 @@ impl Storm {
         } else if self.seed % 3 == 2 {
             self.draw_small_batteries(&mut random);
         }
-        self
+        self.with_loads()
     }
 
     /// A full battery lasts for a few tasks, and the reserve for half of the longest way to a charger.

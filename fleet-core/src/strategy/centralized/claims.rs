@@ -10,7 +10,7 @@ use super::timers::Timer;
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
-use crate::ledger::{Phase, Said};
+use crate::ledger::{Commitment, Phase, Said};
 use crate::membership::Arrival;
 use crate::message::{Claim, Forfeit, Heard, Heartbeat, Message, News, Refusal};
 use crate::output::{Event, Reopened};
@@ -108,6 +108,17 @@ impl Coordinator {
             let order = fleet.record(claim.task)?.order;
             (order.number > 0).then_some((claim.task, order))
         };
+        // This tells the robot that the witness keeps commitments. Earlier builds ignore it.
+        let needs_commitment = |claim: &&Claim| {
+            let record = fleet.record(claim.task);
+            record.is_some_and(|record| Commitment::is_needed_for(&record.task))
+        };
+        noted.extend(
+            beat.claims
+                .iter()
+                .find(needs_commitment)
+                .map(|claim| (claim.task, Epoch::ZERO)),
+        );
         let heard = Heard {
             boot: beat.boot,
             ask: beat.ask,
@@ -148,8 +159,14 @@ impl Coordinator {
         let may_be_told = self.may_be_told_by(from);
         let (fleet, now) = (&mut self.fleet, cx.now.time);
         let same_edition = edition == cx.config.edition;
-        let granted = match same_edition {
-            true => match fleet.witness.claim(from.node(), task, epoch, now) {
+        let barring = fleet
+            .commitments
+            .barring(task)
+            .filter(|barring| barring.robot() != from);
+        let barring = barring.filter(|_| fleet.tasks.get(task).is_some());
+        let granted = match (same_edition, barring) {
+            (true, Some(barring)) => Err(Refusal::Taken(barring.report.epoch)),
+            (true, None) => match fleet.witness.claim(from.node(), task, epoch, now) {
                 Err(Refusal::Later)
                     if leased
                         && cx.config.has_one_witness()
@@ -161,7 +178,7 @@ impl Coordinator {
                 granted => granted,
             },
             // The set of witnesses is being changed, and one of the two has not heard.
-            false => Err(Refusal::Later),
+            (false, _) => Err(Refusal::Later),
         };
         // The one witness of a fleet is a majority.
         if leased || (granted.is_ok() && cx.config.has_one_witness()) {

@@ -17,7 +17,7 @@ use crate::config::{Config, Scheduling};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
-use crate::ledger::{Phase, TaskRecord, Witness};
+use crate::ledger::{Commitments, Phase, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::Activity;
 use crate::regime::Strategy;
@@ -37,6 +37,7 @@ pub(super) struct Fleet {
     pub(super) tasks: Tasks,
     pub(super) members: Members,
     pub(super) services: Services,
+    pub(super) commitments: Commitments,
     pub(super) timers: Timers,
     pub(super) scheduler: Scheduler,
     /// What robots that choose for themselves are told of tasks.
@@ -74,6 +75,7 @@ impl Fleet {
             tasks: Tasks::default(),
             members: Members::default(),
             services: Services::default(),
+            commitments: Commitments::default(),
             timers: Timers::default(),
             scheduler: Scheduler::default(),
             posts: Posts::default(),
@@ -194,8 +196,14 @@ impl Fleet {
         let waits = record.order.stops()
             || row.waiting_for > 0
             || row.rest().is_some_and(|rest| rest.apart)
+            || self.is_committed(task)
             || self.witness.is_ruling(task);
         free && possible && !waits
+    }
+
+    /// Whether a robot's commitment keeps all others from a task.
+    pub(super) fn is_committed(&self, task: TaskId) -> bool {
+        self.commitments.barring(task).is_some()
     }
 
     /// Whether `robot` was offered `task` under `epoch` and has not answered.

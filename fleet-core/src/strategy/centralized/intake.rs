@@ -133,12 +133,16 @@ impl Coordinator {
     pub(crate) fn give_to_others(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<bool, SubmitError> {
         let fleet = &mut self.fleet;
         let record = fleet.record(task).ok_or(SubmitError::Unknown(task))?;
-        let may = fleet.leading && record.state.phase.is_owned();
-        if may {
-            self.awards.reopen(task, Reopened::RobotLost, fleet, cx);
+        if !fleet.leading || record.state.phase.is_terminal() {
+            return Ok(false);
+        }
+        let is_owned = record.state.phase.is_owned();
+        let was_committed = self.release_commitments(task, cx);
+        if is_owned {
+            self.awards.reopen(task, Reopened::RobotLost, &mut self.fleet, cx);
             self.catch_up(cx);
         }
-        Ok(may)
+        Ok(is_owned || was_committed)
     }
 }
 

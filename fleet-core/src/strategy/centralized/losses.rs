@@ -8,7 +8,7 @@ use super::tasks::Row;
 use super::timers::Timer;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
-use crate::ledger::Phase;
+use crate::ledger::{Commitment, Phase};
 use crate::membership::Member;
 use crate::output::{Event, Reopened};
 use crate::task::{Assurance, OnLoss};
@@ -52,6 +52,9 @@ impl Awards {
         }
         // Unless people have ordered so already, while its robot might still act.
         let ordered = row.why == Some(Reopened::RobotLost);
+        if owner && fleet.waits_for_commitment(task, robot, &why, cx) {
+            return;
+        }
         let Some(record) = fleet.record(task) else { return };
         let (assurance, on_loss) = (record.task.assurance(), record.task.on_loss());
         if owner && why == Reopened::RobotLost && on_loss == OnLoss::Ask && !ordered {
@@ -145,6 +148,35 @@ impl Awards {
 }
 
 impl Fleet {
+    /// Whether a task that has left `robot` must not be opened again: it waits for a person, or the robot is there and
+    /// is about to claim it again.
+    fn waits_for_commitment(
+        &mut self,
+        task: TaskId,
+        robot: RobotId,
+        why: &Reopened,
+        cx: &mut Context<'_>,
+    ) -> bool {
+        let (now, is_lost) = (cx.now.time, *why == Reopened::RobotLost);
+        let goes_on = |one: &&Commitment| one.robot() == robot && one.goes_on() && !is_lost;
+        let commitment = self.commitments.barring(task);
+        let key = commitment
+            .or_else(|| self.commitments.of_task(task).find(goes_on))
+            .map(|one| one.key);
+        let Some(open) = key.and_then(|key| self.commitments.open_mut(key)) else {
+            return false;
+        };
+        // The robot may have to wait for the lease of its own former process.
+        let is_overdue = *open.unclaimed.get_or_insert(now) + cx.config.lease.guard() * 2 <= now;
+        let commitment = &open.commitment;
+        let needs_person = commitment.bars() && (is_lost || is_overdue || !commitment.goes_on());
+        if needs_person && (!core::mem::replace(&mut open.is_told, true) || is_lost) {
+            let robot = commitment.robot();
+            cx.out.event(Event::Lost { task, robot });
+        }
+        commitment.bars() || !is_overdue
+    }
+
     /// Looks later whether a task is to be opened again, or is still being decided on: an owner who was silent for a guard,
     /// since this node leads or knows of it, owns nothing any more.
     pub(super) fn look_again(&mut self, task: TaskId, cx: &Context<'_>) {

@@ -20,7 +20,7 @@
 //! | market | `choice`, `market`, `team_award` | announces queued tasks, takes bids, tells who won |
 //! | awards | `awards`, `losses` | offers tasks to winners, repeats that, takes tasks back |
 //! | ledger | `follow` | does what changes of the ledger ask for |
-//! | inputs | `orders`, `recall`, `intake`, `claims` | what people, robots and other witnesses say |
+//! | inputs | `orders`, `recall`, `claims`, `commitments`, `intake` | what people, robots and other witnesses say |
 //!
 //! The stages are no pipeline. They share one [`Fleet`], and each can change its fields. They also signal to each other
 //! without a call: by a [`Timer`], by `Fleet::decisions`, and by the fields `replans`, `stirred` and `relists`.
@@ -38,6 +38,7 @@ mod awards;
 mod backlog;
 mod choice;
 mod claims;
+mod commitments;
 mod condition;
 mod energy;
 mod fleet;
@@ -129,6 +130,8 @@ impl Coordinator {
         let fleet = &mut self.fleet;
         fleet.services = Services::replay(&entries);
         fleet.timers.set(Time::ZERO, Timer::Services);
+        fleet.commitments = ledger::Commitments::replay(&entries);
+        fleet.timers.set(Time::ZERO, Timer::Commitments);
         let (me, boot) = (fleet.witness.id(), fleet.witness.boot());
         fleet.witness = Witness::recovered(me, boot, config.rules(), entries);
         fleet.witness.set_frame_limit(config.limits.frame);
@@ -137,7 +140,12 @@ impl Coordinator {
     }
 
     pub(crate) fn memory(&self) -> impl Iterator<Item = ledger::Entry> + '_ {
-        self.fleet.witness.memory().chain(self.fleet.services.memory())
+        let of_robots = self
+            .fleet
+            .services
+            .memory()
+            .chain(self.fleet.commitments.memory());
+        self.fleet.witness.memory().chain(of_robots)
     }
 
     /// It is to sell, or to leave it to the robots what they do, with advice or without.
@@ -352,6 +360,7 @@ impl Coordinator {
             }
             Timer::Reopen(task) => awards.reopen_again(task, fleet, cx),
             Timer::Services => fleet.tell_services(cx),
+            Timer::Commitments => self.see_commitments(cx),
             Timer::Halts => fleet.repeat_halts(cx),
             Timer::Advise => self.advisor.advise(fleet, cx),
             Timer::Shortlists => {
@@ -385,6 +394,7 @@ impl Coordinator {
                 }
             }
             Message::Heartbeat(beat) => {
+                fleet.remind_of_commitments(from, beat.boot, cx);
                 self.heartbeat(from, &beat, cx);
                 if beat.charge.is_some() {
                     self.fleet.look_at_ranges(cx);
@@ -438,6 +448,9 @@ impl Coordinator {
     ) {
         match between {
             Between::Drains(drains) => self.fleet.learn_drains(from, drains, cx),
+            Between::Recover { boot, .. }
+                if cx.config.is_witness(from)
+                    && !self.fleet.commitments.lets_recover(from, boot, cx.now.time) => {}
             between => self.fleet.witness.handle(from, edition, between, cx.now.time),
         }
         self.catch_up(cx);

@@ -39,6 +39,8 @@ pub(super) enum Timer {
     Halts,
     /// Send the robots of a large fleet their shortlists.
     Shortlists,
+    /// Share the commitments with the other witnesses, and look for stranded loads.
+    Commitments,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]

@@ -1,5 +1,6 @@
 //! Why a task is not being done, as a coordinator sees it.
 
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::fleet::Fleet;
@@ -9,9 +10,9 @@ use crate::condition::Condition;
 use crate::config::Config;
 use crate::context::Moment;
 use crate::ids::{RobotId, TaskId};
-use crate::ledger::{Phase, TaskRecord};
+use crate::ledger::{Commitment, Phase, TaskRecord};
 use crate::membership::{HaltState, Member};
-use crate::message::Activity;
+use crate::message::{Activity, News};
 use crate::resource::Queue;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::waiting::{Obstacle, Unfit, Waiting};
@@ -39,6 +40,10 @@ impl Fleet {
         }
         if record.order.paused {
             return Some(Waiting::Paused);
+        }
+        let barring = self.commitments.barring(task);
+        if let Some(waiting) = barring.and_then(|barring| self.why_committed(barring)) {
+            return Some(waiting);
         }
         let first = if begun { None } else { self.not_yet(record, now) };
         match owner {
@@ -75,6 +80,20 @@ impl Fleet {
             }
             Some(condition) => Some(Waiting::RobotHindered { robot, condition }),
         }
+    }
+
+    /// Why the robot does not go on with a task that no other robot may have; none if it does.
+    fn why_committed(&self, commitment: &Commitment) -> Option<Waiting> {
+        let robot = commitment.robot();
+        if !self.members.get(robot).is_some_and(Member::is_alive) {
+            return Some(Waiting::RobotGone { robot, ask: true });
+        }
+        let why = match commitment.report.left.as_ref()? {
+            News::Failed(reason) => reason.clone(),
+            News::Forfeited(why) => why.to_string(),
+            _ => return None,
+        };
+        Some(Waiting::Committed { robot, why })
     }
 
     /// What must come before it, for any robot.

@@ -304,7 +304,9 @@ impl Board {
         let mut unclaimed = BTreeMap::new();
         for (task, post) in &mut self.posts {
             let Some(owner) = post.owner() else { continue };
-            let claimed = claims(owner, *task).unwrap_or(post.waits_for_its_owner());
+            // The witnesses remember the owner of a task that asks, and open the task if its owner has not begun it.
+            let asks = post.content.is_some() && post.waits_for_its_owner();
+            let claimed = asks || claims(owner, *task).unwrap_or(post.waits_for_its_owner());
             let epoch = post.state.epoch;
             if claimed {
                 if post.doubted.take() == Some(epoch) {

@@ -93,6 +93,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         self.body.time_left()
     }
 
+    fn stops_by_itself(&self) -> bool {
+        self.body.stops_by_itself()
+    }
+
     fn rides_lifts(&self) -> bool {
         self.body.rides_lifts()
     }

@@ -55,6 +55,10 @@ pub trait Body: Send {
     fn rides_lifts(&self) -> bool {
         false
     }
+    /// Returns whether the body stops by itself when the program dies. See [`fleet_core::Body::stops_by_itself`].
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
     /// Returns new readings of the body's components, such as `safety`. The robot's program calls this often.
     /// Set `health.checks.NAME.body = true` for each, and repeat each at least once a second.
     fn health(&mut self) -> Vec<Status> {

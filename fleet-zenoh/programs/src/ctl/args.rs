@@ -77,7 +77,18 @@ pub(crate) enum Command {
     /// Update the robots group by group, while the fleet works
     #[command(subcommand)]
     Rollout(super::rollout::Rollout),
-    /// Let other robots have tasks that wait for their lost robot
+    /// Tell the fleet that you have taken a stranded load off a robot
+    ///
+    /// The robot gets its room back, and does not go on with the task of that load. `list` names the stranded loads.
+    Clear {
+        /// The robot
+        #[arg(value_name = "ROBOT")]
+        robot: String,
+        /// The task of the load; by default all stranded loads of the robot, and what finished tasks have left on it
+        #[arg(value_name = "TASK")]
+        task: Option<String>,
+    },
+    /// Let other robots have tasks that wait for their robot
     Reopen {
         /// The tasks to reopen
         #[arg(required = true, value_name = "TASK")]

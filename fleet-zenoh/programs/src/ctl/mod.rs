@@ -8,6 +8,7 @@ mod drain;
 mod events;
 mod health;
 mod keys;
+mod loads;
 mod manifests;
 mod map;
 mod place;
@@ -110,6 +111,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
     match &args.verb {
         Command::Cancel { tasks } => cancel(&asker()?, tasks, json),
         Command::Certs(command) => certs::run(command, args),
+        Command::Clear { robot, task } => loads::clear(&asker()?, robot, task.as_deref(), json),
         Command::Completions { shell } => {
             args::completions(*shell);
             Ok(())
@@ -120,7 +122,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Halt(halt) => rests::halt(&asker()?, halt, json),
         Command::Health(health) => health::run(&asker()?, health, json),
         Command::Keys(command) => keys::run(command, common, json),
-        Command::List { phases } => show::tasks(&asker()?.tasks(phases)?, json),
+        Command::List { phases } => loads::list(&asker()?, phases, json),
         Command::Manifests(command) => manifests::run(command, common, json),
         Command::Map(command) => map::run(command, common, json),
         Command::Pause(pause) => rests::pause(&asker()?, pause, false, json),

@@ -3,7 +3,7 @@
 use comfy_table::{Table, TableStyle};
 use fleet_site::protocol::{
     Bid, Declined, Explanation, Label, Link, Received, RefusedTask, RobotState, RobotStatus, Status, Stop,
-    Task, TaskState, to_json,
+    StrandedLoad, Task, TaskState, to_json,
 };
 use serde::Serialize;
 use serde_json::Value;
@@ -72,6 +72,19 @@ pub(super) fn tasks(tasks: &[Received<TaskState>], json: bool) -> Result<(), Fai
     let head = ["task", "phase", "robot", "priority", "stops", "reason"];
     answer(tasks, json, |tasks| table(&head, tasks.iter().map(row)));
     Ok(())
+}
+
+/// Names each stranded load, and says how to clear it.
+pub(super) fn stranded(loads: &[StrandedLoad]) {
+    for load in loads {
+        let words = ["fleetctl clear", &load.robot]
+            .into_iter()
+            .chain(load.task.as_deref());
+        outln!(
+            "stranded: {load}. If you take it off, run `{}`",
+            words.collect::<Vec<_>>().join(" ")
+        );
+    }
 }
 
 /// The places of a task.
@@ -180,6 +193,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
         ],
         best.robots.iter().map(robot),
     );
+    stranded(&best.stranded);
     Ok(())
 }
 
@@ -254,6 +268,7 @@ pub(super) fn explain(answer: &Explanation) {
     if let Some(why) = why(state) {
         outln!("because {why}");
     }
+    stranded(&state.stranded);
     // All other robots decline in these words.
     let only = state
         .only_for

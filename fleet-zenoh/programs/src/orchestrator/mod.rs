@@ -114,6 +114,7 @@ impl Orchestrator<'_> {
             .transport(Seat::node(fleet.clone(), self.id), access.revoked.clone())?;
         let opening = requests::opening(self.records.scribe.clone())
             .with_map(self.map.cloned())
+            .with_on_loss(self.settings.on_loss_with_load)
             .with_health(self.monitoring.board());
         let (teller, reader) = say::channel();
         let (plans, schedulers) = scheduler::client(session, fleet, map::hash(self.map));

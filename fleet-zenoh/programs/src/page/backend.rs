@@ -15,7 +15,9 @@ use crate::ask::Client;
 use crate::names;
 use crate::setup::Settings;
 
-const ORDERS: &[&str] = &["submit", "cancel", "pause", "resume", "reopen", "drain", "halt"];
+const ORDERS: &[&str] = &[
+    "submit", "cancel", "pause", "resume", "reopen", "drain", "halt", "clear",
+];
 /// The name in the audit if there are no certificates.
 const CALLER: &str = "page";
 /// How long an order may take.

@@ -3,7 +3,9 @@
 //! Questions that only look have none, and neither has what was put off: it is asked again.
 
 use fleet_core::TaskId;
-use fleet_site::protocol::{Cancelled, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json};
+use fleet_site::protocol::{
+    Cancelled, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json,
+};
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
 use serde::Serialize;
@@ -23,6 +25,7 @@ pub(super) enum Outcome {
     Cancelled(Cancelled),
     Drained(Drained),
     Reopened(Reopened),
+    Cleared(Cleared),
     Paused(Paused),
 }
 
@@ -126,6 +129,11 @@ impl Scribe {
                     &answer.robots,
                     to_json(&answer.how).as_str().unwrap_or("back into service"),
                 );
+            }
+            Outcome::Cleared(answer) => {
+                for load in &answer.cleared {
+                    self.allowed_with(&who, verb, &load.to_string());
+                }
             }
             Outcome::Reopened(answer) => {
                 allowed(&answer.reopened);

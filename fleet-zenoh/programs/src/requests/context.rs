@@ -39,6 +39,7 @@ pub struct Identity {
 pub(super) struct Context {
     pub(super) me: Identity,
     pub(super) map: Option<SiteMap>,
+    pub(super) on_loss_with_load: fleet_core::OnLoss,
     pub(super) node: Handle,
     pub(super) scribe: Scribe,
 }

@@ -3,6 +3,7 @@
 mod audit;
 mod context;
 mod halts;
+mod loads;
 mod mistakes;
 mod news;
 mod orders;
@@ -20,7 +21,7 @@ use std::thread::{self, JoinHandle};
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Cancel, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb};
+use fleet_site::protocol::{Cancel, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb};
 use fleet_zenoh::{Handle, Turn};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -107,6 +108,7 @@ pub struct Opening {
     inbox: Inbox,
     health: Board,
     map: Option<SiteMap>,
+    on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
     halts: Receiver<(Verb, Query)>,
 }
@@ -147,6 +149,7 @@ pub fn opening(scribe: Scribe) -> Opening {
         from,
         halts,
         map: None,
+        on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
     }
 }
@@ -156,6 +159,14 @@ impl Opening {
     #[must_use]
     pub fn with_map(self, map: Option<SiteMap>) -> Self {
         Opening { map, ..self }
+    }
+
+    /// Gives this `on_loss` to the tasks that have a load and name none.
+    pub(crate) fn with_on_loss(self, on_loss_with_load: fleet_core::OnLoss) -> Self {
+        Opening {
+            on_loss_with_load,
+            ..self
+        }
     }
 
     /// Lets `status` answer with the health of the fleet.
@@ -195,6 +206,7 @@ impl Opening {
         let context = Arc::new(Context {
             me,
             map: self.map,
+            on_loss_with_load: self.on_loss_with_load,
             node,
             scribe: self.inbox.scribe,
         });
@@ -280,6 +292,10 @@ impl Worker {
             Verb::Drain => {
                 let drained = orders::drain(context, Drain::read(&json()?)?)?;
                 scribe.answer(query, &Outcome::Drained(drained));
+            }
+            Verb::Clear => {
+                let cleared = loads::clear(context, &Clear::read(&json()?)?)?;
+                scribe.answer(query, &Outcome::Cleared(cleared));
             }
             Verb::Reopen => {
                 let reopened = rests::reopen(context, &Reopen::read(&json()?)?)?;

@@ -24,6 +24,7 @@ pub(super) fn is_news(event: &Event) -> bool {
         Event::Accepted(_)
             | Event::Conflict(_)
             | Event::Lost { .. }
+            | Event::Stranded(_)
             | Event::Duplicated { .. }
             | Event::Drained(_)
             | Event::RobotJoined(_)

@@ -19,7 +19,10 @@ use crate::tasks::{places, predecessors_first, submittable, task_in};
 use crate::{Wrong, names};
 
 /// Takes the tasks, if all of them are written well.
-pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal> {
+pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refusal> {
+    for task in &mut order.tasks {
+        fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
+    }
     let tasks = read(
         order,
         &Calendar::today(context.me.zone.clone()),

@@ -122,7 +122,11 @@ fn pause(turn: &mut Turn<'_>, task: TaskId, rest: bool) -> Result<(), String> {
 
 fn reopen_one(turn: &mut Turn<'_>, task: TaskId) -> Result<(), String> {
     ended(turn.node, task, "reopen")?;
-    if let Some(robot) = works(turn.node, task, turn.now) {
+    let is_left = matches!(
+        turn.why_waiting(task),
+        Some(fleet_core::Waiting::Committed { .. })
+    );
+    if let Some(robot) = works(turn.node, task, turn.now).filter(|_| !is_left) {
         let robot = names::robot(robot);
         return Err(format!(
             "id: its robot {robot} is there: cancel the task, or drain the robot"

@@ -6,7 +6,8 @@ use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
 use fleet_core::{Decline, Event, RobotId, TaskId, Waiting};
 use fleet_site::protocol::{
-    Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, TASKS, TaskPage, TaskState,
+    Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
+    TaskPage, TaskState,
 };
 use fleet_zenoh::Turn;
 
@@ -68,10 +69,11 @@ pub(super) fn list(context: &Context, question: List) -> Result<TaskPage, Refusa
         )
     })?;
     let mut page = TaskPage::default();
+    page.stranded = stranded(context)?;
     page.tasks = found
         .iter()
         .take(limit)
-        .map(|seen| described(context, seen))
+        .map(|seen| described(context, seen, &page.stranded))
         .collect();
     (page.more, page.leads) = (found.len() > limit, leads);
     Ok(page)
@@ -124,7 +126,7 @@ pub(super) fn explain(
         return Err(Wrong::new("id", message).into());
     };
     let mut answer = Explanation::default();
-    (answer.state, answer.leads) = (described(context, &found), leads);
+    (answer.state, answer.leads) = (described(context, &found, &stranded(context)?), leads);
     if let Some(Auction { award, declined }) = auctions.0.get(&task) {
         answer.award = award.as_ref().map(Award::of);
         answer.unsold = (!declined.is_empty()).then(|| declined.iter().map(Declined::of).collect());
@@ -148,8 +150,15 @@ fn seen(turn: &Turn<'_>, record: &TaskRecord) -> Seen {
     )
 }
 
-fn described(context: &Context, (record, waits, results): &Seen) -> TaskState {
+fn stranded(context: &Context) -> Result<Vec<StrandedLoad>, Refusal> {
+    let map = context.map.clone();
+    context.ask(move |turn| StrandedLoad::all(turn.node, map.as_ref()))
+}
+
+fn described(context: &Context, (record, waits, results): &Seen, loads: &[StrandedLoad]) -> TaskState {
     let mut state = TaskState::of(record, waits.as_ref(), context.map.as_ref());
+    let task = Some(names::task(record.task.id()));
+    state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
     state.results.clone_from(results);
     state
 }

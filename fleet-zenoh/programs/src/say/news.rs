@@ -190,11 +190,19 @@ impl Teller {
             }
             Event::Lost { task, robot } => {
                 let text = format!(
-                    "{} waits for {}, which is lost: bring that robot back, or give the task to another one with `fleetctl reopen {0}`",
+                    "{} waits for {}, which is lost or has stopped: bring that robot back, or give the task to another one with `fleetctl reopen {0}`",
                     names::task(*task),
                     names::robot(*robot)
                 );
                 line(Level::WARN, "tasks that wait for a lost robot", text)
+            }
+            Event::Stranded(load) => {
+                let load = fleet_site::protocol::StrandedLoad::of(load, None);
+                let text = format!(
+                    "a load is stranded: {load}. If you take it off, run `fleetctl clear {}`",
+                    load.robot
+                );
+                line(Level::WARN, "stranded loads", text)
             }
             Event::Duplicated { task, robot, .. } => {
                 let text = format!(

@@ -17,6 +17,7 @@ mod fleet_settings;
 mod golden;
 mod halts;
 mod health;
+mod loads;
 mod majority;
 mod manifests;
 mod maps;

@@ -110,6 +110,10 @@ impl<B: Body> Body for OnMap<B> {
         self.body.notice(notice);
     }
 
+    fn stops_by_itself(&self) -> bool {
+        self.body.stops_by_itself()
+    }
+
     fn rides_lifts(&self) -> bool {
         self.body.rides_lifts()
     }

@@ -1,0 +1,128 @@
+//! Loads that are stranded on robots, and the order that clears them.
+
+use std::fmt;
+
+use fleet_core::Node;
+use fleet_core::ledger::Commitment;
+use fleet_maps::SiteMap;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::question::{Question, Verb};
+use crate::tasks::Fields;
+use crate::tasks::json::{Label, Location};
+use crate::{Wrong, names};
+
+/// A load that a robot may carry, and that no task moves on. As text it is a sentence for people.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct StrandedLoad {
+    /// The robot.
+    pub robot: String,
+    /// The task that the robot picked it up for. `None` stands for what finished tasks have left on the robot.
+    pub task: Option<String>,
+    /// The amounts.
+    pub load: Vec<f64>,
+    /// `false` if the robot stopped while it picked up or put down.
+    pub certain: bool,
+    /// Where the robot is, or was last heard.
+    #[serde(flatten)]
+    pub location: Location,
+}
+
+impl StrandedLoad {
+    /// Describes the load of a commitment.
+    pub fn of(commitment: &Commitment, map: Option<&SiteMap>) -> Self {
+        StrandedLoad {
+            robot: names::robot(commitment.robot()),
+            task: commitment.task().map(names::task),
+            load: commitment.load().amounts(),
+            certain: commitment.is_certain(),
+            location: Location::of(commitment.place(), map),
+        }
+    }
+
+    /// Describes all stranded loads that the witness `node` knows.
+    pub fn all(node: &Node, map: Option<&SiteMap>) -> Vec<Self> {
+        let loads = node.stranded_loads();
+        loads.iter().map(|load| StrandedLoad::of(load, map)).collect()
+    }
+}
+
+impl fmt::Display for StrandedLoad {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let amounts: Vec<String> = self.load.iter().map(f64::to_string).collect();
+        let carries = if self.certain { "carries" } else { "may carry" };
+        let task = self.task.as_deref().unwrap_or("finished tasks");
+        write!(
+            f,
+            "{} {carries} the load of {task} ({}), at ",
+            self.robot,
+            amounts.join(", ")
+        )?;
+        let Location { x, y, level, site } = &self.location;
+        let (x, y) = (x.unwrap_or_default(), y.unwrap_or_default());
+        match (site, level) {
+            (Some(Label::Name(name)), _) => f.write_str(name),
+            (Some(number), _) => write!(f, "#{number}"),
+            (None, Some(level)) => write!(f, "({x:.1}, {y:.1}, {level})"),
+            (None, None) => write!(f, "({x:.1}, {y:.1})"),
+        }
+    }
+}
+
+/// Tells the fleet that a person has taken a stranded load off a robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Clear {
+    /// The name of the robot.
+    pub robot: String,
+    /// The task of the load. Without one, the order is for all stranded loads of the robot, and for what finished tasks
+    /// have left on it.
+    pub task: Option<String>,
+}
+
+impl Clear {
+    /// Creates the order for the robot and the task of these names.
+    pub fn new(robot: String, task: Option<String>) -> Self {
+        Clear { robot, task }
+    }
+
+    /// Reads the order as an orchestrator does.
+    ///
+    /// # Errors
+    /// Names the first key that is unknown or wrong.
+    pub fn read(value: &Value) -> Result<Self, Wrong> {
+        let fields = Fields::of(value)?;
+        fields.only(&["robot", "task"])?;
+        let name = |key: &str| match fields.text(key)?.map(|text| (text, names::id(text))) {
+            Some((_, Err(error))) => Err(Wrong::new(key, error)),
+            text => Ok(text.map(|(text, _)| text.to_owned())),
+        };
+        let robot = name("robot")?.ok_or_else(|| Wrong::new("robot", "is missing"))?;
+        Ok(Clear::new(robot, name("task")?))
+    }
+}
+
+impl Question for Clear {
+    type Answer = Cleared;
+
+    fn verb(&self) -> Verb {
+        Verb::Clear
+    }
+
+    fn is_best(answer: &Self::Answer) -> bool {
+        !answer.cleared.is_empty()
+    }
+}
+
+/// The answer to [`Clear`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Cleared {
+    /// The loads that are cleared. It is empty if the robot had none.
+    pub cleared: Vec<StrandedLoad>,
+}

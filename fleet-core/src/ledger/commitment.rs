@@ -1,0 +1,170 @@
+//! What a robot may have done for a task, and what it carries: facts that no timeout changes.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::epoch::Epoch;
+use crate::ids::{RobotId, TaskId};
+use crate::load::Load;
+use crate::message::{Forfeit, News};
+use crate::place::Place;
+use crate::record::TaskRecord;
+use crate::task::{Assurance, OnLoss, Task};
+use crate::time::UtcTime;
+
+/// The kind of the frames that carry commitments.
+pub(crate) const KIND: u8 = 68;
+
+/// The task, the robot, and when the robot began. A robot can begin one task more than once.
+pub(crate) type Key = (Option<TaskId>, RobotId, UtcTime);
+
+/// How far a robot has come with work that cannot be undone, and what it carries for that work.
+///
+/// A robot commits before the work at each stop of a task that has a load or [asks](OnLoss::Ask). The robot and the
+/// witnesses keep the commitment in their journals. Only the robot's report or a person changes it.
+/// [`Node::commitments`](crate::Node::commitments) lists them.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct Commitment {
+    pub(crate) key: Key,
+    pub(crate) report: Progress,
+    /// Where the robot was last known to be, and when.
+    pub(crate) seen: (UtcTime, Place),
+    /// The robot will not go on with the task: that has ended, or a person has reopened it.
+    pub(crate) is_released: bool,
+    /// A person has taken the load off.
+    pub(crate) is_cleared: bool,
+}
+
+/// The part of a commitment that only its robot writes.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Progress {
+    /// The robot's restart count, and a number that rises with each change.
+    pub(crate) version: (u32, u32),
+    /// The latest epoch under which the robot has owned the task.
+    pub(crate) epoch: Epoch,
+    pub(crate) stops_done: u32,
+    /// What the finished stops have left on the robot.
+    pub(crate) load: Load,
+    /// While the work at the next stop may have begun: how that work changes the load.
+    pub(crate) work: Option<Load>,
+    /// Whether other robots must not get the task.
+    pub(crate) bars: bool,
+    /// How the task has left the robot, if it has.
+    pub(crate) left: Option<News>,
+}
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum CommitmentMessage {
+    /// A robot asks a witness to store its commitments, and to send the tasks that it `lacks`.
+    Store {
+        boot: u32,
+        ask: u32,
+        commitments: Vec<Commitment>,
+        lacks: Vec<TaskId>,
+    },
+    /// What a witness has stored of the robot's commitments. `ask` is 0 if the robot has not asked.
+    Stored {
+        boot: u32,
+        ask: u32,
+        commitments: Vec<Commitment>,
+    },
+    /// A task that the robot lacks.
+    Content(TaskRecord),
+    /// What a witness with this restart count has stored, for the other witnesses.
+    Share { boot: u32, commitments: Vec<Commitment> },
+}
+
+impl Commitment {
+    /// The most bytes of the reason of a failure in a commitment.
+    pub(crate) const REASON: usize = 96;
+    /// The most bytes of a commitment in a frame.
+    pub(crate) const BYTES: usize = 256 + Self::REASON;
+
+    /// Whether each robot commits to `task`, whatever its body.
+    pub(crate) fn is_needed_for(task: &Task) -> bool {
+        let asks = task.on_loss() == OnLoss::Ask && task.assurance() == Assurance::Exclusive;
+        asks || task.has_load()
+    }
+
+    /// Returns the task. `None` stands for the load that finished tasks have left on the robot.
+    pub const fn task(&self) -> Option<TaskId> {
+        self.key.0
+    }
+
+    /// Returns the robot.
+    pub const fn robot(&self) -> RobotId {
+        self.key.1
+    }
+
+    /// Returns how many stops of the task the robot has finished.
+    pub const fn stops_done(&self) -> u32 {
+        self.report.stops_done
+    }
+
+    /// Returns the most that the robot may carry for the task. It is zero after a person has
+    /// [cleared](crate::Node::clear_load) the load.
+    pub fn load(&self) -> Load {
+        let Progress { load, work, .. } = self.report;
+        match self.is_cleared {
+            true => Load::ZERO,
+            false => load.max(&(load + work.unwrap_or_default())).max(&Load::ZERO),
+        }
+    }
+
+    /// Returns whether the robot carries exactly [`load`](Self::load). That is not known from just before it picks up
+    /// or puts down until it has reported the end of that work.
+    pub fn is_certain(&self) -> bool {
+        self.report.work.unwrap_or_default() == Load::ZERO
+    }
+
+    /// Returns where the robot was last known to be.
+    pub const fn place(&self) -> Place {
+        self.seen.1
+    }
+
+    /// Returns whether the witnesses refuse the task to all other robots, until a person
+    /// [reopens](crate::Node::reopen) it.
+    pub fn bars(&self) -> bool {
+        self.report.bars && !self.is_released && !self.is_done()
+    }
+
+    pub(crate) fn has_load(&self) -> bool {
+        self.load() != Load::ZERO
+    }
+
+    pub(crate) fn is_done(&self) -> bool {
+        self.report.left == Some(News::Done)
+    }
+
+    /// Whether the robot works on the task, or will claim it again as soon as it can.
+    pub(crate) fn goes_on(&self) -> bool {
+        let wants = matches!(self.report.left, None | Some(News::Forfeited(Forfeit::LeaseLost)));
+        wants && self.task().is_some() && !self.is_released
+    }
+
+    /// Whether nothing follows from it any more.
+    pub(crate) fn is_over(&self) -> bool {
+        !self.has_load() && !self.bars() && !self.goes_on()
+    }
+
+    /// Takes over what `other`, which has the same key, knows besides. Returns whether anything changed. Commutative,
+    /// associative, idempotent.
+    pub(crate) fn join(&mut self, other: &Commitment) -> bool {
+        let before = (self.report.version, self.seen, self.is_released, self.is_cleared);
+        if other.report.version > self.report.version {
+            self.report.clone_from(&other.report);
+        }
+        self.seen = self.seen.max(other.seen);
+        self.is_released |= other.is_released;
+        self.is_cleared |= other.is_cleared;
+        before != (self.report.version, self.seen, self.is_released, self.is_cleared)
+    }
+
+    /// Whether a node may store it: it comes from the network.
+    pub(crate) fn is_valid(&self) -> bool {
+        let is_long = matches!(&self.report.left, Some(News::Failed(reason)) if reason.len() > Self::REASON);
+        !is_long && self.place().check().is_ok()
+    }
+}

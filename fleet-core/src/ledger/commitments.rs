@@ -1,0 +1,169 @@
+//! The commitments that a witness has stored.
+//!
+//! A robot works at a stop only when a majority has stored its commitment. Each majority that could grant the task to
+//! another robot has a witness of that majority, which refuses if the commitment [bars](Commitment::bars) others.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::Entry;
+use super::commitment::{Commitment, Key};
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::time::{Time, UtcTime};
+
+/// A witness that asks so long for its memory and shares no commitment is of an earlier build, which has none.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// A commitment that is not over, and what this witness has seen of it since its start.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Open {
+    pub(crate) commitment: Commitment,
+    stored: Time,
+    /// The nodes that are known to have it, with their restart counts.
+    holders: BTreeMap<NodeId, u32>,
+    /// Since when the robot is heard, does not claim the task, and reports nothing new.
+    pub(crate) unclaimed: Option<Time>,
+    /// Whether people were told since then that the task waits for them.
+    pub(crate) is_told: bool,
+    /// For how many heartbeats its load has been stranded.
+    pub(crate) stranded: u32,
+}
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Commitments {
+    open: BTreeMap<Key, Open>,
+    /// Those that are over. They are kept, so that a late copy does not bring them back.
+    over: BTreeMap<Key, Commitment>,
+    /// The same, each with the time from which it is kept.
+    leaving: VecDeque<(Time, Key)>,
+    /// The witnesses that ask for their memory: under which restart count, and since when.
+    recovering: BTreeMap<NodeId, (u32, Time)>,
+}
+
+impl Open {
+    pub(crate) fn is_known_to(&self, node: NodeId, boot: u32) -> bool {
+        self.holders.get(&node) == Some(&boot)
+    }
+}
+
+impl Commitments {
+    pub(crate) fn replay(entries: &[Entry]) -> Self {
+        let mut commitments = Commitments::default();
+        for entry in entries {
+            if let Entry::Commitment(commitment) = entry {
+                commitments.join(commitment, Time::ZERO);
+            }
+        }
+        commitments
+    }
+
+    pub(crate) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
+        let all = self.over.values().chain(self.iter());
+        all.map(|commitment| Entry::Commitment(commitment.clone().into()))
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.open.len() + self.over.len()
+    }
+
+    pub(crate) fn get(&self, key: Key) -> Option<&Commitment> {
+        let open = self.open.get(&key).map(|open| &open.commitment);
+        open.or_else(|| self.over.get(&key))
+    }
+
+    /// Those that are not over.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Commitment> {
+        self.open.values().map(|open| &open.commitment)
+    }
+
+    pub(crate) fn of_robot(&self, robot: RobotId) -> impl Iterator<Item = &Open> {
+        self.open
+            .values()
+            .filter(move |open| open.commitment.robot() == robot)
+    }
+
+    pub(crate) fn of_task(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
+        let first = (Some(task), RobotId::default(), UtcTime::from_micros(i64::MIN));
+        let from = self.open.range(first..).map(|(_, open)| &open.commitment);
+        from.take_while(move |commitment| commitment.task() == Some(task))
+    }
+
+    pub(crate) fn open_mut(&mut self, key: Key) -> Option<&mut Open> {
+        self.open.get_mut(&key)
+    }
+
+    /// The commitment that keeps `task` for its robot. There are two only if no majority had stored the earlier one.
+    pub(crate) fn barring(&self, task: TaskId) -> Option<&Commitment> {
+        let barring = self.of_task(task).filter(|commitment| commitment.bars());
+        barring.max_by_key(|commitment| commitment.report.epoch)
+    }
+
+    /// Joins `other` with what is stored. Returns the result if that is new.
+    pub(crate) fn join(&mut self, other: &Commitment, now: Time) -> Option<Commitment> {
+        let key = other.key;
+        let known = self.get(key);
+        let mut joined = known.unwrap_or(other).clone();
+        if !joined.join(other) && known.is_some() {
+            return None;
+        }
+        if joined.is_over() {
+            self.open.remove(&key);
+            if self.over.insert(key, joined.clone()).is_none() {
+                self.leaving.push_back((now, key));
+            }
+            return Some(joined);
+        }
+        self.over.remove(&key);
+        let open = self.open.entry(key).or_insert_with(|| Open {
+            commitment: joined.clone(),
+            stored: now,
+            holders: BTreeMap::new(),
+            unclaimed: None,
+            is_told: false,
+            stranded: 0,
+        });
+        if open.commitment.report != joined.report {
+            (open.unclaimed, open.is_told) = (None, false);
+        }
+        open.commitment.clone_from(&joined);
+        Some(joined)
+    }
+
+    pub(crate) fn note_holder(&mut self, key: Key, node: NodeId, boot: u32) {
+        if let Some(open) = self.open.get_mut(&key) {
+            let known = open.holders.entry(node).or_default();
+            *known = boot.max(*known);
+        }
+    }
+
+    /// Forgets what has been over for `remember`, unless the ledger still `knows` its task.
+    pub(crate) fn tidy(&mut self, now: Time, remember: Duration, knows: impl Fn(TaskId) -> bool) {
+        let due = self.leaving.iter().take_while(|(at, _)| *at + remember < now);
+        let due: Vec<_> = self.leaving.drain(..due.count()).collect();
+        for (_, key) in due {
+            if key.0.is_some_and(&knows) {
+                self.leaving.push_back((now, key));
+            } else {
+                self.over.remove(&key);
+            }
+        }
+    }
+
+    /// Returns whether the ledger may answer `witness`, which asks for its memory. It grants tasks again after the
+    /// answers, so it must first have copied what bars other robots.
+    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32, now: Time) -> bool {
+        if !self.iter().any(Commitment::bars) {
+            return true;
+        }
+        let asks = self.recovering.entry(witness).or_insert((boot, now));
+        if asks.0 < boot {
+            *asks = (boot, now);
+        }
+        // Later commitments do not count, or a busy fleet would never be copied.
+        let (boot, since) = *asks;
+        let lacks =
+            |open: &Open| open.commitment.bars() && open.stored <= since && !open.is_known_to(witness, boot);
+        !self.open.values().any(lacks) || since + PATIENCE < now
+    }
+}

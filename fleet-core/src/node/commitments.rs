@@ -1,0 +1,92 @@
+//! The calls that tell what robots carry, and that clear a load.
+
+use alloc::vec::Vec;
+
+use super::recording::Input;
+use super::turn::Turn;
+use super::{Node, Parts};
+use crate::context::Context;
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::Commitment;
+use crate::ledger::commitment::CommitmentMessage;
+use crate::strategy::SubmitError;
+use crate::time::Time;
+use crate::travel::Travel;
+
+impl Node {
+    /// Returns the commitments that are not over: those of all robots at a witness, and its own at another robot.
+    pub fn commitments(&self) -> Vec<Commitment> {
+        match (&self.coordinator, &self.robot) {
+            (Some(coordinator), _) => coordinator.commitments().collect(),
+            (None, robot) => robot
+                .iter()
+                .flat_map(|robot| robot.commitments())
+                .cloned()
+                .collect(),
+        }
+    }
+
+    /// Returns the loads that no task moves on, as this witness knows them: the robot is lost, has left the task, or
+    /// the task has ended undone.
+    ///
+    /// A load stays stranded until its robot goes on with the task, or until you [clear](Self::clear_load) it.
+    pub fn stranded_loads(&self) -> Vec<Commitment> {
+        let coordinator = self.coordinator.iter();
+        coordinator.flat_map(|witness| witness.stranded_loads()).collect()
+    }
+
+    /// Tells the fleet that a [stranded load](Self::stranded_loads) is off `robot`, so that the robot has its room
+    /// again. Returns `false` if this node knows no such load.
+    ///
+    /// With a `task`, this clears the load of that task. Without one, it clears all stranded loads of the robot, and
+    /// what finished tasks have left on it. The robot does not go on with a task whose load is cleared. If that task
+    /// [waits for a person](crate::OnLoss::Ask), [reopen](Self::reopen) or [cancel](Self::cancel) it.
+    ///
+    /// Any witness takes this command, and so does the node of `robot` itself.
+    ///
+    /// # Errors
+    /// If this node is neither a witness nor that of `robot`.
+    pub fn clear_load(
+        &mut self,
+        now: Time,
+        robot: RobotId,
+        task: Option<TaskId>,
+        travel: &mut dyn Travel,
+    ) -> Result<bool, SubmitError> {
+        self.note(|| Input::ClearLoad(now, robot, task));
+        self.with(now, travel, |parts, cx| {
+            match (&mut parts.robot, &mut parts.coordinator) {
+                (Some(own), _) if robot.node() == parts.id => Ok(own.clear_load(task, cx)),
+                (_, Some(coordinator)) => Ok(coordinator.clear_load(robot, task, cx)),
+                _ => Err(SubmitError::NotCoordinator),
+            }
+        })
+    }
+}
+
+impl Turn<'_> {
+    /// Tells the fleet that a stranded load is off `robot`. See [`Node::clear_load`].
+    ///
+    /// # Errors
+    /// If this node is neither a witness nor that of `robot`.
+    pub fn clear_load(&mut self, robot: RobotId, task: Option<TaskId>) -> Result<bool, SubmitError> {
+        self.node.clear_load(self.now, robot, task, self.travel)
+    }
+}
+
+impl Parts<'_> {
+    pub(super) fn handle_commitments(
+        &mut self,
+        from: NodeId,
+        message: CommitmentMessage,
+        cx: &mut Context<'_>,
+    ) {
+        match (&message, &mut self.coordinator, &mut self.robot) {
+            (CommitmentMessage::Store { .. } | CommitmentMessage::Share { .. }, Some(coordinator), _) => {
+                coordinator.handle_commitments(from, message, cx);
+            }
+            (_, _, Some(robot)) if cx.config.is_witness(from) => robot.handle_commitments(from, message, cx),
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,660 @@
+//! The robot's commitments: what it may have done for tasks, and what it carries.
+//!
+//! The robot writes each change into its journal, and repeats it until a majority of the witnesses has stored it. A
+//! commitment from a journal or from one witness may be out of date. So the robot neither changes nor follows it before
+//! a majority has answered.
+
+use alloc::collections::BTreeSet;
+use alloc::string::ToString;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::report::shortened_to;
+use super::tasks::{Held, Tasks};
+use crate::context::Context;
+use crate::epoch::Epoch;
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::commitment::{CommitmentMessage, KIND, Progress};
+use crate::ledger::{Commitment, Entry};
+use crate::load::Load;
+use crate::message::{Forfeit, Heard, News, Refusal};
+use crate::output::Event;
+use crate::place::Place;
+use crate::planted::{self, Bug};
+use crate::quorum::Quorum;
+use crate::record::TaskRecord;
+use crate::task::{Assurance, OnLoss, Task};
+use crate::time::Time;
+use crate::transport::{Class, Destination};
+
+/// A robot with so many commitments that wait takes no task that needs another one.
+const WAITING: usize = 8;
+/// So many commitments that are over are kept, for witnesses that are behind.
+const OVER: usize = 4;
+/// The most commitments that a robot keeps. They fit into one frame.
+const MOST: usize = 20;
+const IN_DOUBT: &str = "it restarted during the work at a stop";
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Commitments {
+    robot: RobotId,
+    boot: u32,
+    own: Vec<Own>,
+    /// The number of the latest change, and the witnesses that have stored it.
+    ask: u32,
+    stored_by: BTreeSet<NodeId>,
+    /// The witnesses of earlier builds, which keep no commitments.
+    earlier: BTreeSet<NodeId>,
+    next_send: Time,
+}
+
+/// A commitment, and what only this process knows of it.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Own {
+    commitment: Commitment,
+    task: Option<Arc<Task>>,
+    /// Whether the robot claims the task for this commitment.
+    is_held: bool,
+    /// `false` in a fleet whose witnesses keep no commitments: nobody could clear it there.
+    is_shared: bool,
+    /// Whether the witnesses are known to have nothing newer.
+    is_confirmed: bool,
+    /// Whether it is over, and a majority knows.
+    is_noted: bool,
+    stage: Stage,
+    /// Whether this process will not claim the task again.
+    has_given_up: bool,
+    /// The highest epoch of the task that the robot has heard of.
+    barrier: Epoch,
+    /// Since when the witnesses say that another robot has the task.
+    taken_since: Option<Time>,
+    next_claim: Time,
+}
+
+/// What this process knows of the work that the commitment announces.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Stage {
+    /// Another process has announced it, and may have finished it.
+    Unknown,
+    NotBegun,
+    /// The body has begun it, and has not finished it.
+    Begun,
+}
+
+impl Own {
+    fn new(commitment: Commitment) -> Self {
+        Own {
+            barrier: Epoch::ZERO,
+            commitment,
+            task: None,
+            is_held: false,
+            is_shared: true,
+            is_confirmed: false,
+            is_noted: false,
+            stage: Stage::Unknown,
+            has_given_up: false,
+            taken_since: None,
+            next_claim: Time::ZERO,
+        }
+    }
+
+    /// Whether it is not over, and the robot does not claim its task.
+    fn waits(&self) -> bool {
+        !self.is_held && !self.commitment.is_over()
+    }
+
+    fn is_over(&self) -> bool {
+        !self.is_held && self.commitment.is_over()
+    }
+
+    /// Whether nobody knows if the load has changed, or if the team has begun.
+    fn is_in_doubt(&self) -> bool {
+        let commitment = &self.commitment;
+        let has_team = self.task.as_ref().is_some_and(|task| !task.team().is_empty());
+        let matters = !commitment.is_certain() || (has_team && commitment.stops_done() == 0);
+        self.stage == Stage::Unknown && matters
+    }
+
+    fn may_go_on(&self) -> bool {
+        let commitment = &self.commitment;
+        let is_ended = self.has_given_up || commitment.is_released || commitment.is_cleared;
+        commitment.task().is_some() && !is_ended && !self.is_in_doubt()
+    }
+}
+
+/// Starting, and how things stand.
+impl Commitments {
+    pub(super) const fn new(robot: RobotId, boot: u32) -> Self {
+        Commitments {
+            robot,
+            boot,
+            own: Vec::new(),
+            ask: 1,
+            stored_by: BTreeSet::new(),
+            earlier: BTreeSet::new(),
+            next_send: Time::NEVER,
+        }
+    }
+
+    /// For a robot that begins anew. Another process may have worked under its name meanwhile.
+    pub(super) fn anew(&self, boot: u32) -> Self {
+        let mut anew = Commitments { boot, ..self.clone() };
+        for own in &mut anew.own {
+            (own.is_held, own.is_confirmed) = (false, false);
+        }
+        anew.ask_anew();
+        anew
+    }
+
+    pub(super) fn recover(&mut self, entries: &[Entry]) {
+        for entry in entries {
+            if let Entry::Commitment(commitment) = entry {
+                self.join(commitment);
+                self.trim(Own::is_over);
+            }
+        }
+        self.ask_anew();
+    }
+
+    pub(super) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
+        let shared = self.own.iter().filter(|own| own.is_shared);
+        shared.map(|own| Entry::Commitment(own.commitment.clone().into()))
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Commitment> {
+        let open = self.own.iter().filter(|own| !own.is_over());
+        open.map(|own| &own.commitment)
+    }
+
+    pub(super) const fn due(&self) -> Time {
+        self.next_send
+    }
+
+    /// What the robot carries before its next stop. A load that it may carry takes its room too.
+    pub(super) fn aboard(&self) -> Load {
+        let load = |own: &Own| match own.is_held {
+            true => own.commitment.report.load,
+            false if planted::is(Bug::ForgetLoad) && own.commitment.task().is_some() => Load::ZERO,
+            false => own.commitment.load(),
+        };
+        self.own.iter().map(load).fold(Load::ZERO, |sum, load| sum + load)
+    }
+
+    /// Whether the robot must not begin `task` at its first stop: it has begun it before, or too much waits.
+    pub(super) fn forbid(&self, task: &Task) -> bool {
+        let waiting = || self.own.iter().filter(|own| own.waits());
+        let has_begun = waiting().any(|own| own.commitment.task() == Some(task.id()));
+        (has_begun && !planted::is(Bug::ForgetLoad))
+            || (waiting().count() >= WAITING && Commitment::is_needed_for(task))
+    }
+
+    /// The tasks that the robot has begun and does not claim, for a witness that has lost its memory.
+    pub(super) fn waiting(&self) -> impl Iterator<Item = (&Arc<Task>, Epoch)> {
+        let waiting = self
+            .own
+            .iter()
+            .filter(|own| own.waits() && !own.commitment.is_released);
+        waiting.filter_map(|own| Some((own.task.as_ref()?, own.commitment.report.epoch)))
+    }
+
+    fn held(&self, task: TaskId) -> Option<usize> {
+        let is_it = |own: &Own| own.is_held && own.commitment.task() == Some(task);
+        self.own.iter().position(is_it)
+    }
+
+    fn is_stored(&self, quorum: &Quorum) -> bool {
+        quorum.is_majority(|node| self.stored_by.contains(&node) || self.earlier.contains(&node))
+    }
+
+    fn ask_anew(&mut self) {
+        self.ask = self.ask.checked_add(1).unwrap_or(1);
+        self.stored_by.clear();
+        if !self.own.is_empty() {
+            self.next_send = Time::ZERO;
+        }
+    }
+
+    fn save(&mut self, index: usize, cx: &mut Context<'_>) {
+        let own = &mut self.own[index];
+        own.is_noted = !own.is_shared && own.is_over();
+        if own.is_shared {
+            cx.out.store(Entry::Commitment(own.commitment.clone().into()));
+            self.ask_anew();
+        }
+    }
+
+    fn change(
+        &mut self,
+        index: usize,
+        here: Place,
+        cx: &mut Context<'_>,
+        change: impl FnOnce(&mut Progress),
+    ) {
+        let commitment = &mut self.own[index].commitment;
+        let mut report = commitment.report.clone();
+        change(&mut report);
+        if report == commitment.report {
+            return;
+        }
+        let (boot, number) = report.version;
+        report.version = (boot.max(self.boot), number.saturating_add(1));
+        commitment.report = report;
+        commitment.seen = (commitment.seen.0.max(cx.now.utc), here);
+        self.save(index, cx);
+    }
+
+    fn add(&mut self, task: Option<TaskId>, is_shared: bool, here: Place, cx: &Context<'_>) -> usize {
+        let commitment = Commitment {
+            key: (task, self.robot, cx.now.utc),
+            report: Progress {
+                version: (self.boot, self.ask),
+                epoch: Epoch::ZERO,
+                stops_done: 0,
+                load: Load::ZERO,
+                work: None,
+                bars: false,
+                left: None,
+            },
+            seen: (cx.now.utc, here),
+            is_released: false,
+            is_cleared: false,
+        };
+        // Within one reading of the calendar, a commitment can end and the next one begin.
+        self.own.retain(|own| own.commitment.key != commitment.key);
+        self.own.push(Own {
+            is_shared,
+            is_confirmed: true,
+            stage: Stage::NotBegun,
+            ..Own::new(commitment)
+        });
+        self.own.len() - 1
+    }
+
+    /// Forgets the earliest of those that `may_go`.
+    fn trim(&mut self, may_go: fn(&Own) -> bool) {
+        let mut excess = self
+            .own
+            .iter()
+            .filter(|own| may_go(own))
+            .count()
+            .saturating_sub(OVER);
+        self.own.retain(|own| {
+            let goes = excess > 0 && may_go(own);
+            excess -= usize::from(goes);
+            !goes
+        });
+    }
+}
+
+/// Work on a task.
+impl Commitments {
+    /// Announces the work at the next stop of `held`. Returns whether the work may begin.
+    pub(super) fn commit(
+        &mut self,
+        held: &Held,
+        stops_by_itself: bool,
+        (here, quorum): (Place, &Quorum),
+        cx: &mut Context<'_>,
+    ) -> bool {
+        let task = held.task();
+        let is_exclusive = task.assurance() == Assurance::Exclusive;
+        let bars = is_exclusive && (task.on_loss() == OnLoss::Ask || !stops_by_itself);
+        let index = match self.held(task.id()) {
+            Some(index) => index,
+            None if !bars && !task.has_load() => return true,
+            None => {
+                let is_shared = !quorum.is_majority(|node| self.earlier.contains(&node));
+                self.add(Some(task.id()), is_shared, here, cx)
+            }
+        };
+        let own = &mut self.own[index];
+        (own.is_held, own.task) = (true, Some(task.clone()));
+        if own.commitment.report.work.is_none() {
+            own.stage = Stage::NotBegun;
+        }
+        let stops_done = held.stops_done().unwrap_or(0);
+        self.change(index, here, cx, |report| {
+            (report.epoch, report.stops_done, report.left) = (held.epoch(), stops_done, None);
+            report.work = task.stops().get(stops_done as usize).map(|stop| stop.load);
+            report.bars |= bars;
+        });
+        !is_exclusive || self.is_stored(quorum) || planted::is(Bug::ActBeforeCommit)
+    }
+
+    /// The body begins the work that was announced.
+    pub(super) fn begin(&mut self, task: TaskId) {
+        if let Some(index) = self.held(task) {
+            self.own[index].stage = Stage::Begun;
+        }
+    }
+
+    /// Whether the body has begun to pick up or to put down for `task`, and the end of that work is not reported.
+    pub(super) fn is_loading(&self, task: TaskId) -> bool {
+        self.loading(task).is_some()
+    }
+
+    fn loading(&self, task: TaskId) -> Option<usize> {
+        self.own.iter().position(|own| {
+            own.commitment.task() == Some(task) && own.stage == Stage::Begun && !own.commitment.is_certain()
+        })
+    }
+
+    /// The body has finished its work at a stop. If that was the last one, returns the task and its epoch.
+    pub(super) fn end_stop(
+        &mut self,
+        task: TaskId,
+        here: Place,
+        cx: &mut Context<'_>,
+    ) -> Option<(Arc<Task>, Epoch)> {
+        let index = self.loading(task).or_else(|| self.held(task))?;
+        let own = &mut self.own[index];
+        let (content, report) = (own.task.clone()?, &own.commitment.report);
+        let (epoch, load) = (report.epoch, report.load + report.work.unwrap_or_default());
+        let is_last = report.stops_done as usize + 1 >= content.stops().len();
+        (own.stage, own.is_held) = (Stage::NotBegun, own.is_held && !is_last);
+        let is_shared = own.is_shared;
+        self.change(index, here, cx, |report| {
+            (report.stops_done, report.load, report.work) = (report.stops_done + 1, load, None);
+            if is_last {
+                (report.load, report.left) = (Load::ZERO, Some(News::Done));
+            }
+        });
+        if is_last {
+            self.keep_aboard(load, is_shared, here, cx);
+        }
+        is_last.then_some((content, epoch))
+    }
+
+    /// A task that is over has changed the robot's load for good.
+    fn keep_aboard(&mut self, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
+        if load != Load::ZERO {
+            let is_it = |own: &Own| own.commitment.task().is_none() && !own.is_over();
+            let index = self.own.iter().position(is_it);
+            let index = index.unwrap_or_else(|| self.add(None, is_shared, here, cx));
+            self.change(index, here, cx, |report| report.load = report.load + load);
+        }
+    }
+
+    /// The robot does not claim `task` any more. `barrier` is the highest epoch that a witness named against it.
+    pub(super) fn leave(
+        &mut self,
+        task: TaskId,
+        why: News,
+        barrier: Option<Epoch>,
+        here: Place,
+        cx: &mut Context<'_>,
+    ) {
+        let Some(index) = self.held(task) else { return };
+        // The answers of the witnesses make the robot claim the task again.
+        self.next_send = self.next_send.min(cx.now.time + cx.config.retry);
+        let own = &mut self.own[index];
+        if !own.is_shared {
+            self.own.remove(index);
+            return;
+        }
+        (own.is_held, own.barrier) = (false, own.barrier.max(barrier.unwrap_or_default()));
+        let has_failed = matches!(why, News::Failed(_));
+        own.has_given_up |= has_failed;
+        let (has_acted, stops_done) = (own.stage != Stage::NotBegun, own.commitment.stops_done());
+        let why = match why {
+            News::Failed(reason) => News::Failed(shortened_to(reason, Commitment::REASON)),
+            why => why,
+        };
+        self.change(index, here, cx, |report| {
+            // A body that says that its work has failed has not changed its load.
+            if !has_acted || has_failed {
+                report.work = None;
+            }
+            if !has_acted && stops_done == 0 {
+                (report.bars, report.left) = (false, Some(News::Forfeited(Forfeit::Forgotten)));
+            }
+            report.left.get_or_insert(why);
+        });
+    }
+
+    /// Whether the robot keeps `task` although it does not claim it, so that it must not give the task back.
+    pub(super) fn keep(&self, task: TaskId) -> bool {
+        let keeps = |one: &Commitment| one.task() == Some(task) && (one.bars() || one.goes_on());
+        self.iter().any(keeps)
+    }
+
+    /// This process will not go on with `task`.
+    pub(super) fn give_up(&mut self, task: TaskId) {
+        if let Some(index) = self.held(task) {
+            self.own[index].has_given_up = true;
+        }
+    }
+
+    /// A person has emptied this robot of the load of `task`, or of all that no task moves. Returns whether it had one.
+    pub(super) fn clear(&mut self, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
+        let is_meant = |own: &Own| {
+            let is_of_task = task.is_none_or(|task| own.commitment.task() == Some(task));
+            !own.is_held && own.commitment.has_load() && is_of_task
+        };
+        let mut has_any = false;
+        while let Some(index) = self.own.iter().position(is_meant) {
+            (self.own[index].commitment.is_cleared, has_any) = (true, true);
+            self.save(index, cx);
+        }
+        has_any
+    }
+}
+
+/// Going on with a task.
+impl Commitments {
+    /// A task that the robot may claim again now and that `suits`: the task, its finished stops, and the new epoch.
+    pub(super) fn to_resume(
+        &self,
+        now: Time,
+        suits: impl Fn(&Task, &Commitment) -> bool,
+    ) -> Option<(Arc<Task>, u32, Epoch)> {
+        self.own.iter().find_map(|own| {
+            let (task, commitment) = (own.task.as_ref()?, &own.commitment);
+            let is_due = own.waits() && own.is_confirmed && own.may_go_on() && own.next_claim <= now;
+            let epoch = own
+                .barrier
+                .max(commitment.report.epoch)
+                .next(self.boot, self.robot.node());
+            (is_due && suits(task, commitment)).then(|| (task.clone(), commitment.stops_done(), epoch))
+        })
+    }
+
+    /// The robot claims `task` again, under `epoch`.
+    pub(super) fn resume(&mut self, task: TaskId, epoch: Epoch, cx: &Context<'_>) {
+        let is_it = |own: &&mut Own| own.commitment.task() == Some(task) && own.waits() && own.may_go_on();
+        if let Some(own) = self.own.iter_mut().find(is_it) {
+            (own.is_held, own.barrier) = (true, epoch);
+            own.next_claim = cx.now.time + cx.config.retry;
+        }
+    }
+
+    /// No majority grants `task`, for this reason.
+    pub(super) fn refused(&mut self, task: TaskId, refusal: Refusal, cx: &mut Context<'_>) {
+        let Some(index) = self.held(task) else { return };
+        let own = &mut self.own[index];
+        match refusal {
+            Refusal::Ended | Refusal::Unknown => {
+                own.commitment.is_released = true;
+                self.save(index, cx);
+            }
+            // The lease of the robot's own former process is over after one guard.
+            Refusal::Taken(_) => {
+                let since = *own.taken_since.get_or_insert(cx.now.time);
+                own.has_given_up |= since + cx.config.lease.guard() * 2 < cx.now.time;
+            }
+            _ => {}
+        }
+    }
+
+    /// Reports which tasks the robot has again, and which it will not go on with.
+    pub(super) fn follow(&mut self, tasks: &Tasks, here: Place, cx: &mut Context<'_>) {
+        for index in 0..self.own.len() {
+            let Some(own) = self.own.get_mut(index).filter(|own| own.is_confirmed) else {
+                continue;
+            };
+            let Some(task) = own.commitment.task() else {
+                continue;
+            };
+            if let Some(epoch) = tasks.owned(task, cx.now.time).filter(|_| own.is_held) {
+                own.taken_since.take_if(|_| tasks.was_granted(task));
+                self.change(index, here, cx, |report| {
+                    (report.epoch, report.left) = (epoch, None)
+                });
+            } else if own.waits() && own.commitment.goes_on() && !own.may_go_on() {
+                let why = match own.is_in_doubt() {
+                    true => News::Failed(IN_DOUBT.to_string()),
+                    false => News::Forfeited(Forfeit::Forgotten),
+                };
+                self.change(index, here, cx, |report| report.left = Some(why));
+            } else if own.is_over() && !own.commitment.is_cleared && own.commitment.report.load != Load::ZERO
+            {
+                // The task has put down what earlier tasks had left on the robot.
+                let load = own.commitment.report.load;
+                self.change(index, here, cx, |report| report.load = Load::ZERO);
+                self.keep_aboard(load, true, here, cx);
+            }
+        }
+        self.trim(|own| own.is_noted);
+    }
+}
+
+/// The witnesses.
+impl Commitments {
+    /// Sends what no majority has stored. While a commitment waits, the robot also asks what has become of it.
+    pub(super) fn send(&mut self, tasks: &Tasks, cx: &mut Context<'_>) {
+        if cx.now.time < self.next_send {
+            return;
+        }
+        let told = || self.own.iter().filter(|own| own.is_shared && !own.is_noted);
+        let (is_stored, waits) = (self.is_stored(tasks.quorum()), told().any(Own::waits));
+        if told().next().is_none() || (is_stored && !waits) {
+            self.next_send = Time::NEVER;
+            return;
+        }
+        let lacking = told().filter(|own| own.waits() && own.task.is_none() && !own.commitment.is_released);
+        let message = CommitmentMessage::Store {
+            boot: self.boot,
+            ask: self.ask,
+            commitments: told().map(|own| own.commitment.clone()).collect(),
+            lacks: lacking.filter_map(|own| own.commitment.task()).collect(),
+        };
+        let is_urgent = !is_stored && told().any(|own| own.is_held);
+        self.next_send = cx.now.time
+            + if is_urgent {
+                cx.config.retry
+            } else {
+                cx.config.heartbeat
+            };
+        for witness in tasks.quorum().all() {
+            cx.out
+                .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);
+        }
+    }
+
+    /// Learns from the answer to a heartbeat whether the witness keeps commitments. One that does names each claimed
+    /// task that needs a commitment among the news that it has noted, with an epoch that no owner has.
+    pub(super) fn see_build(&mut self, from: NodeId, heard: &Heard, tasks: &Tasks, cx: &mut Context<'_>) {
+        let is_granted = |held: &&Held| {
+            let lease = tasks.claimant().get(held.id());
+            Commitment::is_needed_for(held.task())
+                && lease.is_some_and(|lease| lease.since() <= heard.ask)
+                && heard.refused.iter().all(|(task, ..)| *task != held.id())
+        };
+        if tasks.iter().any(|held| is_granted(&held)) {
+            let was_stored = self.is_stored(tasks.quorum());
+            if heard.noted.iter().any(|(_, epoch)| *epoch == Epoch::ZERO) {
+                self.earlier.remove(&from);
+            } else {
+                self.earlier.insert(from);
+            }
+            self.tell_if_stored(was_stored, tasks.quorum(), cx);
+        }
+    }
+
+    fn tell_if_stored(&self, was_stored: bool, quorum: &Quorum, cx: &mut Context<'_>) {
+        if !was_stored && self.is_stored(quorum) {
+            let waits = |own: &&Own| own.is_held && own.commitment.report.work.is_some();
+            for task in self
+                .own
+                .iter()
+                .filter(waits)
+                .filter_map(|own| own.commitment.task())
+            {
+                cx.out.event(Event::Committed(task));
+            }
+        }
+    }
+
+    /// Returns the position of the commitment if `other` has told something new of it.
+    fn join(&mut self, other: &Commitment) -> Option<usize> {
+        if other.robot() != self.robot || !other.is_valid() {
+            return None;
+        }
+        let Some(index) = self.own.iter().position(|own| own.commitment.key == other.key) else {
+            let has_room = self.own.len() < MOST;
+            self.own.extend(has_room.then(|| Own::new(other.clone())));
+            return has_room.then(|| self.own.len() - 1);
+        };
+        let own = &mut self.own[index];
+        if other.report.version > own.commitment.report.version {
+            (own.is_confirmed, own.stage) = (false, Stage::Unknown);
+        }
+        // Where a witness has last heard the robot is no news to the robot.
+        let seen = own.commitment.seen;
+        own.commitment
+            .join(&Commitment {
+                seen,
+                ..other.clone()
+            })
+            .then_some(index)
+    }
+
+    /// Takes what a witness has stored. Returns the tasks that the robot claims and must not go on with.
+    pub(super) fn take_stored(
+        &mut self,
+        from: NodeId,
+        (boot, ask): (u32, u32),
+        commitments: &[Commitment],
+        quorum: &Quorum,
+        cx: &mut Context<'_>,
+    ) -> Vec<TaskId> {
+        for other in commitments.iter().take(MOST) {
+            if let Some(index) = self.join(other) {
+                self.save(index, cx);
+            } else if let Some(own) = self.own.iter_mut().find(|own| own.commitment.key == other.key)
+                && !other.is_over()
+                && (own.is_noted || ask == 0)
+            {
+                // That witness is behind, or does not know that this process has the commitment.
+                own.is_noted = false;
+                self.ask_anew();
+            }
+        }
+        if (boot, ask) == (self.boot, self.ask) {
+            let was_stored = self.is_stored(quorum);
+            self.stored_by.insert(from);
+            let is_stored = self.is_stored(quorum);
+            for own in &mut self.own {
+                let waits_for_nobody = |task: &Arc<Task>| task.assurance() == Assurance::BestEffort;
+                own.is_confirmed |= is_stored || own.task.as_ref().is_some_and(waits_for_nobody);
+                own.is_noted |= is_stored && own.is_over();
+            }
+            self.tell_if_stored(was_stored, quorum, cx);
+        }
+        let is_outdated =
+            |own: &&Own| own.is_held && (own.commitment.is_cleared || own.is_in_doubt() || !own.is_confirmed);
+        let outdated = self.own.iter().filter(is_outdated);
+        outdated.filter_map(|own| own.commitment.task()).collect()
+    }
+
+    pub(super) fn take_content(&mut self, record: &TaskRecord) {
+        if record.task.lacks_actions() {
+            return;
+        }
+        let is_of_task = |own: &&mut Own| own.commitment.task() == Some(record.task.id());
+        for own in self.own.iter_mut().filter(is_of_task) {
+            own.task.get_or_insert_with(|| record.task.clone());
+            own.barrier = own.barrier.max(record.state.epoch);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! What follows when the body reports on its task.
+
+use alloc::string::String;
+
+use super::super::report::{Report, ReportError, shortened};
+use super::super::tasks::Held;
+use super::super::team::Meeting;
+use super::{Reported, Work};
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::message::{Forfeit, News};
+use crate::output::StopReason;
+use crate::stop_result::StopResult;
+
+impl Work {
+    pub(in super::super) fn take_report(
+        &mut self,
+        task: TaskId,
+        report: Report,
+        cx: &mut Context<'_>,
+    ) -> Result<Reported, ReportError> {
+        let is_owned = self.tasks.owned(task, cx.now.time).is_some();
+        let is_at_work = is_owned && self.motion.check(task, true).is_ok();
+        if matches!(report, Report::StopDone | Report::StopDoneWith(_))
+            && !is_at_work
+            && self.commitments.is_loading(task)
+        {
+            return Ok(self.end_stop_late(task, cx));
+        }
+        is_owned.then_some(()).ok_or(ReportError::NotOwned)?;
+        match report {
+            Report::Begun => return self.begin_stop(task, None, cx),
+            Report::Ready { stops_by_itself } => return self.begin_stop(task, Some(stops_by_itself), cx),
+            Report::StopDone => self.end_stop(task, cx)?,
+            Report::StopDoneWith(text) => {
+                self.keep_result(task, text)?;
+                self.end_stop(task, cx)?;
+            }
+            Report::Failed(reason) => self.finish(task, News::Failed(shortened(reason)), cx),
+            Report::GiveBack => self.give_up(task, Forfeit::Application, cx),
+        }
+        Ok(Reported::Accepted)
+    }
+
+    /// Without `stops_by_itself`, the program does not wait for a commitment.
+    fn begin_stop(
+        &mut self,
+        task: TaskId,
+        stops_by_itself: Option<bool>,
+        cx: &mut Context<'_>,
+    ) -> Result<Reported, ReportError> {
+        self.motion.check(task, false)?;
+        let release = self.tasks.get(task).and_then(|held| held.task().release());
+        if release.is_some_and(|release| release > cx.now.utc) {
+            return Err(ReportError::NotReleased);
+        }
+        match self
+            .tasks
+            .meet_team(task, cx.now.time)
+            .ok_or(ReportError::NotOwned)?
+        {
+            Meeting::Together => {}
+            Meeting::Arrived => return Ok(Reported::WaitsForTeam),
+            Meeting::Waiting => return Err(ReportError::NotTogether),
+        }
+        let held = self.tasks.get(task).ok_or(ReportError::NotOwned)?;
+        if self.is_too_loaded_for(held) {
+            self.give_up(task, Forfeit::Displaced, cx);
+            return Err(ReportError::NotOwned);
+        }
+        let (here, quorum) = (self.robot.pose().place, self.tasks.quorum());
+        let is_stored = self
+            .commitments
+            .commit(held, stops_by_itself.unwrap_or(true), (here, quorum), cx);
+        if !is_stored && stops_by_itself.is_some() {
+            return Err(ReportError::NotCommitted);
+        }
+        self.commitments.begin(task);
+        self.motion.begin_work(cx.now.utc);
+        let first = self.tasks.begin(task);
+        self.replan(cx);
+        self.put_first(task, cx);
+        if let Some(epoch) = first {
+            self.tell(task, epoch, News::Started, cx);
+        }
+        Ok(Reported::Accepted)
+    }
+
+    fn keep_result(&mut self, task: TaskId, text: String) -> Result<(), ReportError> {
+        self.motion.check(task, true)?;
+        let held = self.tasks.get(task).ok_or(ReportError::NotOwned)?;
+        let stop = held.stops_done().unwrap_or(0) as usize;
+        self.news
+            .add_result(&StopResult::new(task, stop, held.epoch(), text));
+        Ok(())
+    }
+
+    fn end_stop(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<(), ReportError> {
+        self.motion.check(task, true)?;
+        self.motion.end_work();
+        self.commitments.end_stop(task, self.robot.pose().place, cx);
+        let (done, held) = self.tasks.finish_stop(task).ok_or(ReportError::NotOwned)?;
+        let (epoch, has_more) = (held.epoch(), held.next_stop().is_some());
+        self.put_first(task, cx);
+        self.plan.complete(cx.now.utc);
+        if has_more {
+            self.tell(task, epoch, News::Progress(done), cx);
+        } else {
+            self.finish(task, News::Done, cx);
+        }
+        Ok(())
+    }
+
+    /// The body has picked up or put down just as it was stopped. That is a fact, whoever owns the task by now.
+    fn end_stop_late(&mut self, task: TaskId, cx: &mut Context<'_>) -> Reported {
+        self.drop_task(task, StopReason::Later, cx);
+        if let Some((task, epoch)) = self.commitments.end_stop(task, self.robot.pose().place, cx) {
+            let held = Held::new(task, epoch, self.robot.id().node(), cx.now.time);
+            self.tell_end(&held, News::Done, cx);
+        }
+        Reported::Accepted
+    }
+
+    /// The body is through with a task, one way or the other.
+    fn finish(&mut self, task: TaskId, news: News, cx: &mut Context<'_>) {
+        self.motion.put_down(task);
+        let Some(held) = self.tasks.remove(task) else {
+            return;
+        };
+        self.commitments
+            .leave(task, news.clone(), None, self.robot.pose().place, cx);
+        self.replan(cx);
+        self.plan.close(task, cx);
+        self.tell_end(&held, news, cx);
+    }
+
+    /// Work on `task` has begun, so what was planned before it comes later now.
+    fn put_first(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        for job in self.plan.begin(task, cx) {
+            self.put_back_or_forfeit(&job, cx);
+        }
+    }
+}

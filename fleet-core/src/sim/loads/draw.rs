@@ -1,0 +1,38 @@
+//! The loads of a storm.
+
+use crate::load::Load;
+use crate::robot::{Robot, RobotSpec};
+use crate::sim::Storm;
+use crate::sim::draw::Random;
+use crate::task::{Assurance, OnLoss, Task, TaskSpec};
+
+/// Keeps these draws apart from those of the storm itself.
+const STREAM: u64 = 0x6c6f_6164_6c6f_6164;
+const CAPACITY: f64 = 10.0;
+
+impl Storm {
+    /// Makes deliveries of most exclusive tasks with several stops. Each fills a robot or half of it, and half of them
+    /// [ask](OnLoss::Ask).
+    #[must_use]
+    pub fn with_loads(mut self) -> Self {
+        let mut random = Random::new(self.seed ^ STREAM);
+        for robot in &mut self.robots {
+            let mut spec = RobotSpec::from(robot.clone());
+            spec.capacity = vec![CAPACITY];
+            *robot = Robot::new(spec).expect("valid");
+        }
+        for (_, task) in &mut self.tasks {
+            let last = task.stops().len() - 1;
+            if last == 0 || task.assurance() != Assurance::Exclusive || random.chance(0.3) {
+                continue;
+            }
+            let mut spec = TaskSpec::from(task.clone());
+            let load = Load::new(&[CAPACITY / f64::from(1 + random.below(2))]).expect("valid");
+            let pickup = random.below(last as u32) as usize;
+            (spec.stops[pickup].load, spec.stops[last].load) = (load, Load::ZERO - load);
+            spec.on_loss = [OnLoss::Retry, OnLoss::Ask][random.below(2) as usize];
+            *task = Task::new(spec).expect("valid");
+        }
+        self
+    }
+}

@@ -1,0 +1,285 @@
+//! What a witness does with commitments: it stores them, shares them, and names the loads that are stranded.
+
+use alloc::vec::Vec;
+
+use super::Coordinator;
+use super::fleet::Fleet;
+use super::timers::Timer;
+use crate::context::Context;
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::commitment::{CommitmentMessage, KIND};
+use crate::ledger::{Commitment, Entry, Phase};
+use crate::membership::Member;
+use crate::message::News;
+use crate::output::Event;
+use crate::task::Assurance;
+use crate::transport::{Class, Destination};
+
+/// People are told of a load that is stranded at so many heartbeats in a row. A robot that restarts is back sooner.
+const STRANDED: u32 = 5;
+/// The most commitments that a robot takes from one frame.
+const OF_ROBOT: usize = 20;
+
+impl Coordinator {
+    pub(crate) fn handle_commitments(
+        &mut self,
+        from: NodeId,
+        message: CommitmentMessage,
+        cx: &mut Context<'_>,
+    ) {
+        match message {
+            CommitmentMessage::Store {
+                boot,
+                ask,
+                commitments,
+                lacks,
+            } => {
+                let own = |commitment: &Commitment| commitment.robot() == from.robot();
+                if commitments.iter().all(own) && self.store_all(from, boot, &commitments, cx) {
+                    self.fleet.send_content(from, &lacks, cx);
+                    self.fleet
+                        .answer_robot(from.robot(), (boot, ask), &commitments, cx);
+                }
+            }
+            CommitmentMessage::Share { boot, commitments } if cx.config.is_witness(from) => {
+                self.store_all(from, boot, &commitments, cx);
+                // The others are shared with each heartbeat.
+                let is_news = |theirs: &Commitment| {
+                    let mine = self.fleet.commitments.get(theirs.key)?;
+                    (mine.is_over() && !theirs.is_over()).then(|| mine.clone())
+                };
+                let over = commitments.iter().filter_map(is_news).collect();
+                self.fleet.share(&[from], over, cx);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns whether all were stored.
+    fn store_all(
+        &mut self,
+        from: NodeId,
+        boot: u32,
+        commitments: &[Commitment],
+        cx: &mut Context<'_>,
+    ) -> bool {
+        let mut has_all = true;
+        for commitment in commitments {
+            let table = &self.fleet.commitments;
+            let has_room = table.len() < cx.config.limits.tasks * 2 || table.get(commitment.key).is_some();
+            if has_room && commitment.is_valid() {
+                self.store_commitment(commitment, cx);
+                self.fleet.commitments.note_holder(commitment.key, from, boot);
+            } else {
+                has_all = false;
+            }
+        }
+        has_all
+    }
+
+    fn store_commitment(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {
+        let fleet = &mut self.fleet;
+        let was_barred = commitment.task().is_some_and(|task| fleet.is_committed(task));
+        let Some(joined) = fleet.commitments.join(commitment, cx.now.time) else {
+            return;
+        };
+        cx.out.store(Entry::Commitment(joined.clone().into()));
+        fleet
+            .timers
+            .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
+        let Some(task) = joined.task() else { return };
+        fleet.restore_owner(&joined, cx);
+        let is_live = fleet
+            .record(task)
+            .is_some_and(|record| !record.state.phase.is_terminal());
+        if joined.is_done() && is_live {
+            // A robot that restarts forgets the news that it has not delivered.
+            self.news(joined.robot(), task, joined.report.epoch, &News::Done, cx);
+        } else if was_barred && !fleet.is_committed(task) {
+            fleet.offer(task, cx);
+        }
+        self.catch_up(cx);
+    }
+
+    /// Changes a commitment for a person, and tells the other witnesses at once.
+    fn mark(
+        &mut self,
+        mut commitments: Vec<Commitment>,
+        mark: fn(&mut Commitment),
+        cx: &mut Context<'_>,
+    ) -> bool {
+        for commitment in &mut commitments {
+            mark(commitment);
+            self.store_commitment(commitment, cx);
+        }
+        let has_any = !commitments.is_empty();
+        self.fleet.share(&self.fleet.witness.others(), commitments, cx);
+        has_any
+    }
+
+    /// A person wants other robots to have `task`. Returns whether a robot was committed to it.
+    pub(super) fn release_commitments(&mut self, task: TaskId, cx: &mut Context<'_>) -> bool {
+        let barring = self.fleet.commitments.of_task(task).filter(|one| one.bars());
+        self.mark(barring.cloned().collect(), |one| one.is_released = true, cx)
+    }
+
+    /// A person has taken a load off `robot`: that of `task`, or all that no task moves. Returns whether there was one.
+    pub(crate) fn clear_load(&mut self, robot: RobotId, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
+        let fleet = &self.fleet;
+        let is_meant = |one: &&Commitment| {
+            let is_idle = fleet.is_stranded(one) || one.task().is_none();
+            one.robot() == robot && task.is_none_or(|task| one.task() == Some(task)) && is_idle
+        };
+        let meant = fleet.commitments.iter().filter(is_meant).cloned().collect();
+        self.mark(meant, |one| one.is_cleared = true, cx)
+    }
+
+    /// The commitments that are not over, with the places at which their robots were last heard.
+    pub(crate) fn commitments(&self) -> impl Iterator<Item = Commitment> + '_ {
+        self.fleet.commitments.iter().cloned().map(|mut commitment| {
+            let member = self.fleet.members.get(commitment.robot());
+            if let Some(member) = member.filter(|member| member.is_alive()) {
+                commitment.seen.1 = member.robot().pose().place;
+            }
+            commitment
+        })
+    }
+
+    pub(crate) fn stranded_loads(&self) -> impl Iterator<Item = Commitment> + '_ {
+        self.commitments().filter(|one| self.fleet.is_stranded(one))
+    }
+
+    /// Runs with each heartbeat while a commitment is not over.
+    pub(super) fn see_commitments(&mut self, cx: &mut Context<'_>) {
+        let all: Vec<Commitment> = self.fleet.commitments.iter().cloned().collect();
+        for commitment in all {
+            self.store_commitment(&self.fleet.brought_up_to_date(&commitment, cx), cx);
+            self.fleet.restore_owner(&commitment, cx);
+            self.fleet.tell_if_stranded(&commitment, cx);
+        }
+        let fleet = &mut self.fleet;
+        let ledger = fleet.witness.ledger();
+        let knows = |task| ledger.state(task).is_some();
+        fleet.commitments.tidy(cx.now.time, cx.config.remember, knows);
+        let open: Vec<Commitment> = fleet.commitments.iter().cloned().collect();
+        if !open.is_empty() {
+            fleet
+                .timers
+                .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
+        }
+        fleet.share(&fleet.witness.others(), open, cx);
+    }
+}
+
+impl Fleet {
+    /// Whether the robot may carry a load that no task moves on.
+    fn is_stranded(&self, commitment: &Commitment) -> bool {
+        let robot = commitment.robot();
+        let is_moved = |task| {
+            let state = self.record(task).map(|record| &record.state);
+            let owns = state.is_some_and(|state| state.robot == Some(robot) && state.phase.is_owned());
+            // The news that a task is done may be here before the commitment that says so.
+            let is_done = state.is_some_and(|state| state.robot == Some(robot) && state.phase == Phase::Done);
+            commitment.report.left.is_none() && (owns || (is_done && !commitment.is_released))
+        };
+        let is_there = self.members.get(robot).is_some_and(Member::is_alive);
+        commitment.has_load() && !(is_there && commitment.task().is_none_or(is_moved))
+    }
+
+    fn tell_if_stranded(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {
+        let is_stranded = self.leading && self.is_stranded(commitment);
+        let Some(open) = self.commitments.open_mut(commitment.key) else {
+            return;
+        };
+        open.stranded = if is_stranded {
+            open.stranded.saturating_add(1)
+        } else {
+            0
+        };
+        if open.stranded == STRANDED {
+            cx.out.event(Event::Stranded(open.commitment.clone().into()));
+        }
+    }
+
+    /// The commitment with what this witness knows besides: the task has ended, or the robot is lost at some place.
+    fn brought_up_to_date(&self, commitment: &Commitment, cx: &Context<'_>) -> Commitment {
+        let mut commitment = commitment.clone();
+        let state = commitment
+            .task()
+            .and_then(|task| self.witness.ledger().state(task));
+        commitment.is_released |= state.is_some_and(|state| state.settled);
+        let member = self.members.get(commitment.robot());
+        if let Some(lost) = member.filter(|member| !member.is_alive()) {
+            let (heard, place) = (
+                cx.now.utc - cx.now.time.since(lost.heard()),
+                lost.robot().pose().place,
+            );
+            if place != commitment.place() {
+                commitment.seen = commitment.seen.max((heard, place));
+            }
+        }
+        commitment
+    }
+
+    /// The record may not say who has the task: the witness has restarted, or missed the robot's heartbeats.
+    fn restore_owner(&mut self, commitment: &Commitment, cx: &Context<'_>) {
+        let is_exclusive = |task: &TaskId| {
+            self.record(*task)
+                .is_some_and(|record| record.task.assurance() == Assurance::Exclusive)
+        };
+        if let Some(task) = commitment.task().filter(is_exclusive)
+            && (commitment.bars() || commitment.goes_on())
+        {
+            let (epoch, stops) = (commitment.report.epoch, Some(commitment.stops_done()));
+            self.witness
+                .holds(commitment.robot(), task, epoch, stops, cx.now.time);
+        }
+    }
+
+    /// Tells a robot of the commitments that its present process may not know: it may have lost its journal.
+    pub(super) fn remind_of_commitments(&self, robot: RobotId, boot: u32, cx: &mut Context<'_>) {
+        let mut all = self.commitments.of_robot(robot);
+        if all.any(|open| !open.is_known_to(robot.node(), boot)) {
+            self.answer_robot(robot, (boot, 0), &[], cx);
+        }
+    }
+
+    /// Sends a robot what is stored of those that it has `told` of, and its other commitments.
+    fn answer_robot(
+        &self,
+        robot: RobotId,
+        (boot, ask): (u32, u32),
+        told: &[Commitment],
+        cx: &mut Context<'_>,
+    ) {
+        let others = self.commitments.of_robot(robot).map(|open| &open.commitment);
+        let others = others.filter(|other| told.iter().all(|one| one.key != other.key));
+        let stored = told.iter().filter_map(|one| self.commitments.get(one.key));
+        let commitments = stored.chain(others).take(OF_ROBOT).cloned().collect();
+        let message = CommitmentMessage::Stored {
+            boot,
+            ask,
+            commitments,
+        };
+        send(robot.node(), &message, cx);
+    }
+
+    fn send_content(&self, to: NodeId, tasks: &[TaskId], cx: &mut Context<'_>) {
+        for record in tasks.iter().take(OF_ROBOT).filter_map(|task| self.record(*task)) {
+            send(to, &CommitmentMessage::Content(record.clone()), cx);
+        }
+    }
+
+    fn share(&self, witnesses: &[NodeId], commitments: Vec<Commitment>, cx: &mut Context<'_>) {
+        let boot = self.witness.boot();
+        for commitments in cx.config.limits.batches(commitments, |_| Commitment::BYTES) {
+            let message = CommitmentMessage::Share { boot, commitments };
+            witnesses.iter().for_each(|witness| send(*witness, &message, cx));
+        }
+    }
+}
+
+fn send(to: NodeId, message: &CommitmentMessage, cx: &mut Context<'_>) {
+    cx.out
+        .send_extension(Destination::Node(to), Class::Control, KIND, message);
+}

@@ -1,0 +1,368 @@
+//! Robots that carry loads: commitments, going on from a stop, and loads that are stranded.
+
+use fleet_core::health::{Effect, Restriction};
+use fleet_core::ledger::{Entry, Phase};
+use fleet_core::travel::Euclidean;
+use fleet_core::{
+    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, TaskSpec,
+    Waiting,
+};
+
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
+use crate::node::witnesses::witness;
+use crate::wire::golden::bytes;
+
+const READY: Report = Report::Ready {
+    stops_by_itself: true,
+};
+
+fn load(amount: f64) -> Load {
+    Load::new(&[amount]).unwrap()
+}
+
+fn carrier(k: u128, x: f64) -> RobotSpec {
+    let mut spec = robot(k, x);
+    spec.capacity = vec![10.0];
+    spec
+}
+
+/// Takes a full load from 0 to 30 metres.
+fn delivery(k: u128, on_loss: OnLoss) -> TaskSpec {
+    let stop = |x, amount| Stop::at(Place::at(x, 0.0)).loading(load(amount));
+    let mut spec = TaskSpec::new(task_id(k), vec![stop(0.0, 10.0), stop(30.0, -10.0)]);
+    spec.on_loss = on_loss;
+    spec
+}
+
+fn try_report(fleet: &mut Fleet, k: u128, report: Report) -> Result<(), ReportError> {
+    let now = fleet.now;
+    let result = fleet.robot(k).report(now, task_id(1), report, &mut Euclidean);
+    fleet.settle();
+    result
+}
+
+/// Robot 1 is at the first stop of the task, and robot 2 is far away.
+fn at_first_stop(spec: TaskSpec) -> Fleet {
+    let mut fleet = Fleet::replicated(3, [carrier(1, 0.0), carrier(2, 500.0)]);
+    fleet.submit(spec);
+    fleet.wait(1.5, |fleet| fleet.permit_of(1, 1));
+    fleet
+}
+
+fn picking(on_loss: OnLoss) -> Fleet {
+    let mut fleet = at_first_stop(delivery(1, on_loss));
+    fleet.exclusive = vec![1];
+    assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    fleet.report(1, 1, READY);
+    fleet
+}
+
+/// Robot 1 has the load aboard, and is at 7 metres.
+fn loaded(on_loss: OnLoss) -> Fleet {
+    let mut fleet = picking(on_loss);
+    fleet.report(1, 1, Report::StopDone);
+    fleet.robot(1).moved(Pose::new(Place::at(7.0, 0.0), 0.0)).unwrap();
+    fleet.run(1.5);
+    fleet
+}
+
+/// With how many finished stops robot `k` has started the task, each time.
+fn starts(fleet: &Fleet, k: u128) -> Vec<u32> {
+    let start = |(_, node, event): &(_, _, Event)| match event {
+        Event::Start { task, stops_done, .. } if task.id() == task_id(1) => {
+            (*node == robot_id(k).node()).then_some(*stops_done)
+        }
+        _ => None,
+    };
+    fleet.told.iter().filter_map(start).collect()
+}
+
+fn restart_robot(fleet: &mut Fleet, has_journal: bool) {
+    let id = robot_id(1).node();
+    let node = Node::robot(fleet.config.clone(), Robot::new(carrier(1, 7.0)).unwrap(), 2).unwrap();
+    let journal = fleet
+        .journals
+        .remove(&id)
+        .filter(|_| has_journal)
+        .unwrap_or_default();
+    fleet.crash(id);
+    fleet.nodes.push(node.with_memory(journal).unwrap());
+}
+
+fn restart_witnesses(fleet: &mut Fleet) {
+    (0..3).for_each(|k| fleet.crash(witness(k)));
+    fleet.run(8.0);
+    (0..3).for_each(|k| fleet.restart(witness(k), true));
+}
+
+fn set_health(fleet: &mut Fleet, effect: Effect) {
+    let (now, mut restriction) = (fleet.now, Restriction::default());
+    restriction.effect = effect;
+    fleet.robot(1).restrict(now, restriction, &mut Euclidean).unwrap();
+    fleet.settle();
+}
+
+/// The robot, the load and the place of each stranded load.
+fn stranded(fleet: &mut Fleet) -> Vec<(u128, Load, Place)> {
+    let loads = fleet.chief().stranded_loads().into_iter();
+    loads
+        .map(|one| (one.robot().uuid().as_u128(), one.load(), one.place()))
+        .collect()
+}
+
+fn clear(fleet: &mut Fleet) -> bool {
+    let now = fleet.now;
+    let cleared = fleet
+        .node(witness(1))
+        .clear_load(now, robot_id(1), None, &mut Euclidean);
+    fleet.settle();
+    cleared.unwrap()
+}
+
+fn reopen(fleet: &mut Fleet) {
+    let now = fleet.now;
+    assert_eq!(fleet.chief().reopen(now, task_id(1), &mut Euclidean), Ok(true));
+    fleet.settle();
+}
+
+#[test]
+fn work_waits_until_a_majority_has_stored_the_commitment() {
+    let mut fleet = at_first_stop(delivery(1, OnLoss::Retry));
+    fleet.split([witness(1), witness(2)]);
+    for _ in 0..2 {
+        assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    }
+    fleet.heal();
+    fleet.wait(1.0, |fleet| fleet.was_told(&Event::Committed(task_id(1))));
+    fleet.report(1, 1, READY);
+}
+
+#[test]
+fn plain_tasks_store_no_commitment_and_best_effort_waits_for_none() {
+    let mut fleet = at_first_stop(task(1, 0.0));
+    fleet.report(1, 1, READY);
+    fleet.report(1, 1, Report::StopDone);
+    let mut entries = fleet.journals.values().flatten();
+    assert!(!entries.any(|entry| matches!(Entry::decode(entry), Ok(Entry::Commitment(_)))));
+
+    let mut spec = delivery(1, OnLoss::Ask);
+    spec.assurance = Assurance::BestEffort;
+    let mut fleet = at_first_stop(spec);
+    fleet.cut_off(1);
+    fleet.report(1, 1, READY);
+}
+
+#[test]
+fn the_robot_with_the_load_goes_on_from_its_stop() {
+    let faults: [fn(&mut Fleet); 4] = [
+        restart_witnesses,
+        |fleet| restart_robot(fleet, true),
+        |fleet| restart_robot(fleet, false),
+        |fleet| {
+            restart_robot(fleet, false);
+            restart_witnesses(fleet);
+        },
+    ];
+    for on_loss in [OnLoss::Ask, OnLoss::Retry] {
+        for (number, fault) in faults.iter().enumerate() {
+            let mut fleet = loaded(on_loss);
+            fault(&mut fleet);
+            fleet.run(30.0);
+            assert_eq!(
+                (starts(&fleet, 1), starts(&fleet, 2)),
+                (vec![0, 1], vec![]),
+                "{on_loss:?} {number}"
+            );
+            fleet.work(1, 1);
+            fleet.run(2.0);
+            assert_eq!(
+                (fleet.phase(1), fleet.chief().commitments()),
+                (Phase::Done, vec![])
+            );
+        }
+    }
+}
+
+#[test]
+fn a_begun_task_that_asks_waits_however_it_leaves_its_robot() {
+    let ways: [fn(&mut Fleet); 5] = [
+        |fleet| fleet.report(1, 1, Report::GiveBack),
+        |fleet| fleet.report(1, 1, Report::Failed("stuck".into())),
+        |fleet| set_health(fleet, Effect::Abort),
+        |fleet| fleet.cut_off(1),
+        |fleet| {
+            fleet.leave(1);
+            fleet.run(8.0);
+            restart_witnesses(fleet);
+        },
+    ];
+    for (number, way) in ways.iter().enumerate() {
+        let mut fleet = loaded(OnLoss::Ask);
+        way(&mut fleet);
+        fleet.run(60.0);
+        assert_eq!(starts(&fleet, 2), [0; 0], "{number}");
+        assert_eq!(
+            stranded(&mut fleet),
+            [(1, load(10.0), Place::at(7.0, 0.0))],
+            "{number}"
+        );
+        let now = fleet.now;
+        let why = fleet.chief().why_waiting(now, task_id(1));
+        assert!(
+            matches!(
+                why,
+                Some(Waiting::Committed { .. } | Waiting::RobotGone { ask: true, .. })
+            ),
+            "{number}: {why:?}"
+        );
+        assert!(
+            fleet.was_told(&Event::Lost {
+                task: task_id(1),
+                robot: robot_id(1)
+            }),
+            "{number}"
+        );
+        reopen(&mut fleet);
+        fleet.wait(15.0, |fleet| starts(fleet, 2) == [0]);
+        assert_eq!(stranded(&mut fleet).len(), 1, "{number}");
+    }
+}
+
+#[test]
+fn a_robot_that_is_well_again_goes_on() {
+    let mut fleet = loaded(OnLoss::Ask);
+    set_health(&mut fleet, Effect::Abort);
+    fleet.run(20.0);
+    assert_eq!(starts(&fleet, 1), [0]);
+    set_health(&mut fleet, Effect::None);
+    fleet.wait(4.0, |fleet| starts(fleet, 1) == [0, 1]);
+    assert_eq!(stranded(&mut fleet), []);
+}
+
+#[test]
+fn a_witness_that_lost_its_journal_gets_the_commitments_back() {
+    let mut fleet = loaded(OnLoss::Ask);
+    fleet.leave(1);
+    for k in 0..3 {
+        fleet.restart(witness(k), false);
+        fleet.run(15.0);
+    }
+    assert_eq!((starts(&fleet, 2), stranded(&mut fleet).len()), (vec![], 1));
+}
+
+#[test]
+fn a_body_that_cannot_stop_keeps_others_from_any_task() {
+    let mut fleet = at_first_stop(task(1, 0.0));
+    let ready = Report::Ready {
+        stops_by_itself: false,
+    };
+    assert_eq!(
+        try_report(&mut fleet, 1, ready.clone()),
+        Err(ReportError::NotCommitted)
+    );
+    fleet.report(1, 1, ready);
+    fleet.cut_off(1);
+    fleet.run(60.0);
+    assert_eq!(starts(&fleet, 2), [0; 0]);
+    reopen(&mut fleet);
+    fleet.wait(3.0, |fleet| starts(fleet, 2) == [0]);
+}
+
+#[test]
+fn under_retry_another_robot_starts_anew_and_the_load_is_named_until_it_is_cleared() {
+    let mut fleet = loaded(OnLoss::Retry);
+    fleet.leave(1);
+    fleet.wait(10.0, |fleet| starts(fleet, 2) == [0]);
+    fleet.work(2, 1);
+    fleet.work(2, 1);
+    fleet.run(5.0);
+    let told = fleet.news(|event| matches!(event, Event::Stranded(_)).then_some(()));
+    assert_eq!((fleet.phase(1), told.len()), (Phase::Done, 1));
+    restart_witnesses(&mut fleet);
+    fleet.run(5.0);
+    assert_eq!(stranded(&mut fleet), [(1, load(10.0), Place::at(7.0, 0.0))]);
+    assert!(clear(&mut fleet));
+    assert_eq!((stranded(&mut fleet), clear(&mut fleet)), (vec![], false));
+}
+
+#[test]
+fn a_load_takes_its_room_until_it_is_cleared() {
+    // The load is of a cancelled task, or of a task that only picks up.
+    for is_cancelled in [true, false] {
+        let mut spec = delivery(1, OnLoss::Retry);
+        spec.stops.truncate(1 + usize::from(is_cancelled));
+        let mut fleet = at_first_stop(spec);
+        fleet.leave(2);
+        fleet.work(1, 1);
+        fleet.cancel(1);
+        fleet.run(2.0);
+        restart_robot(&mut fleet, true);
+        fleet.submit(delivery(2, OnLoss::Retry));
+        fleet.run(30.0);
+        assert_eq!(fleet.owner(2), None);
+        assert!(clear(&mut fleet));
+        fleet.wait(10.0, |fleet| fleet.owner(2) == Some(1));
+    }
+}
+
+#[test]
+fn a_robot_that_restarts_while_it_picks_does_not_pick_again() {
+    let mut fleet = picking(OnLoss::Ask);
+    restart_robot(&mut fleet, true);
+    fleet.run(60.0);
+    assert_eq!((starts(&fleet, 1), starts(&fleet, 2)), (vec![0], vec![]));
+    let loads = fleet.chief().stranded_loads();
+    assert_eq!((loads[0].load(), loads[0].is_certain()), (load(10.0), false));
+    assert!(clear(&mut fleet));
+    reopen(&mut fleet);
+    fleet.wait(15.0, |fleet| starts(fleet, 1).len() + starts(fleet, 2).len() == 2);
+}
+
+#[test]
+fn a_pickup_that_ends_as_the_lease_does_counts() {
+    let mut fleet = picking(OnLoss::Ask);
+    fleet.cut_off(1);
+    fleet.run(6.0);
+    fleet.report(1, 1, Report::StopDone);
+    assert_eq!(
+        try_report(&mut fleet, 1, Report::StopDone),
+        Err(ReportError::NotOwned)
+    );
+    fleet.heal();
+    fleet.wait(5.0, |fleet| starts(fleet, 1) == [0, 1]);
+}
+
+/// The lines are an entry, and the frames `Store`, `Share`, `Stored` and `Content`. They never change.
+#[test]
+fn the_first_format_of_commitments_is_read() {
+    let golden: Vec<Vec<u8>> = include_str!("../formats/commitments-1.txt")
+        .lines()
+        .map(bytes)
+        .collect();
+    let entry = Entry::decode(&golden[0]).unwrap();
+    let Entry::Commitment(commitment) = &entry else {
+        panic!("{entry:?}")
+    };
+    assert_eq!(entry.encode(), golden[0]);
+    assert_eq!(
+        (commitment.task(), commitment.robot()),
+        (Some(task_id(1)), robot_id(1))
+    );
+    assert_eq!(
+        (commitment.load(), commitment.stops_done(), commitment.bars()),
+        (load(10.0), 1, true)
+    );
+
+    let mut fleet = Fleet::replicated(3, [carrier(1, 0.0)]);
+    let one = robot_id(1).node();
+    for (line, from, to) in [
+        (1, one, CHIEF),
+        (2, CHIEF, witness(1)),
+        (3, CHIEF, one),
+        (4, CHIEF, one),
+    ] {
+        fleet.deliver_frame(from, to, &golden[line]);
+        assert_eq!(fleet.node(to).commitments().len(), 1, "{line}");
+        assert_eq!(fleet.node(to).drops().count(), 0, "{line}");
+    }
+}

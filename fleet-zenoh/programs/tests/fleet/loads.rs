@@ -1,0 +1,135 @@
+//! Robots with loads, when the orchestrator is away, when they restart, fail a check or die.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::processes::{Fleet, Process, err, folder, out, until};
+
+/// With a short lease, so that outages are short.
+const CARRIERS: &str = "robot.capacity = [10]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n";
+
+/// Submits a delivery that fills a robot for six seconds, and waits until a robot is on its way with the load.
+fn load(fleet: &Fleet, on_loss: Option<&str>) {
+    let stops = json!([{"x": 1, "y": 0, "load": [10]}, {"x": 300, "y": 0, "load": [-10]}]);
+    let task = json!({"id": "box", "stops": stops, "on_loss": on_loss});
+    let output = fleet.ctl_with(&["submit"], &task.to_string());
+    assert!(output.status.success(), "{}", err(&output));
+    until("it has the load", || {
+        (listed(fleet)["stops_done"] == 1).then_some(())
+    });
+}
+
+fn listed(fleet: &Fleet) -> Value {
+    fleet.json(&["list"])[0].clone()
+}
+
+/// How often robot `k` has begun the first stop.
+fn pickups(fleet: &Fleet, k: usize) -> usize {
+    let log = fs::read_to_string(fleet.log(k)).unwrap_or_default();
+    log.matches("\"begin\"").count()
+}
+
+fn until_done(fleet: &Fleet) {
+    until("it is done", || (fleet.task("box").0 == "done").then_some(()));
+}
+
+fn until_listed(fleet: &Fleet, words: &[&str]) {
+    until(&format!("the list says {words:?}"), || {
+        let list = out(&fleet.ctl(&["list"]));
+        words.iter().all(|words| list.contains(words)).then_some(())
+    });
+}
+
+fn kill(process: Process) {
+    process.signal("KILL");
+    process.end();
+}
+
+#[test]
+fn a_robot_with_a_load_goes_on_after_an_outage_and_after_its_restart() {
+    let mut fleet = Fleet::with("load-outage", 1, CARRIERS);
+    load(&fleet, Some("ask"));
+    kill(fleet.orchestrator.take().unwrap());
+    until("its lease has run out", || {
+        let log = fs::read_to_string(fleet.log(1)).ok()?;
+        log.contains("\"stop\"").then_some(())
+    });
+    fleet.start_orchestrator();
+    until("it goes on", || {
+        let log = fs::read_to_string(fleet.log(1)).ok()?;
+        (log.matches("\"start\"").count() > 1).then_some(())
+    });
+    kill(fleet.robots.remove(0));
+    fleet.robots.push(fleet.start_robot(1));
+    until_done(&fleet);
+    assert_eq!(pickups(&fleet, 1), 1);
+}
+
+#[test]
+fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() {
+    let safety = folder("load-safety-check").join("safety");
+    fs::write(&safety, "OK\n").unwrap();
+    let more =
+        format!("{CARRIERS}on_loss_with_load = 'ask'\nhealth.checks.safety = {{ file = {safety:?} }}\n");
+    let mut fleet = Fleet::with("load-safety", 1, &more);
+    load(&fleet, None);
+    assert_eq!(listed(&fleet)["on_loss"], "ask");
+    fs::write(&safety, "ERROR pressed\n").unwrap();
+    // The second robot has no such check.
+    let settings = fleet.folder.join("fleet.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(&settings, text.split("health.checks").next().unwrap()).unwrap();
+    fleet.robots.push(fleet.start_robot(2));
+    until("both are there", || (fleet.alive() == 2).then_some(()));
+    until_listed(
+        &fleet,
+        &[
+            "it waits for this robot",
+            "robot-1 carries the load of box (10), at (",
+        ],
+    );
+    assert_eq!(
+        (fleet.task("box").1.as_deref(), pickups(&fleet, 2)),
+        (Some("robot-1"), 0)
+    );
+
+    let output = fleet.ctl(&["reopen", "box"]);
+    assert!(output.status.success(), "{}", err(&output));
+    until("the other robot picks", || {
+        (pickups(&fleet, 2) == 1).then_some(())
+    });
+}
+
+#[test]
+fn a_load_on_a_dead_robot_is_named_until_a_person_clears_it() {
+    let mut fleet = Fleet::with(
+        "load-stranded",
+        1,
+        &format!("{CARRIERS}on_loss_with_load = 'ask'\n"),
+    );
+    load(&fleet, Some("retry"));
+    kill(fleet.robots.remove(0));
+    fleet.robots.push(fleet.start_robot(2));
+    until_done(&fleet);
+    until_listed(
+        &fleet,
+        &[
+            "robot-1 carries the load of box (10), at (",
+            "`fleetctl clear robot-1 box`",
+        ],
+    );
+    let stranded = &fleet.json(&["explain", "box"])["stranded"][0];
+    assert_eq!(
+        (&stranded["robot"], &stranded["load"]),
+        (&json!("robot-1"), &json!([10.0]))
+    );
+
+    let output = fleet.ctl(&["clear", "robot-2"]);
+    assert!(output.status.code() == Some(1) && err(&output).contains("robot-2 has no stranded load"));
+    assert_eq!(
+        out(&fleet.ctl(&["clear", "robot-1", "box"])),
+        "the load of box is off robot-1\n"
+    );
+    assert!(!out(&fleet.ctl(&["list"])).contains("stranded"));
+}
