@@ -71,7 +71,12 @@ impl Node {
         let asked = reading.asked.filter(|_| self.gate.is_answered_by(other));
         let seen = (shown, asked.map(Time::from_micros));
         let before = self.calendar;
-        let heard = self.clocks.hear(from, seen, before.ahead(), now, &self.config);
+        // The answer to a question may be lost. Until it comes, a robot must not be ahead of its witness.
+        let usual = match asked.is_some() || self.config.is_witness(self.id) {
+            true => before.ahead(),
+            false => i64::MIN,
+        };
+        let heard = self.clocks.hear(from, seen, usual, now, &self.config);
         if heard.is_news {
             self.vote_on_calendar(now, before);
         }

@@ -98,7 +98,8 @@ impl Clocks {
         self.others.is_empty()
     }
 
-    /// The calendar of `from` has shown `shown`, after this node `asked` if it did. `usual` is what this node goes by.
+    /// The calendar of `from` has shown `shown`, after this node `asked` if it did. A calendar that is new counts as
+    /// `usual`, as far as the reading allows.
     pub(super) fn hear(
         &mut self,
         from: NodeId,
@@ -159,8 +160,9 @@ impl Clocks {
         self.others.len() < before
     }
 
-    /// Finds the calendar that most witnesses share. If no two agree, the robots count too; and in a tie the node keeps
-    /// the calendar that it goes by, which is `usual`. Robots alone outvote the witnesses only as a majority of all.
+    /// Finds the calendar that most witnesses share. If no two agree, the robots count too. They alone outvote the
+    /// witnesses only as a majority of all. In a tie the only witness keeps the calendar that it goes by, which is
+    /// `usual`. Several witnesses take the earliest, because that fails no task and releases none too soon.
     pub(super) fn vote(&self, me: NodeId, own: i64, usual: i64, config: &Config) -> Verdict {
         let of = |node: &NodeId| match *node == me {
             true => Some(own),
@@ -179,12 +181,12 @@ impl Clocks {
         };
         let candidates = witnesses.iter().copied();
         let candidates = candidates.chain(middle.into_iter().filter(prevails));
-        let winner = candidates.enumerate().max_by_key(|(order, ahead)| {
+        let winner = candidates.max_by_key(|ahead| {
             let of_witnesses = votes(&witnesses, *ahead).max(1);
-            let stays = agree(*ahead, usual);
-            (of_witnesses, votes(&all, *ahead), stays, Reverse(*order))
+            let stays = witnesses.len() == 1 && agree(*ahead, usual);
+            (of_witnesses, votes(&all, *ahead), stays, Reverse(*ahead))
         });
-        let winner = winner.map_or(own, |(_, ahead)| ahead);
+        let winner = winner.unwrap_or(own);
         let is_disputed = config.is_witness(me) && all.len() > 1 && votes(&all, winner) == 1;
         Verdict {
             ahead: Some(winner).filter(|winner| !agree(*winner, own)),
@@ -232,6 +234,11 @@ mod tests {
             assert_eq!(chosen(1, &[0, wrong], 0), 0, "the only robot, for its witness");
             assert_eq!(chosen(1, &[0, wrong], 1), 0, "the only robot");
         }
+    }
+
+    #[test]
+    fn two_witnesses_that_nobody_else_helps_take_the_earlier_calendar() {
+        assert_eq!([0, 1].map(|me| chosen(3, &[3_600, 0], me)), [0, 0]);
     }
 
     #[test]
