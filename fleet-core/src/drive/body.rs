@@ -83,11 +83,12 @@ pub trait Body {
         true
     }
 
-    /// Returns new readings of the body's components. Each step calls this.
+    /// Returns new readings of the body's components. Each step calls this, and nobody else may: it could take the one
+    /// reading that says that the body is unsafe.
     ///
     /// From an `Error` or `Stale` of the component `safety` until a better reading, the robot hands over its tasks, and
-    /// the body is halted and gets no drive. Other components are for programs that check the robot's
-    /// [health](crate::health).
+    /// the body is halted and gets no drive. The robot loop drops all other readings. To act on those, give them to a
+    /// [`Monitor`](crate::health::Monitor) from within this method.
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }

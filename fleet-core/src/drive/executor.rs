@@ -385,6 +385,10 @@ impl<B: Body> Executor<B> {
         if (self.doubt, doubt) == (Some(Standstill::Safety), None) && matches!(self.stage, Stage::Wait(_)) {
             self.stage = Stage::Ask;
         }
+        // Only a robot without a goal lets go of the way ahead. The node repeats the retreat when the check passes.
+        if doubt == Some(Standstill::Safety) && matches!(self.goal, Goal::Refuge(_)) {
+            self.goal = Goal::Idle;
+        }
         self.doubt = doubt;
         // A body on its charger stands already, and should not run flat there.
         let is_active = matches!(self.stage, Stage::Drive { .. } | Stage::AtStop(..) | Stage::Work);

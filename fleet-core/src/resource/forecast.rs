@@ -15,7 +15,7 @@ use crate::time::Time;
 const FIRST_HOLD: Duration = Duration::from_secs(10);
 pub(crate) const FIRST_CHARGE: Duration = Duration::from_secs(1_200);
 /// What plans assume for a hold that only a person can end. People are never shown a turn that follows from it.
-const BLOCKED: Duration = Duration::from_secs(600);
+pub(crate) const BLOCKED: Duration = Duration::from_secs(600);
 /// The rise of a battery, in millionths, from which on its pace counts.
 const LEAST_RISE: u32 = 50_000;
 /// A new measurement is this part of the mean.

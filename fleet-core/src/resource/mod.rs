@@ -56,7 +56,7 @@ use core::time::Duration;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use floor::Floor;
-pub(crate) use forecast::{End, FIRST_CHARGE};
+pub(crate) use forecast::{BLOCKED, End, FIRST_CHARGE};
 pub(crate) use guide::{Guide, Situation};
 pub use message::Record;
 pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};

@@ -213,6 +213,25 @@ fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
 }
 
 #[test]
+fn a_robot_whose_way_to_its_charger_is_blocked_leaves_the_charger_to_another() {
+    let plug = Place::at(6.0, 0.0);
+    let mut site = Site::with(|config| {
+        config.resources.push(Resource::new("plug", Kind::Charger));
+        config.resources[2].stops.push(plug);
+    });
+    site.enter(IN_DOOR);
+    site.halt(1);
+    site.at(2).charged(0.1).unwrap();
+    site.run(2);
+    assert_eq!(site.holders(101, "plug"), [(id(2), true)]);
+    site.at(3).moved(Place::at(9.0, 0.0).into()).unwrap();
+    site.at(3).charged(0.1).unwrap();
+    assert_eq!(site.at(2).next_move(Some(plug)), Move::Wait);
+    site.run(10);
+    assert_eq!(site.holders(101, "plug"), [(id(3), true)]);
+}
+
+#[test]
 fn a_task_at_a_charger_waits_while_the_charger_is_held() {
     let (plug, task) = (Place::at(0.0, 1.2), TaskId::from_u128(1));
     let mut site = Site::with(|config| {

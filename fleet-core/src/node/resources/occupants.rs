@@ -9,6 +9,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
+use crate::membership::HaltState;
 use crate::planted::{self, Bug};
 use crate::resource::{
     self, Bounds, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage,
@@ -121,7 +122,10 @@ impl Occupants {
         if request.watched.is_none() {
             let (boot, at) = (request.ticket.boot, request.sent);
             store(self.occupancy.grant(from, Stamp { boot, at }, grant, is_new), cx);
-            self.contact(from, cx.config).unanswered = 0;
+            // A robot renews its charger for long after it has left the aisle before it.
+            if is_new {
+                self.contact(from, cx.config).unanswered = 0;
+            }
         }
     }
 
@@ -245,9 +249,13 @@ impl Occupants {
             contact.unanswered = heard.map_or(0, |_| contact.unanswered.saturating_add(asks.into()));
             if let Some(member) = heard.filter(|_| contact.unanswered >= QUESTIONS) {
                 let here = member.robot().pose().place;
+                // A numbered site has no floor beside it to step to, so a robot that can move is in nobody's way there.
+                let is_in_way =
+                    here.point().is_some() || coordinator.halt_of(robot.robot()) != HaltState::Free;
                 let has_left = |name: &str| {
                     !table.has_leased(robot, name, now)
-                        && resource::find(&config.resources, name).is_none_or(|it| !it.covers(here))
+                        && resource::find(&config.resources, name)
+                            .is_none_or(|it| !(is_in_way && it.covers(here)))
                 };
                 self.free(robot, has_left, me, cx);
             }

@@ -11,6 +11,7 @@ use crate::output::Event;
 use crate::place::Place;
 use crate::resource::{self, Change, Move, Need, Purpose, Resource, Situation};
 use crate::task::Priority;
+use crate::time::Time;
 
 /// How long a robot leaves the chargers to others when the map has no path to the one that it got.
 const CHARGER_PAUSE: Duration = Duration::from_secs(30);
@@ -150,6 +151,14 @@ impl Resources {
 
     /// A robot gets its charger before it sets out, and keeps it until it has left the dock.
     fn follow_battery(&mut self, robot: &mut RobotRole, cx: &mut Context<'_>) {
+        // The forecast took some time to come.
+        let is_blocked = |turn: Time| turn.since(cx.now.time) + cx.config.lease.length() >= resource::BLOCKED;
+        let turn = self.requests.get(&Purpose::Way).and_then(Claim::turn);
+        if self.sent_to_charger && turn.is_some_and(is_blocked) {
+            // Another robot may have a free way to this charger, and this robot to another one.
+            robot.leave_charger(cx);
+            self.requests.release(&Purpose::Way, cx);
+        }
         let claim = self.requests.get(&Purpose::Charging);
         let slot = claim.and_then(Claim::grant).and_then(|grant| grant.slots.first());
         let charger = slot.and_then(|slot| resource::find(&cx.config.resources, &slot.resource));

@@ -129,6 +129,11 @@ impl Charging {
         self.want.as_ref().is_some_and(|want| want.is_first)
     }
 
+    /// The charge that came first is enough for the robot's tasks.
+    pub(super) fn put_tasks_first(&mut self) {
+        self.want = None;
+    }
+
     /// The level to which the robot charges.
     pub(super) fn target(&self, config: &Config) -> f64 {
         let wanted = self.want.as_ref().map(|want| want.level);

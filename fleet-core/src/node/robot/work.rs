@@ -591,9 +591,16 @@ impl Work {
     }
 
     /// The body has stopped charging, or cannot get to its charger.
-    pub(super) fn leave_charger(&mut self, cx: &Context<'_>) {
+    pub(super) fn leave_charger(&mut self, cx: &mut Context<'_>) {
         self.charging.end_if_full(self.charge(), cx.config);
         self.charging.fail(cx.now.time);
+        if self.charging.comes_first() {
+            // Many chargers stop just short of a full battery.
+            self.replan(cx);
+            if !self.plan.schedule().strands(0.0, cx.travel) {
+                self.charging.put_tasks_first();
+            }
+        }
     }
 }
 
