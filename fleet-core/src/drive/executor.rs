@@ -49,7 +49,9 @@ pub struct Executor<B: Body> {
     /// A report that the node has not answered. Nothing goes on before it has.
     unsent: Option<(TaskId, Report)>,
     /// The task for which the body has picked up or put down just before a halt, until the node knows.
-    loaded: Option<TaskId>,
+    loaded: Option<(TaskId, Report)>,
+    /// Whether the executor has moved on to the next stop for that report.
+    has_left_stop: bool,
     looked: Time,
     /// The hash of a new map, until the node has it.
     map: Option<u64>,
@@ -108,6 +110,7 @@ impl<B: Body> Executor<B> {
             doubt: None,
             unsent: None,
             loaded: None,
+            has_left_stop: false,
             looked: Time::ZERO,
             map: None,
             is_suspended: false,
@@ -301,7 +304,7 @@ impl<B: Body> Executor<B> {
         if let Some(task) = self.job().filter(loads).map(|job| job.task.id())
             && self.body.look(self.looked) == Progress::Finished
         {
-            self.loaded = Some(task);
+            self.loaded = Some((task, self.stop_done()));
         }
         self.body.halt();
         (self.stage, self.is_busy) = (Stage::Ask, false);
@@ -427,14 +430,24 @@ impl<B: Body> Executor<B> {
 
     /// Tells the node of work that has ended just before a halt.
     fn report_load(&mut self, node: &mut impl NodeAccess) {
-        let Some(task) = self.loaded else { return };
-        let Some(is_taken) = node.with_turn(move |turn| turn.report(task, Report::StopDone).is_ok()) else {
-            return self.set_doubt(Some(Standstill::Node));
+        let Some((task, report)) = self.loaded.clone() else {
+            return;
         };
-        self.loaded = None;
-        if is_taken && self.task() == Some(task) {
+        let is_taken = node.with_turn(move |turn| turn.report(task, report).is_ok());
+        match is_taken {
+            Some(_) => self.loaded = None,
+            None => self.set_doubt(Some(Standstill::Node)),
+        }
+        // A call without an answer may still run. The node then refuses the repeat, although it has left the stop.
+        if is_taken != Some(false) && self.task() == Some(task) && !self.has_left_stop {
+            self.has_left_stop = true;
             self.leave_stop();
         }
+        self.has_left_stop &= self.loaded.is_some();
+    }
+
+    fn stop_done(&mut self) -> Report {
+        self.body.result().map_or(Report::StopDone, Report::StopDoneWith)
     }
 
     /// Sends the unsent report. Returns whether the node took it, or `None` without an answer.
@@ -524,10 +537,7 @@ impl<B: Body> Executor<B> {
             self.exchange(now, node, |turn| turn.leave_charger());
             return self.head_for(Goal::Idle);
         };
-        self.unsent = Some((
-            task,
-            self.body.result().map_or(Report::StopDone, Report::StopDoneWith),
-        ));
+        self.unsent = Some((task, self.stop_done()));
         self.stage = Stage::Ask;
         match self.send(node) {
             // The node has stopped the task at this very moment, and its event is on the way.

@@ -149,6 +149,13 @@ impl Commitment {
         !self.has_load() && !self.bars() && !self.goes_on()
     }
 
+    /// Whether it would be over also if nobody had released or cleared it.
+    pub(crate) fn is_over_by_report(&self) -> bool {
+        let mut reported = self.clone();
+        (reported.is_released, reported.is_cleared) = (false, false);
+        reported.is_over()
+    }
+
     /// Takes over what `other`, which has the same key, knows besides. Returns whether anything changed. Commutative,
     /// associative, idempotent.
     pub(crate) fn join(&mut self, other: &Commitment) -> bool {

@@ -137,12 +137,12 @@ impl Commitments {
         }
     }
 
-    /// Forgets what has been over for `remember`, unless the ledger still `knows` its task.
-    pub(crate) fn tidy(&mut self, now: Time, remember: Duration, knows: impl Fn(TaskId) -> bool) {
+    /// Forgets what has been over for `remember`, unless it still `is_needed`.
+    pub(crate) fn tidy(&mut self, now: Time, remember: Duration, is_needed: impl Fn(&Commitment) -> bool) {
         let due = self.leaving.iter().take_while(|(at, _)| *at + remember < now);
         let due: Vec<_> = self.leaving.drain(..due.count()).collect();
         for (_, key) in due {
-            if key.0.is_some_and(&knows) {
+            if self.over.get(&key).is_some_and(&is_needed) {
                 self.leaving.push_back((now, key));
             } else {
                 self.over.remove(&key);

@@ -319,6 +319,29 @@ fn a_robot_that_restarts_while_it_picks_does_not_pick_again() {
 }
 
 #[test]
+fn the_load_of_a_robot_that_restarts_and_cannot_go_on_is_stranded() {
+    let mut fleet = loaded(OnLoss::Ask);
+    restart_robot(&mut fleet, true);
+    set_health(&mut fleet, Effect::Abort);
+    fleet.run(30.0);
+    assert_eq!(stranded(&mut fleet), [(1, load(10.0), Place::at(7.0, 0.0))]);
+    set_health(&mut fleet, Effect::None);
+    fleet.wait(15.0, |fleet| starts(fleet, 1) == [0, 1]);
+}
+
+#[test]
+fn a_pickup_that_failed_bars_others_also_after_an_attempt_that_never_began() {
+    let mut fleet = picking(OnLoss::Ask);
+    fleet.report(1, 1, Report::Failed("stuck".into()));
+    restart_robot(&mut fleet, true);
+    fleet.wait(30.0, |fleet| starts(fleet, 1) == [0, 0]);
+    assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    set_health(&mut fleet, Effect::Abort);
+    fleet.run(60.0);
+    assert_eq!(starts(&fleet, 2), [0; 0]);
+}
+
+#[test]
 fn a_pickup_that_ends_as_the_lease_does_counts() {
     let mut fleet = picking(OnLoss::Ask);
     fleet.cut_off(1);

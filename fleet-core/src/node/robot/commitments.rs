@@ -62,6 +62,8 @@ struct Own {
     /// Whether it is over, and a majority knows.
     is_noted: bool,
     stage: Stage,
+    /// Whether this process has made the commitment, and the body has never begun any of its work.
+    is_untouched: bool,
     /// Whether this process will not claim the task again.
     has_given_up: bool,
     /// The highest epoch of the task that the robot has heard of.
@@ -92,6 +94,7 @@ impl Own {
             is_confirmed: false,
             is_noted: false,
             stage: Stage::Unknown,
+            is_untouched: false,
             has_given_up: false,
             taken_since: None,
             next_claim: Time::ZERO,
@@ -265,6 +268,7 @@ impl Commitments {
             is_shared,
             is_confirmed: true,
             stage: Stage::NotBegun,
+            is_untouched: true,
             ..Own::new(commitment)
         });
         self.own.len() - 1
@@ -324,7 +328,7 @@ impl Commitments {
     /// The body begins the work that was announced.
     pub(super) fn begin(&mut self, task: TaskId) {
         if let Some(index) = self.held(task) {
-            self.own[index].stage = Stage::Begun;
+            (self.own[index].stage, self.own[index].is_untouched) = (Stage::Begun, false);
         }
     }
 
@@ -395,7 +399,8 @@ impl Commitments {
         (own.is_held, own.barrier) = (false, own.barrier.max(barrier.unwrap_or_default()));
         let has_failed = matches!(why, News::Failed(_));
         own.has_given_up |= has_failed;
-        let (has_acted, stops_done) = (own.stage != Stage::NotBegun, own.commitment.stops_done());
+        let has_acted = own.stage != Stage::NotBegun;
+        let is_untouched = own.is_untouched && !has_acted && own.commitment.stops_done() == 0;
         let why = match why {
             News::Failed(reason) => News::Failed(shortened_to(reason, Commitment::REASON)),
             why => why,
@@ -405,7 +410,7 @@ impl Commitments {
             if !has_acted || has_failed {
                 report.work = None;
             }
-            if !has_acted && stops_done == 0 {
+            if is_untouched {
                 (report.bars, report.left) = (false, Some(News::Forfeited(Forfeit::Forgotten)));
             }
             report.left.get_or_insert(why);
@@ -505,6 +510,10 @@ impl Commitments {
                     true => News::Failed(IN_DOUBT.to_string()),
                     false => News::Forfeited(Forfeit::Forgotten),
                 };
+                self.change(index, here, cx, |report| report.left = Some(why));
+            } else if own.waits() && own.commitment.report.left.is_none() {
+                // The robot has restarted, and may not be able to go on. Until it does, its load is stranded.
+                let why = News::Forfeited(Forfeit::LeaseLost);
                 self.change(index, here, cx, |report| report.left = Some(why));
             } else if own.is_over() && !own.commitment.is_cleared && own.commitment.report.load != Load::ZERO
             {

@@ -4,7 +4,7 @@ use crate::load::Load;
 use crate::robot::{Robot, RobotSpec};
 use crate::sim::Storm;
 use crate::sim::draw::Random;
-use crate::task::{Assurance, OnLoss, Task, TaskSpec};
+use crate::task::{Assurance, OnLoss, TaskSpec};
 
 /// Keeps these draws apart from those of the storm itself.
 const STREAM: u64 = 0x6c6f_6164_6c6f_6164;
@@ -31,7 +31,7 @@ impl Storm {
             let pickup = random.below(last as u32) as usize;
             (spec.stops[pickup].load, spec.stops[last].load) = (load, Load::ZERO - load);
             spec.on_loss = [OnLoss::Retry, OnLoss::Ask][random.below(2) as usize];
-            *task = Task::new(spec).expect("valid");
+            *task = task.with_spec(spec).expect("valid");
         }
         self
     }

@@ -89,9 +89,11 @@ impl Coordinator {
             .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
         let Some(task) = joined.task() else { return };
         fleet.restore_owner(&joined, cx);
+        // A robot that was off for days may tell of a forgotten task whose id is in use again.
+        let latest = joined.key.2 + cx.config.remember / 2;
         let is_live = fleet
             .record(task)
-            .is_some_and(|record| !record.state.phase.is_terminal());
+            .is_some_and(|record| !record.state.phase.is_terminal() && record.submitted <= latest);
         if joined.is_done() && is_live {
             // A robot that restarts forgets the news that it has not delivered.
             self.news(joined.robot(), task, joined.report.epoch, &News::Done, cx);
@@ -159,8 +161,13 @@ impl Coordinator {
         }
         let fleet = &mut self.fleet;
         let ledger = fleet.witness.ledger();
-        let knows = |task| ledger.state(task).is_some();
-        fleet.commitments.tidy(cx.now.time, cx.config.remember, knows);
+        let is_needed = |over: &Commitment| {
+            // The journal of a robot that is being repaired would bring back what people have ended.
+            let is_away = !fleet.members.get(over.robot()).is_some_and(Member::is_alive);
+            over.task().is_some_and(|task| ledger.state(task).is_some())
+                || (is_away && !over.is_over_by_report())
+        };
+        fleet.commitments.tidy(cx.now.time, cx.config.remember, is_needed);
         let open: Vec<Commitment> = fleet.commitments.iter().cloned().collect();
         if !open.is_empty() {
             fleet
