@@ -223,6 +223,20 @@ fn a_group_of_ill_and_halted_robots_promotes_nothing() {
 }
 
 #[test]
+fn a_canary_with_a_value_of_its_own_promotes_nothing() {
+    let mut fleet = fleet(65_536);
+    fleet.set(None, vec![value(Layer::Robot(ROBOTS[0]), "speed", 1.0)]);
+    fleet.at(0, |turn| turn.halt(ROBOTS[1], true)).unwrap();
+    fleet.set(Some("canary"), trial(0.5));
+    fleet.run(11);
+    assert!(
+        fleet.last_why().starts_with("rolled back"),
+        "{}",
+        fleet.last_why()
+    );
+}
+
+#[test]
 fn settings_change_and_roll_back_however_small_the_frames_are() {
     let mut fleet = fleet(8_192);
     let note = |k: usize, length: usize| value(Layer::Fleet, "note", Value::Text(format!("{k:length$}")));

@@ -14,7 +14,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::rollout::{KIND, Message};
-use crate::settings::{DOCUMENT, Trial, Verdict};
+use crate::settings::{DOCUMENT, FleetSettings, Trial, Verdict};
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 
@@ -122,7 +122,13 @@ impl Evidence {
         }
     }
 
-    fn verdict(&self, led: Duration, serves: impl Fn(RobotId) -> bool, cx: &Context<'_>) -> Option<Verdict> {
+    fn verdict(
+        &self,
+        led: Duration,
+        settings: &FleetSettings,
+        serves: impl Fn(RobotId) -> bool,
+        cx: &Context<'_>,
+    ) -> Option<Verdict> {
         if let Some(robot) = self.relapsed.first() {
             return Some(Verdict::Unhealthy(*robot));
         }
@@ -131,7 +137,9 @@ impl Evidence {
         let is_proven = |robot: &RobotId| self.proven.get(robot).is_some_and(is_fresh);
         let mut serving = self.trial.robots.iter().copied().filter(|robot| serves(*robot));
         let missing = (serving.clone()).find(|robot| !is_proven(robot) && !self.excused.contains(robot));
-        if missing.is_none() && serving.any(|robot| is_proven(&robot)) {
+        // A robot with a value of its own proves nothing about the fleet's.
+        let is_tried = || settings.is_tried_by(|robot| is_proven(&robot));
+        if missing.is_none() && serving.any(|robot| is_proven(&robot)) && is_tried() {
             return Some(Verdict::Passed);
         }
         (led >= self.trial.healthy_for.saturating_add(self.trial.timeout)).then_some(Verdict::Late(missing))
@@ -164,7 +172,8 @@ impl Parts<'_> {
         }
         if let Some((leader, led)) = leader.zip(led)
             && !self.extensions.store.is_writing(DOCUMENT)
-            && let Some(verdict) = evidence.verdict(led, |robot| leader.is_in_service(robot), cx)
+            && let Some(verdict) =
+                evidence.verdict(led, &live.settings, |robot| leader.is_in_service(robot), cx)
         {
             self.end_trial(verdict, cx);
         }

@@ -7,8 +7,13 @@ use alloc::vec::Vec;
 use super::{Item, Key, Layer, Parameters, SettingsError, Values, built_in, invalid, layers};
 use crate::ids::RobotId;
 
-/// Checks that each value that some robot gets on promotion is run by a robot of `group` first.
-pub(super) fn check(stable: &Values, staged: &Values, group: &str) -> Result<(), SettingsError> {
+/// Checks that each value that some robot gets on promotion is run by a robot of `group` first, and one that `counts`.
+pub(super) fn check(
+    stable: &Values,
+    staged: &Values,
+    group: &str,
+    counts: impl Fn(RobotId) -> bool,
+) -> Result<(), SettingsError> {
     let members = layers::members(staged, group).map_err(|problem| invalid("stage", problem))?;
     if members.is_empty() {
         let problem = format!("the group has no robot: list its robots in members.{group}");
@@ -17,6 +22,7 @@ pub(super) fn check(stable: &Values, staged: &Values, group: &str) -> Result<(),
     let resolve = |values, robot| Parameters::resolve(0, values, robot);
     let canaries: Vec<_> = members
         .iter()
+        .filter(|robot| counts(**robot))
         .map(|robot| resolve(staged, Some(*robot)))
         .collect();
     let named: BTreeSet<_> = robots(stable).chain(robots(staged)).collect();
@@ -28,7 +34,8 @@ pub(super) fn check(stable: &Values, staged: &Values, group: &str) -> Result<(),
         let (before, after) = (resolve(stable, robot), resolve(staged, robot));
         for (name, _) in before.iter().chain(after.iter()) {
             let (old, new) = (before.get(name), after.get(name));
-            let is_only_declared = old.is_none() && after.layer(name).is_none();
+            // The default of `speed` takes effect without any code of the application.
+            let is_only_declared = old.is_none() && after.layer(name).is_none() && name != built_in::SPEED;
             if old == new || is_only_declared {
                 continue;
             }
@@ -41,7 +48,10 @@ pub(super) fn check(stable: &Values, staged: &Values, group: &str) -> Result<(),
                 return Err(invalid(key, problem));
             }
             if canaries.iter().all(|canary| canary.get(name) != new) {
-                let own = canaries[0].layer(name).filter(|own| Some(*own) > layer);
+                let own = canaries
+                    .first()
+                    .and_then(|canary| canary.layer(name))
+                    .filter(|own| Some(*own) > layer);
                 let advice = match own {
                     Some(own) => format!("{own}.{name} overrides it. Unset that"),
                     None => "stage it to a group that would".into(),

@@ -150,7 +150,23 @@ impl FleetSettings {
 
     /// Checks that the group of a staged version runs all that the version changes.
     pub(super) fn check_stage(&self) -> Result<(), SettingsError> {
-        let check = |group| canaries::check(&self.stable_values().unwrap_or_default(), &self.values, group);
+        self.check_canaries(|_| true)
+    }
+
+    /// Whether the robots that are `proven` have run all of the staged version that their group runs.
+    pub(crate) fn is_tried_by(&self, proven: impl Fn(RobotId) -> bool) -> bool {
+        self.check_canaries(proven).is_ok() || self.check_stage().is_err()
+    }
+
+    fn check_canaries(&self, counts: impl Fn(RobotId) -> bool) -> Result<(), SettingsError> {
+        let check = |group| {
+            canaries::check(
+                &self.stable_values().unwrap_or_default(),
+                &self.values,
+                group,
+                counts,
+            )
+        };
         self.stage().map_or(Ok(()), check)
     }
 
