@@ -94,7 +94,7 @@ pub fn node(node: NodeId) -> String {
 /// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Other tasks stay without a
 /// name: they cost nothing in frames, and earlier builds can open their journals.
 pub(crate) fn give(task: Task, text: &str) -> Result<Task, Invalid> {
-    match text.len() > SHORT && id(text) == Ok(task.id().uuid().as_u128()) {
+    match text.len() > SHORT && reckoned(text) == task.id().uuid().as_u128() {
         true => task.named(text),
         false => Ok(task),
     }
@@ -109,9 +109,11 @@ pub fn shown(id: u128) -> String {
 pub fn readable(text: &str) -> String {
     let (mut readable, mut done) = (String::with_capacity(text.len()), 0);
     for (at, id) in ids_in(text) {
-        if !text[..at.start].ends_with(['/', '\\']) {
+        let name = shown(id);
+        // A UUID without a name stays as it is written: it may be a value of the user's.
+        if !text[..at.start].ends_with(['/', '\\']) && !name.eq_ignore_ascii_case(&text[at.clone()]) {
             readable += &text[done..at.start];
-            readable += &shown(id);
+            readable += &name;
             done = at.end;
         }
     }

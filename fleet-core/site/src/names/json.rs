@@ -14,7 +14,7 @@ const LISTS: [&str; 2] = ["tasks", "robots"];
 /// The keys of sentences for people.
 const SENTENCES: [&str; 6] = ["message", "reason", "waits", "why", "kept_out", "text"];
 /// The keys below which users' own data is.
-const USERS: [&str; 3] = ["note", "stops", "results"];
+const USERS: [&str; 4] = ["note", "stops", "results", "values"];
 
 /// Adds the long names of its ids to an object, or to each object of a list, and writes names into its sentences.
 pub fn add_long(json: &mut Value) {
