@@ -1,12 +1,11 @@
 //! A run, told as a report.
 
 use fleet_core::ledger::Phase;
-use fleet_core::message::KINDS;
 use fleet_core::output::{Reopened, StopReason};
 use fleet_core::travel::GridMap;
 use fleet_core::{Decline, Mode, Point, RobotId, Stop, Task, TaskId, Terms, UtcTime};
 
-use super::log::{BodyLog, Cast, Doing, INTERVAL, Life, Note, RunLog, Step};
+use super::log::{BodyLog, Cast, Doing, INTERVAL, Life, Note, RunLog, Step, kind_name};
 use super::resources::ResourceFigures;
 use super::results::Results;
 use super::rows::clock;
@@ -441,9 +440,9 @@ fn point(point: Option<Point>) -> Option<[f64; 2]> {
 
 fn message_series(log: &RunLog) -> MessageSeries {
     let intervals = &log.intervals;
-    let used = (0..KINDS.len()).filter(|kind| log.kinds[*kind].sent > 0);
+    let used = (0..log.kinds.len()).filter(|kind| log.kinds[*kind].sent > 0);
     let count = |kind: usize| MessageCount {
-        name: KINDS[kind].into(),
+        name: kind_name(kind).into(),
         count: intervals
             .iter()
             .map(|(counts, _)| f64::from(counts[kind]))
@@ -457,12 +456,13 @@ fn message_series(log: &RunLog) -> MessageSeries {
 }
 
 fn message_table(log: &RunLog) -> Vec<MessageRow> {
-    let rows = KINDS
+    let rows = log
+        .kinds
         .iter()
-        .zip(&log.kinds)
+        .enumerate()
         .filter(|(_, traffic)| traffic.sent > 0);
-    let row = |(kind, traffic): (&&str, &super::log::Traffic)| MessageRow {
-        kind: (*kind).into(),
+    let row = |(kind, traffic): (usize, &super::log::Traffic)| MessageRow {
+        kind: kind_name(kind).into(),
         sent: traffic.sent,
         delivered: traffic.delivered,
         lost: traffic.lost,
