@@ -16,7 +16,6 @@ use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::registry::Registry;
 
 use crate::health::Program;
-use crate::node;
 
 /// A metric with `N` labels.
 type By<M, const N: usize = 1> = Family<[(&'static str, String); N], M>;
@@ -95,7 +94,7 @@ impl Counters {
                     let labels = [("priority", record.task.priority().to_string())];
                     self.waits
                         .get_or_create(&labels)
-                        .observe(waited(record, node::utc()));
+                        .observe(waited(record, turn.utc()));
                 }
             }
             _ => {}

@@ -17,7 +17,7 @@ use prometheus_client::registry::Registry;
 
 use super::counters::{set, waited};
 use crate::health::{Program, Report, State};
-use crate::{names, node};
+use crate::names;
 
 /// After this time a scrape goes without the node's gauges.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -119,7 +119,7 @@ impl Gauges {
     fn tasks(&mut self, turn: &Turn<'_>) {
         let (mut rows, now) = (
             Priority::ALL.map(|_| ([0.0; TaskCounts::PHASES.len()], 0.0_f64)),
-            node::utc(),
+            turn.utc(),
         );
         for record in turn.node.records() {
             let ((counts, longest), phase) =

@@ -44,7 +44,7 @@ impl Observers {
                 self.folder.settle();
             }
         }
-        self.history.note(&event);
+        self.history.note(&event, turn);
         let left = self.has_left(&event, turn.node);
         left.into_iter().for_each(|robot| self.log.left(robot));
         self.log.tell(&event, turn);

@@ -14,7 +14,7 @@ use super::peers::{Peers, Responder};
 use super::schedule;
 use crate::health::Board;
 use crate::links::{self, Neighbours};
-use crate::{names, node};
+use crate::names;
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
@@ -24,12 +24,12 @@ const NODE: Duration = Duration::from_secs(2);
 pub(crate) struct SharedHistory(Arc<Mutex<History>>);
 
 impl SharedHistory {
-    pub(crate) fn note(&self, event: &Event) {
-        self.lock().note(node::utc(), event);
+    pub(crate) fn note(&self, event: &Event, turn: &Turn<'_>) {
+        self.lock().note(turn.utc(), event);
     }
 
     fn view(&self, turn: &Turn<'_>, query: &Query) -> Answer {
-        View::new(turn.node, turn.now, node::utc(), &self.lock(), &SiteNames).look(query)
+        View::new(turn.node, turn.now, turn.utc(), &self.lock(), &SiteNames).look(query)
     }
 
     fn lock(&self) -> MutexGuard<'_, History> {

@@ -16,10 +16,10 @@ use fleet_zenoh::{FleetId, Handle, ZenohSettings};
 use tracing::{error, info, warn};
 use zenoh::{Session, Wait};
 
+use crate::Wrong;
 use crate::health::State;
 use crate::names::readable;
 use crate::setup::{BodyKind, Ros2Table, Settings};
-use crate::{Wrong, node};
 pub(crate) use current::Announcer;
 use current::Listener;
 pub(crate) use names::of_node as name_of;
@@ -169,7 +169,7 @@ impl Topics {
                 .map(|member| member.robot())
                 .chain(turn.node.body());
             ros.names = names::of_robots(robots.map(|robot| robot.id()));
-            let report = FleetReport::with_current(turn.node, turn.now, node::utc(), &ros, &current);
+            let report = FleetReport::with_current(turn.node, turn.now, turn.utc(), &ros, &current);
             (report, ros)
         });
         let (mut report, ros) = asked.wait(PATIENCE).ok()?;
