@@ -456,7 +456,10 @@ impl Node {
         match &mut self.robot {
             Some(robot) => {
                 let moved = robot.moved(pose);
-                self.extensions.resources.note_pose(moved.is_ok());
+                // Without resources, a robot without a pose is in nobody's way.
+                if moved.is_ok() || !self.config.resources.is_empty() {
+                    self.extensions.resources.note_pose(moved.is_ok());
+                }
                 moved
             }
             None => Err(not_a_robot("pose")),

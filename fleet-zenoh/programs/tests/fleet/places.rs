@@ -87,7 +87,7 @@ fn a_dead_robot_holds_the_aisle_until_an_operator_frees_it() {
     assert!(!observer.status.success(), "{}", out(&observer));
     assert_eq!(
         fleet.json(&free),
-        json!({ "robot": "robot-1", "resources": ["aisle"] })
+        json!({ "robot": "robot-1", "name": "robot-1", "resources": ["aisle"] })
     );
     fleet.until_done("t2");
     assert!(err(&fleet.ctl(&free)).contains("robot-1 does not hold aisle"));

@@ -193,6 +193,11 @@ fn the_deprecated_types_lose_no_setting() {
     let lines = |text: &str| BTreeSet::from_iter(text.lines().map(|line| line.trim().to_owned()));
     let (working, frozen) = (lines(&working), lines(&format!("{settings:#?}")));
     let only_working = Vec::from_iter(working.difference(&frozen));
-    assert_eq!(only_working, ["fleet: \"hall\",", "site: Settings {"]);
+    let nesting = ["fleet: \"hall\",", "site: Settings {"];
+    // The frozen types cannot get these fields.
+    let later = ["actions: [],", "names_zone: true,", "on_loss_with_load: Retry,"];
+    let mut expected = [&nesting[..], &later].concat();
+    expected.sort_unstable();
+    assert_eq!(only_working, expected);
     assert_eq!(frozen.difference(&working).next(), None);
 }
