@@ -168,6 +168,7 @@ fn decline() -> impl Strategy<Value = Decline> {
         Decline::NotGranted,
         Decline::Team,
         Decline::Failed,
+        Decline::OutOfRange,
     ];
     prop_oneof![
         ability().prop_map(Decline::Needs),
