@@ -190,17 +190,20 @@ impl Teller {
             }
             Event::Lost { task, robot } => {
                 let text = format!(
-                    "{} waits for {}, which is lost or has stopped: bring that robot back, or give the task to another one with `fleetctl reopen {0}`",
+                    "{} waits for {}, which is lost or has stopped: get that robot going again, or give the task to another one with `fleetctl reopen {0}`. That one starts at the first stop, so take any load back there first",
                     names::task(*task),
                     names::robot(*robot)
                 );
                 line(Level::WARN, "tasks that wait for a lost robot", text)
             }
             Event::Stranded(load) => {
+                // Without the task, the command would clear the robot's other loads too.
+                let task = load.task().map(|task| format!(" {}", names::task(task)));
                 let load = fleet_site::protocol::StrandedLoad::of(load, None);
                 let text = format!(
-                    "a load is stranded: {load}. If you take it off, run `fleetctl clear {}`",
-                    load.robot
+                    "a load is stranded: {load}. If you take it off, run `fleetctl clear {}{}`",
+                    load.robot,
+                    task.unwrap_or_default()
                 );
                 line(Level::WARN, "stranded loads", text)
             }
