@@ -342,6 +342,24 @@ fn a_pickup_that_failed_bars_others_also_after_an_attempt_that_never_began() {
 }
 
 #[test]
+fn a_pickup_counts_for_the_new_attempt_and_not_for_one_that_people_cleared() {
+    let mut fleet = picking(OnLoss::Ask);
+    fleet.report(1, 1, Report::GiveBack);
+    fleet.run(10.0);
+    assert!(clear(&mut fleet));
+    fleet.run(3.0);
+    reopen(&mut fleet);
+    fleet.wait(30.0, |fleet| starts(fleet, 1) == [0, 0]);
+    assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    fleet.report(1, 1, READY);
+    fleet.report(1, 1, Report::StopDone);
+    fleet.run(1.5);
+    let open = fleet.chief().commitments();
+    let open = Vec::from_iter(open.into_iter().map(|one| (one.stops_done(), one.is_certain())));
+    assert_eq!(open, [(1, true)]);
+}
+
+#[test]
 fn a_pickup_that_ends_as_the_lease_does_counts() {
     let mut fleet = picking(OnLoss::Ask);
     fleet.cut_off(1);

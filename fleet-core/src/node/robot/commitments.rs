@@ -339,7 +339,9 @@ impl Commitments {
 
     fn loading(&self, task: TaskId) -> Option<usize> {
         self.own.iter().position(|own| {
-            own.commitment.task() == Some(task) && own.stage == Stage::Begun && !own.commitment.is_certain()
+            // The robot may have the task again, after people have cleared what its earlier attempt left.
+            let is_open = own.stage == Stage::Begun && !own.commitment.is_cleared;
+            own.commitment.task() == Some(task) && is_open && !own.commitment.is_certain()
         })
     }
 
@@ -350,7 +352,7 @@ impl Commitments {
         here: Place,
         cx: &mut Context<'_>,
     ) -> Option<(Arc<Task>, Epoch)> {
-        let index = self.loading(task).or_else(|| self.held(task))?;
+        let index = self.held(task).or_else(|| self.loading(task))?;
         let own = &mut self.own[index];
         let (content, report) = (own.task.clone()?, &own.commitment.report);
         let (epoch, load) = (report.epoch, report.load + report.work.unwrap_or_default());
