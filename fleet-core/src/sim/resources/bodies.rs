@@ -1,8 +1,9 @@
 //! The promise B2: never more bodies in a resource than its capacity. This reads the bodies, and no lease or record.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use crate::ids::NodeId;
 use crate::place::Place;
 use crate::resource::{Kind, Resource};
 use crate::sim::{Doing, Sim};
@@ -15,6 +16,8 @@ const LOOK: Duration = Duration::from_millis(100);
 pub(super) struct Bodies {
     /// Each resource and body that is in it, and whether the fleet can know of that body.
     inside: BTreeMap<(usize, usize), bool>,
+    /// Each robot that stands on a charger, and the name of that charger.
+    docked: BTreeSet<(NodeId, String)>,
     /// `None` before the first look.
     next_look: Option<Time>,
 }
@@ -35,10 +38,14 @@ impl Bodies {
         }
         self.next_look = Some(now + LOOK);
         let mut entered = Vec::new();
+        self.docked.clear();
         for (slot, place) in sim.slots.iter().enumerate() {
             let Some(body) = &place.body else { continue };
             let (at, doing) = (body.place_at(now), body.doing());
             for (k, resource) in sim.config.resources.iter().enumerate() {
+                if resource.kind == Kind::Charger && !body.is_driving() && resource.covers(at) {
+                    self.docked.insert((place.node.id(), resource.name.clone()));
+                }
                 let known = self.inside.remove(&(k, slot));
                 let uses_stop = known.is_some() || matches!(doing, Doing::Working(_) | Doing::Charging);
                 if is_in(resource, at, uses_stop) {
@@ -62,6 +69,10 @@ impl Bodies {
             }
         }
         Ok(())
+    }
+
+    pub(super) fn stands_on(&self, robot: NodeId, charger: &str) -> bool {
+        self.docked.contains(&(robot, charger.to_owned()))
     }
 
     /// Whether a robot that is down is in a resource.

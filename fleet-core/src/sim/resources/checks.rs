@@ -111,7 +111,9 @@ impl Checks {
                     _ => several,
                 };
                 self.epochs_rise(now, grant);
-                if let Err(what) = self.waits.grant(now, asker, grant) {
+                let stands_on = |slot: &Slot| self.bodies.stands_on(asker.0, &slot.resource);
+                let is_there = asker.2 == Purpose::Charging && grant.slots.iter().all(stands_on);
+                if let Err(what) = self.waits.grant(now, asker, grant, is_there) {
                     self.fail(now, "R4", what);
                 }
                 return Some(name);

@@ -154,7 +154,14 @@ impl Waits {
         Some(since)
     }
 
-    pub(super) fn grant(&mut self, now: Time, asker: Asker, grant: &Grant) -> Result<(), String> {
+    /// A robot that `is_there` stands on its charger already. Nobody else could have got that, so it passes nobody.
+    pub(super) fn grant(
+        &mut self,
+        now: Time,
+        asker: Asker,
+        grant: &Grant,
+        is_there: bool,
+    ) -> Result<(), String> {
         let asked = self.end(now, &asker).unwrap_or(Time::ZERO);
         // The robot drives in, to each stop, and out.
         let span = match asker.2 {
@@ -169,6 +176,7 @@ impl Waits {
             due: now.max(self.settled) + span + self.handover,
         };
         self.holding.insert(asker, hold);
+        let asked = if is_there { Time::ZERO } else { asked };
         names
             .iter()
             .try_for_each(|name| self.keeps_order(now, asked, name))
