@@ -52,8 +52,22 @@ impl<'a> Vacancies<'a> {
         }
         let mut slots = need.names().iter().filter_map(|name| self.take_one(name, robot));
         match need {
-            Need::Any(_) => slots.next().map(|slot| alloc::vec![slot]),
+            Need::Any(names) => {
+                let slot = slots.next();
+                for name in names.iter().filter(|_| slot.is_none()) {
+                    self.reserve_left(name, robot);
+                }
+                slot.map(|slot| alloc::vec![slot])
+            }
             Need::All(names) => Some(slots.collect::<Vec<_>>()).filter(|slots| slots.len() == names.len()),
+        }
+    }
+
+    /// Keeps the slots whose robots have not reported yet that they have left. They would get them back out of turn.
+    fn reserve_left(&mut self, name: &str, robot: Option<NodeId>) {
+        if let Some(row) = self.0.get_mut(name) {
+            let leaving = row.others(robot).filter(|it| !it.is_stuck);
+            row.open = leaving.fold(row.open, |open, it| open & !it.slots);
         }
     }
 
