@@ -69,7 +69,8 @@ fn list_explain_status_and_the_page_say_who_holds_the_aisle() {
             let page = view(&address, json!({ "task": task }));
             assert_eq!([&page["phase"], &page["waits"]], ["held", &reason], "{page}");
         }
-        let status = ctl(&fleet, "status");
+        // The position comes with the next heartbeat, which may be after the request for the aisle.
+        let status = until_says(&fleet, "status", " 9.00 m ");
         let line = line_of(&status, "robot-1");
         assert!(
             line.starts_with("robot-1 waiting 9.00 m 0.00 m ") && line.ends_with(words),
