@@ -2,6 +2,7 @@
 
 use fleet_core::limits;
 use zune_png::PngDecoder;
+use zune_png::error::PngDecodeErrors;
 use zune_png::zune_core::bytestream::ZCursor;
 use zune_png::zune_core::options::DecoderOptions;
 
@@ -71,8 +72,18 @@ fn pixels(width: usize, height: usize) -> Result<usize, String> {
     })
 }
 
+/// The decoder's own words are a dump of its state.
+fn damaged(error: PngDecodeErrors) -> String {
+    let why = match error {
+        PngDecodeErrors::BadCrc(..) => "a checksum is wrong",
+        PngDecodeErrors::IoErrors(_) => "it ends too early",
+        PngDecodeErrors::ZlibDecodeErrors(_) => "its pixels cannot be unpacked",
+        _ => "it does not follow the format",
+    };
+    format!("is a damaged PNG picture: {why}. Copy or save it again")
+}
+
 fn png(bytes: &[u8]) -> Result<Image, String> {
-    let damaged = |error| format!("is a damaged PNG picture: {}", format!("{error:?}").trim_end());
     let options = DecoderOptions::default()
         .png_set_strip_to_8bit(true)
         .png_set_decode_animated(false);

@@ -50,7 +50,10 @@ fn other_files_are_told_from_maps() {
     for (picture, cause) in [
         (&b"P5 99999 99999 255\n"[..], "99999 x 99999 pixels, but"),
         (b"P5 2 2 255\nabc", "ends after 3 of"),
-        (b"\x89PNG\r\n", "damaged PNG"),
+        (
+            b"\x89PNG\r\n",
+            "damaged PNG picture: it ends too early. Copy or save it again",
+        ),
         (b"\xff\xd8\xff", "JPEG"),
     ] {
         assert_refused(
