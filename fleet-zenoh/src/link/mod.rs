@@ -8,7 +8,8 @@
 //! Probes are sent like control frames, so that their round trips are those of control frames. Over TCP, frames are
 //! lost only where a link breaks or is full. So there a bad link shows in round trips and outages.
 //!
-//! By default a node probes each watched node once a second, and a report covers the last 64 probes.
+//! By default a node probes each watched node once a second, and a report covers the last 64 probes. The measurements
+//! begin anew when the probes of the other node show that it has restarted.
 //!
 //! | to | call |
 //! |---|---|
@@ -124,7 +125,12 @@ impl LinkMonitor {
     /// once.
     pub fn handle(&mut self, now: Time, from: NodeId, bytes: &[u8]) -> Option<[u8; probe::BYTES]> {
         let expected = match Probe::decode(bytes) {
-            Some(Probe::Ask(number)) => return Some(Probe::Answer(number).encode()),
+            Some(Probe::Ask(number)) => {
+                if let Some(peer) = self.peers.get_mut(&from) {
+                    peer.is_asked(number, now, &self.settings);
+                }
+                return Some(Probe::Answer(number).encode());
+            }
             Some(Probe::Answer(number)) => {
                 let peer = self.peers.get_mut(&from);
                 peer.is_some_and(|peer| peer.hear(number, now, &self.settings))

@@ -59,6 +59,8 @@ pub(super) struct Peer {
     /// Seconds.
     jitter: f64,
     bytes: VecDeque<(u64, u64)>,
+    /// The highest number of its own probes, and when that came.
+    theirs: Option<(u32, Time)>,
 }
 
 impl Peer {
@@ -73,6 +75,7 @@ impl Peer {
             last: None,
             jitter: 0.0,
             bytes: VecDeque::new(),
+            theirs: None,
         }
     }
 
@@ -128,6 +131,22 @@ impl Peer {
         let oldest = self.asked.front().map_or(now, |asked| asked.at);
         self.gaps.retain(|(ended, _)| *ended >= oldest);
         true
+    }
+
+    /// A probe of the other end. If that counts anew it has restarted, and the probes that it missed say nothing of the link.
+    pub(super) fn is_asked(&mut self, number: u32, now: Time, settings: &LinkSettings) {
+        if let Some((_, at)) = self.theirs.filter(|(highest, _)| number <= *highest) {
+            // A probe that was overtaken, or came two ways, follows the highest closely.
+            if now.since(at) <= settings.interval {
+                return;
+            }
+            *self = Peer {
+                next: self.next,
+                number: self.number,
+                ..Peer::new(now)
+            };
+        }
+        self.theirs = Some((number, now));
     }
 
     /// So many bytes came from there.

@@ -239,3 +239,18 @@ fn nothing_grows_and_nothing_leaves_its_range() {
         );
     }
 }
+
+#[test]
+fn the_probes_that_a_node_missed_while_it_restarted_are_no_loss() {
+    let loss_after = |numbers: [(u32, u64); 2]| {
+        let (mut monitor, now) = probed(&[Some(10), None, None, None, None]);
+        for (number, millis) in numbers {
+            monitor.handle(Time::ZERO + ms(millis), THERE, &Probe::Ask(number).encode());
+        }
+        monitor.report(THERE, now + ms(3_000)).unwrap().loss
+    };
+    assert_eq!(loss_after([(40, 500), (1, 5_000)]), 0.0);
+    // The link was down, or one probe has overtaken another.
+    assert_eq!(loss_after([(40, 500), (45, 5_000)]), 0.8);
+    assert_eq!(loss_after([(45, 4_900), (44, 5_000)]), 0.8);
+}
