@@ -172,3 +172,20 @@ tests:
         exp_alerts:
           - exp_labels: {fleet: f, severity: warning, instance: a}
             exp_annotations: {summary: "The node of a is busy nearly all the time. Give it a faster core or disk."}
+  - interval: 1m
+    input_series:
+      - series: 'fleet_stranded_loads{fleet="f",instance="a"}'
+        values: 0x29 1x30
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x60
+      - series: 'fleet_stranded_loads{fleet="f",instance="b"}'
+        values: 1x60
+      - series: 'fleet_leader{fleet="f",instance="b"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: FleetLoadStranded, eval_time: 29m}
+      - alertname: FleetLoadStranded
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning}
+            exp_annotations: {summary: "A load is stranded on a robot. fleetctl status says where, and how to clear it."}

@@ -54,6 +54,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A {{ $labels.priority }} task has waited for five minutes. fleetctl list says why."
+      - alert: FleetLoadStranded
+        expr: max by (fleet) (fleet_stranded_loads and on (instance) fleet_leader == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A load is stranded on a robot. fleetctl status says where, and how to clear it."
       - alert: FleetTasksFail
         expr: sum by (fleet) (increase(fleet_tasks_ended_total{state="failed"}[15m])) > 0.1 * sum by (fleet) (increase(fleet_tasks_ended_total[15m]))
         for: 5m

@@ -105,6 +105,11 @@ impl Gauges {
         if state.program == Program::Orchestrator {
             gauges.one("leader", "1 if this orchestrator leads", turn.leads());
             gauges.tasks(turn);
+            gauges.one(
+                "stranded_loads",
+                "Loads on robots that no task moves on",
+                turn.node.stranded_loads().len() as f64,
+            );
             gauges.robots(turn, state.size);
         } else {
             gauges.one(

@@ -86,6 +86,7 @@ fn prometheus_scrapes_all_programs_raises_alerts_and_fills_the_dashboard() {
         "fleet_frames_total{direction='received'} > 0",
         "fleet_step_seconds_sum > 0",
         "fleet_plan_seconds_count",
+        "fleet_stranded_loads == 0",
         "fleet_health_check_value{node='near',check='temperature'} == 101.5",
         "ALERTS{alertname='FleetCheckFailed',alertstate='firing',node='near',check='temperature'}",
         &format!("fleet_health_cell_level{{cell={cell:?}}} == 2"),
