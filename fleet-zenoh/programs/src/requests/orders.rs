@@ -6,6 +6,7 @@ use std::sync::Arc;
 use fleet_core::ledger::{Phase, TaskRecord};
 use fleet_core::{Node, RobotId, SubmitError, Task};
 use fleet_files::moment::Calendar;
+use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
 use serde_json::Value;
@@ -23,11 +24,7 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     for task in &mut order.tasks {
         fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
     }
-    let tasks = read(
-        order,
-        &Calendar::today(context.me.zone.clone()),
-        context.map.as_ref(),
-    )?;
+    let tasks = read(order, &today(context)?, context.map.as_ref())?;
     let on_map = |task: &Task| (task.clone(), context.map.clone());
     let taken = context.ask_each(
         &tasks.iter().map(on_map).collect::<Vec<_>>(),
@@ -141,6 +138,13 @@ fn ended(phase: &Phase) -> String {
         Phase::Failed(reason) => format!("this task has failed ({reason})"),
         _ => "this task was called off".to_owned(),
     }
+}
+
+/// The day by the fleet's calendar. That of this machine may be wrong.
+fn today(context: &Context) -> Result<Calendar, Refusal> {
+    let now = Timestamp::from_microsecond(context.ask(|turn| turn.utc())?.as_micros());
+    let now = now.map_err(|error| Wrong::new("", format_args!("the fleet's calendar is wrong: {error}")))?;
+    Ok(Calendar::at(context.me.zone.clone(), now))
 }
 
 fn read(order: Submit, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {

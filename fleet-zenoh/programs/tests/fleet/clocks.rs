@@ -8,13 +8,16 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use fleet_core::UtcTime;
+use fleet_deploy::ask::Client;
+use fleet_site::protocol::{Explain, Submit};
 use serde_json::{Value, json};
 
 use crate::astray::{says, start};
 use crate::chaos::{ORCHESTRATORS, fleet_of, orchestrator, robot};
 use crate::processes::{
-    Fleet, Process, err, fed, folder, leave_out, out, program, three_orchestrators, until, until_ok,
+    Fleet, LONG, Process, err, fed, folder, leave_out, out, program, three_orchestrators, until, until_ok,
 };
+use crate::stock;
 
 /// How far the clock of each robot is ahead, in seconds.
 fn ahead(name: &str) -> f64 {
@@ -198,4 +201,40 @@ fn an_orchestrator_without_the_rounds_of_the_others_is_kept_out_and_the_rounds_r
     says(&said, "zone is not set in o1, Asia/Tokyo in o");
     says(&said, "round is not set in o1, [patrol] with the hash");
     says(&folder.join("o2.err"), "round patrol of");
+}
+
+#[test]
+fn an_orchestrator_whose_clock_is_days_ahead_reads_a_time_as_one_of_the_fleets_day() {
+    let Some(mut ahead) = an_hour_ahead() else { return };
+    ahead[1].1 = "+5d".to_owned();
+    let folder = folder("days-ahead");
+    let (endpoints, text) = three_orchestrators("days-ahead", &folder);
+    let (file, said) = (folder.join("fleet.toml"), folder.join("o1.err"));
+    fs::write(&file, text).unwrap();
+    let begin = |(k, name): (usize, &str)| {
+        let mut command = program("orchestrator");
+        command
+            .arg("--config")
+            .arg(&file)
+            .args(["--id", name, "--listen", &endpoints[k]]);
+        command.envs(ahead.clone().into_iter().filter(|_| k == 0));
+        let log = fs::File::create(folder.join(format!("{name}.err"))).unwrap();
+        Process(command.stderr(log).spawn().unwrap())
+    };
+    let _orchestrators: Vec<Process> = ["o1", "o2", "o3"].into_iter().enumerate().map(begin).collect();
+    says(&said, "o1 goes by the fleet's");
+    let client = Client {
+        session: stock::open("client", "connect/endpoints", &endpoints[0]).unwrap(),
+        fleet: "days-ahead".parse().unwrap(),
+        caller: "anna".into(),
+        within: LONG,
+    };
+    let task = json!({ "id": "t", "release": "14:00", "stops": [{ "x": 1, "y": 0 }] });
+    // An orchestrator that reads another day refuses the task, or makes the others refuse it.
+    for answer in client.request_all(&Submit::new(vec![task])).unwrap() {
+        assert_eq!(answer.accepted, ["t"]);
+    }
+    let state = client.request(&Explain::new("t")).unwrap().into_json();
+    let days = (state["release"].as_f64().unwrap() - fleet_deploy::node::utc().as_secs_f64()) / 86_400.0;
+    assert!(days.abs() < 1.5, "{state}");
 }
