@@ -47,7 +47,7 @@ impl Site {
     /// What people should know of how the map was read.
     pub(crate) fn notes(&self) -> Vec<String> {
         let shift = format!(
-            "positions in the report and the trace count from {:?} on the map",
+            "positions in the trace, the event log and the live page count from {:?} on the map",
             self.corner
         );
         self.map.remarks().iter().cloned().chain([shift]).collect()

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use fleet_core::Point;
 use fleet_core::sim::Setup;
 
 use super::args::Args;
@@ -14,6 +15,8 @@ use crate::scenario::{Operations, Scenario, Site};
 pub(super) struct Input {
     pub(super) scenario: Scenario,
     pub(super) site: Option<Site>,
+    /// The position of the floor's origin at the site.
+    pub(super) corner: Point,
     /// The time in which a battery charges, if the files tell it.
     charging_time: Option<Duration>,
 }
@@ -27,12 +30,14 @@ impl Input {
             let site::Simulated {
                 scenario,
                 site,
+                corner,
                 charging_time,
             } = site::read(path, &additions, &options)?;
             return Ok((
                 Input {
                     scenario,
                     site,
+                    corner,
                     charging_time: Some(charging_time),
                 },
                 Operations::default(),
@@ -56,6 +61,7 @@ impl Input {
         Ok((
             Input {
                 scenario,
+                corner: site.as_ref().map(Site::corner).unwrap_or_default(),
                 site,
                 charging_time: None,
             },

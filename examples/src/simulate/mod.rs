@@ -23,6 +23,7 @@ use clap::Parser;
 use fleet_core::sim::Sim;
 use fleet_core::sim::updates::Updates;
 use fleet_core::{Time, UtcTime};
+use fleet_site::events::Map;
 use input::Input;
 use watch::{Progress, Watcher};
 
@@ -67,7 +68,7 @@ fn simulate(args: &Args) -> Result<ExitCode, Failure> {
         check_writable("--trace", trace)?;
     }
     let run = Run::new(args, &input, operations, &choices)?.go(&stop)?;
-    run.tell(args, scenario, &choices)
+    run.tell(args, &input, &choices)
 }
 
 /// After everything that the scenario still has in store, and after so long without any robot doing anything, a run
@@ -178,8 +179,8 @@ impl Run {
                 .is_some_and(|since| now > since + STANDSTILL)
     }
 
-    fn tell(&self, args: &Args, scenario: &Scenario, choices: &Choices) -> Result<ExitCode, Failure> {
-        let recorder = &self.watcher.recorder;
+    fn tell(&self, args: &Args, input: &Input, choices: &Choices) -> Result<ExitCode, Failure> {
+        let (scenario, recorder) = (&input.scenario, &self.watcher.recorder);
         let summary = Summary::new(scenario, choices, recorder, &self.sim, self.wall.as_secs_f64());
         let rollout = self.updates.as_ref().map(rollout::RolloutSummary::new);
         output::print(
@@ -200,7 +201,7 @@ impl Run {
             return Ok(ExitCode::from(130));
         }
         if !args.no_report {
-            self.write_report(&args.report, scenario, &summary)?;
+            self.write_report(&args.report, input, &summary)?;
             if !args.quiet {
                 errln!("report: {}", args.report.display());
             }
@@ -216,9 +217,15 @@ impl Run {
         Ok(ExitCode::from(3))
     }
 
-    fn write_report(&self, path: &Path, scenario: &Scenario, summary: &Summary) -> Result<(), Failure> {
-        let report = run::report(scenario, &self.watcher.recorder, &self.sim, summary);
-        report::write_with(path, &report, self.watcher.recorder.log.resource_story())
+    fn write_report(&self, path: &Path, input: &Input, summary: &Summary) -> Result<(), Failure> {
+        let recorder = &self.watcher.recorder;
+        let report = run::report(&input.scenario, recorder, &self.sim, summary);
+        let levels = input
+            .site
+            .as_ref()
+            .map(|site| Map::levels(site.map()))
+            .unwrap_or_default();
+        report::write_at(path, report, recorder.log.resource_story(), input.corner, &levels)
             .map_err(|error| format!("--report {}: {error}", path.display()).into())
     }
 }

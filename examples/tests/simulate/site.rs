@@ -80,8 +80,7 @@ fn the_depot_of_the_manual_runs_as_it_is() {
     assert_eq!(summary["broken"], Value::Null);
     assert_eq!(summary["resources"][0]["name"], "door");
     assert!(summary["resources"][0]["grants"].as_u64() >= Some(3), "{summary}");
-    // The picture of a map has a border of 2 m.
-    assert_eq!(report["chargers"], serde_json::json!([[3.5, 3.5]]));
+    assert_eq!(report["chargers"], serde_json::json!([[1.5, 1.5]]));
 
     let [first, second, count] = ["pallet-1", "pallet-2", "count"].map(|name| named(&report, "tasks", name));
     let seconds = |task: &Value, key: &str| task[key].as_f64().unwrap();
@@ -89,7 +88,7 @@ fn the_depot_of_the_manual_runs_as_it_is() {
         [seconds(second, "release"), seconds(second, "due")],
         [300.0, 900.0]
     );
-    assert_eq!(second["stops"], serde_json::json!([[3.5, 5.5], [20.5, 3.5]]));
+    assert_eq!(second["stops"], serde_json::json!([[1.5, 3.5], [18.5, 1.5]]));
     let forklift = &report["robots"][first["robot"].as_u64().unwrap() as usize];
     assert_eq!(forklift["name"], "forklift");
     // 19 m at 0.8 m/s, and 20 s of work.
@@ -182,10 +181,29 @@ fn a_map_with_another_origin_gives_the_same_run() {
                 "{summary}"
             );
             assert_eq!(named(report, "tasks", "line-2")["outcome"], "done");
+            // The report has the coordinates of the site.
+            assert_eq!(named(report, "tasks", "line-2")["stops"][0][0], x(17));
+            assert_eq!(report["robots"][0]["keyframes"][0][1], x(2));
+            assert_eq!(report["chargers"][0][0], x(3));
+            assert_eq!(report["resources"]["all"][0]["areas"][0][2], x(11));
         }
-        (on_map.0, on_map.1["chargers"].clone())
+        // The picture of a map has a border of 2 m.
+        assert_eq!(on_map.1["bounds"]["min_x"], shift - 2);
+        on_map.0
     };
     assert_eq!(moved_by(-64), moved_by(0));
+}
+
+#[test]
+fn the_report_names_the_robot_that_a_task_is_only_for() {
+    let folder = depot("only-for");
+    let task = r#"{"id": "t", "robot": "forklift", "stops": [{"site": "dock"}]}"#;
+    fs::write(folder.join("tasks.csv"), task).unwrap();
+    fs::rename(folder.join("tasks.csv"), folder.join("tasks.json")).unwrap();
+    let report = results(&folder, &DEPOT.replace("tasks.csv", "tasks.json"))
+        .1
+        .to_string();
+    assert!(report.contains("the task is only for forklift"), "{report}");
 }
 
 #[test]

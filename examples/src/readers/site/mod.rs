@@ -38,6 +38,8 @@ pub(crate) struct Additions {
 pub(crate) struct Simulated {
     pub(crate) scenario: Scenario,
     pub(crate) site: Option<Site>,
+    /// The position of the floor's origin at the site.
+    pub(crate) corner: fleet_core::Point,
     pub(crate) charging_time: Duration,
 }
 
@@ -119,6 +121,7 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     Ok(Simulated {
         scenario,
         site: plane.site,
+        corner: plane.corner,
         charging_time: fleet.charging_time,
     })
 }

@@ -12,7 +12,7 @@ pub(super) struct Plane {
     pub(super) floor: Floor,
     pub(super) site: Option<Site>,
     /// The position of the floor's origin at the site.
-    corner: Point,
+    pub(super) corner: Point,
 }
 
 impl Plane {
@@ -53,7 +53,7 @@ impl Plane {
         let mut notes = vec!["there is no map: robots drive in straight lines".to_owned()];
         if self.corner != Point::default() {
             notes.push(format!(
-                "positions in the report and the trace count from {:?}",
+                "positions in the trace, the event log and the live page count from {:?}",
                 self.corner
             ));
         }

@@ -23,8 +23,10 @@
 mod data;
 mod html;
 mod json;
+mod moved;
 mod thin;
 
 pub use data::*;
 pub(crate) use html::write_of_site;
 pub use html::{grouped, render, write, write_with};
+pub use moved::write_at;

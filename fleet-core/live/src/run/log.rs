@@ -37,6 +37,8 @@ pub struct RunLog {
     pub(super) cast: Cast,
     pub(super) resources: ResourceLog,
     pub(super) robots: BTreeMap<RobotId, usize>,
+    /// The name of each robot, by the id with which a task names it.
+    pub(super) names: BTreeMap<RobotId, String>,
     pub(super) tasks: BTreeMap<TaskId, usize>,
     pub(super) bodies: Vec<BodyLog>,
     pub(super) lives: Vec<Life>,
@@ -181,6 +183,9 @@ impl RunLog {
         RunLog {
             resources: ResourceLog::new(resources, ids()),
             robots: ids().zip(0..).collect(),
+            names: ids()
+                .zip(cast.robots.iter().map(|named| named.name.clone()))
+                .collect(),
             tasks: cast.tasks.iter().map(|named| named.task.id()).zip(0..).collect(),
             bodies: vec![BodyLog::new(); cast.robots.len()],
             lives: vec![Life::default(); cast.tasks.len()],
@@ -351,7 +356,7 @@ impl RunLog {
     pub(super) fn awarded(&mut self, now: f64, awarded: &Awarded) {
         self.awards += 1;
         let robot = self.robots.get(&awarded.robot).copied();
-        let story = self.stories.then(|| auction(&self.robots, now, awarded));
+        let story = self.stories.then(|| auction(self, now, awarded));
         let Some(life) = self.life(awarded.task) else {
             return;
         };
@@ -443,9 +448,12 @@ impl RunLog {
     }
 }
 
-/// Why a robot has declined, in words. The ids in a run are not always those that people know.
-pub(super) fn refusal(why: &Decline) -> String {
-    why.describe(&|_| "another robot".to_owned())
+/// Why a robot has declined, in words. A task can be only for a robot that the run does not have.
+pub(super) fn refusal(log: &RunLog, why: &Decline) -> String {
+    why.describe(&|id| {
+        let name = log.names.get(&RobotId::from_u128(id.as_u128()));
+        name.map_or("another robot", String::as_str).to_owned()
+    })
 }
 
 /// How many robots gave which reason, the most frequent first.
@@ -460,8 +468,8 @@ fn grouped(declined: &[(RobotId, Decline)]) -> Vec<(Decline, usize)> {
 }
 
 /// How a task came to its robot. The dearest bids are left out at once: thousands of robots make millions of them.
-fn auction(robots: &BTreeMap<RobotId, usize>, closed: f64, awarded: &Awarded) -> AuctionStory {
-    let robot = |id: &RobotId| robots.get(id).copied();
+fn auction(log: &RunLog, closed: f64, awarded: &Awarded) -> AuctionStory {
+    let robot = |id: &RobotId| log.robots.get(id).copied();
     let mut story = AuctionStory {
         opened: awarded.opened.as_secs_f64(),
         closed,
@@ -481,7 +489,7 @@ fn auction(robots: &BTreeMap<RobotId, usize>, closed: f64, awarded: &Awarded) ->
     story.keep_best(BIDS);
     for (id, why) in &awarded.declined {
         if let Some(robot) = robot(id) {
-            story.decline(robot, &refusal(why));
+            story.decline(robot, &refusal(log, why));
         }
     }
     story

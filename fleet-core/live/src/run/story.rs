@@ -269,9 +269,9 @@ impl<'a> Teller<'a> {
     }
 
     fn stops(&self, task: &Task) -> Vec<[f64; 2]> {
-        let of = |stop: &Stop| match self.map {
-            Some(map) => map.cell_at(stop.place).ok().map(|cell| map.centre(cell)),
-            None => stop.place.point(),
+        let of = |stop: &Stop| {
+            let centre = |map: &GridMap| map.cell_at(stop.place).ok().map(|cell| map.centre(cell));
+            stop.place.point().or_else(|| centre(self.map?))
         };
         task.stops().iter().filter_map(|stop| point(of(stop))).collect()
     }
@@ -282,14 +282,20 @@ impl<'a> Teller<'a> {
             Some(Phase::Failed(reason)) => Some(reason.clone()),
             Some(phase) if phase.is_terminal() => None,
             _ if life.unsold.is_empty() => None,
-            _ => Some(format!("nobody could take it: {}", refusals(&life.unsold))),
+            _ => Some(format!(
+                "nobody could take it: {}",
+                refusals(self.log, &life.unsold)
+            )),
         }
     }
 
     fn step(&self, step: &Step) -> String {
         match step {
             Step::Unsold(why) => {
-                format!("Nobody could take it: {}. It is offered again.", refusals(why))
+                format!(
+                    "Nobody could take it: {}. It is offered again.",
+                    refusals(self.log, why)
+                )
             }
             Step::Awarded { robot, cost } => format!("Awarded to {} for {cost:.1}.", self.robot_name(*robot)),
             Step::Together => "All of its team are there.".into(),
@@ -426,10 +432,10 @@ fn outcome(life: &Life) -> TaskOutcome {
 }
 
 /// Why nobody took a task, in words: "31 robots: cannot inspect; 1 robot: is charging".
-fn refusals(groups: &[(Decline, usize)]) -> String {
+fn refusals(log: &RunLog, groups: &[(Decline, usize)]) -> String {
     let group = |(why, count): &(Decline, usize)| match count {
-        1 => format!("1 robot: {}", super::log::refusal(why)),
-        count => format!("{count} robots: {}", super::log::refusal(why)),
+        1 => format!("1 robot: {}", super::log::refusal(log, why)),
+        count => format!("{count} robots: {}", super::log::refusal(log, why)),
     };
     groups.iter().map(group).collect::<Vec<_>>().join("; ")
 }

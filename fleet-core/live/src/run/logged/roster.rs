@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use fleet_core::{Invalid, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
 use fleet_site::events::{History, LogEvent, TaskDetails};
-use fleet_site::names::readable;
+use fleet_site::names::{self, readable};
 
 use crate::run::log::RunLog;
 
@@ -40,6 +40,9 @@ impl<'a> Roster<'a> {
             .zip(0..)
             .map(|(details, id)| roster.named(details, id));
         let mut log = RunLog::new(robots, named.collect::<Result<Vec<_>, _>>()?, &[], true);
+        // The reasons in the history have the real ids.
+        let real = |name: &&str| Some((RobotId::from_u128(names::id(name).ok()?), (*name).to_owned()));
+        log.names = roster.robots.keys().filter_map(real).collect();
         for (life, details) in log.lives.iter_mut().zip(tasks) {
             let at = Duration::try_from_secs_f64(details.submitted - start).unwrap_or_default();
             life.submitted = Some(at.as_secs_f64());
