@@ -273,16 +273,27 @@ class Fleet:
 
     def replies(self, verb: str, question: Json, within: float, fleet: str | None = None) -> Iterator[Json]:
         """What orchestrators answer, as it comes: those of this fleet, or of another one."""
+        topic = f"fleet/{fleet or self.name}/ask"
+        token = f"?order={uuid.uuid4().hex}" if verb in ("halt", "pause", "resume") else ""
         replies = self.session.get(
-            f"fleet/{fleet or self.name}/ask/{verb}/{self.caller}",
+            f"{topic}/{verb}/{self.caller}{token}",
             payload=json.dumps(question),
             attachment=str(within),
             # Each priority has a queue of its own on every link, so a halt passes long submissions.
-            priority=zenoh.Priority.REAL_TIME if verb in ("halt", "pause", "resume") else zenoh.Priority.DATA,
+            priority=zenoh.Priority.REAL_TIME if token else zenoh.Priority.DATA,
             target=zenoh.QueryTarget.ALL,
             consolidation=zenoh.ConsolidationMode.NONE,
             timeout=within,
         )
+        if verb in ("halt", "pause"):
+            # This marker tells the orchestrators when all that the halt has overtaken is there.
+            self.session.get(
+                f"{topic}/status/{self.caller}{token}",
+                payload="{}",
+                target=zenoh.QueryTarget.ALL,
+                congestion_control=zenoh.CongestionControl.DROP,
+                timeout=within,
+            )
         for reply in replies:
             if reply.ok is None:
                 continue

@@ -6,14 +6,14 @@
 //! of the query says for how many seconds the caller waits, so that an orchestrator can tell in time what is not done yet.
 
 use std::fmt;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use fleet_site::protocol::{self, ErrorAnswer, GetStatus, Question, Received, Refusals, to_json};
 use fleet_zenoh::FleetId;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
-use zenoh::qos::Priority;
+use zenoh::qos::{CongestionControl, Priority};
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
 use zenoh::{Session, Wait};
 
@@ -26,6 +26,8 @@ pub const QUESTION: usize = 1 << 20;
 pub const TASKS: usize = protocol::TASKS;
 /// The most long names that go with one question.
 const NAMES: usize = 256;
+/// Bytes of the longest token of an order.
+const TOKEN: usize = 64;
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// With less time left, what cannot be done yet is not asked for again.
@@ -119,6 +121,18 @@ pub fn patience(query: &Query) -> Option<Duration> {
 /// The long names of the ids in a question, as its caller has sent them.
 pub(crate) fn long_names(query: &Query) -> impl Iterator<Item = &str> {
     query.parameters().values("names").take(NAMES)
+}
+
+/// The token of an order that was sent at the highest priority, or of the marker that follows such a halt.
+pub(crate) fn token(query: &Query) -> Option<String> {
+    let token = query.parameters().get("order")?;
+    (token.len() <= TOKEN).then(|| token.to_owned())
+}
+
+/// Returns a token that no other order has.
+fn new_token() -> String {
+    let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+    format!("{:x}-{:x}", now.as_nanos(), std::process::id())
 }
 
 /// Why an orchestrator does not do what it was asked.
@@ -304,6 +318,10 @@ impl Client {
     ) -> Result<(), AskError> {
         let end = Instant::now() + self.within;
         let mut not_yet = None;
+        let verb = protocol::Verb::of(key).map(|(verb, _)| verb);
+        let token = verb
+            .filter(|verb| verb.is_urgent(|| question))
+            .map(|_| new_token());
         loop {
             let left = end.saturating_duration_since(Instant::now());
             if let Some(wrong) = not_yet.take_if(|_| left <= TOO_SHORT) {
@@ -315,7 +333,10 @@ impl Client {
             let mut refused = None;
             let mut good = 0;
             let mut until = end;
-            let replies = self.send(key, question, left)?;
+            let replies = self.send(key, question, token.as_deref(), left)?;
+            if let Some(token) = token.as_ref().filter(|_| verb != Some(protocol::Verb::Resume)) {
+                self.send_marker(key, token, left);
+            }
             while let Ok(Some(reply)) = replies.recv_deadline(until) {
                 let Ok(sample) = reply.result() else { continue };
                 match judge(&sample.payload().to_bytes()) {
@@ -338,19 +359,48 @@ impl Client {
         }
     }
 
+    /// Follows the halt at `key` at the usual priority. So the orchestrators learn when all that it has overtaken is there.
+    fn send_marker(&self, key: &str, token: &str, within: Duration) {
+        let topic = key.rsplitn(3, '/').last().unwrap_or_default();
+        // Earlier builds take it for a question about the status.
+        let selector = format!(
+            "{topic}/{}/{}?order={token}",
+            protocol::Verb::Status.name(),
+            self.caller
+        );
+        let marker = self
+            .session
+            .get(selector)
+            .payload("{}")
+            .target(QueryTarget::All)
+            .timeout(within);
+        // Orchestrators do not wait long for a marker that is lost.
+        let _ = marker
+            .congestion_control(CongestionControl::Drop)
+            .callback(drop)
+            .wait();
+    }
+
+    /// An order with a `token` is urgent.
     fn send(
         &self,
         key: &str,
         question: &Value,
+        token: Option<&str>,
         within: Duration,
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
-        let is_urgent = protocol::Verb::of(key).is_some_and(|(verb, _)| verb.is_urgent(|| question));
+        let is_urgent = token.is_some();
         let question = question.to_string();
         // Settings have only the ids of robots. Earlier builds skip the parameter, and would refuse a key.
         let names = names::json::long_in(&question).take(NAMES).map(|(_, name)| name);
-        let selector = match names.collect::<Vec<_>>().join("|") {
-            names if names.is_empty() => key.to_owned(),
-            names => format!("{key}?names={names}"),
+        let names = Some(names.collect::<Vec<_>>().join("|")).filter(|names| !names.is_empty());
+        let parameters = [
+            token.map(|token| format!("order={token}")),
+            names.map(|names| format!("names={names}")),
+        ];
+        let selector = match Vec::from_iter(parameters.into_iter().flatten()).join(";") {
+            parameters if parameters.is_empty() => key.to_owned(),
+            parameters => format!("{key}?{parameters}"),
         };
         self.session
             .get(selector)

@@ -41,6 +41,8 @@ struct Trigger {
     timeout: Duration,
     call: Option<Call>,
     work: Work,
+    /// Whether the server has answered the latest call.
+    is_answered: bool,
 }
 
 impl Worker {
@@ -54,6 +56,7 @@ impl Worker {
             timeout,
             call: None,
             work: Work::Idle,
+            is_answered: false,
         }))
     }
 
@@ -64,7 +67,7 @@ impl Worker {
             Server::Trigger(trigger) => {
                 // ROS encodes a message without fields as one byte.
                 trigger.call = Some(trigger.service.call(cdr::encode(&0_u8), trigger.timeout));
-                trigger.work = Work::Busy;
+                (trigger.work, trigger.is_answered) = (Work::Busy, false);
             }
         }
     }
@@ -89,6 +92,19 @@ impl Worker {
         };
         let (_, text) = cdr::decode_start::<(GoalState, String)>(reply).ok()?;
         Some(text).filter(|text| !text.is_empty())
+    }
+
+    /// Returns whether the robot itself has said how the latest work ended: it has done, refused or given up the work.
+    ///
+    /// After any other failure, such as a lost server, nobody knows how much of the work was done.
+    pub fn knows_outcome(&self) -> bool {
+        match &self.0 {
+            Server::Action(action) => matches!(
+                action.progress(),
+                Progress::Refused | Progress::Ended(GoalState::Succeeded | GoalState::Aborted, _)
+            ),
+            Server::Trigger(trigger) => trigger.is_answered,
+        }
     }
 
     /// Returns how the work gets on, and asks again what was not answered.
@@ -120,7 +136,9 @@ impl Trigger {
             None => return self.work.clone(),
             Some(Answer::Pending) => return Work::Busy,
             Some(Answer::Lost) => Work::Failed(format!("no server answers at {key}")),
-            Some(Answer::Reply(reply)) => match cdr::decode::<(bool, String)>(&reply) {
+            Some(Answer::Reply(reply)) => match cdr::decode::<(bool, String)>(&reply)
+                .inspect(|_| self.is_answered = true)
+            {
                 Ok((true, _)) => Work::Done,
                 Ok((false, why)) => Work::Failed(with_reason("the robot gave up the work", &why)),
                 Err(error) => Work::Failed(format!("{key} is no std_srvs/srv/Trigger: its reply {error}")),

@@ -143,6 +143,12 @@ impl<B: Body> Member<B> {
         self.end().inspect(|()| info!("{name}: drained and stopped"))
     }
 
+    /// Halts the body, and gives back the task in hand. A load that the body was picking up or putting down then counts as
+    /// perhaps aboard. So call this, and report no failure, if nobody knows how that work has ended.
+    pub fn give_back(&mut self) {
+        self.executor.give_back();
+    }
+
     /// Halts the body and forgets its task, for a program that has more to close before it calls [`end`](Self::end).
     pub fn shut_down(&mut self) {
         self.executor.shut_down();

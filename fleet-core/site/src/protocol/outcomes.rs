@@ -3,6 +3,7 @@
 use fleet_core::{Drain, Phase, TaskId};
 use serde::{Deserialize, Serialize};
 
+use super::loads::StrandedLoad;
 use crate::{Wrong, names};
 
 /// The answer to a question that an orchestrator refuses as a whole.
@@ -133,6 +134,9 @@ pub struct Reopened {
     pub reopened: Vec<String>,
     /// The others.
     pub refused: Vec<RefusedTask>,
+    /// The loads of the reopened tasks that are still on their former robots.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub stranded: Vec<StrandedLoad>,
 }
 
 /// The answer to [`Drain`](super::Drain).

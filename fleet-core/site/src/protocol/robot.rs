@@ -1,7 +1,9 @@
 //! Robots in answers and news.
 
+use std::collections::BTreeMap;
+
 use fleet_core::membership::Member;
-use fleet_core::{Battery, Condition, Drain, Node, Time};
+use fleet_core::{Battery, Condition, Drain, Node, Place, RobotId, Time};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
@@ -50,6 +52,35 @@ impl RobotState {
         }
     }
 
+    /// Describes the robots that hold a resource or have a commitment, and have not reported since `node` started.
+    pub(super) fn of_unheard(now: Time, node: &Node, map: Option<&SiteMap>) -> BTreeMap<RobotId, Self> {
+        let holders = node.resource_usage(now).flat_map(|usage| usage.holders);
+        let holders = holders.filter(|user| user.watched.is_none());
+        let mut places: BTreeMap<RobotId, Option<Place>> =
+            holders.map(|user| (user.node.robot(), None)).collect();
+        places.extend(
+            node.commitments()
+                .iter()
+                .map(|one| (one.robot(), Some(one.place()))),
+        );
+        for member in node.members() {
+            places.remove(&member.robot().id());
+        }
+        let describe = |(robot, place): (RobotId, Option<Place>)| {
+            let state = RobotState {
+                activity: "idle".to_owned(),
+                condition: Some(Condition::Silent { lost: true }.name().to_owned()),
+                waits: Some("has not reported since this orchestrator started".to_owned()),
+                drain: node.drain_of(robot),
+                halt: Some(node.halt_of(robot).name().to_owned()),
+                location: place.map(|place| Location::of(place, map)).unwrap_or_default(),
+                ..RobotState::default()
+            };
+            (robot, state)
+        };
+        places.into_iter().map(describe).collect()
+    }
+
     /// Returns the word for the robot's state. For an answer of an earlier build, this is the nearest that it tells.
     pub fn word(&self) -> &str {
         let halt = self.halt.as_deref().filter(|halt| *halt != "free");
@@ -93,7 +124,7 @@ pub struct RobotStatus {
     pub state: RobotState,
     /// How many tasks it owns.
     pub tasks: usize,
-    /// Seconds since its last sign. The first build does not say.
+    /// Seconds since its last sign, if it has reported. The first build does not say.
     pub heard: Option<f64>,
     /// The link to it, if that is measured.
     pub link: Option<Link>,

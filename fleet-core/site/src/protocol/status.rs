@@ -62,7 +62,7 @@ pub struct Status {
     pub map: Option<String>,
     /// How many tasks are in each phase.
     pub tasks: TaskCounts,
-    /// The robots that have reported.
+    /// The robots that have reported. Then the others that hold a resource or have a commitment.
     pub robots: Vec<RobotStatus>,
     /// The links to the nodes that are no robots.
     pub links: BTreeMap<String, Link>,
@@ -99,6 +99,13 @@ impl Status {
             heard: Some(now.since(member.heard()).as_secs_f64()),
             link: None,
         };
+        let unheard = |(robot, state): (RobotId, RobotState)| RobotStatus {
+            robot: names::robot(robot),
+            state,
+            tasks: owned.get(&robot).copied().unwrap_or_default(),
+            ..RobotStatus::default()
+        };
+        let unheard = RobotState::of_unheard(now, node, map).into_iter().map(unheard);
         let dropped = |(cause, drops): (DropCause, Drops)| DroppedFrames {
             cause: cause.name().to_owned(),
             frames: drops.frames,
@@ -111,7 +118,7 @@ impl Status {
             strategy: node.regime().strategy,
             map: map.map(|map| format!("{:016x}", map.hash())),
             tasks,
-            robots: node.members().map(robot).collect(),
+            robots: node.members().map(robot).chain(unheard).collect(),
             resources: ResourceUse::all(node, now, names::node),
             stranded: StrandedLoad::all(node, map),
             frames_dropped: node.dropped(),

@@ -7,7 +7,7 @@ use fleet_core::drive::Notice;
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Pose, Progress, Task, Time, UtcTime};
+use fleet_core::{Action, Load, Place, Pose, Progress, Task, TaskId, Time, UtcTime};
 
 use super::{Body, Doing};
 
@@ -26,6 +26,11 @@ pub(crate) struct Adapter<B> {
     pub(crate) notices: Sender<(UtcTime, Logged)>,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
+    /// The task for which the body picks up or puts down.
+    pub(crate) loading: Option<TaskId>,
+    /// The task whose work has failed with an unknown outcome, and why. The program must give it back: the node would take
+    /// a failure to mean that the load is as before.
+    pub(crate) in_doubt: Option<(TaskId, String)>,
 }
 
 impl<B> Adapter<B> {
@@ -37,6 +42,7 @@ impl<B> Adapter<B> {
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
     fn drive(&mut self, to: Place) {
+        self.loading = None;
         self.body.drive(to, Instant::now());
     }
 
@@ -44,6 +50,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         if let Some(action) = task.action(stop) {
             self.log(Logged::Action(stop, action.clone()));
         }
+        self.loading = (task.stops()[stop].load != Load::ZERO).then(|| task.id());
         self.body.execute(task, &task.stops()[stop], Instant::now());
     }
 
@@ -54,6 +61,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     }
 
     fn halt(&mut self) {
+        self.loading = None;
         self.body.halt(Instant::now());
     }
 
@@ -61,7 +69,13 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         match self.body.look(Instant::now()) {
             Doing::Busy => Progress::Busy,
             Doing::Finished => Progress::Finished,
-            Doing::Failed(reason) => Progress::Failed(reason),
+            Doing::Failed(reason) => match self.loading.filter(|_| !self.body.knows_outcome()) {
+                Some(task) => {
+                    self.in_doubt = Some((task, reason));
+                    Progress::Busy
+                }
+                None => Progress::Failed(reason),
+            },
         }
     }
 

@@ -31,6 +31,13 @@ pub trait Body: Send {
     fn result(&mut self) -> Option<String> {
         None
     }
+    /// Returns whether the work that has just [failed](Doing::Failed) is known to have left the load as it was.
+    ///
+    /// Return `false` after a timeout or a lost link. At a stop that changes the load, the robot then gives its task back,
+    /// and the load counts as perhaps aboard until a person clears it.
+    fn knows_outcome(&self) -> bool {
+        true
+    }
     /// Starts to charge up to the level `to`, from 0 to 1. The body is already at the charger.
     fn charge(&mut self, to: f64, now: Instant);
     /// Stops driving, working or charging in a safe way, and stands still.

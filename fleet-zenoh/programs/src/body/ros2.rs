@@ -220,6 +220,10 @@ impl Body for Ros2 {
         worker.result()
     }
 
+    fn knows_outcome(&self) -> bool {
+        matches!(self.act, Act::Working(_)) && self.worker.as_ref().is_some_and(Worker::knows_outcome)
+    }
+
     fn charge(&mut self, to: f64, _now: Instant) {
         self.act = Act::Charging(to);
     }

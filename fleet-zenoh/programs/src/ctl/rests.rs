@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::args::{Group, Halt, Pause};
 use super::asker::Asker;
 use super::{Failure, show};
-use crate::out::outln;
+use crate::out::{self, outln};
 
 /// Time between two looks at whether robots have confirmed.
 const LOOK: Duration = Duration::from_millis(50);
@@ -56,6 +56,13 @@ pub(super) fn reopen(asker: &Asker, tasks: &[String], json: bool) -> Result<(), 
             outln!("{task} goes to another robot, when the lease of its robot is over");
         }
     });
+    for load in &answer.stranded {
+        let (robot, task) = (&load.robot, load.task.as_deref().unwrap_or_default());
+        out::remark(format_args!(
+            "warning: {load}. The next robot starts at the first stop. Take the load back there, \
+             and run `fleetctl clear {robot} {task}`. Until then, `fleetctl pause {task}` lets the task wait"
+        ));
+    }
     show::refusals(&answer.refused)
 }
 

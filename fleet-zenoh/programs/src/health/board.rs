@@ -115,6 +115,19 @@ impl Board {
         lock(&self.stopped).contains_key(name)
     }
 
+    /// The names of the failed checks of `robot`, if its report is current and they restrict the robot.
+    pub(crate) fn failed_checks(&self, robot: &str) -> Vec<String> {
+        let report = lock(&self.entries).get(robot).map(Latest::current);
+        let restricted = report.iter().filter(|report| !report.restriction.is_none());
+        // The board has added these two.
+        let is_own = |check: &&Status| !["report", "clock-offset"].contains(&check.name.as_str());
+        let checks = restricted.flat_map(|report| &report.checks).filter(is_own);
+        let failed = checks.filter(|check| check.level >= Level::Error);
+        failed
+            .map(|check| check.name.replace(char::is_control, " "))
+            .collect()
+    }
+
     pub(crate) fn snapshot(&self) -> Snapshot {
         let mut snapshot = Snapshot::default();
         for (name, entry) in lock(&self.entries).iter() {

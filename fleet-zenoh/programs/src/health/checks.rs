@@ -49,6 +49,28 @@ impl Checks {
         self.with(|monitor, now| monitor.restriction(now).effect == Effect::Abort)
     }
 
+    /// Describes the failed checks that forbid every drive. At the start, a check has time for its first reading.
+    pub(crate) fn forbidding(&self) -> Vec<String> {
+        self.with(|monitor, now| {
+            let forbids = |status: &Status| {
+                monitor.rule(&status.name).is_some_and(|rule| {
+                    let is_early = status.level == Level::Stale && now <= Time::ZERO + rule.stale_after;
+                    rule.on_error.effect == Effect::Abort && status.level >= Level::Error && !is_early
+                })
+            };
+            let describe = |status: Status| match status.message.is_empty() {
+                true => status.name,
+                false => format!("{}: {}", status.name, status.message),
+            };
+            monitor
+                .statuses(now)
+                .into_iter()
+                .filter(forbids)
+                .map(describe)
+                .collect()
+        })
+    }
+
     pub(crate) fn observe(&self, status: Status) {
         static UNKNOWN: Once = Once::new();
         let name = status.name.clone();

@@ -1,12 +1,14 @@
 //! The request server of an orchestrator: threads beside the node's that answer what people ask, and tell the news.
 
 mod audit;
+mod checks;
 mod context;
 mod halts;
 mod loads;
 mod mistakes;
 mod news;
 mod orders;
+mod overtaken;
 mod resources;
 mod rests;
 mod rollout;
@@ -302,10 +304,10 @@ impl Worker {
                 scribe.answer(query, &Outcome::Reopened(reopened));
             }
             Verb::Pause | Verb::Resume => {
-                let paused = rests::rest(context, verb, Pause::read(&json()?)?)?;
+                let paused = rests::rest(context, verb, Pause::read(&json()?)?, |_| Ok(()))?;
                 scribe.answer(query, &Outcome::Paused(paused));
             }
-            Verb::List => reply(query, &views::list(context, List::read(&json()?)?)?),
+            Verb::List => reply(query, &views::list(context, List::read(&json()?)?, &self.health)?),
             Verb::Status => {
                 let question = Some(json()?)
                     .filter(Value::is_object)
@@ -316,7 +318,7 @@ impl Worker {
             }
             Verb::Explain => reply(
                 query,
-                &views::explain(context, &Explain::read(&json()?)?, &self.auctions)?,
+                &views::explain(context, &Explain::read(&json()?)?, &self.auctions, &self.health)?,
             ),
             Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
             Verb::Free => reply(query, &resources::free(context, caller, parse(json()?)?)?),

@@ -4,7 +4,7 @@ use fleet_core::ledger::Phase;
 use fleet_core::membership::Member;
 use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, Verb};
+use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
 use fleet_zenoh::Turn;
 
 use super::context::{Context, robot_ids, task_ids};
@@ -19,7 +19,14 @@ struct Group {
 }
 
 /// Lets tasks and robots rest, or go on. Robots are told at once; `status` says which have confirmed it.
-pub(super) fn rest(context: &Context, verb: Verb, order: Pause) -> Result<Paused, Refusal> {
+///
+/// `admit` gets the robots of the order first, sorted, and can refuse all of it.
+pub(super) fn rest(
+    context: &Context,
+    verb: Verb,
+    order: Pause,
+    admit: impl FnOnce(&[RobotId]) -> Result<(), Wrong> + Send + 'static,
+) -> Result<Paused, Refusal> {
     let (map, rest) = (context.map.clone(), verb != Verb::Resume);
     let group = Group::of(&order);
     let tasks = task_ids(&order.tasks.unwrap_or_default());
@@ -34,6 +41,7 @@ pub(super) fn rest(context: &Context, verb: Verb, order: Pause) -> Result<Paused
         }
         robots.sort_unstable();
         robots.dedup();
+        admit(&robots)?;
         for robot in &robots {
             // It is a witness: nothing else is refused.
             let _ = turn.halt(*robot, rest);
@@ -41,8 +49,8 @@ pub(super) fn rest(context: &Context, verb: Verb, order: Pause) -> Result<Paused
         let knows_tasks = tasks.is_empty() || turn.node.is_ready();
         let order = |task: TaskId| (task, pause(turn, task, rest));
         let ordered: Vec<_> = tasks.into_iter().map(order).collect();
-        (ordered, robots, knows_tasks)
-    })?;
+        Ok::<_, Wrong>((ordered, robots, knows_tasks))
+    })??;
     if !knows_tasks {
         return Err(context.not_ready());
     }
@@ -59,14 +67,24 @@ pub(super) fn rest(context: &Context, verb: Verb, order: Pause) -> Result<Paused
 /// Lets others have tasks that wait for their lost robot.
 pub(super) fn reopen(context: &Context, order: &Reopen) -> Result<Reopened, Refusal> {
     let tasks = task_ids(&order.tasks);
-    let reopened = context.ask(move |turn| {
-        let leads = turn.leads();
+    let (reopened, mut loads) = context.ask(move |turn| {
+        let (leads, loads) = (turn.leads(), turn.node.commitments());
         let reopen = |task: TaskId| (task, reopen_one(turn, task));
-        leads.then(|| tasks.into_iter().map(reopen).collect::<Vec<_>>())
+        (
+            leads.then(|| tasks.into_iter().map(reopen).collect::<Vec<_>>()),
+            loads,
+        )
     })?;
     let not_leading = || Refusal::for_now("the orchestrator that leads must do this, and none is there");
     let mut answer = Reopened::default();
     (answer.reopened, answer.refused) = sorted_out(reopened.ok_or_else(not_leading)?);
+    // A robot that is silent and not yet lost has no stranded load, but will have one.
+    loads.retain(|load| {
+        let is_reopened = |task| answer.reopened.contains(&names::task(task));
+        load.task().is_some_and(is_reopened) && !load.load().amounts().is_empty()
+    });
+    let describe = |load| StrandedLoad::of(load, context.map.as_ref());
+    answer.stranded = loads.iter().map(describe).collect();
     Ok(answer)
 }
 

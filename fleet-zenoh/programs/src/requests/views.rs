@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Decline, Event, RobotId, TaskId, Waiting};
+use fleet_core::{Condition, Decline, Event, RobotId, TaskId, Waiting};
 use fleet_site::protocol::{
     Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
     TaskPage, TaskState,
 };
 use fleet_zenoh::Turn;
 
+use super::checks;
 use super::context::{Context, leads};
 use crate::ask::Refusal;
 use crate::health::Board;
@@ -52,7 +53,7 @@ impl Auctions {
 }
 
 /// Tasks by id, a page at a time.
-pub(super) fn list(context: &Context, question: List) -> Result<TaskPage, Refusal> {
+pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<TaskPage, Refusal> {
     let List {
         phases, after, limit, ..
     } = question;
@@ -73,7 +74,7 @@ pub(super) fn list(context: &Context, question: List) -> Result<TaskPage, Refusa
     page.tasks = found
         .iter()
         .take(limit)
-        .map(|seen| described(context, seen, &page.stranded))
+        .map(|seen| described(context, seen, &page.stranded, health))
         .collect();
     (page.more, page.leads) = (found.len() > limit, leads);
     Ok(page)
@@ -97,6 +98,9 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
         .collect();
     for robot in &mut status.robots {
         robot.link = status.links.remove(&robot.robot);
+        if robot.state.word() == Condition::Unhealthy.name() {
+            checks::add_to_robot(&mut robot.state.waits, &robot.robot, health);
+        }
     }
     (status.fleet, status.size) = (context.me.fleet.to_string(), context.me.size);
     status.health = question.health.then(|| health.answer(|_, _| true));
@@ -108,6 +112,7 @@ pub(super) fn explain(
     context: &Context,
     question: &Explain,
     auctions: &Auctions,
+    health: &Board,
 ) -> Result<Explanation, Refusal> {
     let task = TaskId::from_u128(names::id(&question.id).map_err(|error| Wrong::new("id", error))?);
     let (found, leads) = context.ask(move |turn| {
@@ -126,7 +131,7 @@ pub(super) fn explain(
         return Err(Wrong::new("id", message).into());
     };
     let mut answer = Explanation::default();
-    (answer.state, answer.leads) = (described(context, &found, &stranded(context)?), leads);
+    (answer.state, answer.leads) = (described(context, &found, &stranded(context)?, health), leads);
     if let Some(Auction { award, declined }) = auctions.0.get(&task) {
         answer.award = award.as_ref().map(Award::of);
         answer.unsold = (!declined.is_empty()).then(|| declined.iter().map(Declined::of).collect());
@@ -155,10 +160,18 @@ fn stranded(context: &Context) -> Result<Vec<StrandedLoad>, Refusal> {
     context.ask(move |turn| StrandedLoad::all(turn.node, map.as_ref()))
 }
 
-fn described(context: &Context, (record, waits, results): &Seen, loads: &[StrandedLoad]) -> TaskState {
+fn described(
+    context: &Context,
+    (record, waits, results): &Seen,
+    loads: &[StrandedLoad],
+    health: &Board,
+) -> TaskState {
     let mut state = TaskState::of(record, waits.as_ref(), context.map.as_ref());
     let task = Some(names::task(record.task.id()));
     state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
+    if let Some(waits) = waits {
+        checks::add_to_task(&mut state.waits, waits, health);
+    }
     state.results.clone_from(results);
     state
 }

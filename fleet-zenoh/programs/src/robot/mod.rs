@@ -88,6 +88,8 @@ fn take_part<B: Body>(
         body: body(Instant::now()),
         notices,
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
+        loading: None,
+        in_doubt: None,
     };
     let joiner = joiner.observed(on_event, monitoring.counters().on_step());
     let mut robot = joiner.start(body, stop)?;
@@ -104,13 +106,27 @@ fn take_part<B: Body>(
     let mut current = Announcer::new(&session, &settings.fleet, id)?;
     let _schedule = ScheduleServer::start(&session, &settings.fleet, id, node.clone(), reasons)?;
     log.process("up");
+    // The node also starts without an answer. Without an address, none will ever come.
+    let link = &settings.link;
+    let is_alone = link.connect.is_empty()
+        && link.listen.is_empty()
+        && !link.multicast
+        && !settings.config.is_witness(id.node());
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
     while let Some(events) = robot.step() {
+        if let Some((task, reason)) = robot.body_mut().in_doubt.take()
+            && robot.task() == Some(task)
+        {
+            let task = names::task(task);
+            warn!("{reason}: nobody knows where the load of {task} is, so the robot gives the task back");
+            robot.give_back();
+            robot.body_mut().in_doubt = None;
+        }
         notices.write(&robot);
-        notices.warn_of_fault(&robot);
+        notices.warn_of_fault(&robot, monitoring.checks());
         for event in events {
             match event {
-                Event::Joined { boot, .. } if !is_ready => {
+                Event::Joined { boot, .. } if !is_ready && !is_alone => {
                     is_ready = true;
                     say::milestone(format_args!("{name}: ready, start {boot}"));
                 }

@@ -8,6 +8,7 @@ use fleet_zenoh::site::Member;
 use tracing::warn;
 
 use crate::body::Logged;
+use crate::health::Checks;
 use crate::log::Log;
 use crate::metrics::Counters;
 use crate::node;
@@ -33,14 +34,20 @@ impl Notices {
     }
 
     /// Warns when a fault has begun to keep the body. The node's events tell of the other causes.
-    pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>) {
+    pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>, checks: &Checks) {
         let is_fault = |why: &Standstill| {
             matches!(why, Standstill::Pose | Standstill::Safety)
                 || (*why == Standstill::Node && robot.task().is_some())
         };
         let standstill = robot.standstill().filter(is_fault);
-        if let Some(why) = standstill.filter(|_| standstill != self.standstill) {
-            warn!("the robot stands still: {why}");
+        match standstill.filter(|_| standstill != self.standstill) {
+            Some(why @ Standstill::Safety) => match checks.forbidding().join("; ") {
+                // The robot waits for the first reading.
+                failed if failed.is_empty() => return,
+                failed => warn!("the robot stands still: {why} ({failed})"),
+            },
+            Some(why) => warn!("the robot stands still: {why}"),
+            None => {}
         }
         self.standstill = standstill;
     }

@@ -126,3 +126,38 @@ fn the_page_passes_a_halt_on_while_other_orders_wait() {
         assert!(answer.ends_with(r#"{"robots":["r1"]}"#), "{answer}");
     }
 }
+
+#[test]
+fn an_order_to_resume_that_a_halt_has_overtaken_is_refused() {
+    let fleet = Fleet::new("halt-overtakes", 2);
+    let session = stock::open("client", "connect/endpoints", &fleet.endpoint).unwrap();
+    let ask = |verb: &str, parameters: &str, robot: &str| {
+        let query = session.get(format!("fleet/halt-overtakes/ask/{verb}/anna{parameters}"));
+        let query = query
+            .payload(json!({ "robots": [robot] }).to_string())
+            .timeout(LONG);
+        let reply = query.wait().unwrap().recv().ok();
+        reply.map_or_else(String::new, |reply| {
+            reply.result().unwrap().payload().try_to_string().unwrap().into()
+        })
+    };
+    let is_resumed = |robot| ask("resume", "", robot).contains(r#""how":"resume""#);
+    // They arrive as they do if the order of an earlier build has waited behind submissions.
+    until("it is halted", || {
+        ask("halt", "?order=1", "robot-1")
+            .contains("robot-1")
+            .then_some(())
+    });
+    let answer = ask("resume", "", "robot-1");
+    assert!(answer.contains("robot-1 stays halted"), "{answer}");
+    assert!(is_resumed("robot-2"));
+    until("it stands", || {
+        (fleet.json(&["status"])[0]["robots"][0]["halt"] == "halted").then_some(())
+    });
+    ask("status", "?order=1", "");
+    assert!(is_resumed("robot-1"));
+
+    // The client sends the marker before it asks who has confirmed.
+    fleet.json(&["halt", "robot-1"]);
+    assert!(is_resumed("robot-1"));
+}

@@ -86,6 +86,7 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
         &fleet,
         &[
             "it waits for this robot",
+            "robot-1 fails the check safety",
             "robot-1 carries the load of box (10), at (",
         ],
     );
@@ -96,6 +97,12 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
 
     let output = fleet.ctl(&["reopen", "box"]);
     assert!(output.status.success(), "{}", err(&output));
+    for words in [
+        "warning: robot-1 carries the load of box (10), at (",
+        "`fleetctl clear robot-1 box`",
+    ] {
+        assert!(err(&output).contains(words), "{}", err(&output));
+    }
     until("the other robot picks", || {
         (pickups(&fleet, 2) == 1).then_some(())
     });
@@ -123,6 +130,15 @@ fn a_load_on_a_dead_robot_is_named_until_a_person_clears_it() {
     assert_eq!(
         (&stranded["robot"], &stranded["load"]),
         (&json!("robot-1"), &json!([10.0]))
+    );
+
+    kill(fleet.orchestrator.take().unwrap());
+    fleet.start_orchestrator();
+    until("the other robot is back", || (fleet.alive() == 1).then_some(()));
+    let lost = fleet.json(&["status"])[0]["robots"][1].take();
+    assert!(
+        lost["robot"] == "robot-1" && lost["condition"] == "silent" && lost["x"].is_f64(),
+        "{lost}"
     );
 
     let output = fleet.ctl(&["clear", "robot-2"]);

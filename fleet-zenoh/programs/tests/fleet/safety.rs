@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::processes::{Fleet, err, until, until_ok};
+use crate::astray::says;
+use crate::processes::{Fleet, Process, err, folder, out, program, until, until_ok};
 
 #[test]
 fn a_robot_whose_safety_check_fails_stays_in_its_aisle_and_holds_it() {
@@ -50,4 +51,77 @@ fn a_robot_whose_safety_check_fails_stays_in_its_aisle_and_holds_it() {
         (aisle["holders"] == json!([])).then_some(()).ok_or(aisle)
     });
     assert_ne!(place(), (150.0, 0.0));
+}
+
+#[test]
+fn a_failed_check_is_named_and_one_that_waits_for_its_first_reading_has_not_failed() {
+    let files = folder("named-check-files");
+    let (bumper, said) = (files.join("bumper"), files.join("err"));
+    let check = format!("health.checks.safety = {{ file = {bumper:?}, stale_after = 100 }}\n");
+    let fleet = Fleet::with("named-check", 0, &check);
+    fs::write(&bumper, "STALE warms up\n").unwrap();
+    let mut robot = fleet.command("robot");
+    robot
+        .args(["--id", "r1"])
+        .stderr(fs::File::create(&said).unwrap());
+    let _robot = Process(robot.spawn().unwrap());
+    says(&said, "ready, start 1");
+    let text = fs::read_to_string(&said).unwrap();
+    assert!(!text.contains("a safety check fails"), "{text}");
+
+    fs::write(bumper.with_extension("new"), "ERROR pressed\n").unwrap();
+    fs::rename(bumper.with_extension("new"), &bumper).unwrap();
+    says(&said, "a safety check fails (safety: pressed");
+    assert!(fleet.ctl_with(&["submit"], "id,x,y\nt,1,0\n").status.success());
+    for question in [&["status"][..], &["list"], &["explain", "t"]] {
+        until_ok("the check is named", || {
+            let answer = out(&fleet.ctl(question));
+            answer
+                .contains("r1 fails the check safety")
+                .then_some(())
+                .ok_or(answer)
+        });
+    }
+}
+
+#[test]
+fn a_robot_without_an_address_says_so_and_is_not_ready() {
+    let files = folder("never-ready");
+    let (said, settings) = (files.join("err"), files.join("robot.toml"));
+    // The robot soon gives up waiting for an answer.
+    fs::write(&settings, "timing = { lease = 3.0, heartbeat = 0.5 }\n").unwrap();
+    let mut robot = program("robot");
+    robot
+        .args(["--id", "r1", "--data"])
+        .arg(&files)
+        .arg("--config")
+        .arg(&settings);
+    let _robot = Process(robot.stderr(fs::File::create(&said).unwrap()).spawn().unwrap());
+    says(&said, "link.connect: is missing");
+    says(&said, "orchestrator-1 is silent");
+    let text = fs::read_to_string(&said).unwrap();
+    assert!(!text.contains("r1: ready"), "{text}");
+}
+
+#[test]
+fn a_lost_robot_in_an_aisle_is_in_the_status_of_an_orchestrator_that_has_restarted() {
+    let aisle = "resources = [{ name = 'aisle', kind = 'zone', regions = [[5, -1, 305, 1]] }]\n";
+    let mut fleet = Fleet::with("lost-in-aisle", 1, aisle);
+    assert!(
+        fleet
+            .ctl_with(&["submit"], "id,x,y,service\nt,20,0,600\n")
+            .status
+            .success()
+    );
+    let robot = |fleet: &Fleet| fleet.json(&["status"])[0]["robots"][0].clone();
+    until("it works in the aisle", || {
+        (robot(&fleet)["x"] == 20.0).then_some(())
+    });
+    drop((fleet.robots.pop(), fleet.orchestrator.take()));
+    fleet.start_orchestrator();
+    let lost = robot(&fleet);
+    assert!(
+        lost["robot"] == "robot-1" && lost["condition"] == "silent",
+        "{lost}"
+    );
 }

@@ -403,3 +403,41 @@ fn a_robot_in_another_domain_is_a_warning_and_then_a_failure() {
     let (_, said) = site.robot.end();
     assert!(said.contains(&format!("WARN ros2: {why}")), "{said}");
 }
+
+#[test]
+fn a_load_may_be_aboard_after_work_whose_outcome_nobody_knows() {
+    let more = "robot.capacity = [10]\nros2.work_action = 'work'\nros2.work_timeout = 3";
+    let site = Site::new("ros2-doubt", more);
+    let [drive, work] = [NAVIGATE, "work"].map(|action| Server::new(&site.endpoint, action));
+    let pick = |work: &Server| {
+        drive.end(&drive.next(true), SUCCEEDED, "");
+        work.next(true)
+    };
+    let order = |id: &str| {
+        let stops = r#"[{"x": 1, "y": 0, "load": [4]}, {"x": 2, "y": 0, "load": [-4]}]"#;
+        submit(&site.fleet, &format!(r#"{{"id": "{id}", "stops": {stops}}}"#));
+    };
+    let until_in_doubt = |id: &str| {
+        let load = until("the load is stranded", || {
+            site.fleet.json(&["explain", id])["stranded"].get(0).cloned()
+        });
+        assert!(load["certain"] == false && load["load"][0] == 4.0, "{load}");
+    };
+    order("slow");
+    // The robot knows that it has nothing, and so it tries again.
+    work.end(&pick(&work), ABORTED, "no pallet");
+    let goal = pick(&work);
+    work.agree_to_cancel(&goal);
+    work.end(&goal, CANCELED, "");
+    until_in_doubt("slow");
+
+    order("forgotten");
+    let _open = work.result_request(&pick(&work));
+    drop(work);
+    let _work = Server::new(&site.endpoint, "work");
+    until_in_doubt("forgotten");
+    assert_eq!(
+        logged(&site.fleet, "failed", "why"),
+        ["the robot gave up the work: no pallet"]
+    );
+}
