@@ -90,6 +90,25 @@ fn an_order_to_halt_is_repeated_until_it_is_confirmed() {
 }
 
 #[test]
+fn orders_are_repeated_no_more_often_the_more_there_were() {
+    let frames_after = |orders: u32| {
+        let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+        // The robot is heard, and never confirms.
+        fleet.lose = Box::new(|_, to, message| to == robot_id(1).node() && matches!(message, Message::Halts(_)));
+        for _ in 0..orders {
+            halt_at(&mut fleet, witness(0), 1, true);
+            fleet.run(0.013);
+        }
+        fleet.run(2.0);
+        fleet.said.clear();
+        fleet.run(10.0);
+        fleet.count("halts")
+    };
+    let (one, many) = (frames_after(1), frames_after(10));
+    assert!(one > 0 && many < one * 3 / 2, "{one}, {many}");
+}
+
+#[test]
 fn a_robot_out_of_reach_is_told_when_it_is_heard_again() {
     let mut fleet = Fleet::of([robot(1, 0.0)]);
     fleet.cut_off(1);

@@ -93,7 +93,7 @@ impl Fleet {
                     halted,
                 }));
                 self.tell_halt(robot, cx);
-                self.timers.set(cx.now.time + cx.config.retry, Timer::Halts);
+                self.timers.repeat(cx.now.time + cx.config.retry, Timer::Halts);
             }
         }
     }
@@ -114,7 +114,7 @@ impl Fleet {
         };
         let robots: Vec<RobotId> = self.services.unsure().filter(responsive).collect();
         if !robots.is_empty() {
-            self.timers.set(cx.now.time + cx.config.retry, Timer::Halts);
+            self.timers.repeat(cx.now.time + cx.config.retry, Timer::Halts);
         }
         robots.into_iter().for_each(|robot| self.tell_halt(robot, cx));
     }
@@ -149,7 +149,7 @@ impl Fleet {
         }
         self.timers.retain(|timer| *timer != Timer::Services);
         self.timers
-            .set(cx.now.time + cx.config.heartbeat, Timer::Services);
+            .repeat(cx.now.time + cx.config.heartbeat, Timer::Services);
     }
 
     pub(super) fn learn_drains(
