@@ -286,6 +286,23 @@ fn a_robot_without_a_path_waits_and_says_so() {
 }
 
 #[test]
+fn a_robot_answers_many_questions_about_its_place_with_few_reports() {
+    let mut site = Site::new();
+    site.enter(IN_DOOR);
+    site.run(1);
+    site.of_bodies.clear();
+    let question = crate::wire::golden::bytes("01470101a0968001");
+    for _ in 0..50 {
+        let robot = site.nodes.get_mut(&id(1)).unwrap();
+        robot.handle_frame(site.now, id(101), &question, &mut Euclidean);
+    }
+    site.run(1);
+    let reports = site.of_bodies.iter().filter(|it| it.starts_with("frame 014700"));
+    let each = reports.count() / WITNESSES.len();
+    assert!((1..=3).contains(&each), "{each}");
+}
+
+#[test]
 fn frames_and_entries_about_bodies_keep_their_recorded_format() {
     let mut site = Site::new();
     site.enter(IN_DOOR);

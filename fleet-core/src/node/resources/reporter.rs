@@ -19,6 +19,8 @@ pub(super) struct Reporter {
     /// Where a drive out of a resource has failed, until the body is elsewhere.
     pub(super) failed_at: Option<Place>,
     told: Position,
+    /// No question is answered before this time.
+    quiet_until: Time,
     /// When the report is repeated. `None` while the robot is outside, and free to move.
     pub(super) next: Option<Time>,
 }
@@ -34,7 +36,9 @@ impl Reporter {
         if stamp > own {
             requests.least_boot = stamp.boot.saturating_add(1);
         }
-        self.next = Some(now);
+        // A late report draws a question, and each answer goes to all witnesses: unchecked, they would multiply.
+        let at = now.max(self.quiet_until);
+        self.next = Some(self.next.map_or(at, |next| next.min(at)));
     }
 
     /// Reports what has changed. Without `may_send` the report is dropped, as if the network had lost it.
@@ -56,7 +60,7 @@ impl Reporter {
             return;
         }
         self.next = (position != Position::default()).then(|| now + cx.config.heartbeat);
-        self.told = position.clone();
+        (self.told, self.quiet_until) = (position.clone(), now + cx.config.retry);
         let boot = requests.boot(robot.boot());
         let report = PresenceMessage::Report(Stamp { boot, at: now }, position);
         for witness in cx.config.quorum().all().iter().filter(|_| may_send) {
