@@ -4,12 +4,12 @@ use fleet_core::health::{Effect, Restriction};
 use fleet_core::ledger::{Entry, Phase};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, TaskSpec,
+    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, Strategy, TaskSpec,
     Waiting,
 };
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
-use crate::node::witnesses::witness;
+use crate::node::witnesses::{settings, witness};
 use crate::wire::golden::bytes;
 
 const READY: Report = Report::Ready {
@@ -316,6 +316,22 @@ fn a_robot_that_restarts_while_it_picks_does_not_pick_again() {
     assert!(clear(&mut fleet));
     reopen(&mut fleet);
     fleet.wait(15.0, |fleet| starts(fleet, 1).len() + starts(fleet, 2).len() == 2);
+}
+
+#[test]
+fn a_robot_that_chooses_for_itself_takes_its_task_again_after_people_have_cleared_the_load() {
+    let mut config = settings(3);
+    config.strategy = Strategy::Distributed;
+    let mut fleet = Fleet::with(config, [carrier(1, 0.0)]);
+    fleet.submit(delivery(1, OnLoss::Retry));
+    fleet.wait(10.0, |fleet| fleet.permit_of(1, 1));
+    assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    fleet.report(1, 1, READY);
+    restart_robot(&mut fleet, true);
+    fleet.run(60.0);
+    assert_eq!((fleet.phase(1), starts(&fleet, 1)), (Phase::Open, vec![0]));
+    assert!(clear(&mut fleet));
+    fleet.wait(15.0, |fleet| starts(fleet, 1) == [0, 0]);
 }
 
 #[test]

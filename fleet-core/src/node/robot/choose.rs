@@ -69,7 +69,7 @@ impl Robot for Chooser<'_> {
         let is_able = self.work.robot().lacks(task.needs()).is_none()
             && !task.lacks_actions()
             && !self.service.restriction().forbids(task.needs(), false);
-        is_able && !done && !self.work.commitments().forbid(task) && !self.work.tasks().has_fellow_of(task)
+        is_able && !done && !self.work.tasks().has_fellow_of(task)
     }
 
     fn restriction(&self) -> &Restriction {
@@ -77,7 +77,7 @@ impl Robot for Chooser<'_> {
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        price::is_barred(task, self.work.robot(), cx)
+        self.work.commitments().forbid(task) || price::is_barred(task, self.work.robot(), cx)
     }
 
     fn new_key(&mut self) -> u32 {

@@ -39,7 +39,8 @@ pub(crate) trait Robot {
     fn room(&self, now: UtcTime, config: &Config) -> (usize, bool);
     /// Whether it is able to do the task, and has not done it already.
     fn may_do(&self, task: &Task) -> bool;
-    /// Whether the task leads through a resource that the robot may not use.
+    /// Whether the robot cannot take the task for now: its commitments forbid that, or its way there crosses a resource
+    /// that it may not use.
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool;
     /// What the robot's health forbids.
     fn restriction(&self) -> &Restriction;
@@ -190,8 +191,14 @@ impl Distributed {
         let content = post.filter(|_| free).and_then(|post| post.content()).cloned();
         let may =
             |task: &Task| robot.may_do(task) && !(self.bidding.only_now() && task.is_for_later(cx.now.utc));
-        let content = content.filter(|(content, _)| may(content));
-        let content = content.filter(|(content, _)| !robot.is_barred_from(content, cx));
+        let mut content = content.filter(|(content, _)| may(content));
+        if content
+            .take_if(|(content, _)| robot.is_barred_from(content, cx))
+            .is_some()
+        {
+            // That can end without any news of the task.
+            self.bidding.rest(task, cx.now.time + cx.config.reoffer, 0);
+        }
         match content.filter(|(content, _)| self.is_left_to_it(content, cx)) {
             Some((content, submitted)) => {
                 let urgency = self.urgency_of_team(&content, cx);
@@ -280,7 +287,7 @@ impl Distributed {
         let open = self.board.iter().filter(|(_, post)| post.is_open());
         let contents = open.filter_map(|(_, post)| post.content());
         let able: Vec<_> = contents
-            .filter(|(task, _)| robot.may_do(task))
+            .filter(|(task, _)| robot.may_do(task) && !robot.is_barred_from(task, cx))
             .take(LOOKED_AT)
             .collect();
         for (task, submitted) in able {
