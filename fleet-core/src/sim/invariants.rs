@@ -411,7 +411,12 @@ impl Invariants {
                 let since = body.idle_since.map(|since| since.max(calm));
                 !body.battery && !body.drained && since.is_some_and(too_long) && able(body)
             };
-            if let Some((robot, _)) = self.robots.iter().find(|(_, body)| idle(body)) {
+            let suits = |robot: &Process| !sim.is_way_closed(robot.robot, &known.task);
+            if let Some((robot, _)) = self
+                .robots
+                .iter()
+                .find(|(robot, body)| idle(body) && suits(robot))
+            {
                 found = Some(format!("{robot:?} and {id:?} both wait"));
             }
         }

@@ -1,5 +1,6 @@
 //! Resources in the simulator: storms with resources, and their promises.
 
+mod access;
 mod bodies;
 mod checks;
 mod draw;

@@ -3,10 +3,12 @@
 //! To check each robot for each task would take a path search for each pair. So the coordinator checks only what a plan
 //! proposes. If that fails for a task, it checks all robots for this task, and the next plan knows the result.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::fleet::Fleet;
 use crate::allocate::Routes;
+use crate::bid::Decline;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
@@ -18,6 +20,16 @@ impl Fleet {
     pub(super) fn without_way(&self, task: TaskId, now: Time) -> impl Iterator<Item = RobotId> + '_ {
         let known = self.tasks.get(task).filter(|row| now < row.no_way.1);
         known.into_iter().flat_map(|row| row.no_way.0.iter().copied())
+    }
+
+    /// A plan knows only that a robot is not to have `task`, and calls that a failure. Names the true reason.
+    pub(super) fn explain_closed_ways(&self, task: TaskId, declined: &mut [(RobotId, Decline)], now: Time) {
+        let closed: BTreeSet<RobotId> = self.without_way(task, now).collect();
+        for (robot, why) in declined {
+            if *why == Decline::Failed && closed.contains(robot) {
+                *why = Decline::Unreachable;
+            }
+        }
     }
 
     /// Takes each task off its route if the robot has no way to it, unless the robot `has` it already. Returns the robots

@@ -65,6 +65,7 @@ impl Fleet {
         cx: &mut Context<'_>,
     ) {
         self.explain_lack_of_charge(task, &mut declined, cx);
+        self.explain_closed_ways(task, &mut declined, cx.now.time);
         let Some(row) = self.tasks.get_mut(task) else {
             return;
         };
