@@ -1,9 +1,8 @@
 //! What happens in one storm, a line each.
 
-use fleet_core::message::Message;
-use fleet_core::sim::{Happening, Observer};
+use fleet_core::sim::{Happening, Observer, describe_frame};
 use fleet_core::transport::Destination;
-use fleet_core::{NodeId, Time, wire};
+use fleet_core::{NodeId, Time};
 
 /// Prints to stderr. Nodes, robots and tasks are named by a letter and their numbers: N1001, R3, T7.
 pub(crate) struct Trace;
@@ -34,10 +33,10 @@ fn line(happening: &Happening<'_>) -> Option<String> {
                 (1, 1) => ", lost".into(),
                 (lost, all) => format!(", lost for {lost} of {all}"),
             };
-            format!("{from:?} -> {to}{fate}: {}", message(frame))
+            format!("{from:?} -> {to}{fate}: {}", describe_frame(frame))
         }
         Happening::Delivered { from, to, frame } => {
-            format!("{to:?} <- {from:?}: {}", message(frame))
+            format!("{to:?} <- {from:?}: {}", describe_frame(frame))
         }
         Happening::Event { node, event } => format!("{node:?} tells: {event:?}"),
         Happening::Body {
@@ -60,17 +59,6 @@ fn line(happening: &Happening<'_>) -> Option<String> {
         Happening::Submitted(task) => format!("submitted: {task:?}"),
         other => format!("{other:?}"),
     })
-}
-
-fn message(frame: &[u8]) -> String {
-    match wire::decode(frame, usize::MAX) {
-        Ok(Message::Introduction(mut introduction)) => {
-            introduction.settings.clear(); // they would hide the rest
-            format!("{introduction:?}")
-        }
-        Ok(message) => format!("{message:?}"),
-        Err(error) => error.to_string(),
-    }
 }
 
 /// The names of nodes, robots and tasks as letters and numbers, epochs as `count.boot.issuer`.

@@ -20,6 +20,7 @@ mod clock;
 mod cluster;
 mod draw;
 mod energy;
+mod frames;
 mod happening;
 mod invariants;
 mod loads;
@@ -48,6 +49,7 @@ mod world;
 
 pub use astray::{Astray, Incident, Odd, Slip};
 pub use clock::Clock;
+pub use frames::describe_frame;
 pub use happening::{Doing, Fingerprint, Happening, Observer};
 pub use invariants::{Invariants, Violation};
 pub use mishap::{Command, DiskFault, Mishap, Trouble, Wish};

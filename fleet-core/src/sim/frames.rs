@@ -1,0 +1,37 @@
+//! Frames as text, for traces.
+
+use std::fmt::Debug;
+
+use serde::de::DeserializeOwned;
+
+use crate::ledger::commitment::{self, CommitmentMessage};
+use crate::message::Message;
+use crate::wire::{self, FrameError};
+use crate::{resource, rollout, store};
+
+/// Returns what `frame` holds, or why it cannot be read. The text is for people, and may change with any version.
+pub fn describe_frame(frame: &[u8]) -> String {
+    let text = match wire::extension(frame) {
+        Some(store::KIND) => extension::<store::StoreMessage>(frame),
+        Some(resource::KIND) => extension::<(u32, resource::Message)>(frame),
+        Some(resource::PRESENCE_KIND) => extension::<resource::PresenceMessage>(frame),
+        Some(commitment::KIND) => extension::<CommitmentMessage>(frame),
+        Some(rollout::KIND) => extension::<rollout::Message>(frame),
+        _ => wire::decode(frame, usize::MAX).map(message),
+    };
+    text.unwrap_or_else(|error| error.to_string())
+}
+
+fn extension<T: DeserializeOwned + Debug>(frame: &[u8]) -> Result<String, FrameError> {
+    wire::decode_extension::<T>(frame, usize::MAX).map(|message| format!("{message:?}"))
+}
+
+fn message(message: Message) -> String {
+    match message {
+        Message::Introduction(mut introduction) => {
+            introduction.settings.clear(); // they would hide the rest
+            format!("{introduction:?}")
+        }
+        message => format!("{message:?}"),
+    }
+}
