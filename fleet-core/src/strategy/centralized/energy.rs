@@ -12,7 +12,7 @@ use crate::place::Place;
 use crate::robot::Robot;
 use crate::schedule::{Job, Reach, Trip};
 use crate::time::UtcTime;
-use crate::travel::way;
+use crate::travel::{Euclidean, way};
 
 /// So many open tasks are looked at in one turn.
 const TASKS_PER_LOOK: usize = 64;
@@ -126,10 +126,12 @@ pub(super) fn when_free(
     let mut robot = robot.clone();
     // A robot that is free at a charger has counted a charge into that time.
     if let Some(battery) = robot.battery().filter(|_| !docks.contains(&free.0)) {
-        let metres = way(cx.travel, robot.pose().place, free.0).unwrap_or(0.0);
-        let used = battery.energy(metres, free.1.since(cx.now.utc).as_secs_f64());
+        let (here, seconds) = (robot.pose().place, free.1.since(cx.now.utc).as_secs_f64());
+        // A robot that drives is beside the map's ways for moments. Without any distance, no charge is counted on.
+        let metres = way(cx.travel, here, free.0).or_else(|| way(&mut Euclidean, here, free.0));
+        let level = metres.map_or(0.0, |metres| battery.level_after(battery.energy(metres, seconds)));
         // The level is always from 0 to 1.
-        let _ = robot.charged(battery.level_after(used));
+        let _ = robot.charged(level);
     }
     robot
 }
