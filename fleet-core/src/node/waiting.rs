@@ -54,6 +54,8 @@ impl Node {
             None => {
                 let stuck = self
                     .bare_condition(now, user.node.robot())
+                    // A witness that has restarted knows a lost robot only as a holder.
+                    .or(Some(Condition::Silent { lost: true }))
                     .filter(Condition::is_stuck);
                 Occupant::Robot(user.node.robot(), stuck)
             }
