@@ -128,3 +128,28 @@ fn without<'a, 'b: 'a>(slots: u64, occupants: impl Iterator<Item = &'a Occupant<
         left.checked_ilog2().map_or(0, |top| left ^ (1 << top))
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_robot_that_has_just_left_a_charger_does_not_get_it_back_out_of_turn() {
+        let (first, leaving) = (NodeId::from_u128(1), NodeId::from_u128(2));
+        let resources = [Resource::new("charger", Kind::Charger)];
+        let occupant = Occupant {
+            robot: leaving,
+            resource: "charger",
+            slots: 1,
+            stands: false,
+            lapsed: None,
+            is_stuck: false,
+        };
+        let need = Need::Any(alloc::vec!["charger".into()]);
+        let vacancies = || Vacancies::new(&resources, &[occupant]);
+        assert!(vacancies().take(&need, Some(leaving)).is_some(), "nobody waits");
+        let mut vacancies = vacancies();
+        assert_eq!(vacancies.take(&need, Some(first)), None);
+        assert_eq!(vacancies.take(&need, Some(leaving)), None);
+    }
+}
