@@ -79,6 +79,8 @@ pub(crate) enum CommitmentMessage {
 impl Commitment {
     /// The most bytes of the reason of a failure in a commitment.
     pub(crate) const REASON: usize = 96;
+    /// The most commitments that a robot keeps. They fit into one frame.
+    pub(crate) const PER_ROBOT: usize = 20;
     /// The most bytes of a commitment in a frame.
     pub(crate) const BYTES: usize = 256 + Self::REASON;
 

@@ -20,8 +20,6 @@ use crate::time::Time;
 
 /// The leader repeats its bookings at each heartbeat while there are any. They lapse after so many.
 const LAPSE: u32 = 3;
-/// A robot within so many metres of a charger is at that charger.
-const DOCKED: f64 = 0.5;
 /// A robot that charges for a task takes this share of a battery more, for the time until it has the task.
 const MARGIN: f64 = 0.02;
 /// The pause after a failed charge. It doubles so often with further failures.
@@ -114,7 +112,7 @@ impl Charging {
         let metres = self
             .charger()
             .and_then(|at| cx.travel.distance(robot.pose().place, at));
-        metres.is_some_and(|metres| metres <= DOCKED)
+        metres.is_some_and(|metres| metres <= Place::ARRIVED)
     }
 
     /// A charge that has begun, or that comes first, stays as it is.

@@ -50,39 +50,18 @@ impl Storm {
             self.draw_blackout(&mut random);
         }
         if is_crowded(self.seed) {
-            self.draw_low_batteries(&mut random);
+            self.draw_batteries(&mut random, low_battery);
         } else if self.seed % 3 == 2 {
-            self.draw_small_batteries(&mut random);
+            self.draw_batteries(&mut random, small_battery);
         }
         self.with_loads()
     }
 
-    /// A full battery lasts for a few tasks, and the reserve for half of the longest way to a charger.
-    fn draw_small_batteries(&mut self, random: &mut Random) {
+    /// The first robot stays without a battery.
+    fn draw_batteries(&mut self, random: &mut Random, draw: fn(&mut Random) -> BatterySpec) {
         for robot in self.robots.iter_mut().skip(1) {
             let mut spec = RobotSpec::from(robot.clone());
-            spec.battery = Some(BatterySpec {
-                capacity: 10_000.0,
-                level: random.between(0.5, 1.0),
-                reserve: 0.16,
-                per_metre: 80.0,
-                per_second: random.corner(0.0, 6.0),
-            });
-            *robot = Robot::new(spec).expect("valid");
-        }
-    }
-
-    /// The first robot stays without a battery. The others use so little while they wait that they outlast the queue.
-    fn draw_low_batteries(&mut self, random: &mut Random) {
-        for robot in self.robots.iter_mut().skip(1) {
-            let mut spec = RobotSpec::from(robot.clone());
-            spec.battery = Some(BatterySpec {
-                capacity: 10_000.0,
-                level: random.between(0.2, 0.45),
-                reserve: 0.15,
-                per_metre: 20.0,
-                per_second: 0.5,
-            });
+            spec.battery = Some(draw(random));
             *robot = Robot::new(spec).expect("valid");
         }
     }
@@ -109,6 +88,28 @@ impl Storm {
                 at,
                 what,
             }));
+    }
+}
+
+/// A full one lasts for a few tasks, and its reserve for half of the longest way to a charger.
+fn small_battery(random: &mut Random) -> BatterySpec {
+    BatterySpec {
+        capacity: 10_000.0,
+        level: random.between(0.5, 1.0),
+        reserve: 0.16,
+        per_metre: 80.0,
+        per_second: random.corner(0.0, 6.0),
+    }
+}
+
+/// Its robot uses so little while it waits that it outlasts the queue.
+fn low_battery(random: &mut Random) -> BatterySpec {
+    BatterySpec {
+        capacity: 10_000.0,
+        level: random.between(0.2, 0.45),
+        reserve: 0.15,
+        per_metre: 20.0,
+        per_second: 0.5,
     }
 }
 

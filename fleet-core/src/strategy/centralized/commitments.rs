@@ -17,8 +17,6 @@ use crate::transport::{Class, Destination};
 
 /// People are told of a load that is stranded at so many heartbeats in a row. A robot that restarts is back sooner.
 const STRANDED: u32 = 5;
-/// The most commitments that a robot takes from one frame.
-const OF_ROBOT: usize = 20;
 
 impl Coordinator {
     pub(crate) fn handle_commitments(
@@ -262,7 +260,11 @@ impl Fleet {
         let others = self.commitments.of_robot(robot).map(|open| &open.commitment);
         let others = others.filter(|other| told.iter().all(|one| one.key != other.key));
         let stored = told.iter().filter_map(|one| self.commitments.get(one.key));
-        let commitments = stored.chain(others).take(OF_ROBOT).cloned().collect();
+        let commitments = stored
+            .chain(others)
+            .take(Commitment::PER_ROBOT)
+            .cloned()
+            .collect();
         let message = CommitmentMessage::Stored {
             boot,
             ask,
@@ -272,7 +274,11 @@ impl Fleet {
     }
 
     fn send_content(&self, to: NodeId, tasks: &[TaskId], cx: &mut Context<'_>) {
-        for record in tasks.iter().take(OF_ROBOT).filter_map(|task| self.record(*task)) {
+        for record in tasks
+            .iter()
+            .take(Commitment::PER_ROBOT)
+            .filter_map(|task| self.record(*task))
+        {
             send(to, &CommitmentMessage::Content(record.clone()), cx);
         }
     }

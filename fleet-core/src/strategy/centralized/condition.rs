@@ -12,9 +12,6 @@ use crate::place::Place;
 use crate::resource::{self, Need, Queue};
 use crate::time::Time;
 
-/// A robot counts as at a stop or a charger within so many metres. Real robots stop a little beside their goal.
-const AT_GOAL: f64 = 0.5;
-
 impl Fleet {
     /// The condition of a robot. Resources are without their holders, which cost a pass over the `queue`.
     pub(super) fn condition(
@@ -103,7 +100,7 @@ impl Fleet {
 fn is_at(member: &Member, goal: Place) -> bool {
     let here = member.robot().pose().place;
     match (here.point(), goal.point()) {
-        (Some(here), Some(goal)) => here.distance(goal) <= AT_GOAL,
+        (Some(here), Some(goal)) => here.distance(goal) <= Place::ARRIVED,
         _ => here == goal,
     }
 }

@@ -4,6 +4,8 @@
 //! commitment from a journal or from one witness may be out of date. So the robot neither changes nor follows it before
 //! a majority has answered.
 
+mod witnesses;
+
 use alloc::collections::BTreeSet;
 use alloc::string::ToString;
 use alloc::sync::Arc;
@@ -14,25 +16,20 @@ use super::tasks::{Held, Tasks};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::ledger::commitment::{CommitmentMessage, KIND, Progress};
+use crate::ledger::commitment::Progress;
 use crate::ledger::{Commitment, Entry};
 use crate::load::Load;
-use crate::message::{Forfeit, Heard, News, Refusal};
-use crate::output::Event;
+use crate::message::{Forfeit, News, Refusal};
 use crate::place::Place;
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
-use crate::record::TaskRecord;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::time::Time;
-use crate::transport::{Class, Destination};
 
 /// A robot with so many commitments that wait takes no task that needs another one.
 const WAITING: usize = 8;
 /// So many commitments that are over are kept, for witnesses that are behind.
 const OVER: usize = 4;
-/// The most commitments that a robot keeps. They fit into one frame.
-const MOST: usize = 20;
 const IN_DOUBT: &str = "it restarted during the work at a stop";
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -198,6 +195,30 @@ impl Commitments {
             .iter()
             .filter(|own| own.waits() && !own.commitment.is_released);
         waiting.filter_map(|own| Some((own.task.as_ref()?, own.commitment.report.epoch)))
+    }
+
+    /// Returns the position of the commitment if `other` has told something new of it.
+    fn join(&mut self, other: &Commitment) -> Option<usize> {
+        if other.robot() != self.robot || !other.is_valid() {
+            return None;
+        }
+        let Some(index) = self.own.iter().position(|own| own.commitment.key == other.key) else {
+            let has_room = self.own.len() < Commitment::PER_ROBOT;
+            self.own.extend(has_room.then(|| Own::new(other.clone())));
+            return has_room.then(|| self.own.len() - 1);
+        };
+        let own = &mut self.own[index];
+        if other.report.version > own.commitment.report.version {
+            (own.is_confirmed, own.stage) = (false, Stage::Unknown);
+        }
+        // Where a witness has last heard the robot is no news to the robot.
+        let seen = own.commitment.seen;
+        own.commitment
+            .join(&Commitment {
+                seen,
+                ..other.clone()
+            })
+            .then_some(index)
     }
 
     fn held(&self, task: TaskId) -> Option<usize> {
@@ -526,146 +547,5 @@ impl Commitments {
             }
         }
         self.trim(|own| own.is_noted);
-    }
-}
-
-/// The witnesses.
-impl Commitments {
-    /// Sends what no majority has stored. While a commitment waits, the robot also asks what has become of it.
-    pub(super) fn send(&mut self, tasks: &Tasks, cx: &mut Context<'_>) {
-        if cx.now.time < self.next_send {
-            return;
-        }
-        let told = || self.own.iter().filter(|own| own.is_shared && !own.is_noted);
-        let (is_stored, waits) = (self.is_stored(tasks.quorum()), told().any(Own::waits));
-        if told().next().is_none() || (is_stored && !waits) {
-            self.next_send = Time::NEVER;
-            return;
-        }
-        let lacking = told().filter(|own| own.waits() && own.task.is_none() && !own.commitment.is_released);
-        let message = CommitmentMessage::Store {
-            boot: self.boot,
-            ask: self.ask,
-            commitments: told().map(|own| own.commitment.clone()).collect(),
-            lacks: lacking.filter_map(|own| own.commitment.task()).collect(),
-        };
-        let is_urgent = !is_stored && told().any(|own| own.is_held);
-        self.next_send = cx.now.time
-            + if is_urgent {
-                cx.config.retry
-            } else {
-                cx.config.heartbeat
-            };
-        for witness in tasks.quorum().all() {
-            cx.out
-                .send_extension(Destination::Node(*witness), Class::Control, KIND, &message);
-        }
-    }
-
-    /// Learns from the answer to a heartbeat whether the witness keeps commitments. One that does names each claimed
-    /// task that needs a commitment among the news that it has noted, with an epoch that no owner has.
-    pub(super) fn see_build(&mut self, from: NodeId, heard: &Heard, tasks: &Tasks, cx: &mut Context<'_>) {
-        let is_granted = |held: &&Held| {
-            let lease = tasks.claimant().get(held.id());
-            Commitment::is_needed_for(held.task())
-                && lease.is_some_and(|lease| lease.since() <= heard.ask)
-                && heard.refused.iter().all(|(task, ..)| *task != held.id())
-        };
-        if tasks.iter().any(|held| is_granted(&held)) {
-            let was_stored = self.is_stored(tasks.quorum());
-            if heard.noted.iter().any(|(_, epoch)| *epoch == Epoch::ZERO) {
-                self.earlier.remove(&from);
-            } else {
-                self.earlier.insert(from);
-            }
-            self.tell_if_stored(was_stored, tasks.quorum(), cx);
-        }
-    }
-
-    fn tell_if_stored(&self, was_stored: bool, quorum: &Quorum, cx: &mut Context<'_>) {
-        if !was_stored && self.is_stored(quorum) {
-            let waits = |own: &&Own| own.is_held && own.commitment.report.work.is_some();
-            for task in self
-                .own
-                .iter()
-                .filter(waits)
-                .filter_map(|own| own.commitment.task())
-            {
-                cx.out.event(Event::Committed(task));
-            }
-        }
-    }
-
-    /// Returns the position of the commitment if `other` has told something new of it.
-    fn join(&mut self, other: &Commitment) -> Option<usize> {
-        if other.robot() != self.robot || !other.is_valid() {
-            return None;
-        }
-        let Some(index) = self.own.iter().position(|own| own.commitment.key == other.key) else {
-            let has_room = self.own.len() < MOST;
-            self.own.extend(has_room.then(|| Own::new(other.clone())));
-            return has_room.then(|| self.own.len() - 1);
-        };
-        let own = &mut self.own[index];
-        if other.report.version > own.commitment.report.version {
-            (own.is_confirmed, own.stage) = (false, Stage::Unknown);
-        }
-        // Where a witness has last heard the robot is no news to the robot.
-        let seen = own.commitment.seen;
-        own.commitment
-            .join(&Commitment {
-                seen,
-                ..other.clone()
-            })
-            .then_some(index)
-    }
-
-    /// Takes what a witness has stored. Returns the tasks that the robot claims and must not go on with.
-    pub(super) fn take_stored(
-        &mut self,
-        from: NodeId,
-        (boot, ask): (u32, u32),
-        commitments: &[Commitment],
-        quorum: &Quorum,
-        cx: &mut Context<'_>,
-    ) -> Vec<TaskId> {
-        for other in commitments.iter().take(MOST) {
-            if let Some(index) = self.join(other) {
-                self.save(index, cx);
-            } else if let Some(own) = self.own.iter_mut().find(|own| own.commitment.key == other.key)
-                && !other.is_over()
-                && (own.is_noted || ask == 0)
-            {
-                // That witness is behind, or does not know that this process has the commitment.
-                own.is_noted = false;
-                self.ask_anew();
-            }
-        }
-        if (boot, ask) == (self.boot, self.ask) {
-            let was_stored = self.is_stored(quorum);
-            self.stored_by.insert(from);
-            let is_stored = self.is_stored(quorum);
-            for own in &mut self.own {
-                let waits_for_nobody = |task: &Arc<Task>| task.assurance() == Assurance::BestEffort;
-                own.is_confirmed |= is_stored || own.task.as_ref().is_some_and(waits_for_nobody);
-                own.is_noted |= is_stored && own.is_over();
-            }
-            self.tell_if_stored(was_stored, quorum, cx);
-        }
-        let is_outdated =
-            |own: &&Own| own.is_held && (own.commitment.is_cleared || own.is_in_doubt() || !own.is_confirmed);
-        let outdated = self.own.iter().filter(is_outdated);
-        outdated.filter_map(|own| own.commitment.task()).collect()
-    }
-
-    pub(super) fn take_content(&mut self, record: &TaskRecord) {
-        if record.task.lacks_actions() {
-            return;
-        }
-        let is_of_task = |own: &&mut Own| own.commitment.task() == Some(record.task.id());
-        for own in self.own.iter_mut().filter(is_of_task) {
-            own.task.get_or_insert_with(|| record.task.clone());
-            own.barrier = own.barrier.max(record.state.epoch);
-        }
     }
 }
