@@ -94,7 +94,8 @@ fn orders_are_repeated_no_more_often_the_more_there_were() {
     let frames_after = |orders: u32| {
         let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
         // The robot is heard, and never confirms.
-        fleet.lose = Box::new(|_, to, message| to == robot_id(1).node() && matches!(message, Message::Halts(_)));
+        fleet.lose =
+            Box::new(|_, to, message| to == robot_id(1).node() && matches!(message, Message::Halts(_)));
         for _ in 0..orders {
             halt_at(&mut fleet, witness(0), 1, true);
             fleet.run(0.013);

@@ -4,8 +4,8 @@ use fleet_core::health::{Effect, Restriction};
 use fleet_core::ledger::{Entry, Phase};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, Strategy, TaskSpec,
-    Waiting,
+    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, Strategy,
+    TaskSpec, Waiting,
 };
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};

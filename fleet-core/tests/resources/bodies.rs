@@ -272,6 +272,24 @@ impl Travel for Pathless {
 }
 
 #[test]
+fn a_robot_that_may_not_go_on_to_its_refuge_leaves_the_door() {
+    let mut site = Site::with(|config| {
+        // The bay begins where the door ends, and is closed to the robot.
+        config.resources[1].regions = vec![Region::between(Point::new(2.0, -1.0), Point::new(3.5, 1.0))];
+        config.resources[1].users = [Ability::new("lift").unwrap()].into();
+    });
+    let refuge = Some(Place::at(10.0, 0.0));
+    site.switch_on(1, Place::at(1.2, 0.0), 2);
+    site.run(10);
+    assert_eq!(site.at(1).next_move(refuge), Move::Wait);
+    site.run(2);
+    let Move::Via(aside) = site.at(1).next_move(refuge) else {
+        panic!("the robot stays in the door");
+    };
+    assert!(site.config.resources.iter().all(|it| !it.covers(aside)));
+}
+
+#[test]
 fn a_robot_without_a_path_waits_and_says_so() {
     let (mut site, behind) = (Site::new(), Some(Place::at(9.0, 0.0)));
     let robot = site.nodes.get_mut(&id(1)).unwrap();

@@ -81,10 +81,7 @@ impl Resources {
             |resource: &Resource| resource.covers(here) && goal.is_some_and(|at| resource.covers(at));
         // The release may be hours away, so the robot makes room like an idle one, and waits outside.
         if is_early && resources.iter().any(has_both) {
-            return match self.next_move(robot, None, cx) {
-                Move::Direct => Move::Wait,
-                answer => answer,
-            };
+            return self.make_room(robot, cx);
         }
         let claim = self.requests.get(&Purpose::Way);
         let held = claim.and_then(Claim::grant);
@@ -124,6 +121,11 @@ impl Resources {
         let closed = needs
             .clone()
             .find(|resource| !resource.admits(robot.state()) && !resource.covers(here));
+        let is_in_the_way = resources.iter().any(|resource| resource.covers(here));
+        // A task fails, and a charger is given up. A retreat lasts, so the robot must wait for its way outside.
+        if closed.is_some() && is_in_the_way && goal.is_some() && task.is_none() && !self.sent_to_charger {
+            return self.make_room(robot, cx);
+        }
         let without = match closed {
             Some(resource) => Some(Move::Forbidden(resource.name.clone())),
             None if needs.len() == 0 => Some(step.then),
@@ -147,6 +149,14 @@ impl Resources {
             self.requests.ask(Purpose::Way, need, priority, robot.boot(), cx);
         }
         Move::Wait
+    }
+
+    /// The robot leaves the resources that it stands in, and does not go on to its goal.
+    fn make_room(&mut self, robot: &RobotRole, cx: &mut Context<'_>) -> Move {
+        match self.next_move(robot, None, cx) {
+            Move::Direct => Move::Wait,
+            answer => answer,
+        }
     }
 
     /// A robot gets its charger before it sets out, and keeps it until it has left the dock.
