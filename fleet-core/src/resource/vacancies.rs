@@ -101,9 +101,18 @@ impl Row<'_> {
     fn slot_for(&self, robot: Option<NodeId>) -> Option<u32> {
         let own = self.occupants.iter().find(|it| Some(it.robot) == robot);
         let has_room = self.others(robot).count() < self.resource.capacity as usize;
-        let unmarked = without(self.open, self.others(robot).filter(|it| it.slots != 0));
+        let kept = without(
+            own.map_or(0, |own| own.slots),
+            self.others(robot).filter(|it| it.slots != 0),
+        );
+        // A body keeps each slot that it was granted until it is outside. So it waits for its own, whose last lease may
+        // still run, and takes no further one.
+        if has_room && kept != 0 {
+            return Some(kept & self.open)
+                .filter(|bits| *bits != 0)
+                .map(u64::trailing_zeros);
+        }
         let choices = [
-            (has_room, own.map_or(0, |own| own.slots) & unmarked),
             (has_room, without(self.open, self.others(robot))),
             (own.is_some_and(|own| own.may_leave(self.resource)), self.open),
         ];
@@ -151,5 +160,29 @@ mod tests {
         let mut vacancies = vacancies();
         assert_eq!(vacancies.take(&need, Some(first)), None);
         assert_eq!(vacancies.take(&need, Some(leaving)), None);
+    }
+
+    #[test]
+    fn a_body_whose_last_lease_still_runs_takes_no_second_slot() {
+        let robot = NodeId::from_u128(1);
+        let mut zone = Resource::new("zone", Kind::Zone);
+        zone.capacity = 2;
+        let (resources, need) = ([zone], Need::All(alloc::vec!["zone".into()]));
+        let occupant = Occupant {
+            robot,
+            resource: "zone",
+            slots: 0b10,
+            stands: true,
+            lapsed: None,
+            is_stuck: false,
+        };
+        let own = Slot {
+            resource: "zone".into(),
+            number: 1,
+        };
+        let mut vacancies = Vacancies::new(&resources, &[occupant]);
+        assert_eq!(vacancies.take(&need, Some(robot)), Some(alloc::vec![own]));
+        assert_eq!(vacancies.take(&need, Some(robot)), None);
+        assert!(vacancies.has("zone", Some(NodeId::from_u128(2))));
     }
 }
