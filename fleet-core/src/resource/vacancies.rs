@@ -19,7 +19,7 @@ impl<'a> Vacancies<'a> {
     pub(super) fn new(resources: &'a [Resource], occupants: &[Occupant<'a>]) -> Self {
         let row = |resource: &'a Resource| Row {
             resource,
-            open: u64::MAX >> (u64::BITS - resource.capacity),
+            open: all_slots(resource),
             occupants: Vec::new(),
         };
         let mut rows: BTreeMap<_, _> = resources.iter().map(|it| (it.name.as_str(), row(it))).collect();
@@ -102,7 +102,7 @@ impl Row<'_> {
         let own = self.occupants.iter().find(|it| Some(it.robot) == robot);
         let has_room = self.others(robot).count() < self.resource.capacity as usize;
         let kept = without(
-            own.map_or(0, |own| own.slots),
+            own.map_or(0, |own| own.slots) & all_slots(self.resource),
             self.others(robot).filter(|it| it.slots != 0),
         );
         // A body keeps each slot that it was granted until it is outside. So it waits for its own, whose last lease may
@@ -123,10 +123,15 @@ impl Row<'_> {
     /// Whether the wait may have no end while the request reserves other resources: stuck bodies fill this one, or it is
     /// a charger, whose holder may need those others on its way.
     fn blocks(&self, robot: Option<NodeId>) -> bool {
-        let all = u64::MAX >> (u64::BITS - self.resource.capacity);
+        let all = all_slots(self.resource);
         let is_full = || without(all, self.others(robot).filter(|it| it.is_stuck)) == 0;
         (self.resource.kind == Kind::Charger || is_full()) && self.slot_for(robot).is_none()
     }
+}
+
+/// One bit for each slot. A body may keep others, from a time when the capacity was higher.
+const fn all_slots(resource: &Resource) -> u64 {
+    u64::MAX >> (u64::BITS - resource.capacity)
 }
 
 /// What is left of `slots` beside these bodies.
@@ -184,5 +189,7 @@ mod tests {
         assert_eq!(vacancies.take(&need, Some(robot)), Some(alloc::vec![own]));
         assert_eq!(vacancies.take(&need, Some(robot)), None);
         assert!(vacancies.has("zone", Some(NodeId::from_u128(2))));
+        let smaller = [Resource::new("zone", Kind::Zone)];
+        assert!(Vacancies::new(&smaller, &[occupant]).has("zone", Some(robot)));
     }
 }
