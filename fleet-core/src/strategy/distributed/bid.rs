@@ -287,8 +287,9 @@ impl Distributed {
         let open = self.board.iter().filter(|(_, post)| post.is_open());
         let contents = open.filter_map(|(_, post)| post.content());
         let able: Vec<_> = contents
-            .filter(|(task, _)| robot.may_do(task) && !robot.is_barred_from(task, cx))
+            .filter(|(task, _)| robot.may_do(task))
             .take(LOOKED_AT)
+            .filter(|(task, _)| !robot.is_barred_from(task, cx))
             .collect();
         for (task, submitted) in able {
             let standing = cx.standing(task, *submitted);
