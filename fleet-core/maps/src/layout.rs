@@ -11,6 +11,8 @@ use crate::grid::Grid;
 const LEVELS: usize = 200;
 /// The most vertices, lanes and named places.
 const ITEMS: usize = 1_000_000;
+/// The most keys that a remark names.
+const KEYS: usize = 40;
 /// The largest coordinate, in metres. UTM coordinates fit.
 const COORDINATE: f64 = 1e8;
 
@@ -61,6 +63,8 @@ pub(crate) struct Named {
 pub(crate) struct Draft {
     pub(crate) layout: Layout,
     pub(crate) remarks: BTreeSet<String>,
+    /// Keys of the file that may limit robots, and that no reader has taken.
+    passed_over: BTreeSet<String>,
     /// How many vertices and places are at each spot.
     taken: BTreeMap<Spot, u32>,
 }
@@ -127,6 +131,29 @@ impl Draft {
 
     pub(crate) fn remark(&mut self, text: impl Into<String>) {
         self.remarks.insert(text.into());
+    }
+
+    /// Notes keys that the map does not obey.
+    pub(crate) fn pass_over<'a>(&mut self, keys: impl IntoIterator<Item = &'a str>) {
+        for key in keys {
+            if self.passed_over.len() <= KEYS {
+                self.passed_over.insert(format!("{key:.60}"));
+            }
+        }
+    }
+
+    /// Names the keys that were [passed over](Self::pass_over) in one remark.
+    pub(crate) fn remark_on_keys(&mut self) {
+        let mut keys = Vec::from_iter(std::mem::take(&mut self.passed_over));
+        if let Some(more) = keys.get_mut(KEYS) {
+            *more = "...".to_owned();
+        }
+        if !keys.is_empty() {
+            self.remark(format!(
+                "ways are planned without regard to these keys: {}",
+                keys.join(", ")
+            ));
+        }
     }
 
     /// Makes names unique: with the level before them where that helps, and else with a number behind.

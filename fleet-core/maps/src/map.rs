@@ -13,6 +13,7 @@ use fleet_core::{Place, Point};
 use sha3::{Digest, Sha3_256};
 
 use crate::error::some_of;
+use crate::formats::Reading;
 use crate::layout::{Layout, Spot, level_named};
 use crate::ways::Network;
 use crate::{Files, Format, MapError, formats};
@@ -61,7 +62,21 @@ impl SiteMap {
     /// # Errors
     /// Names the file and what is wrong in it.
     pub fn read(path: &Path, files: Files<'_>) -> Result<Self, MapError> {
-        formats::read(path, files)
+        Self::read_by(path, files, Reading::Corrected)
+    }
+
+    /// Like [`open`](Self::open), but gives the hash and the plane that earlier builds gave, for a fleet that began with
+    /// them. Levels of Open-RMF are sorted by name, a lift without doors stops everywhere, `free_thresh` alone decides on
+    /// unexplored cells, and an id does not win over a name. The `reading` of a site file overrules both functions.
+    ///
+    /// # Errors
+    /// Names the file and what is wrong in it.
+    pub fn open_earlier(path: impl AsRef<Path>) -> Result<Self, MapError> {
+        Self::read_by(path.as_ref(), &formats::from_disk, Reading::Earlier)
+    }
+
+    fn read_by(path: &Path, files: Files<'_>, reading: Reading) -> Result<Self, MapError> {
+        formats::read(path, files, reading)
             .and_then(|(format, draft)| Self::new(draft.layout, format, draft.remarks.into_iter().collect()))
             .map_err(|message| MapError::new(path, message))
     }

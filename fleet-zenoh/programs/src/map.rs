@@ -9,6 +9,11 @@ use crate::Wrong;
 use crate::body::Target;
 use crate::setup::Settings;
 
+/// The map of the settings as earlier builds read it, if they can.
+pub(crate) fn earlier(settings: &Settings) -> Option<SiteMap> {
+    SiteMap::open_earlier(settings.map.as_ref()?).ok()
+}
+
 /// The map of a robot. It changes when the orchestrators have another one. Clones see the same map.
 #[derive(Clone, Debug)]
 pub struct RobotMap(pub(crate) site::RobotMap);

@@ -4,18 +4,41 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::Point;
 
-use super::Options;
 use super::frames::Frame;
 use super::tree::Node;
+use super::{Options, Reading, order};
 use crate::error::some_of;
 use crate::layout::{Draft, at_most};
+
+/// Parameters of lanes that are read, or that limit no robot.
+pub(super) const LANE_KEYS: [&str; 4] = [
+    "bidirectional",
+    "graph_idx",
+    "demo_mock_floor_name",
+    "demo_mock_lift_name",
+];
+/// The same for vertices.
+pub(super) const VERTEX_KEYS: [&str; 12] = [
+    "name",
+    "lift",
+    "lift_cabin",
+    "is_charger",
+    "is_holding_point",
+    "is_parking_spot",
+    "is_cleaning_zone",
+    "pickup_dispenser",
+    "dropoff_ingestor",
+    "spawn_robot_name",
+    "spawn_robot_type",
+    "human_goal_set_name",
+];
 
 /// The vertices of lanes, by the name of the lift whose cabin they are marked as.
 type Cabins = BTreeMap<String, BTreeSet<usize>>;
 
 pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
     let (mut graphs, mut cabins) = (BTreeSet::new(), Cabins::new());
-    for (name, content) in root.get("levels").entries()? {
+    for (name, content) in order::levels(root, options.reading)? {
         let graph = |lane: &Node<'_>| {
             lane.at(2)
                 .get("graph_idx")
@@ -25,31 +48,31 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         };
         let mut lanes = content.get("lanes").items()?;
         graphs.extend(lanes.iter().map(graph));
-        lanes.retain(|lane| options.graph.as_ref().is_none_or(|chosen| *chosen == graph(lane)));
+        lanes.retain(|lane| options.takes(&graph(lane)));
         if !lanes.is_empty() {
             let frame = Frame::of(root, name, draft)?;
             level(draft.level(name)?, &content, &lanes, frame, &mut cabins, draft)?;
         }
     }
-    match &options.graph {
-        _ if graphs.is_empty() => {
-            return Err("is an Open-RMF building without lanes: draw them in the traffic editor".to_owned());
-        }
-        Some(graph) if !graphs.contains(graph) => {
-            return Err(format!("has no graph {graph}; it has {}", some_of(graphs)));
-        }
-        None if graphs.len() > 1 => draft.remark(format!(
-            "the lanes of all graphs are used ({}): choose one with `graph` in a site file",
-            some_of(graphs)
-        )),
-        _ => {}
+    if graphs.is_empty() {
+        return Err("is an Open-RMF building without lanes: draw them in the traffic editor".to_owned());
     }
+    options.check_graph(graphs, draft)?;
+    draft.pass_over(root.get("parameters").other_keys(&[
+        "generate_crs",
+        "suggested_offset_x",
+        "suggested_offset_y",
+    ]));
     let lifts = root.get("lifts").entries()?;
     at_most("lifts", lifts.len(), 200)?;
     for (name, lift) in lifts {
         let frame = Frame::of(root, &lift.get("reference_floor_name").label(), draft)?;
-        let stops = stops(&lift, frame, &cabins.remove(name).unwrap_or_default(), draft)?;
-        draft.lift(&stops, options.ride())?;
+        let cabin = cabin(&lift, frame, &cabins.remove(name).unwrap_or_default(), draft)?;
+        let served = served(&root.get("levels"), &lift, options.reading, draft)?;
+        let stops = cabin
+            .into_iter()
+            .map(|vertex| (vertex, served[draft.layout.vertices[vertex].level]));
+        serve(&lift, stops.collect(), options, draft)?;
     }
     Ok(())
 }
@@ -76,6 +99,7 @@ fn level(
                 .entry(k)
                 .or_insert_with(|| draft.vertex(level, points[k]))
         });
+        draft.pass_over(lane.at(2).other_keys(&LANE_KEYS));
         draft.lane(from, to, None)?;
         if lane.at(2).get("bidirectional").at(1).flag()? {
             draft.lane(to, from, None)?;
@@ -86,19 +110,18 @@ fn level(
         let name = item.at(3).label();
         if let Some(&vertex) = vertices.get(&k) {
             draft.name(&name, vertex, None);
+            draft.pass_over(item.at(4).other_keys(&VERTEX_KEYS));
             if let Ok(lift) = item.at(4).get("lift_cabin").at(1).text() {
                 cabins.entry(lift).or_default().insert(vertex);
             }
-        } else if !name.is_empty() {
+        } else {
             aside.insert(name);
         }
     }
-    if !aside.is_empty() {
-        draft.remark(content.wrong(format_args!(
-            "no lane leads to these vertices, so they are left out: {}",
-            some_of(aside)
-        )));
+    if let Some(remark) = left_out(aside) {
+        draft.remark(content.wrong(remark));
     }
+    draft.pass_over(content.get("doors").is_set().then_some("doors"));
     for wall in content.get("walls").items()? {
         draft.layout.levels[level]
             .walls
@@ -107,8 +130,79 @@ fn level(
     Ok(())
 }
 
-/// The vertices that are `marked` or lie in the cabin, on the levels where the lift has a door.
-fn stops(
+/// The remark on vertices with these names that are on no lane, if any has a name.
+pub(super) fn left_out(mut names: BTreeSet<String>) -> Option<String> {
+    names.remove("");
+    (!names.is_empty()).then(|| {
+        format!(
+            "no lane leads to these vertices, so they are left out: {}",
+            some_of(names)
+        )
+    })
+}
+
+/// Adds the rides of a lift. `cabin` has its vertices, and whether the lift stops at each.
+pub(super) fn serve(
+    lift: &Node<'_>,
+    cabin: Vec<(usize, bool)>,
+    options: &Options,
+    draft: &mut Draft,
+) -> Result<(), String> {
+    let (mut stops, mut passed) = (Vec::new(), BTreeSet::new());
+    for (vertex, is_stop) in cabin {
+        match is_stop {
+            true => stops.push(vertex),
+            false => drop(passed.insert(&draft.layout.levels[draft.layout.vertices[vertex].level].name)),
+        }
+    }
+    if !passed.is_empty() {
+        let levels = some_of(passed);
+        draft.remark(lift.wrong(format_args!(
+            "lanes lead into the lift on {levels}, but it has no door there, or does not go so far"
+        )));
+    }
+    draft.lift(&stops, options.ride())
+}
+
+/// For each level of `draft`, whether the lift has a door there and goes so far.
+fn served(
+    levels: &Node<'_>,
+    lift: &Node<'_>,
+    reading: Reading,
+    draft: &mut Draft,
+) -> Result<Vec<bool>, String> {
+    let doors = lift.get("level_doors").entries()?;
+    let elevation = |name: &str| levels.get(name).get("elevation").number().ok();
+    let [lowest, highest] = ["lowest_floor", "highest_floor"].map(|key| {
+        let floor = lift.get(key);
+        let found = elevation(&floor.label());
+        if found.is_none() && !floor.label().is_empty() {
+            draft.remark(floor.wrong("is ignored: it names no level that has an `elevation`"));
+        }
+        found
+    });
+    let serves = |name: &str| {
+        let door = doors.iter().find(|(level, _)| *level == name);
+        let height = elevation(name).unwrap_or(0.0);
+        match reading {
+            Reading::Earlier => doors.is_empty() || door.is_some(),
+            Reading::Corrected => {
+                door.is_some_and(|(_, names)| names.at(0).is_there() || !names.label().is_empty())
+                    && lowest.is_none_or(|lowest| lowest <= height)
+                    && highest.is_none_or(|highest| height <= highest)
+            }
+        }
+    };
+    Ok(draft
+        .layout
+        .levels
+        .iter()
+        .map(|level| serves(&level.name))
+        .collect())
+}
+
+/// The vertices that are `marked` or lie in the cabin.
+fn cabin(
     lift: &Node<'_>,
     frame: Frame,
     marked: &BTreeSet<usize>,
@@ -117,17 +211,10 @@ fn stops(
     let centre = frame.apply(lift.point()?);
     let (width, depth) = (lift.get("width").number()?, lift.get("depth").number()?);
     let (sin, cos) = libm::sincos(lift.get("yaw").optional(Node::number)?.unwrap_or(0.0));
-    let doors = lift.get("level_doors").entries()?;
     let stops = draft.layout.vertices.iter().enumerate().filter(|(vertex, spot)| {
         let (x, y) = (spot.point.x() - centre.x(), spot.point.y() - centre.y());
         let inside = (x * cos + y * sin).abs() <= width / 2.0 && (y * cos - x * sin).abs() <= depth / 2.0;
-        let opens = || {
-            doors.is_empty()
-                || doors
-                    .iter()
-                    .any(|(name, _)| *name == draft.layout.levels[spot.level].name)
-        };
-        (inside || marked.contains(vertex)) && opens()
+        inside || marked.contains(vertex)
     });
     Ok(stops.map(|(vertex, _)| vertex).collect())
 }

@@ -119,7 +119,7 @@ fn aligned(level: &Node<'_>, reference: &Node<'_>) -> Result<Option<Frame>, Stri
 }
 
 /// Longitude and latitude, on the plane that touches the WGS 84 ellipsoid at `origin`.
-fn tangent(origin: Point) -> Frame {
+pub(super) fn tangent(origin: Point) -> Frame {
     const EQUATOR: f64 = 6_378_137.0;
     const ECCENTRICITY_SQUARED: f64 = 0.006_694_379_990_14;
     // libm gives the same bits on every machine, and so the same hash.

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::names::{Kind, Names};
 use super::tree::Node;
-use super::{Options, nurbs};
+use super::{Options, Reading, nurbs};
 use crate::error::some_of;
 use crate::layout::Draft;
 
@@ -13,6 +14,7 @@ struct Reader<'a> {
     /// The vertex and the heading of each node; `None` if the vehicle may not go there.
     nodes: BTreeMap<String, Option<(usize, Option<f64>)>>,
     vehicles: BTreeSet<String>,
+    names: Names,
 }
 
 pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
@@ -22,6 +24,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         draft,
         nodes: BTreeMap::new(),
         vehicles: BTreeSet::new(),
+        names: Names::default(),
     };
     // Edges and stations may name the nodes of later layouts.
     for layout in &layouts {
@@ -31,7 +34,6 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             .iter()
             .try_for_each(|node| reader.node(node, layout))?;
     }
-    let of_nodes = std::mem::take(&mut reader.draft.layout.places);
     for layout in &layouts {
         layout
             .get("edges")
@@ -44,19 +46,8 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             .iter()
             .try_for_each(|station| reader.station(station))?;
     }
-    let vehicles = reader.vehicles;
-    // A station wins over a node of the same name.
-    let stations: BTreeSet<String> = draft
-        .layout
-        .places
-        .iter()
-        .map(|place| place.name.clone())
-        .collect();
-    draft.layout.places.extend(
-        of_nodes
-            .into_iter()
-            .filter(|place| !stations.contains(&place.name)),
-    );
+    let Reader { vehicles, names, .. } = reader;
+    names.give(options.reading, draft);
     match &options.vehicle {
         Some(vehicle) if !vehicles.contains(vehicle) => {
             return Err(format!(
@@ -81,6 +72,9 @@ impl Reader<'_> {
             .iter()
             .map(|entry| entry.get("vehicleTypeId").label())
             .collect();
+        if types.is_empty() && self.options.vehicle.is_none() {
+            self.draft.remark("nodes and edges without vehicleTypeNodeProperties or vehicleTypeEdgeProperties are open to all robots: choose a `vehicle` in a site file to leave them out");
+        }
         let chosen = self
             .options
             .vehicle
@@ -88,7 +82,26 @@ impl Reader<'_> {
             .map_or(Some(0), |vehicle| types.iter().position(|other| other == vehicle));
         self.vehicles
             .extend(types.into_iter().filter(|name| !name.is_empty()));
+        for entry in self.used(list)? {
+            self.draft.pass_over(entry.other_keys(&[
+                "vehicleTypeId",
+                "theta",
+                "trajectory",
+                "orientationType",
+            ]));
+            if entry.get("maxSpeed").number() == Ok(0.0) {
+                self.draft
+                    .remark("a `maxSpeed` of 0 is taken as no limit: remove an edge to close it");
+            }
+        }
         Ok(chosen.map(|k| list.at(k)))
+    }
+
+    /// The entries of `list` for the chosen vehicle, or all if none is chosen.
+    fn used<'n>(&self, list: &Node<'n>) -> Result<Vec<Node<'n>>, String> {
+        let (mut entries, vehicle) = (list.items()?, self.options.vehicle.as_ref());
+        entries.retain(|entry| vehicle.is_none_or(|vehicle| *vehicle == entry.get("vehicleTypeId").label()));
+        Ok(entries)
     }
 
     fn known(&self, id: &Node<'_>) -> Result<Option<(usize, Option<f64>)>, String> {
@@ -113,8 +126,9 @@ impl Reader<'_> {
                 self.draft
                     .remark("values of `theta` that are no angles in radians are ignored");
             }
-            self.draft.name(&id, vertex, heading);
-            self.draft.name(&node.get("nodeName").label(), vertex, heading);
+            self.names.add(Kind::NodeId, id.clone(), vertex, heading);
+            self.names
+                .add(Kind::NodeName, node.get("nodeName").label(), vertex, heading);
             entry = Some((vertex, heading));
         }
         match self.nodes.insert(id, entry) {
@@ -131,7 +145,22 @@ impl Reader<'_> {
         let (Some(((mut from, _), (to, _))), Some(properties)) = (ends, properties) else {
             return Ok(());
         };
+        let used = self.used(&edge.get("vehicleTypeEdgeProperties"))?;
         let draft = &mut *self.draft;
+        draft.pass_over(edge.other_keys(&[
+            "edgeId",
+            "edgeName",
+            "edgeDescription",
+            "startNodeId",
+            "endNodeId",
+            "vehicleTypeEdgeProperties",
+        ]));
+        if self.options.reading == Reading::Corrected && !used.is_empty() && used.iter().all(is_closed) {
+            draft.remark(
+                "edges whose `loadRestriction` allows neither loaded nor unloaded vehicles are left out",
+            );
+            return Ok(());
+        }
         let (start, end) = (draft.layout.vertices[from], draft.layout.vertices[to]);
         if start.level != end.level {
             return draft.lane(from, to, Some(self.options.ride()));
@@ -162,13 +191,25 @@ impl Reader<'_> {
     fn station(&mut self, station: &Node<'_>) -> Result<(), String> {
         for id in station.get("interactionNodeIds").items()? {
             if let Some((vertex, heading)) = self.known(&id)? {
-                self.draft
-                    .name(&station.get("stationId").text()?, vertex, heading);
-                self.draft
-                    .name(&station.get("stationName").label(), vertex, heading);
+                self.names
+                    .add(Kind::StationId, station.get("stationId").text()?, vertex, heading);
+                self.names.add(
+                    Kind::StationName,
+                    station.get("stationName").label(),
+                    vertex,
+                    heading,
+                );
                 break;
             }
         }
         Ok(())
     }
+}
+
+/// Whether the properties of an edge let no vehicle pass, with a load or without.
+fn is_closed(properties: &Node<'_>) -> bool {
+    let allows = ["loaded", "unloaded"].map(|key| properties.get("loadRestriction").get(key));
+    allows
+        .iter()
+        .all(|allowed| allowed.is_there() && allowed.flag() == Ok(false))
 }

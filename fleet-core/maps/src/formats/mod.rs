@@ -2,18 +2,25 @@
 
 mod building;
 mod draft;
+mod foreign;
 mod frames;
 mod geojson;
 mod image;
 mod lif;
+mod names;
 mod nav_graph;
 mod nurbs;
 mod occupancy;
 mod options;
+mod order;
 mod plain;
+mod plant_model;
+mod rmf_geojson;
+mod rmf_site;
 mod site;
 mod source;
 mod tree;
+mod xml;
 mod yaml;
 
 use std::fmt;
@@ -23,6 +30,7 @@ use std::path::Path;
 
 use crate::layout::Draft;
 use options::Options;
+pub(crate) use options::Reading;
 use source::{Source, parse};
 
 /// The most bytes of a picture or a MovingAI map.
@@ -53,6 +61,12 @@ pub enum Format {
     Site,
     /// What [`SiteMap::pack`](crate::SiteMap::pack) makes.
     Packed,
+    /// A plant model of openTCS, in XML.
+    PlantModel,
+    /// A `.site.json` of Open-RMF's site editor.
+    RmfSite,
+    /// A building of Open-RMF, exported as GeoJSON.
+    RmfGeoJson,
 }
 
 impl Format {
@@ -74,15 +88,21 @@ impl fmt::Display for Format {
             Format::Roads => "road map",
             Format::Site => "site file",
             Format::Packed => "packed map",
+            Format::PlantModel => "openTCS plant model",
+            Format::RmfSite => "Open-RMF site",
+            Format::RmfGeoJson => "Open-RMF GeoJSON",
         })
     }
 }
 
-pub(crate) fn read(path: &Path, files: Files<'_>) -> Result<(Format, Draft), String> {
+pub(crate) fn read(path: &Path, files: Files<'_>, reading: Reading) -> Result<(Format, Draft), String> {
     let source = Source::open(path.to_owned(), files)?;
     let draft = match source.format {
-        Format::Site => site::read(&source)?,
-        _ => source.map(&Options::default())?,
+        Format::Site => site::read(&source, reading)?,
+        _ => source.map(&Options {
+            reading,
+            ..Options::default()
+        })?,
     };
     Ok((source.format, draft))
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::Options;
 use super::tree::Node;
+use super::{Options, building, order};
 use crate::layout::Draft;
 
 /// Whether a file with `levels` is a navigation graph. The vertices of a building have a height after x and y.
@@ -18,12 +18,13 @@ pub(super) fn is_one(root: &Node<'_>) -> bool {
 
 pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
     let mut lifts = BTreeMap::<String, Vec<usize>>::new();
-    for (name, content) in root.get("levels").entries()? {
+    for (name, content) in order::levels(root, options.reading)? {
         let (vertices, first) = (content.get("vertices").items()?, draft.layout.vertices.len());
         for item in &vertices {
             let level = draft.level(name)?;
             let vertex = draft.vertex(level, item.point()?);
             draft.name(&item.at(2).get("name").label(), vertex, None);
+            draft.pass_over(item.at(2).other_keys(&building::VERTEX_KEYS));
             let names = ["lift", "lift_cabin"].map(|key| item.at(2).get(key).label());
             if let Some(lift) = names.into_iter().find(|name| !name.is_empty()) {
                 lifts.entry(lift).or_default().push(vertex);
@@ -34,6 +35,12 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 first + lane.at(0).vertex(vertices.len())?,
                 first + lane.at(1).vertex(vertices.len())?,
             );
+            draft.pass_over(lane.at(2).other_keys(&[
+                "is_bidirectional",
+                "graph_idx",
+                "demo_mock_floor_name",
+                "demo_mock_lift_name",
+            ]));
             draft.lane(from, to, None)?;
             if lane.at(2).get("is_bidirectional").flag()? {
                 draft.lane(to, from, None)?;

@@ -2,15 +2,44 @@
 
 use super::image::Image;
 use super::tree::Node;
-use super::{Options, Source};
+use super::{Options, Reading, Source};
 use crate::grid::{Grid, Ground};
 use crate::layout::{Draft, cell_size};
 
 /// The robot's radius in metres, unless a site file tells. Nav2's sample settings have the same.
 const RADIUS: f64 = 0.22;
 
+/// The grey in which ROS saves cells that no sensor has seen.
+const UNEXPLORED: u8 = 205;
+
 pub(super) fn read(source: &Source<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
-    let mut grid = grid(source, draft)?;
+    let root = source.root();
+    let (mut shades, is_raw) = shades(&root)?;
+    // ROS 2 saves maps with a threshold by which its own grey is free.
+    let seems_free =
+        shades[usize::from(UNEXPLORED)] == Ground::Free && !is_raw && !root.get("negate").flag()?;
+    let is_scale = root.get("mode").label().eq_ignore_ascii_case("scale");
+    let closes = seems_free && !is_scale && options.reading == Reading::Corrected;
+    if closes {
+        shades[usize::from(UNEXPLORED)] = Ground::Unknown;
+    }
+    let (mut grid, grey) = grid(source, &shades, is_raw, draft)?;
+    if seems_free && grey > 0 {
+        let cells = format!("{grey} cells have the grey of unexplored floor ({UNEXPLORED})");
+        draft.remark(match closes {
+            true => format!("{cells}, so no way leads over them. Nav2 takes them for free: set `free_thresh: 0.196`, or paint them white if they are floor"),
+            false => format!("{cells}, and ways lead over them: to close them, set `free_thresh: 0.196` and `mode: trinary`"),
+        });
+    }
+    draft.pass_over(root.other_keys(&[
+        "image",
+        "mode",
+        "resolution",
+        "origin",
+        "negate",
+        "occupied_thresh",
+        "free_thresh",
+    ]));
     let radius = options.radius.unwrap_or(RADIUS);
     grid.keep_from_walls(radius);
     if !grid.ground.contains(&Ground::Free) {
@@ -23,8 +52,19 @@ pub(super) fn read(source: &Source<'_>, options: &Options, draft: &mut Draft) ->
     Ok(())
 }
 
-/// The cells of a map or of a mask.
-pub(super) fn grid(source: &Source<'_>, draft: &mut Draft) -> Result<Grid, String> {
+/// The cells of a mask.
+pub(super) fn mask(source: &Source<'_>, draft: &mut Draft) -> Result<Grid, String> {
+    let (shades, is_raw) = shades(&source.root())?;
+    Ok(grid(source, &shades, is_raw, draft)?.0)
+}
+
+/// The cells of a picture, and how many of them have the grey of unexplored floor.
+fn grid(
+    source: &Source<'_>,
+    shades: &[Ground; 256],
+    is_raw: bool,
+    draft: &mut Draft,
+) -> Result<(Grid, usize), String> {
     let root = source.root();
     let size = cell_size("resolution", root.get("resolution").number()?)?;
     let origin = root.get("origin");
@@ -36,16 +76,16 @@ pub(super) fn grid(source: &Source<'_>, draft: &mut Draft) -> Result<Grid, Strin
             "origin: the yaw of {yaw} is ignored, as in Nav2's costmaps"
         ));
     }
-    let (shades, is_raw) = shades(&root)?;
-    let image = image(source, draft)?;
+    let (image, mut unexplored) = (image(source, draft)?, 0);
     let ground = image.pixels().map(|(grey, opaque)| {
         if opaque || is_raw {
+            unexplored += usize::from(grey == UNEXPLORED);
             shades[usize::from(grey)]
         } else {
             Ground::Unknown
         }
     });
-    Ok(Grid {
+    let grid = Grid {
         width: image.width as i32,
         height: image.height as i32,
         size,
@@ -53,7 +93,8 @@ pub(super) fn grid(source: &Source<'_>, draft: &mut Draft) -> Result<Grid, Strin
         radius: 0.0,
         diagonal: true,
         ground: ground.collect(),
-    })
+    };
+    Ok((grid, unexplored))
 }
 
 /// What each brightness means, and whether the mode is `raw`.

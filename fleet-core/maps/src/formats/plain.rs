@@ -4,6 +4,7 @@ use fleet_core::travel::{Cell, GridMap};
 use fleet_core::{Point, limits};
 
 use super::Options;
+use super::names::{Kind, Names};
 use super::tree::Node;
 use crate::grid::{Grid, Ground};
 use crate::layout::Draft;
@@ -39,14 +40,18 @@ pub(super) fn cells(text: &str, options: &Options, draft: &mut Draft) -> Result<
     Ok(())
 }
 
-pub(super) fn roads(root: &Node<'_>, draft: &mut Draft) -> Result<(), String> {
+pub(super) fn roads(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
     let level = draft.level("")?;
     let vertices = root.get("vertices").items()?;
+    let mut names = Names::default();
     for item in &vertices {
         let vertex = draft.vertex(level, item.point()?);
-        draft.name(&item.get("name").label(), vertex, None);
-        draft.name(&vertex.to_string(), vertex, None);
+        names.add(Kind::NodeName, item.get("name").label(), vertex, None);
+        names.add(Kind::NodeId, vertex.to_string(), vertex, None);
+        draft.pass_over(item.other_keys(&["x", "y", "name"]));
     }
+    names.give(options.reading, draft);
+    draft.pass_over(root.other_keys(&["vertices", "edges", "name"]));
     let edges = root.get("edges");
     if !edges.is_list() {
         return Err(edges.must_be("a list"));

@@ -4,18 +4,18 @@ use fleet_core::limits;
 use ordered_float::OrderedFloat;
 
 use super::tree::Node;
-use super::{Format, Options, Source, occupancy};
+use super::{Format, Options, Reading, Source, occupancy};
 use crate::layout::{Draft, Lane, Named, Spot, at_most, cell_size, level_named};
 
 /// Options, and the formats that each applies to.
 const OPTIONS: [(&str, &[Format]); 4] = [
     ("radius", &[Format::Occupancy, Format::MovingAi]),
     ("cell_size", &[Format::MovingAi]),
-    ("graph", &[Format::Building]),
+    ("graph", &[Format::Building, Format::RmfSite, Format::RmfGeoJson]),
     ("vehicle", &[Format::Lif]),
 ];
 
-pub(super) fn read(source: &Source<'_>) -> Result<Draft, String> {
+pub(super) fn read(source: &Source<'_>, reading: Reading) -> Result<Draft, String> {
     let root = source.root();
     let levels = root.get("levels").items()?;
     let maps: &[&str] = if levels.is_empty() {
@@ -27,11 +27,18 @@ pub(super) fn read(source: &Source<'_>) -> Result<Draft, String> {
         &[
             maps,
             &OPTIONS.map(|(key, _)| key),
-            &["lift_length", "lifts", "places"],
+            &["lift_length", "lifts", "places", "reading"],
         ]
         .concat(),
     )?;
+    let chosen = root.get("reading");
     let options = Options {
+        reading: match chosen.label().as_str() {
+            "corrected" => Reading::Corrected,
+            "earlier" => Reading::Earlier,
+            _ if chosen.is_there() => return Err(chosen.must_be("corrected or earlier")),
+            _ => reading,
+        },
         radius: root.get("radius").optional(|radius| radius.within(0.0, 100.0))?,
         cell_size: root
             .get("cell_size")
@@ -101,7 +108,7 @@ fn map(
     let masks = masks.items().unwrap_or_else(|_| vec![masks]);
     at_most("masks", masks.len(), 16)?;
     for name in masks {
-        let mask = follow(site, &name, |source| occupancy::grid(source, &mut draft))?;
+        let mask = follow(site, &name, |source| occupancy::mask(source, &mut draft))?;
         let grid = draft
             .layout
             .levels

@@ -109,6 +109,29 @@ impl<'a> Node<'a> {
         }
     }
 
+    /// Whether it says something: it is not missing, empty, zero or false.
+    pub(super) fn is_set(&self) -> bool {
+        is_set(self.value)
+    }
+
+    /// The keys of a table that are not `known`, and whose values may limit a robot.
+    pub(super) fn other_keys(&self, known: &[&str]) -> Vec<&'a str> {
+        let limits = |key: &str, value: &Value| {
+            let key = key.to_lowercase();
+            let permits = ["allow", "enable", "active", "open"]
+                .iter()
+                .any(|word| key.contains(word));
+            is_set(value) || (permits && !value.is_null())
+        };
+        let entries = self.value.as_object().into_iter().flatten();
+        entries
+            .filter(|(key, value)| {
+                !known.iter().any(|known| known.eq_ignore_ascii_case(key)) && limits(key, value)
+            })
+            .map(|(key, _)| key.as_str())
+            .collect()
+    }
+
     /// Text, or a number as text.
     pub(super) fn text(&self) -> Result<String, String> {
         match self.value {
@@ -162,5 +185,26 @@ impl<'a> Node<'a> {
             _ => return Err(self.must_be("a position with x and y")),
         };
         Ok(Point::new(x.number()?, y.number()?))
+    }
+}
+
+fn is_set(value: &Value) -> bool {
+    match value {
+        Value::Null => false,
+        Value::Bool(flag) => *flag,
+        Value::Number(number) => number.as_f64() != Some(0.0),
+        Value::String(text) => !matches!(text.as_str(), "" | "false" | "None") && text.parse() != Ok(0.0),
+        Value::Array(items) => match &items[..] {
+            // A parameter of Open-RMF: the number of its type, and its value.
+            [kind, value]
+                if kind
+                    .as_str()
+                    .is_some_and(|kind| matches!(kind, "1" | "2" | "3" | "4")) =>
+            {
+                is_set(value)
+            }
+            items => !items.is_empty(),
+        },
+        Value::Object(keys) => !keys.is_empty(),
     }
 }

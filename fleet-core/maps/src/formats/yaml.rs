@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use saphyr_parser::{Event, Parser, ScalarStyle};
 use serde_json::{Map, Value};
 
+use super::order;
+
 const DEPTH: usize = 64;
 /// The most bytes that anchors and aliases may copy. A small file could else fill the memory.
 const COPIED: usize = 1 << 20;
@@ -16,6 +18,7 @@ pub(super) fn parse(text: &str) -> Result<Value, String> {
     // The lists and tables that have begun: the anchor, and the items so far.
     let mut open: Vec<(usize, Vec<Value>)> = Vec::new();
     let (mut anchors, mut copied, mut first_level) = (BTreeMap::<usize, String>::new(), 0, None);
+    let mut levels = None;
     for event in Parser::new_from_str(text) {
         let (event, span) =
             event.map_err(|error| format!("line {}: {}", error.marker().line(), error.info()))?;
@@ -36,6 +39,12 @@ pub(super) fn parse(text: &str) -> Result<Value, String> {
                 let (anchor, items) = open.pop().unwrap_or_default();
                 if matches!(&open[..], [(_, root)] if root.last().is_some_and(|key| key == "levels")) {
                     first_level = items.first().cloned();
+                }
+                let is_levels =
+                    |key: &Value| key.as_str().is_some_and(|key| key.eq_ignore_ascii_case("levels"));
+                if matches!(&open[..], [(_, root)] if root.last().is_some_and(is_levels)) {
+                    let names = items.iter().step_by(2).filter_map(Value::as_str);
+                    levels = Some(names.map(str::to_owned).collect());
                 }
                 (anchor, table(items).map_err(|message| wrong(&message))?)
             }
@@ -65,7 +74,7 @@ pub(super) fn parse(text: &str) -> Result<Value, String> {
             if let (Some(root), Some(name)) = (value.as_object_mut(), first_level) {
                 root.insert(FIRST_LEVEL.to_owned(), name);
             }
-            return Ok(value);
+            return Ok(order::add(value, || levels));
         };
         items.push(value);
     }

@@ -4,7 +4,7 @@ use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
 use fleet_maps::SiteMap;
 
-use crate::{assert_near, between, parse, read, text};
+use crate::{assert_near, between, parse, read, sample, text};
 
 const SAMPLES: [&str; 7] = [
     "hall.yaml",
@@ -34,7 +34,7 @@ fn a_map_is_the_same_however_it_was_saved_or_sent() {
 /// Orchestrators of two builds keep each other out if they hash one file differently.
 #[test]
 fn hashes_stay_as_fleets_know_them() {
-    let hashes = SAMPLES.map(|name| format!("{:016x}", parse(&text(name)).hash()));
+    let hashes = SAMPLES.map(|name| format!("{:016x}", SiteMap::open_earlier(sample(name)).unwrap().hash()));
     assert_eq!(
         hashes,
         [
@@ -47,6 +47,11 @@ fn hashes_stay_as_fleets_know_them() {
             "4c8a97ca98656dd1"
         ]
     );
+    // Only the building's levels are not in the order of their names.
+    for (name, hash) in SAMPLES.into_iter().zip(hashes) {
+        let is_same = format!("{:016x}", parse(&text(name)).hash()) == hash;
+        assert_eq!(is_same, name != "tower.building.yaml", "{name}");
+    }
 }
 
 #[test]
@@ -91,7 +96,8 @@ fn modes_thresholds_and_masks_decide_what_is_free() {
         (0..5).map(cell).collect()
     };
     assert_eq!(cells("", "", ""), "##??.");
-    assert_eq!(cells("", "0.196", "0.25"), "##?..");
+    assert_eq!(cells("", "0.196", "0.25"), "##??.");
+    assert_eq!(cells("reading = 'earlier'", "0.196", "0.25"), "##?..");
     assert_eq!(cells("", "0.65", "0.5"), "###?.");
     assert_eq!(cells("", "negate: 0", "negate: true"), "..?##");
     assert_eq!(cells("", "trinary", "scale"), "##...");
@@ -134,18 +140,18 @@ fn lif_has_curves_stations_vehicles_and_levels() {
 
 #[test]
 fn a_building_and_its_navigation_graph_have_the_same_ways() {
-    for map in ["tower.building.yaml", "tower.graph.yaml"].map(|name| parse(&text(name))) {
+    for (name, cabins) in [
+        ("tower.building.yaml", "it has ground/cabin, attic/cabin"),
+        ("tower.graph.yaml", "it has attic/cabin, ground/cabin"),
+    ] {
+        let map = parse(&text(name));
         assert_near(between(&map, "door", "007"), Some(34.0));
         assert_near(between(&map, "attic/cabin", "DOOR"), Some(30.0));
         assert_near(between(&map, "007", "door"), None);
         let room = map.locate(map.place("007").unwrap());
         assert_eq!(room.level, Some("attic"));
         assert_near(Some(room.point.distance(Point::new(10.0, -9.0))), Some(0.0));
-        assert!(
-            map.place("cabin")
-                .unwrap_err()
-                .contains("it has attic/cabin, ground/cabin")
-        );
+        assert!(map.place("cabin").unwrap_err().contains(cabins));
     }
     assert!(
         parse("file = 'tower.building.yaml'\ngraph = 0")

@@ -1,7 +1,9 @@
 //! Maps of all formats, through the public API.
 
+mod corrections;
 mod formats;
 mod grids;
+mod plants;
 mod published;
 mod reference;
 mod refusals;
@@ -48,4 +50,10 @@ fn assert_near(found: Option<f64>, right: Option<f64>) {
         .zip(right)
         .map_or(found == right, |(a, b)| (a - b).abs() < 1e-5);
     assert!(is_near, "{found:?}, but {right:?} is right");
+}
+
+#[track_caller]
+fn assert_noted(map: &SiteMap, words: &str) {
+    let remarks = map.remarks();
+    assert!(remarks.iter().any(|remark| remark.contains(words)), "{remarks:?}");
 }

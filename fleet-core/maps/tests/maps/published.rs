@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::reference::{Cell, clear_of, lengths, steps};
 use crate::{assert_near, parse};
 
-fn data(name: &str) -> Option<PathBuf> {
+pub(crate) fn data(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("FLEET_DATA").map(|folder| Path::new(&folder).join(name));
     let path = path.and_then(|path| path.canonicalize().ok());
     if path.is_none() {
@@ -47,15 +47,12 @@ fn compare_cells(map: &SiteMap, free: &BTreeSet<Cell>, (size, origin): (f64, f64
 
 #[test]
 fn nav2_occupancy_maps() {
-    for (name, size, origin, threshold) in [
-        ("depot", (604, 307), 0.0, 0.25),
-        ("tb3_sandbox", (384, 384), -10.0, 0.196),
-    ] {
+    for (name, size, origin) in [("depot", (604, 307), 0.0), ("tb3_sandbox", (384, 384), -10.0)] {
         let Some(path) = data(&format!("maps/nav2/{name}.yaml")) else {
             return;
         };
         let walls = pixels(&path, size, |dark| dark > 0.65);
-        let free = clear_of(pixels(&path, size, |dark| dark < threshold), &walls, 0.22 / 0.05);
+        let free = clear_of(pixels(&path, size, |dark| dark < 0.196), &walls, 0.22 / 0.05);
         compare_cells(&SiteMap::open(&path).unwrap(), &free, (0.05, origin), true);
         if name == "depot" {
             let mask = path.with_file_name("depot_keepout.yaml");

@@ -39,5 +39,20 @@ fn run(args: &Args) -> Result<(), String> {
     }
     settings.page = args.page.clone();
     let stop = args.service.stop_flag()?;
-    orchestrator::serve(&settings, &stop)
+    let ended = orchestrator::serve(&settings, &stop);
+    #[cfg(unix)]
+    if ended.as_ref().is_err_and(|why| why == orchestrator::START_AGAIN) {
+        return Err(format!("{} ({})", orchestrator::START_AGAIN, start_again()));
+    }
+    ended
+}
+
+/// Replaces the process by a new one with the same id and arguments. It returns only if that fails.
+#[cfg(unix)]
+fn start_again() -> std::io::Error {
+    use std::os::unix::process::CommandExt;
+    let mut arguments = std::env::args_os();
+    let called = arguments.next().unwrap_or_default();
+    let program = std::env::current_exe().unwrap_or_else(|_| called.into());
+    std::process::Command::new(program).args(arguments).exec()
 }

@@ -26,8 +26,8 @@ pub enum Map {
 /// The flags of `map check`.
 #[derive(Args, Clone)]
 pub struct Check {
-    /// A Nav2 map or route graph, LIF, an Open-RMF building or graph, a MovingAI map, a road map, or a site file; by default
-    /// the map of the settings
+    /// A Nav2 map or route graph, LIF, an Open-RMF building, site or graph, an openTCS plant model, a MovingAI map, a road
+    /// map, or a site file; by default the map of the settings
     file: Option<PathBuf>,
     /// The SVG file to write
     #[arg(long, value_name = "FILE", default_value = "fleet-map.svg")]

@@ -26,6 +26,10 @@ const PART: usize = crate::ask::QUESTION - 64;
 pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
     match settings.open_map() {
+        // Only the orchestrators know which of two readings their site has, and they check all places too.
+        Ok(Some(map))
+            if !command.dry_run
+                && crate::map::earlier(&settings).is_some_and(|other| other.hash() != map.hash()) => {}
         Ok(map) => places.check_on(map),
         Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
         // The settings may be those of an orchestrator on another machine.

@@ -3,6 +3,7 @@
 mod name_file;
 mod network;
 mod observers;
+mod reading;
 mod storage;
 
 use std::sync::Arc;
@@ -28,30 +29,42 @@ use crate::traces::OrchestratorSpans;
 use crate::{holds, names, node, say, scheduler};
 use network::Network;
 use observers::Observers;
+use reading::Reading;
 use storage::{Records, Restored};
 
 /// Time between two looks at the flag.
 const LOOK: Duration = Duration::from_millis(50);
 
+/// The error of [`serve`] after which the program must start again at once, as a new process.
+pub const START_AGAIN: &str =
+    "map: start this orchestrator again: it has taken over its fleet's reading of the map";
+
 /// Runs an orchestrator until `stop` is set.
 ///
 /// # Errors
-/// If the orchestrator cannot begin, or its node ends by itself.
+/// If the orchestrator cannot begin, its node ends by itself, or it must [start again](START_AGAIN).
 pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     // Settings are checked before any file is written or any port is opened.
     let (at, id) = settings.as_orchestrator()?;
     let topics = Topics::of_orchestrator(settings, id)?;
-    let map = settings.open_map()?;
+    let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();
-    let settings = &settings.with_resources(map)?;
-    map.map_or(Ok(()), |map| settings.check_places(map))?;
-    let rounds = Round::all(settings, map)?;
+    let settings = &settings
+        .with_resources(map)
+        .map_err(|wrong| reading.explain(wrong))?;
+    map.map_or(Ok(()), |map| settings.check_places(map))
+        .map_err(|wrong| reading.explain(wrong))?;
+    let rounds = Round::all(settings, map).map_err(|wrong| reading.explain(wrong))?;
     let link = settings.session_of_orchestrator(at, id)?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());
+    // A new journal without this file would pass for one of an earlier build. If the folder is unfit, the journal says why.
+    let stored = reading.store();
     let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
+    stored?;
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
+    reading.announce();
     let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
     let network = Network::open(settings, &link, id, map, stop)?;
     let mut orchestrator = Orchestrator {
@@ -72,9 +85,9 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map(|topics| topics.start(session, node.runner.handle(), health))
         .transpose()?;
 
-    orchestrator.work(&mut node, &page, Rounds::new(rounds), stop);
+    let yields = orchestrator.work(&mut node, &page, Rounds::new(rounds), &mut reading, stop);
     drop((page, topics));
-    orchestrator.end(node, stop)
+    orchestrator.end(node, yields, stop)
 }
 
 /// The parts of the program around its node.
@@ -195,8 +208,16 @@ impl Orchestrator<'_> {
         )
     }
 
-    /// Does the periodic work of the main thread, until `stop` is set or the node ends.
-    fn work(&mut self, node: &mut Started, page: &Page, mut rounds: Rounds, stop: &AtomicBool) {
+    /// Does the periodic work of the main thread, until `stop` is set or the node ends. Returns whether the
+    /// orchestrator must start again.
+    fn work(
+        &mut self,
+        node: &mut Started,
+        page: &Page,
+        mut rounds: Rounds,
+        reading: &mut Reading,
+        stop: &AtomicBool,
+    ) -> bool {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
@@ -215,10 +236,14 @@ impl Orchestrator<'_> {
             node.holds.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
+            if reading.keep(&handle, is_ready) {
+                return true;
+            }
         }
+        false
     }
 
-    fn end(mut self, node: Started, stop: &AtomicBool) -> Result<(), String> {
+    fn end(mut self, node: Started, yields: bool, stop: &AtomicBool) -> Result<(), String> {
         let (handle, board) = (node.runner.handle(), self.monitoring.board());
         self.monitoring.end(stop);
         node.reader.end(&handle);
@@ -229,7 +254,12 @@ impl Orchestrator<'_> {
         self.records.close();
         ended?;
         if !stop.load(Ordering::Relaxed) {
-            return Err("the node has ended by itself".to_owned());
+            return Err(if yields {
+                START_AGAIN
+            } else {
+                "the node has ended by itself"
+            }
+            .to_owned());
         }
         say::milestone(format_args!("{}: stopped", names::node(self.id)));
         Ok(())

@@ -4,7 +4,7 @@
 //!
 //! | verb | payload | answer |
 //! |---|---|---|
-//! | `map` | none | the hash of the scheduler's map |
+//! | `map` | the hash of the orchestrator's map, or none | the hash of the scheduler's map |
 //! | `search` | a [`PlanRequest`] | a [`PlanReply`](fleet_core::allocate::PlanReply) |
 
 mod client;
@@ -46,10 +46,13 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let mut monitoring = Monitoring::start(settings, Program::Scheduler, None, session.tls.as_ref())?;
     let session = links::open(&session, stop)?;
     let name = format!("{:016x}", node::process());
+    let earlier = map::earlier(settings).filter(|earlier| earlier.hash() != map::hash(map.as_ref()));
     let mut scheduler = Scheduler {
         key: format!("fleet/{}/plan/{name}", settings.fleet),
         map: map::hash(map.as_ref()),
         travel: Planner::new(map.as_ref()),
+        other: earlier.as_ref().map(|map| (map.hash(), Planner::new(Some(map)))),
+        earlier: earlier.map(|map| map.hash()),
         searches: 0,
         counters: monitoring.counters(),
     };
@@ -77,6 +80,10 @@ struct Scheduler {
     key: String,
     map: u64,
     travel: Planner,
+    /// The other reading of the map, if it has two.
+    other: Option<(u64, Planner)>,
+    /// The hash of the reading of earlier builds, if the map has two.
+    earlier: Option<u64>,
     searches: u64,
     counters: Counters,
 }
@@ -85,7 +92,12 @@ impl Scheduler {
     fn answer(&mut self, query: &Query) {
         let verb = query.key_expr().rsplit('/').next().unwrap_or_default();
         let answer = match (verb, query.payload()) {
-            ("map", _) => Ok(self.map.to_be_bytes().to_vec()),
+            ("map", theirs) => {
+                let theirs = theirs.and_then(|bytes| <[u8; 8]>::try_from(&*bytes.to_bytes()).ok());
+                // Orchestrators of earlier builds tell no hash.
+                self.follow(theirs.map(u64::from_be_bytes).or(self.earlier));
+                Ok(self.map.to_be_bytes().to_vec())
+            }
             ("search", Some(request)) => self.search(&request.to_bytes()),
             _ => Err("a scheduler answers only `map`, and `search` with a request".to_owned()),
         };
@@ -97,6 +109,14 @@ impl Scheduler {
                 query.reply_err(error).wait()
             }
         };
+    }
+
+    /// Changes to the other reading of the map, if that has this hash.
+    fn follow(&mut self, wanted: Option<u64>) {
+        if let Some((hash, travel)) = self.other.as_mut().filter(|(hash, _)| Some(*hash) == wanted) {
+            std::mem::swap(hash, &mut self.map);
+            std::mem::swap(travel, &mut self.travel);
+        }
     }
 
     fn search(&mut self, request: &[u8]) -> Result<Vec<u8>, String> {

@@ -357,3 +357,38 @@ fn an_orchestrator_refuses_a_wrong_map_and_a_charger_in_a_wall() {
         assert!(code == Some(1) && said.contains(cause), "{said}");
     }
 }
+
+#[test]
+fn maps_beyond_the_limits_are_refused_under_a_cap_on_memory() {
+    let file = folder("map-limits").join("map");
+    let model = |content: String| format!("<model>{content}</model>");
+    let tables = |key: &str| format!("{{{key}, \"x\": [{}0]}}", "{\"a\":0},".repeat(3_000_000));
+    let attributes: String = ('a'..='z').map(|key| format!(" {key}=''")).collect();
+    for (text, cause) in [
+        (model("<p a=''/>".repeat(2_000_000)), "200000 XML elements"),
+        (
+            model(format!("<p{attributes}/>").repeat(50_000)),
+            "1000000 XML attributes",
+        ),
+        (model("<p>".repeat(1_000_000)), "64 XML elements within"),
+        (tables("\"format_version\": \"0.1\""), "1000000 values"),
+        (tables("\"feature_type\": \"rmf_lane\""), "1000000 values"),
+    ] {
+        fs::write(&file, text).unwrap();
+        let mut capped = std::process::Command::new("sh");
+        capped.args([
+            "-c",
+            "ulimit -v 1000000 && exec \"$0\" map check --no-picture \"$1\"",
+        ]);
+        let output = capped
+            .arg(crate::processes::path("fleetctl"))
+            .arg(&file)
+            .output()
+            .unwrap();
+        assert!(
+            output.status.code().is_some() && err(&output).contains(cause),
+            "{}",
+            err(&output)
+        );
+    }
+}

@@ -2,6 +2,8 @@
 //!
 //! `FLEET_OLD_BIN` names the folder with the programs of the earlier build; without it this is left out.
 
+mod maps;
+
 use std::fs;
 use std::path::Path;
 use std::process::Command;

@@ -65,16 +65,21 @@ impl RobotMap {
             hash,
             rides_lifts,
         }));
-        match settings.open_map()? {
-            Some(own) => map.set(Some(own))?,
+        let kept = fs::read(&map.0.kept).ok();
+        let kept = kept.and_then(|bytes| SiteMap::unpack(&bytes).ok());
+        let Some(path) = &settings.map else {
             // If the kept one is damaged or outdated, the orchestrators send theirs.
-            None => drop(
-                map.set(
-                    fs::read(&map.0.kept)
-                        .ok()
-                        .and_then(|bytes| SiteMap::unpack(&bytes).ok()),
-                ),
-            ),
+            drop(map.set(kept));
+            return Ok(map);
+        };
+        // The site may keep the reading of an earlier build. Then the orchestrators have sent that, or will.
+        let earlier = || SiteMap::open_earlier(path).ok();
+        let kept = kept.filter(|kept| earlier().is_some_and(|earlier| earlier.hash() == kept.hash()));
+        let own = kept.map_or_else(|| settings.open_map(), |kept| Ok(Some(kept)));
+        if let Err(wrong) = own.and_then(|own| map.set(own)) {
+            earlier()
+                .and_then(|earlier| map.set(Some(earlier)).ok())
+                .ok_or(wrong)?;
         }
         Ok(map)
     }

@@ -1,0 +1,243 @@
+//! The `.site.json` of Open-RMF's site editor. Its parts have ids, and lanes join anchors.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fleet_core::Point;
+
+use super::tree::Node;
+use super::{Options, Reading, building, order};
+use crate::layout::{Draft, at_most};
+
+/// What an anchor belongs to. Levels and lifts are counted in the order in which they are read.
+#[derive(Clone, Copy, PartialEq)]
+enum Owner {
+    Site,
+    Level(usize),
+    Lift(usize),
+}
+
+/// The place of each anchor, by its id.
+type Anchors<'a> = BTreeMap<&'a str, (Owner, Point)>;
+
+/// A lane that is used: the ids of its anchors, and whether it leads both ways.
+type Lane<'a> = ([&'a str; 2], bool);
+
+pub(super) fn is_one(root: &Node<'_>) -> bool {
+    let levels = root.get("levels").entries().unwrap_or_default();
+    (root.get("format_version").is_there() || root.get("navigation").get("guided").is_there())
+        && levels.iter().all(|(_, level)| !level.get("vertices").is_there())
+}
+
+pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
+    let version = root.get("format_version");
+    if version.is_there() && version.label().split('.').next() != Some("0") {
+        return Err(version.must_be("0.x for a site of Open-RMF (or else export its navigation graph)"));
+    }
+    let (levels, lifts) = (
+        order::levels(root, Reading::Corrected)?,
+        root.get("lifts").entries()?,
+    );
+    at_most("levels", levels.len(), 200)?;
+    at_most("lifts", lifts.len(), 200)?;
+    let anchors = anchors(root, &levels, &lifts)?;
+    let doors: Vec<_> = lifts
+        .iter()
+        .map(|(_, lift)| visits(lift))
+        .collect::<Result<_, _>>()?;
+    let guided = root.get("navigation").get("guided");
+    let graphs = graphs(&guided, options, draft)?;
+    let mut lanes = vec![Vec::<Lane<'_>>::new(); levels.len()];
+    for (_, lane) in guided.get("lanes").entries()? {
+        if !is_in(&lane, &graphs)? {
+            continue;
+        }
+        let [from, to] = [0, 1].map(|k| anchor(&lane.get("anchors").at(k), &anchors));
+        let ((from, first, _), (to, second, _)) = (from?, to?);
+        let reverse = lane.get("reverse");
+        let both_ways = match reverse.label().as_str() {
+            "Disable" => false,
+            "Same" => true,
+            _ if !reverse.is_there() || reverse.get("Different").is_there() => true,
+            _ => return Err(reverse.must_be("Same, Disable or Different")),
+        };
+        let on: Vec<usize> = match (first, second) {
+            (Owner::Level(a), Owner::Level(b)) if a != b => {
+                return Err(lane.get("anchors").must_be("on one level"));
+            }
+            (Owner::Level(level), _) | (_, Owner::Level(level)) => vec![level],
+            (Owner::Lift(lift), _) | (_, Owner::Lift(lift)) => (0..levels.len())
+                .filter(|k| doors[lift].contains(levels[*k].0))
+                .collect(),
+            _ => return Err(lane.get("anchors").must_be("on a level or in a lift")),
+        };
+        on.into_iter()
+            .for_each(|level| lanes[level].push(([from, to], both_ways)));
+        at_most("lanes", lanes.iter().map(Vec::len).sum(), 500_000)?;
+        draft.pass_over(lane.other_keys(&["anchors", "graphs", "forward", "reverse"]));
+        draft.pass_over(lane.get("forward").other_keys(&[]));
+        draft.pass_over(reverse.get("Different").other_keys(&[]));
+    }
+    // For each anchor, its vertex on each level.
+    let mut vertices = BTreeMap::<&str, BTreeMap<&str, usize>>::new();
+    for ((id, content), lanes) in levels.iter().zip(lanes).filter(|(_, lanes)| !lanes.is_empty()) {
+        let level = level(content, &anchors, draft)?;
+        for (ends, both_ways) in lanes {
+            let [from, to] = ends.map(|end| {
+                let vertex = vertices.entry(end).or_default().entry(id);
+                *vertex.or_insert_with(|| draft.vertex(level, anchors[end].1))
+            });
+            draft.lane(from, to, None)?;
+            if both_ways {
+                draft.lane(to, from, None)?;
+            }
+        }
+    }
+    if vertices.is_empty() {
+        return Err(
+            "is a site of Open-RMF without lanes in a graph: draw them in the site editor".to_owned(),
+        );
+    }
+    for (k, (_, lift)) in lifts.iter().enumerate() {
+        let cabin = vertices
+            .iter()
+            .filter(|(id, _)| anchors[**id].0 == Owner::Lift(k));
+        let stops = cabin.flat_map(|(_, by_level)| by_level);
+        let stops = stops.map(|(level, vertex)| (*vertex, doors[k].contains(*level)));
+        building::serve(lift, stops.collect(), options, draft)?;
+    }
+    let mut aside = BTreeSet::new();
+    for (_, location) in guided.get("locations").entries()? {
+        let (name, (id, ..)) = (
+            location.get("name").label(),
+            anchor(&location.get("anchor"), &anchors)?,
+        );
+        if !is_in(&location, &graphs)? {
+            continue;
+        }
+        match vertices.get(id) {
+            Some(by_level) => by_level
+                .values()
+                .for_each(|vertex| draft.name(&name, *vertex, None)),
+            None => drop(aside.insert(name)),
+        }
+        at_most("named places", draft.layout.places.len(), 500_000)?;
+        draft.pass_over(location.other_keys(&["name", "anchor", "graphs", "tags"]));
+    }
+    if let Some(remark) = building::left_out(aside) {
+        draft.remark(remark);
+    }
+    Ok(())
+}
+
+/// Adds a level with its walls.
+fn level(content: &Node<'_>, anchors: &Anchors<'_>, draft: &mut Draft) -> Result<usize, String> {
+    let (name, level) = (content.get("properties").get("name"), draft.layout.levels.len());
+    if draft.level(&name.text()?)? != level {
+        return Err(name.must_be("different for each level"));
+    }
+    for (_, wall) in content.get("walls").entries()? {
+        let [from, to] = [0, 1].map(|k| anchor(&wall.get("anchors").at(k), anchors));
+        draft.layout.levels[level].walls.push([from?.2, to?.2]);
+    }
+    draft.pass_over(content.get("doors").is_set().then_some("doors"));
+    Ok(level)
+}
+
+/// The ids of the graphs that are used.
+fn graphs<'a>(guided: &Node<'a>, options: &Options, draft: &mut Draft) -> Result<BTreeSet<&'a str>, String> {
+    let graphs = guided.get("graphs").entries()?;
+    let name = |graph: &Node<'_>| graph.get("name").label();
+    options.check_graph(graphs.iter().map(|(_, graph)| name(graph)).collect(), draft)?;
+    let used = graphs.iter().filter(|(_, graph)| options.takes(&name(graph)));
+    Ok(used.map(|(id, _)| *id).collect())
+}
+
+/// Whether a lane or a location is part of one of `graphs`.
+fn is_in(item: &Node<'_>, graphs: &BTreeSet<&str>) -> Result<bool, String> {
+    let own = item.get("graphs");
+    let among = |key| {
+        let ids = own.get(key).items()?;
+        let ids: BTreeSet<String> = ids.iter().map(Node::label).collect();
+        Ok::<_, String>(ids.iter().filter(|id| graphs.contains(id.as_str())).count())
+    };
+    if !own.is_there() || own.label() == "All" {
+        Ok(true)
+    } else if own.get("Only").is_there() {
+        Ok(among("Only")? > 0)
+    } else if own.get("AllExcept").is_there() {
+        Ok(among("AllExcept")? < graphs.len())
+    } else {
+        Err(own.must_be("All, Only or AllExcept"))
+    }
+}
+
+fn anchor<'a>(id: &Node<'_>, anchors: &Anchors<'a>) -> Result<(&'a str, Owner, Point), String> {
+    let found = anchors.get_key_value(id.label().as_str());
+    let (id, (owner, point)) = found.ok_or_else(|| id.must_be("the id of an anchor"))?;
+    Ok((id, *owner, *point))
+}
+
+fn anchors<'a>(
+    root: &Node<'a>,
+    levels: &[(&str, Node<'a>)],
+    lifts: &[(&str, Node<'a>)],
+) -> Result<Anchors<'a>, String> {
+    let mut anchors = Anchors::new();
+    let of_levels = levels
+        .iter()
+        .enumerate()
+        .map(|(k, (_, level))| (Owner::Level(k), level));
+    for (owner, content) in of_levels.chain([(Owner::Site, root)]) {
+        for (id, anchor) in content.get("anchors").entries()? {
+            if anchors.insert(id, (owner, position(&anchor)?)).is_some() {
+                return Err(anchor.wrong("another anchor has this id"));
+            }
+        }
+    }
+    for (k, (_, lift)) in lifts.iter().enumerate() {
+        let in_site = cabin(&lift.get("properties"), &anchors)?;
+        for (id, anchor) in lift.get("cabin_anchors").entries()? {
+            anchors.insert(id, (Owner::Lift(k), in_site(position(&anchor)?)));
+        }
+    }
+    Ok(anchors)
+}
+
+fn position(anchor: &Node<'_>) -> Result<Point, String> {
+    let forms = [
+        anchor.get("Translate2D"),
+        anchor.get("CategorizedTranslate2D").get("General"),
+        anchor.get("Pose3D").get("trans"),
+    ];
+    let form = forms.into_iter().find(Node::is_there);
+    form.ok_or_else(|| anchor.must_be("Translate2D, CategorizedTranslate2D or Pose3D"))?
+        .point()
+}
+
+/// Converts from a cabin's centre to the site. The cabin is behind the line between the lift's two anchors.
+fn cabin(lift: &Node<'_>, anchors: &Anchors<'_>) -> Result<impl Fn(Point) -> Point + use<>, String> {
+    let (ends, cabin) = (lift.get("reference_anchors"), lift.get("cabin").get("Rect"));
+    let (left, right) = (anchor(&ends.at(0), anchors)?.2, anchor(&ends.at(1), anchors)?.2);
+    let width = left.distance(right);
+    if width == 0.0 {
+        return Err(ends.must_be("anchors at two positions"));
+    }
+    let or = |key, default| Ok::<_, String>(cabin.get(key).optional(Node::number)?.unwrap_or(default));
+    // The site editor's defaults, and half of its door's thickness.
+    let behind = cabin.get("depth").number()? / 2.0 + or("wall_thickness", 0.1)? + or("gap", 0.01)? + 0.025;
+    let shift = or("shift", 0.0)?;
+    let (u, v) = ((left.x() - right.x()) / width, (left.y() - right.y()) / width);
+    Ok(move |point: Point| {
+        let (out, along) = (point.x() - behind, point.y() + shift + width / 2.0);
+        Point::new(right.x() + out * v + along * u, right.y() - out * u + along * v)
+    })
+}
+
+/// The ids of the levels on which a lift has a door.
+fn visits(lift: &Node<'_>) -> Result<BTreeSet<String>, String> {
+    let mut levels = BTreeSet::new();
+    for (_, door) in lift.get("cabin_doors").entries()? {
+        levels.extend(door.get("visits").items()?.iter().map(Node::label));
+    }
+    Ok(levels)
+}
