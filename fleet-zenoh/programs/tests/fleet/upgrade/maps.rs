@@ -136,6 +136,12 @@ impl Site {
 #[test]
 fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_corrected_map() {
     let Some(earlier) = Build::earlier() else { return };
+    let help = Command::new(earlier.path("fleetctl"))
+        .args(["map", "--help"])
+        .output();
+    if !help.unwrap().status.success() {
+        return eprintln!("skipped: the earlier build has no maps");
+    }
     let mut site = Site::new("upgrade-levels");
     (0..5).for_each(|k| site.start(k, &earlier));
     site.is_whole();
