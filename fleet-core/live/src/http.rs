@@ -1,5 +1,6 @@
 //! An HTTP server on a thread of its own, for programs that have no async runtime.
 
+use std::collections::VecDeque;
 use std::future::ready;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
@@ -16,10 +17,12 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, oneshot};
+use tokio::sync::oneshot;
+use tokio::task;
 use tokio::time::{sleep, timeout};
 
-/// The largest number of open connections. Further clients wait.
+/// The largest number of open connections. A further client takes the place of the oldest one. So no client waits for
+/// another, and each has its connection until this many newer ones have come.
 const CONNECTIONS: usize = 256;
 /// How long a client may take for the handshake, and for the head of a request.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -119,20 +122,27 @@ impl Server {
         let listener = runtime.block_on(TcpListener::bind(address))?;
         let address = listener.local_addr()?;
         runtime.spawn(async move {
-            let room = Arc::new(Semaphore::new(CONNECTIONS));
-            while let Ok(permit) = room.clone().acquire_owned().await {
-                let Ok((stream, _)) = listener.accept().await else {
+            let mut open = VecDeque::<task::JoinHandle<()>>::new();
+            loop {
+                let accepted = listener.accept().await;
+                open.retain(|connection| !connection.is_finished());
+                if (open.len() >= CONNECTIONS || accepted.is_err())
+                    && let Some(oldest) = open.pop_front()
+                {
+                    oldest.abort();
+                    let _ = oldest.await; // its socket is closed then
+                }
+                let Ok((stream, _)) = accepted else {
                     sleep(RETRY).await;
                     continue;
                 };
                 let _ = stream.set_nodelay(true); // only a matter of speed
                 let (stream, router) = (timeout(PATIENCE, handshake(stream)), router.clone());
-                tokio::spawn(async move {
+                open.push_back(tokio::spawn(async move {
                     if let Ok(Ok((stream, certificate))) = stream.await {
                         answer(stream, router.layer(Extension(certificate))).await;
                     }
-                    drop(permit);
-                });
+                }));
             }
         });
         let (stop, stopped) = oneshot::channel();

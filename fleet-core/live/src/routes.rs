@@ -141,7 +141,7 @@ async fn guard(State(app): Shared, request: Request, next: Next) -> Result<Respo
 async fn admit(State(app): Shared, mut request: Request, next: Next) -> Result<Response, Refusal> {
     let certificate = request.extensions().get::<ClientCertificate>();
     let user = app.backend.admit(Credentials {
-        token: header(request.headers(), "authorization").strip_prefix("Bearer "),
+        token: bearer(header(request.headers(), "authorization")),
         certificate: certificate.and_then(|certificate| certificate.0.as_deref()),
     });
     let user = user.map_err(|why| Refusal(StatusCode::UNAUTHORIZED, why))?;
@@ -243,6 +243,12 @@ fn read<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Refu
         ));
     }
     serde_json::from_slice(body).map_err(|error| Refusal(StatusCode::BAD_REQUEST, error.to_string()))
+}
+
+/// The token of an `Authorization` header. RFC 9110 allows any case for the scheme, and several spaces after it.
+fn bearer(authorization: &str) -> Option<&str> {
+    let (scheme, token) = authorization.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim_start())
 }
 
 fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {

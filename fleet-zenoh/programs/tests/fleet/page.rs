@@ -2,7 +2,11 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
+use std::sync::Arc;
 
+use fleet_core::{Config, NodeId};
+use fleet_live::http::{Server, address};
+use fleet_live::{Backend, Credentials, Query, Site, User};
 use serde_json::{Value, json};
 
 use crate::processes::{Fleet, Process, err, free_port, program, until, until_ok};
@@ -39,6 +43,43 @@ pub(crate) fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u
     stream.read_to_string(&mut response).unwrap();
     let (head, body) = response.split_once("\r\n\r\n").unwrap();
     (head[9..12].parse().unwrap(), serde_json::from_str(body).unwrap())
+}
+
+/// Names the token that it was shown.
+struct Echo(Site);
+
+impl Backend for Echo {
+    fn admit(&self, credentials: Credentials<'_>) -> Result<User, String> {
+        Err(credentials.token.unwrap_or("no token").to_owned())
+    }
+
+    fn site(&self) -> &Site {
+        &self.0
+    }
+
+    fn view(&self, _: &Query) -> Result<Value, String> {
+        Err("nobody is admitted".into())
+    }
+
+    fn order(&self, _: &User, _: &str, _: &Value) -> Result<Value, String> {
+        Err("nobody is admitted".into())
+    }
+}
+
+#[test]
+fn the_scheme_of_a_token_may_have_any_case() {
+    let site = Site::new("fleet", "o1", &Config::new(NodeId::from_u128(1)), &[]);
+    let server = Server::start(address("0").unwrap(), fleet_live::router(Arc::new(Echo(site)))).unwrap();
+    for (header, token) in [
+        ("Bearer aB", "aB"),
+        ("bearer aB", "aB"),
+        ("BEARER  aB", "aB"),
+        ("Basic aB", "no token"),
+    ] {
+        let headers = format!("Host: 127.0.0.1\r\nAuthorization: {header}");
+        let answer = post(&server.address().to_string(), "view", &headers, &json!({}));
+        assert_eq!(answer, (401, json!({ "error": token })));
+    }
 }
 
 #[test]
