@@ -57,6 +57,8 @@ pub(super) struct Action {
     /// The last sign of life from the server, or the start of the wanted goal.
     heard: Instant,
     progress: Progress,
+    /// Whether the server has accepted a goal, and was not seen to restart since.
+    is_proven: bool,
 }
 
 #[derive(Debug)]
@@ -98,6 +100,7 @@ impl Action {
             sent: None,
             heard: Instant::now(),
             progress: Progress::Idle,
+            is_proven: false,
         }
     }
 
@@ -124,11 +127,39 @@ impl Action {
         &self.progress
     }
 
-    /// Notes that the server has sent feedback for a goal.
-    pub(super) fn hear_feedback(&mut self, goal: &Uuid, now: Instant) {
-        if let Some(sent) = self.sent.as_mut().filter(|sent| sent.id == *goal) {
-            (sent.feedback, sent.accepted, self.heard) = (Some(now), true, now);
-        }
+    /// Notes that the server has sent feedback for a goal. Returns whether that is the wanted goal.
+    pub(super) fn hear_feedback(&mut self, goal: &Uuid, now: Instant) -> bool {
+        let Some(sent) = self.sent.as_mut().filter(|sent| sent.id == *goal) else {
+            return false;
+        };
+        (sent.feedback, sent.accepted, self.heard) = (Some(now), true, now);
+        sent.cancel.is_none()
+    }
+
+    /// Asks for the result of a goal that nobody has. Any server answers that at once.
+    pub(super) fn probe(&self) -> Call {
+        let goal_id = Uuid {
+            uuid: service::new_id(&self.get_result.session),
+        };
+        self.get_result.call(cdr::encode(&GetResult { goal_id }), ANSWER)
+    }
+
+    pub(super) const fn patience(&self) -> Duration {
+        self.patience
+    }
+
+    /// Notes a sign of life that did not come from the action.
+    pub(super) const fn renew_patience(&mut self, now: Instant) {
+        self.heard = now;
+    }
+
+    pub(super) const fn is_proven(&self) -> bool {
+        self.is_proven
+    }
+
+    /// Forgets that the server has accepted goals.
+    pub(super) const fn distrust(&mut self) {
+        self.is_proven = false;
     }
 
     /// Returns for how long the server has given no sign of life while a goal is wanted.
@@ -195,7 +226,7 @@ impl Action {
                 if !cdr::decode_start::<GoalAnswer>(&reply).ok()?.accepted {
                     return Some(Progress::Refused);
                 }
-                (sent.accepted, self.heard) = (true, now);
+                (sent.accepted, self.is_proven, self.heard) = (true, true, now);
                 self.ask_for_result(sent, now);
             }
             (_, Answer::Reply(reply)) => {
@@ -227,6 +258,7 @@ impl Action {
     }
 
     fn finish(&mut self, sent: &Sent, end: Progress) {
+        self.is_proven &= end != Progress::Forgotten;
         let sends_again = end == Progress::Forgotten && (self.kind == Kind::Drive || !sent.accepted);
         if sent.cancel.is_none() && !sends_again {
             (self.wanted, self.progress) = (None, end);

@@ -21,7 +21,7 @@
 //! | key for `rmw_zenoh` | `<domain>/<topic>/<type as DDS spells it>/<type hash>` |
 //! | key for a bridge | `<namespace>/<topic>` |
 //! | type hash | `RIHS01_` and the SHA-256 of the type's description. The hashes are constants; a test computes them from the fields by which messages are encoded |
-//! | attachment | sequence number, time in nanoseconds, and a 16-byte id of the publisher, as in `rmw_zenoh` since 0.2.4. The id is the XXH3 hash of the publisher's token |
+//! | attachment | sequence number, time in nanoseconds, and a 16-byte id of the publisher, as in `rmw_zenoh` since 0.2.4 (Jazzy) and 0.1.2 (Humble). The id is the XXH3 hash of the publisher's token |
 //! | tokens | liveliness tokens `@ros2_lv/...` for the node and its topics, from which other nodes know the ROS graph; `@/<session>/@ros2_lv/...` for a bridge |
 //!
 //! # Example
@@ -69,6 +69,7 @@ mod name;
 mod navigator;
 mod node;
 mod pose;
+mod readiness;
 mod report;
 mod requests;
 mod service;

@@ -8,11 +8,15 @@ use super::cdr;
 use super::latest::Latest;
 use super::message::action::{Feedback, SendGoal};
 use super::message::{GoalState, Pose};
+use super::readiness::{Readiness, Setback, Verdict, no_server};
+use super::service::Service;
 
 /// Metres within which a robot keeps its heading. Nav2 stops up to so far from a goal, in any direction.
 const NEAR: f64 = 0.25;
 /// Silence of the server after which people should know of it.
 const WARNING: Duration = Duration::from_secs(5);
+/// Age up to which the last feedback says where a drive has ended. Nav2 sends a hundred a second.
+const FRESH: Duration = Duration::from_secs(2);
 
 /// How a [`Navigator`] gets on with its goal.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,6 +40,8 @@ pub enum Drive {
 pub struct Navigator {
     frame: String,
     feedback: Latest<Feedback>,
+    follows_life_cycle: bool,
+    tolerance: f64,
     state: Mutex<State>,
 }
 
@@ -44,17 +50,58 @@ struct State {
     action: Action,
     pose: Option<Pose>,
     /// Where the robot is driving to.
-    goal: Option<Pose>,
+    goal: Option<SendGoal>,
+    /// When the last feedback for that goal came, and the metres that were left.
+    left: Option<(Instant, f64)>,
+    /// How the drive has ended. It stays so until the next command.
+    end: Option<Drive>,
+    readiness: Readiness,
 }
 
 impl Navigator {
-    pub(super) const fn new(action: Action, feedback: Latest<Feedback>, frame: String) -> Self {
-        let (pose, goal) = (None, None);
+    pub(super) fn new(action: Action, feedback: Latest<Feedback>, get_state: Service, frame: String) -> Self {
         Navigator {
             frame,
             feedback,
-            state: Mutex::new(State { action, pose, goal }),
+            follows_life_cycle: false,
+            tolerance: f64::INFINITY,
+            state: Mutex::new(State {
+                action,
+                pose: None,
+                goal: None,
+                left: None,
+                end: None,
+                readiness: Readiness::new(get_state),
+            }),
         }
+    }
+
+    /// Makes a drive wait for a server that is not active, however long that takes. Without this, a drive fails as soon
+    /// as the server refuses or aborts its goal, which Nav2 does during each start and pause.
+    ///
+    /// The navigator asks `bt_navigator/get_state` once a second. If the server is active, an abort fails the drive at once,
+    /// and refusals fail it after the patience. A server without that service counts as active once it has accepted a goal.
+    #[must_use]
+    pub const fn with_life_cycle(mut self) -> Self {
+        self.follows_life_cycle = true;
+        self
+    }
+
+    /// Makes a drive fail if the server reports success, and its feedback of the last two seconds is more than `metres`
+    /// from the goal. Nav2 reports success at the nearest free place if the goal is blocked.
+    #[must_use]
+    pub const fn with_tolerance(mut self, metres: f64) -> Self {
+        self.tolerance = metres;
+        self
+    }
+
+    /// Returns why the robot cannot drive now: its server is away, or is not active. Call this often, also at rest.
+    pub fn obstacle(&self, now: Instant) -> Option<String> {
+        let State {
+            action, readiness, ..
+        } = &mut *self.lock();
+        readiness.poll(action, now);
+        readiness.obstacle(action, now)
     }
 
     /// Sends the robot to a point, in metres. There it faces the direction of travel. A former goal is cancelled first.
@@ -76,12 +123,14 @@ impl Navigator {
         request.pose.pose = Pose::on_floor(x, y, heading);
         let mut state = self.lock();
         state.action.start(&request, now);
-        state.goal = Some(request.pose.pose);
+        state.begin(Some(request));
     }
 
     /// Cancels the goal. [`look`](Self::look) tells when the robot stands still.
     pub fn stop(&self, now: Instant) {
-        self.lock().action.stop(now);
+        let mut state = self.lock();
+        state.action.stop(now);
+        state.begin(None);
     }
 
     /// Returns where the robot is: from its feedback, the goal that it has reached, or [`set_pose`](Self::set_pose).
@@ -98,23 +147,33 @@ impl Navigator {
 
     /// Returns how the robot gets on, and asks again what was not answered.
     pub fn look(&self, now: Instant) -> Drive {
-        let mut state = self.lock();
-        self.read_feedback(&mut state, now);
-        Drive::Failed(match state.action.poll(now) {
+        let state = &mut *self.lock();
+        self.read_feedback(state, now);
+        if self.follows_life_cycle {
+            state.readiness.poll(&mut state.action, now);
+        }
+        let progress = state.action.poll(now);
+        if let Some(end) = &state.end {
+            return end.clone();
+        }
+        let end = match progress {
             Progress::Idle => return Drive::Idle,
             Progress::Busy => return Drive::Busy,
-            Progress::Ended(GoalState::Succeeded, _) => {
-                // The last feedback is from before the arrival, and a short drive may have none.
-                state.pose = state.goal.take().or(state.pose.take());
-                return Drive::Arrived;
+            Progress::Refused if self.tries_again(state, Setback::Refused, now) => return Drive::Busy,
+            Progress::Ended(GoalState::Aborted, _) if self.tries_again(state, Setback::Aborted, now) => {
+                return Drive::Busy;
             }
+            Progress::Ended(GoalState::Succeeded, _) => self.arrive(state, now),
             Progress::Ended(GoalState::Canceled, reply) => {
-                with_reason("somebody cancelled the drive", &reason(&reply))
+                Drive::Failed(with_reason("somebody cancelled the drive", &reason(&reply)))
             }
-            Progress::Ended(_, reply) => with_reason("the robot gave up the drive", &reason(&reply)),
-            Progress::Refused => "the robot does not accept the goal".into(),
-            Progress::Forgotten | Progress::NoServer => no_server(&state.action),
-        })
+            Progress::Ended(_, reply) => {
+                Drive::Failed(with_reason("the robot gave up the drive", &reason(&reply)))
+            }
+            Progress::Refused => Drive::Failed("the robot does not accept the goal".into()),
+            Progress::Forgotten | Progress::NoServer => Drive::Failed(no_server(&state.action)),
+        };
+        state.end.insert(end).clone()
     }
 
     /// Returns a warning for people while the server has not answered for five seconds. The drive has not failed yet.
@@ -123,10 +182,39 @@ impl Navigator {
         (action.silence(now) > WARNING).then(|| no_server(action))
     }
 
+    /// Returns whether the drive goes on despite the setback.
+    fn tries_again(&self, state: &mut State, setback: Setback, now: Instant) -> bool {
+        let Some(goal) = state.goal.as_ref().filter(|_| self.follows_life_cycle) else {
+            return false;
+        };
+        let verdict = state.readiness.judge(setback, &mut state.action, now);
+        if verdict == Verdict::SendAgain {
+            state.action.start(goal, now);
+        }
+        verdict != Verdict::Fail
+    }
+
+    fn arrive(&self, state: &mut State, now: Instant) -> Drive {
+        let tolerance = self.tolerance;
+        let is_short = |(at, left): &(Instant, f64)| now.duration_since(*at) <= FRESH && *left > tolerance;
+        if let Some((_, left)) = state.left.filter(is_short) {
+            return Drive::Failed(format!(
+                "the robot has stopped {left:.2} m from its goal, and may be {tolerance} m off: the goal may be blocked"
+            ));
+        }
+        // The last feedback is from before the arrival, and a short drive may have none.
+        state.pose = state.goal.take().map(|goal| goal.pose.pose).or(state.pose.take());
+        Drive::Arrived
+    }
+
     fn read_feedback(&self, state: &mut State, now: Instant) {
         if let Some(Ok(feedback)) = self.feedback.take_published() {
-            state.action.hear_feedback(&feedback.goal_id, now);
+            let is_wanted = state.action.hear_feedback(&feedback.goal_id, now);
             if feedback.pose.is_in(&self.frame) {
+                if let Some(goal) = state.goal.as_ref().filter(|_| is_wanted) {
+                    let (to, at) = (&goal.pose.pose.position, &feedback.pose.pose.position);
+                    state.left = Some((now, (to.x - at.x).hypot(to.y - at.y)));
+                }
                 state.pose = Some(feedback.pose.pose);
             }
         }
@@ -137,11 +225,11 @@ impl Navigator {
     }
 }
 
-fn no_server(action: &Action) -> String {
-    let key = action.key();
-    format!(
-        "no server of NavigateToPose answers at {key}: check the router, the namespace, and the domain or bridge"
-    )
+impl State {
+    fn begin(&mut self, goal: Option<SendGoal>) {
+        (self.goal, self.left, self.end) = (goal, None, None);
+        self.readiness.begin();
+    }
 }
 
 /// Why a drive ended, from its result. Humble sends no code and no text, and Iron no text.

@@ -122,6 +122,19 @@ impl Joiner {
         self
     }
 
+    /// Lets the node begin with the pose and the charge of `body`. Otherwise it has those of the settings until the first
+    /// step, and may tell them to its fleet.
+    #[must_use]
+    pub fn starting_as(mut self, body: &impl Body) -> Self {
+        // As in each step, the node keeps what it has if a value is not valid.
+        let _ = self.node.moved(OnMap::pose_of(body, &self.map));
+        if let Some(level) = body.battery() {
+            let mut planner = Planner::of_robot(self.map.clone());
+            let _ = self.node.charged((self.clock)(), level, &mut planner);
+        }
+        self
+    }
+
     /// Opens the links, starts the node on a thread of its own, and then makes the body. The node joins the fleet as soon
     /// as an orchestrator answers. With `link.mode = "client"` this call waits for the first link, until `stop` is set.
     ///

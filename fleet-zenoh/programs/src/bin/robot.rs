@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use fleet_deploy::body::{Ros2, Simulated};
+use fleet_deploy::body::Simulated;
 use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
@@ -125,14 +125,7 @@ fn run(args: &Args) -> Result<(), String> {
             let body = |now| Simulated::new(&robot, charging, now).with_map(map.clone());
             robot::serve(&settings, &map, body, None, &stop)
         }
-        BodyKind::Ros2 => {
-            let Some(body) = Ros2::open(settings.ros2.get_or_insert_default(), &robot, &stop)? else {
-                return Ok(());
-            };
-            let places = map.clone();
-            let body = body.with_places(move |place| places.target(place));
-            robot::serve(&settings, &map, |_| body, None, &stop)
-        }
+        BodyKind::Ros2 => robot::serve_ros2(&settings, &map, None, &stop),
         other => Err(format!("robot.body: this program has no body {other:?}")),
     }
 }

@@ -68,6 +68,9 @@ pub trait Body: Send {
     }
     /// Returns new readings of the body's components, such as `safety`. The robot's program calls this often.
     /// Set `health.checks.NAME.body = true` for each, and repeat each at least once a second.
+    ///
+    /// `pose`, `battery-reading` and `navigation` need no such setting. The robot joins its fleet only when neither of the
+    /// first two is an error.
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }

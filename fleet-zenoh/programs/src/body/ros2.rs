@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
+use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Ability, Place, Point, Pose, Robot, Stop, Task};
@@ -17,7 +18,7 @@ use serde_json::json;
 use tracing::warn;
 
 use super::{Body, Doing};
-use crate::setup::Ros2Table;
+use crate::setup::{BATTERY_READING, NAVIGATION, POSE, Ros2Table};
 use crate::{Wrong, names, ros2, say, tasks};
 use grants::Grants;
 use sensors::Sensors;
@@ -38,6 +39,9 @@ pub struct Target {
 }
 
 /// A robot of ROS 2. It drives by its action `NavigateToPose`. Its work at a stop is an action, a service or a time.
+///
+/// Its [health](Body::health) says whether it has a pose and a charge, and whether Nav2 is active. Until it has a pose,
+/// [`pose`](Body::pose) is that of the settings.
 pub struct Ros2 {
     navigator: Navigator,
     worker: Option<Worker>,
@@ -50,7 +54,12 @@ pub struct Ros2 {
     places: Box<dyn Fn(Place) -> Option<Target> + Send>,
     act: Act,
     pose: Pose,
+    /// What the navigator has for a pose before the robot tells one.
+    assumed: Option<message::Pose>,
+    has_pose: bool,
     charge: Option<f64>,
+    /// How old the charge may be. `None` if the robot has no battery.
+    battery_timeout: Option<Duration>,
     has_warned: bool,
     _node: Ros2Node,
 }
@@ -79,6 +88,7 @@ impl Ros2 {
         let settings = table.node(format!("fleet_{}_body", ros2::name_of(robot.id().node())))?;
         let namespace = table.namespace()?.unwrap_or_default();
         let (patience, work_timeout) = (table.patience()?, table.work_timeout()?);
+        let (battery_timeout, tolerance) = (table.battery_timeout()?, table.goal_tolerance()?);
         let pose = table.resolve("pose_topic", table.pose_topic.as_deref().unwrap_or("amcl_pose"))?;
         let battery = table.resolve(
             "battery_topic",
@@ -115,6 +125,7 @@ impl Ros2 {
         let wrong = |error| Wrong::new("ros2", error);
         let node = Ros2Node::open(&session, settings).map_err(wrong)?;
         let navigator = node.navigator(namespace, patience).map_err(wrong)?;
+        let navigator = navigator.with_life_cycle().with_tolerance(tolerance);
         if let Some(at) = robot.pose().place.point() {
             navigator.set_pose(message::Pose::on_floor(at.x(), at.y(), robot.pose().heading()));
         }
@@ -122,6 +133,8 @@ impl Ros2 {
         // The call stays open a little longer, so that the failure names the timeout.
         let service = service.map(|name| node.work_service(&name, work_timeout + Duration::from_secs(1)));
         Ok(Some(Ros2 {
+            assumed: navigator.pose(),
+            has_pose: false,
             navigator,
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
@@ -137,6 +150,7 @@ impl Ros2 {
             act: Act::Nothing,
             pose: robot.pose(),
             charge: None,
+            battery_timeout: robot.battery().map(|_| battery_timeout),
             has_warned: false,
             _node: node,
         }))
@@ -159,8 +173,10 @@ impl Ros2 {
     fn read_sensors(&mut self, now: Instant) {
         if let Some(pose) = self.sensors.new_pose(now) {
             self.navigator.set_pose(pose);
+            self.has_pose = true;
         }
         if let Some(pose) = self.navigator.pose() {
+            self.has_pose |= self.assumed.as_ref() != Some(&pose);
             let place = Place::at(pose.position.x, pose.position.y);
             self.pose = Pose::new(place, pose.orientation.heading());
         }
@@ -275,6 +291,24 @@ impl Body for Ros2 {
 
     fn battery(&self) -> Option<f64> {
         self.charge
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        let now = Instant::now();
+        self.read_sensors(now);
+        let check = |name: &str, fault: Option<String>| match fault {
+            Some(why) => Status::new(name, Level::Error, why),
+            None => Status::new(name, Level::Ok, ""),
+        };
+        let mut all = vec![
+            check(POSE, (!self.has_pose).then(|| self.sensors.why_no_pose())),
+            check(NAVIGATION, self.navigator.obstacle(now)),
+        ];
+        let charge = self
+            .battery_timeout
+            .map(|timeout| self.sensors.why_no_charge(timeout, now));
+        all.extend(charge.map(|fault| check(BATTERY_READING, fault)));
+        all
     }
 }
 

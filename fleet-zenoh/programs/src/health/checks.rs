@@ -10,7 +10,7 @@ use tracing::warn;
 
 use super::threads::lock;
 use crate::Wrong;
-use crate::setup::{HealthTable, Source};
+use crate::setup::{BATTERY_READING, HealthTable, NAVIGATION, POSE, Source};
 
 /// A [`Monitor`] with a clock. Clones share the monitor.
 #[derive(Clone)]
@@ -43,10 +43,45 @@ impl Checks {
 
     /// Takes `readings`, and returns whether a failed check forbids every drive.
     pub(crate) fn forbid_driving(&self, readings: Vec<Status>) -> bool {
-        for status in readings {
-            self.observe(status);
-        }
+        self.observe_body(readings);
         self.with(|monitor, now| monitor.restriction(now).effect == Effect::Abort)
+    }
+
+    /// Takes `readings`, and describes the pose or charge that the body lacks, unless the settings let it work without.
+    pub(crate) fn missing_readings(&self, readings: Vec<Status>) -> Option<String> {
+        let is_needed = |name: &str| {
+            [POSE, BATTERY_READING].contains(&name)
+                && !self.sources.contains_key(name)
+                && self.with(|monitor, _| {
+                    monitor
+                        .rule(name)
+                        .is_some_and(|rule| rule.on_error.effect != Effect::None)
+                })
+        };
+        let missing = readings
+            .iter()
+            .filter(|status| status.level >= Level::Error && is_needed(&status.name));
+        let missing: Vec<_> = missing.map(|status| status.message.clone()).collect();
+        self.observe_body(readings);
+        (!missing.is_empty()).then(|| missing.join("; "))
+    }
+
+    /// Whether the battery level that the node has is no recent reading.
+    pub(super) fn lacks_charge(&self) -> bool {
+        self.with(|monitor, now| {
+            monitor
+                .levels(now)
+                .any(|check| check == (BATTERY_READING, Level::Error))
+        })
+    }
+
+    fn observe_body(&self, readings: Vec<Status>) {
+        for status in readings {
+            let is_built_in = [POSE, BATTERY_READING, NAVIGATION].contains(&status.name.as_str());
+            if !is_built_in || matches!(self.sources.get(&status.name), None | Some(Source::Body)) {
+                self.observe(status);
+            }
+        }
     }
 
     /// Describes the failed checks that forbid every drive. At the start, a check has time for its first reading.

@@ -55,6 +55,7 @@ impl Monitoring {
         collect::start(
             &mut threads,
             &state,
+            settings.health.sysfs(),
             id.map(|_| settings.data.clone()),
             tls.cloned(),
         )?;
@@ -84,6 +85,15 @@ impl Monitoring {
             self.state.has_joined.store(true, Ordering::Relaxed);
         }
         self.threads.spawn("report", move |stop| reporter.run(stop))
+    }
+
+    /// Reports to the orchestrators for a robot that has no node yet, until the result is dropped.
+    pub(crate) fn report_before_joining(&self, session: &Session) -> Result<impl Sized + use<>, String> {
+        let reporter =
+            Reporter::new(self.state.clone(), session).map_err(|error| format!("link: {error}"))?;
+        let mut thread = Threads::default();
+        thread.spawn("report", move |stop| reporter.run(stop))?;
+        Ok(thread)
     }
 
     /// A program that was told to `stop` is not ready any more.

@@ -1,6 +1,7 @@
 //! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
 mod notices;
+mod readings;
 mod uplink;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,7 +13,7 @@ use fleet_core::{Event, NodeId, Turn};
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body};
+use crate::body::{Adapter, Body, Ros2};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -45,9 +46,38 @@ pub fn serve<B: Body>(
     installer: Option<Box<dyn Installer>>,
     stop: &AtomicBool,
 ) -> Result<(), String> {
+    serve_opened(settings, map, || Ok(Some(body(Instant::now()))), installer, stop)
+}
+
+/// Like [`serve`], with the [`Ros2`] body of the settings. The probes are served while it waits for its router.
+///
+/// # Errors
+/// As [`serve`] and [`Ros2::open`].
+pub fn serve_ros2(
+    settings: &Settings,
+    map: &RobotMap,
+    installer: Option<Box<dyn Installer>>,
+    stop: &AtomicBool,
+) -> Result<(), String> {
+    let (table, places) = (settings.ros2.clone().unwrap_or_default(), map.clone());
+    let open = || {
+        let body = Ros2::open(&table, &settings.as_robot()?, stop)?;
+        Ok(body.map(|body| body.with_places(move |place| places.target(place))))
+    };
+    serve_opened(settings, map, open, installer, stop)
+}
+
+/// `open` may wait for the body. It returns `None` if the program must stop first.
+fn serve_opened<B: Body>(
+    settings: &Settings,
+    map: &RobotMap,
+    open: impl FnOnce() -> Result<Option<B>, String>,
+    installer: Option<Box<dyn Installer>>,
+    stop: &AtomicBool,
+) -> Result<(), String> {
     say::begin();
     let mut updates = update::Service::start(settings, &names::robot(settings.as_robot()?.id()), installer)?;
-    let served = take_part(settings, map, body, updates.as_mut(), stop);
+    let served = take_part(settings, map, open, updates.as_mut(), stop);
     match updates.and_then(|updates| updates.successor) {
         Some(program) if !stop.load(Ordering::Relaxed) => update::restart(&program),
         _ => served,
@@ -57,7 +87,7 @@ pub fn serve<B: Body>(
 fn take_part<B: Body>(
     settings: &Settings,
     map: &RobotMap,
-    body: impl FnOnce(Instant) -> B,
+    open: impl FnOnce() -> Result<Option<B>, String>,
     mut updates: Option<&mut update::Service>,
     stop: &AtomicBool,
 ) -> Result<(), String> {
@@ -72,6 +102,13 @@ fn take_part<B: Body>(
     let joiner = Joiner::new(settings, &map.0)?;
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
     let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), joiner.tls())?;
+    let Some(mut body) = open()? else {
+        return Ok(());
+    };
+    let has_readings = readings::wait(settings, id.node(), &mut body, &monitoring, stop)?;
+    if has_readings && stop.load(Ordering::Relaxed) {
+        return Ok(());
+    }
     let (mut teller, mut reader) = say::channel();
     let (counters, reasons) = (monitoring.counters(), SharedReasons::default());
     let noted = reasons.clone();
@@ -84,15 +121,20 @@ fn take_part<B: Body>(
     };
     let (notices, noticed) = channel();
     let checks = monitoring.checks().clone();
-    let body = || Adapter {
-        body: body(Instant::now()),
+    let body = Adapter {
+        body,
         notices,
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
         loading: None,
         in_doubt: None,
     };
     let joiner = joiner.observed(on_event, monitoring.counters().on_step());
-    let mut robot = joiner.start(body, stop)?;
+    let joiner = if has_readings {
+        joiner.starting_as(&body)
+    } else {
+        joiner
+    };
+    let mut robot = joiner.start(|| body, stop)?;
     let (session, node) = (robot.session().clone(), robot.node());
     let _placement = placement
         .map(|prepared| prepared.start(settings, &session))

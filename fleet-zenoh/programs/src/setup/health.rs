@@ -18,6 +18,11 @@ const RECOVER_AFTER: f64 = 3.0;
 /// Characters in the name of a cell.
 const CELL: usize = 64;
 
+/// The checks that a body of ROS 2 reports: whether it has a pose, a recent charge, and a server that drives.
+pub(crate) const POSE: &str = "pose";
+pub(crate) const BATTERY_READING: &str = "battery-reading";
+pub(crate) const NAVIGATION: &str = "navigation";
+
 /// The flags for health and metrics.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Monitoring")]
@@ -58,6 +63,7 @@ pub struct HealthTable {
     cell: Option<String>,
     pub(crate) tier: Option<Tier>,
     every: Option<f64>,
+    sysfs: Option<PathBuf>,
     checks: BTreeMap<String, CheckTable>,
 }
 
@@ -117,6 +123,11 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         effect: Some(effect),
         ..table
     };
+    // The body has waited already. Like a new check, these drain.
+    let of_body = || CheckTable {
+        recover_after: Some(0.0),
+        ..CheckTable::default()
+    };
     let loses = Some(Ability::new("gpu").into_iter().collect());
     BTreeMap::from([
         ("cpu", sustained(high("%", 80.0, None, 10.0))),
@@ -141,6 +152,9 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         ("security", high("refusals in 5 min", 10.0, None, 0.0)),
         ("certificate", low("days left", 30.0, 7.0, 0.0)),
         ("node", plain()),
+        (POSE, of_body()),
+        (BATTERY_READING, of_body()),
+        (NAVIGATION, of_body()),
         ("safety", with(Effect::Abort, plain())),
     ])
 }
@@ -155,6 +169,11 @@ impl HealthTable {
                 format_args!("has more than {CELL} characters"),
             )),
         }
+    }
+
+    /// Where Linux's `/sys` is mounted.
+    pub(crate) fn sysfs(&self) -> PathBuf {
+        self.sysfs.clone().unwrap_or_else(|| "/sys".into())
     }
 
     /// The time between two reports while no level changes.
@@ -250,7 +269,10 @@ impl CheckTable {
             "raise_after",
             self.raise_after.or(defaults.raise_after).unwrap_or(0.0),
         )?;
-        rule.recover_after = span("recover_after", self.recover_after.unwrap_or(RECOVER_AFTER))?;
+        let recover_after = self
+            .recover_after
+            .or(defaults.recover_after.filter(|_| !has_source));
+        rule.recover_after = span("recover_after", recover_after.unwrap_or(RECOVER_AFTER))?;
         if let Some(seconds) = self.stale_after {
             rule.stale_after = span("stale_after", seconds)?;
         }

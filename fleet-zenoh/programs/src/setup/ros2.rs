@@ -43,6 +43,8 @@ pub struct Ros2Table {
     pub pose_topic: Option<String>,
     /// The topic with the robot's battery.
     pub battery_topic: Option<String>,
+    /// How long that topic may be silent before the robot takes no tasks.
+    pub battery_timeout: Option<f64>,
     /// The topic on which the robot shows slot and epoch to doors and lifts.
     pub grant_topic: Option<String>,
     /// The topic on which Nav2's controller takes a limit of the speed.
@@ -55,6 +57,8 @@ pub struct Ros2Table {
     pub work_timeout: Option<f64>,
     /// How long an action server may be away before the task fails.
     pub patience: Option<f64>,
+    /// How many metres from its goal the robot may stop.
+    pub goal_tolerance: Option<f64>,
 }
 
 /// The flags for ROS 2 that `orchestrator` and `robot` share.
@@ -159,6 +163,20 @@ impl Ros2Table {
     pub(crate) fn patience(&self) -> Result<Duration, Wrong> {
         // The body needs a second to see that a server without feedback is there.
         within("ros2.patience", self.patience.unwrap_or(60.0), 2.0)
+    }
+
+    pub(crate) fn battery_timeout(&self) -> Result<Duration, Wrong> {
+        seconds("ros2.battery_timeout", self.battery_timeout.unwrap_or(30.0))
+    }
+
+    pub(crate) fn goal_tolerance(&self) -> Result<f64, Wrong> {
+        match self.goal_tolerance.unwrap_or(0.5) {
+            metres if metres > 0.0 => Ok(metres),
+            metres => Err(Wrong::new(
+                "ros2.goal_tolerance",
+                format_args!("must be more than 0 metres, but is {metres}"),
+            )),
+        }
     }
 
     pub(crate) fn work_timeout(&self) -> Result<Duration, Wrong> {

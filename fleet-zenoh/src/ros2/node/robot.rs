@@ -27,7 +27,14 @@ impl Ros2Node {
         let action = self.action(&name, Kind::Drive, patience);
         let action = action.map_err(refused("namespace", namespace))?;
         let feedback = self.latest(&format!("{name}/_action/feedback"), cdr::decode_start)?;
-        Ok(Navigator::new(action, feedback, self.settings.frame.clone()))
+        let get_state = format!("{}/bt_navigator/get_state", namespace.trim_end_matches('/'));
+        let get_state = self.service(name::topic(&get_state).map_err(refused("namespace", namespace))?);
+        Ok(Navigator::new(
+            action,
+            feedback,
+            get_state,
+            self.settings.frame.clone(),
+        ))
     }
 
     /// Returns a worker for the action of this name. The action may have any type whose goal is one `string`. If its

@@ -34,6 +34,14 @@ impl<B: Body> OnMap<B> {
         }
     }
 
+    /// The pose of `body` in the fleet's plane.
+    pub(crate) fn pose_of(body: &B, map: &RobotMap) -> Pose {
+        let pose = body.pose();
+        let placed = map.placed().filter(|_| !body.rides_lifts());
+        let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
+        point.map_or(pose, |point| Pose::new(point.into(), pose.heading()))
+    }
+
     /// The place in the body's coordinates; `None` if it is on another level.
     fn for_body(&self, place: Place) -> Option<Place> {
         let Some(placed) = self.map.placed().filter(|_| !self.body.rides_lifts()) else {
@@ -119,10 +127,7 @@ impl<B: Body> Body for OnMap<B> {
     }
 
     fn pose(&self) -> Pose {
-        let pose = self.body.pose();
-        let placed = self.map.placed().filter(|_| !self.body.rides_lifts());
-        let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
-        point.map_or(pose, |point| Pose::new(point.into(), pose.heading()))
+        Self::pose_of(&self.body, &self.map)
     }
 
     fn health(&mut self) -> Vec<Status> {

@@ -9,7 +9,7 @@ use std::thread;
 use fleet_core::health::{Level, Status};
 use fleet_files::text;
 
-use super::EVERY;
+use super::{EVERY, sysfs};
 use crate::health::Checks;
 use crate::health::checks::rounded;
 use crate::health::threads::Stop;
@@ -21,6 +21,7 @@ pub(super) fn read_file(name: &str, path: &Path, scale: f64, checks: &Checks) {
     let mut bytes = Vec::new();
     let status = match File::open(path).and_then(|file| file.take(LINE).read_to_end(&mut bytes)) {
         Ok(_) => parse(name, &bytes, scale),
+        Err(error) if sysfs::is_asleep(&error) => Some(sysfs::asleep(name)),
         Err(error) => Some(Status::new(
             name,
             Level::Stale,

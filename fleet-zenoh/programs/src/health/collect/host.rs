@@ -1,14 +1,15 @@
 //! Readings of the machine.
 
 use std::fs;
+use std::path::Path;
 use std::time::Instant;
 
 use fleet_core::health::Status;
 use fleet_zenoh::Tls;
-use sysinfo::{Components, MemoryRefreshKind, System};
+use sysinfo::{Component, Components, MemoryRefreshKind, System};
 
-use super::MEGABYTE;
 use super::readings::{Window, percent};
+use super::{MEGABYTE, sysfs};
 use crate::node::utc;
 
 const DAY: f64 = 86_400.0;
@@ -57,22 +58,22 @@ fn memory(system: &mut System) -> Option<Status> {
     Some(Status::measured("memory", used).with("total [MB]", total / MEGABYTE))
 }
 
-/// The hottest sensor.
-pub(super) fn temperature() -> Option<impl FnMut() -> Vec<Status>> {
-    let mut sensors = Components::new_with_refreshed_list();
-    (!sensors.is_empty()).then_some(move || {
-        let readings = sensors.iter_mut().filter_map(|sensor| {
-            sensor.refresh();
-            Some((
-                sensor.temperature().filter(|degrees| degrees.is_finite())?,
-                sensor.label(),
-            ))
-        });
-        let hottest = readings.max_by(|a, b| a.0.total_cmp(&b.0));
-        Vec::from_iter(
-            hottest.map(|(degrees, label)| {
-                Status::measured("temperature", degrees.into()).with("sensor", label)
-            }),
-        )
-    })
+/// The hottest sensor or thermal zone. `sysinfo` reads the zones only if `hwmon` has nothing, not even a disk.
+pub(super) fn temperature(root: &Path) -> impl FnMut() -> Vec<Status> + use<> {
+    let (mut sensors, zones) = (Components::new_with_refreshed_list(), sysfs::zones(root));
+    // Without `hwmon` it has the same zones, also those that have no sensor.
+    let is_zone = |sensor: &Component| sensor.id().is_some_and(|id| id.starts_with("thermal_zone"));
+    move || {
+        let readings = sensors
+            .iter_mut()
+            .filter(|sensor| !is_zone(sensor))
+            .filter_map(|sensor| {
+                sensor.refresh();
+                let degrees = sensor.temperature().filter(|degrees| degrees.is_finite())?;
+                Some(Status::measured("temperature", degrees.into()).with("sensor", sensor.label()))
+            });
+        let degrees = |status: &Status| status.value.unwrap_or(f64::MIN);
+        let readings = readings.chain(sysfs::highest("temperature", &zones));
+        Vec::from_iter(readings.max_by(|a, b| degrees(a).total_cmp(&degrees(b))))
+    }
 }

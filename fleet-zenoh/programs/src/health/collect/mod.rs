@@ -7,6 +7,7 @@ mod gpu;
 mod host;
 mod node;
 mod readings;
+mod sysfs;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use std::time::Duration;
 use fleet_core::health::Status;
 use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
+use tracing::info;
 
 use super::threads::Threads;
 use super::{Checks, State};
@@ -28,6 +30,7 @@ const EVERY: Duration = Duration::from_secs(1);
 pub(super) fn start(
     threads: &mut Threads,
     state: &State,
+    sysfs: PathBuf,
     data: Option<PathBuf>,
     tls: Option<Tls>,
 ) -> Result<(), String> {
@@ -36,8 +39,18 @@ pub(super) fn start(
     poll(threads, checks, "cert", || tls.map(host::certificate))?;
     #[cfg(unix)]
     poll(threads, checks, "disk", || data.map(disk::collector))?;
-    poll(threads, checks, "heat", host::temperature)?;
-    poll(threads, checks, "gpu", gpu::collector)?;
+    let (root, all) = (sysfs.clone(), checks.clone());
+    poll(threads, checks, "heat", move || {
+        Some(with_source(&all, &["temperature"], host::temperature(&root)))
+    })?;
+    let all = checks.clone();
+    poll(threads, checks, "gpu", move || {
+        Some(with_source(
+            &all,
+            &gpu::SENSORS.map(|(name, _)| name),
+            gpu::collector(&sysfs),
+        ))
+    })?;
     for (name, source) in checks.sources.iter() {
         let (check, checks) = (name.clone(), checks.clone());
         match source.clone() {
@@ -61,6 +74,21 @@ pub(super) fn start_node(
     poll(threads, &state.checks.clone(), "node", || {
         Some(node::collector(state, audit))
     })
+}
+
+/// Says which of the checks `names` get no readings, so that nobody takes their silence for health.
+fn with_source<C: FnMut() -> Vec<Status>>(checks: &Checks, names: &[&str], mut collect: C) -> C {
+    let first = collect();
+    let lacks =
+        |name: &&str| !checks.sources.contains_key(*name) && first.iter().all(|status| status.name != *name);
+    let lacking: Vec<_> = names.iter().copied().filter(lacks).collect();
+    if !lacking.is_empty() {
+        let names = lacking.join(", ");
+        info!(
+            "health: this machine has no source for {names}: health.checks.NAME can give a `file` or a `command`"
+        );
+    }
+    collect
 }
 
 /// Runs a built-in collector. `open` returns `None` if this machine has nothing to measure.

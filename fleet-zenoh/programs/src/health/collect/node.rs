@@ -27,6 +27,9 @@ pub(super) fn collector(state: Arc<State>, audit: Option<Audit>) -> impl FnMut()
         let (shared, network) = (state.clone(), network(&links.reports()));
         let asked = node.ask(move |turn| read(turn.node, &shared, network));
         let mut all = asked.wait(EVERY).unwrap_or_default();
+        if state.checks.lacks_charge() {
+            all.retain(|status| status.name != "battery");
+        }
         if state.program == Program::Robot {
             let total = state.counters.failed_attempts.get() + state.counters.lease_losses.get();
             all.push(Status::measured("tasks", failures.change(total as f64)));

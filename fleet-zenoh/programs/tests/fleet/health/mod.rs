@@ -1,6 +1,9 @@
 //! Health and metrics.
 
+mod crowds;
 mod faults;
+#[cfg(target_os = "linux")]
+mod jetson;
 mod metrics;
 mod settings;
 

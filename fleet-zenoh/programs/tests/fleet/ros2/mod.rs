@@ -1,14 +1,16 @@
 //! The programs with ROS 2 at the other end.
 
 mod rclpy;
+mod readiness;
 mod robot;
 mod server;
 mod topics;
 
 use std::process::Stdio;
 
+use fleet_zenoh::ros2::message::{Message, Pose, PoseStamped};
 use serde_json::Value;
-use zenoh::Session;
+use zenoh::{Session, Wait};
 
 use crate::processes::{Fleet, Process, err, free_port, until};
 use crate::stock;
@@ -18,17 +20,37 @@ struct Site {
     robot: Process,
     fleet: Fleet,
     endpoint: String,
+    ros: Session,
     _router: Session,
 }
 
 impl Site {
-    /// With `more` in the settings file.
+    /// With `more` in the settings file. The robot is at the origin, and has joined.
     fn new(name: &str, more: &str) -> Self {
+        let site = Site::start(name, more, |ros| amcl(ros, 0.0, 0.0));
+        site.wait_for_robot();
+        site
+    }
+
+    fn wait_for_robot(&self) {
+        until("the robot is there", || {
+            (!status_of_robot(&self.fleet).is_null()).then_some(())
+        });
+    }
+
+    fn without_pose(name: &str, more: &str) -> Self {
+        Site::start(name, more, |_| ())
+    }
+
+    fn start(name: &str, more: &str, prepare: impl FnOnce(&Session)) -> Self {
         let (router, endpoint) = stock::router(free_port);
+        let ros = client(&endpoint);
+        prepare(&ros);
         let fleet = Fleet::with(name, 0, &settings(&endpoint, more));
         Site {
             robot: start_robot(&fleet),
             fleet,
+            ros,
             endpoint,
             _router: router,
         }
@@ -43,11 +65,22 @@ fn start_robot(fleet: &Fleet) -> Process {
     let mut robot = fleet.command("robot");
     robot.args(["--id", "robot-7", "--body", "ros2", "--namespace", "/robot_7"]);
     robot.arg("--log").arg(fleet.log(7));
-    let robot = Process(robot.stdout(Stdio::null()).spawn().unwrap());
-    until("the robot is there", || {
-        (!status_of_robot(fleet).is_null()).then_some(())
-    });
-    robot
+    Process(robot.stdout(Stdio::null()).spawn().unwrap())
+}
+
+/// The key of the robot's pose.
+const AMCL: &str = "0/robot_7/amcl_pose/geometry_msgs::msg::dds_::PoseWithCovarianceStamped_/RIHS01_0";
+
+/// As AMCL at rest: the pose is only kept for late subscribers, and has a covariance.
+fn amcl(ros: &Session, x: f64, y: f64) {
+    let pose = PoseStamped {
+        pose: Pose::on_floor(x, y, 0.0),
+        ..PoseStamped::default()
+    };
+    let kept = [pose.encode(), vec![0; 288]].concat();
+    let cache = ros.declare_queryable(format!("{AMCL}/@adv/pub/1/2/_"));
+    let cache = cache.callback(move |query| query.reply(AMCL, &kept).wait().unwrap());
+    cache.background().wait().unwrap();
 }
 
 fn status_of_robot(fleet: &Fleet) -> Value {

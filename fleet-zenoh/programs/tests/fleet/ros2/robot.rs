@@ -11,15 +11,13 @@ use fleet_zenoh::ros2::message::{BatteryState, Message, Pose, PoseStamped, Speed
 use serde_json::Value;
 use zenoh::Wait;
 
-use super::server::{ABORTED, CANCELED, SUCCEEDED, Server, outcome, reply, service, target};
-use super::{Site, client, settings, status_of_robot, submit, wait_for_phase};
+use super::server::{ABORTED, CANCELED, NAVIGATE, SUCCEEDED, Server, outcome, reply, service, target};
+use super::{AMCL, Site, amcl, client, settings, status_of_robot, submit, wait_for_phase};
 use crate::processes::{Fleet, LONG, Process, err, folder, free_port, program, until};
 use crate::stock;
 
-const NAVIGATE: &str = "navigate_to_pose";
-
 /// A field of all lines of this kind in the robot's log.
-fn logged(fleet: &Fleet, what: &str, field: &str) -> Vec<String> {
+pub(super) fn logged(fleet: &Fleet, what: &str, field: &str) -> Vec<String> {
     let log = fs::read_to_string(fleet.log(7)).unwrap();
     let lines = log
         .lines()
@@ -80,30 +78,18 @@ fn ten_tasks_end_once_despite_a_refusal_an_abort_a_cancellation_and_a_dead_serve
     );
     assert_eq!(
         logged(fleet, "failed", "why"),
-        [
-            "the robot does not accept the goal",
-            "the robot gave up the drive: a wall"
-        ]
+        ["the robot gave up the drive: a wall"]
     );
 }
 
 #[test]
 fn the_fleet_knows_the_pose_at_rest_and_the_charge_and_stops_the_robot_at_the_end() {
-    let site = Site::new(
+    let site = Site::without_pose(
         "ros2-rest",
         "robot.battery.capacity = 1e6\nrobot.drain_within = 0",
     );
     let (ros, server) = (client(&site.endpoint), Server::new(&site.endpoint, NAVIGATE));
-    // As AMCL: the pose is only kept for late subscribers, and has a covariance.
-    let key = "0/robot_7/amcl_pose/geometry_msgs::msg::dds_::PoseWithCovarianceStamped_/RIHS01_0";
-    let mut pose = PoseStamped::default();
-    (pose.header.frame_id, pose.pose) = ("map".into(), Pose::on_floor(3.0, 4.0, 0.0));
-    let kept = [pose.encode(), vec![0; 288]].concat();
-    let cache = ros.declare_queryable(format!("{key}/@adv/pub/1/2/_"));
-    let _cache = cache
-        .callback(move |query| query.reply(key, &kept).wait().unwrap())
-        .wait()
-        .unwrap();
+    amcl(&ros, 3.0, 4.0);
     let battery = BatteryState {
         percentage: 0.6,
         ..BatteryState::default()
@@ -117,8 +103,9 @@ fn the_fleet_knows_the_pose_at_rest_and_the_charge_and_stops_the_robot_at_the_en
     });
 
     // A pose of another frame changes nothing: the robot heads from where it was.
+    let mut pose = PoseStamped::default();
     (pose.header.frame_id, pose.pose) = ("odom".into(), Pose::on_floor(9.0, 9.0, 0.0));
-    ros.put(key, pose.encode()).wait().unwrap();
+    ros.put(AMCL, pose.encode()).wait().unwrap();
     submit(&site.fleet, "id,x,y\nt,3,9\n");
     let goal = server.next(true);
     assert_eq!(target(&goal), [3.0, 9.0, 90.0]);
@@ -369,6 +356,8 @@ fn a_wrong_setting_is_named_before_the_robot_waits_for_its_router() {
         ("pose_topic = '~/pose'", "ros2.pose_topic: "),
         ("work_action = 'a'\nwork_service = 'b'", "not both"),
         ("work_timeout = inf", "ros2.work_timeout: "),
+        ("battery_timeout = 0", "ros2.battery_timeout: "),
+        ("goal_tolerance = nan", "ros2.goal_tolerance: "),
     ] {
         let said = err(&robot(line).output().unwrap());
         assert!(said.contains(expected), "{line}: {said}");
@@ -390,10 +379,11 @@ fn a_wrong_setting_is_named_before_the_robot_waits_for_its_router() {
 }
 
 #[test]
-fn a_robot_in_another_domain_is_a_warning_and_then_a_failure() {
+fn without_its_checks_a_robot_in_another_domain_is_a_warning_and_then_a_failure() {
     let site = Site::new(
         "ros2-domain",
-        "ros2.domain = 5\nros2.patience = 7\nrobot.drain_within = 0",
+        "ros2.domain = 5\nros2.patience = 7\nrobot.drain_within = 0\n\
+         health.checks = { pose.effect = 'none', navigation.effect = 'none' }",
     );
     let _server = Server::new(&site.endpoint, NAVIGATE);
     submit(&site.fleet, "id,x,y\nt,1,0\n");

@@ -1,7 +1,8 @@
 //! An action server with the keys, attachments and bytes of `rmw_zenoh`. It shares no code with the client, and the test
-//! decides what becomes of each goal.
+//! decides what becomes of each goal. The server of `NavigateToPose` has Nav2's life cycle.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 
@@ -11,6 +12,7 @@ use zenoh::{Session, Wait};
 use super::client;
 use crate::processes::{LONG, until};
 
+pub(super) const NAVIGATE: &str = "navigate_to_pose";
 pub(super) const SUCCEEDED: u8 = 4;
 pub(super) const CANCELED: u8 = 5;
 pub(super) const ABORTED: u8 = 6;
@@ -20,15 +22,45 @@ pub(super) struct Server {
     session: Session,
     pub(super) goals: Receiver<Query>,
     cancels: Receiver<Query>,
+    is_active: Arc<AtomicBool>,
     /// The accepted goals, each with the requests for its result.
     results: Arc<Mutex<BTreeMap<Vec<u8>, Vec<Query>>>>,
 }
 
 impl Server {
     pub(super) fn new(endpoint: &str, action: &str) -> Self {
+        Server::start(endpoint, action, true, action == NAVIGATE)
+    }
+
+    /// Nav2 after it is configured: it refuses each goal. `tells_state` is whether its `get_state` can be reached.
+    pub(super) fn inactive(endpoint: &str, tells_state: bool) -> Self {
+        Server::start(endpoint, NAVIGATE, false, tells_state)
+    }
+
+    fn start(endpoint: &str, action: &str, is_active: bool, tells_state: bool) -> Self {
         let session = client(endpoint);
         let results = Arc::<Mutex<BTreeMap<_, Vec<_>>>>::default();
         let known = results.clone();
+        let (is_active, (sender, goals)) = (Arc::new(AtomicBool::new(is_active)), channel());
+        let active = is_active.clone();
+        serve(
+            &session,
+            &format!("{action}/_action/send_goal"),
+            move |query| match active.load(Ordering::SeqCst) {
+                true => drop(sender.send(query)),
+                false => reply(&query, &[0; 12]),
+            },
+        );
+        if tells_state {
+            let active = is_active.clone();
+            serve(&session, "bt_navigator/get_state", move |query| {
+                assert_eq!(request(&query), [0, 1, 0, 0, 0]);
+                match active.load(Ordering::SeqCst) {
+                    true => reply(&query, &outcome(3, "active")),
+                    false => reply(&query, &outcome(2, "inactive")),
+                }
+            });
+        }
         let cancels = service(&session, &format!("{action}/_action/cancel_goal"));
         serve(
             &session,
@@ -39,11 +71,33 @@ impl Server {
             },
         );
         Server {
-            goals: service(&session, &format!("{action}/_action/send_goal")),
+            goals,
+            is_active,
             cancels,
             results,
             session,
         }
+    }
+
+    pub(super) fn set_active(&self, is_active: bool) {
+        self.is_active.store(is_active, Ordering::SeqCst);
+    }
+
+    /// Refuses the goals that have come, and returns their number.
+    pub(super) fn refuse_waiting(&self) -> usize {
+        self.goals
+            .try_iter()
+            .inspect(|query| reply(query, &[0; 12]))
+            .count()
+    }
+
+    /// Tells where the robot is on its way to `goal`.
+    pub(super) fn feed_back(&self, goal: &[u8], x: f64, y: f64) {
+        let pose = [x, y, 0.0, 0.0, 0.0, 0.0, 1.0].map(f64::to_le_bytes).concat();
+        // The request begins with the same fields: the id, the stamp and the frame.
+        let feedback = [&goal[..36], &pose, &[0; 24]].concat();
+        let key = format!("0/robot_7/{NAVIGATE}/_action/feedback/any::dds_::Type_/RIHS01_0");
+        self.session.put(key, feedback).wait().unwrap();
     }
 
     /// Answers the next goal, and returns its request.
@@ -130,7 +184,7 @@ pub(super) fn reply(query: &Query, fields: &[u8]) {
     query.reply(query.key_expr().clone(), payload).wait().unwrap();
 }
 
-/// A byte and a text: the result of an action, or the reply of a `Trigger`.
+/// A byte and a text: the result of an action, the reply of a `Trigger`, or a state of the life cycle.
 pub(super) fn outcome(status: u8, why: &str) -> Vec<u8> {
     let length = (why.len() as u32 + 1).to_le_bytes();
     [&[status, 0, 0, 0], &length[..], why.as_bytes(), &[0]].concat()
