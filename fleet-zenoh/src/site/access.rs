@@ -1,17 +1,19 @@
 //! Takes over the access list that `fleetctl certs publish` gives to a working fleet.
 //!
 //! Zenoh fixes its rules when a session opens. So the program itself ignores revoked holders, and writes the list to
-//! `access.json` for its next start.
+//! `access.json` for its next start. If the folder of the certificate is read-only, the data folder keeps the list.
 
 use std::fs::{self, File};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
 use fleet_core::{Event, Node, UtcTime};
+use serde::{Deserialize, Serialize};
 use tracing::{info, warn};
 
 use crate::access::SignedAccess;
-use crate::{Blocklist, Tls};
+use crate::certs::{Identity, files};
+use crate::{Access, Blocklist, Tls};
 
 /// The name of the signed list in the store.
 pub const DOCUMENT: &str = "shared/access";
@@ -20,6 +22,7 @@ pub const DOCUMENT: &str = "shared/access";
 #[derive(Clone, Default, Debug)]
 pub struct AccessList {
     tls: Option<Tls>,
+    data: Option<PathBuf>,
     /// The holders that were revoked since the start.
     pub revoked: Blocklist,
 }
@@ -29,8 +32,16 @@ impl AccessList {
     pub fn new(tls: Option<Tls>) -> Self {
         AccessList {
             tls,
+            data: None,
             revoked: Blocklist::default(),
         }
+    }
+
+    /// Keeps new lists in the folder `data`, if `access.json` cannot be replaced.
+    #[must_use]
+    pub fn with_data(mut self, data: &Path) -> Self {
+        self.data = Some(data.to_owned());
+        self
     }
 
     /// Checks that the authority has signed a list.
@@ -61,7 +72,11 @@ impl AccessList {
             0 => info!("access list: that of {} is in force", list.signed),
             count => warn!("access list: restart this program to admit new certificates: {count}"),
         }
-        let saved = save(&list, &tls.authority.with_file_name("access.json"));
+        let file = tls.authority.with_file_name("access.json");
+        let saved = match (save(&list, &file), &self.data) {
+            (Err(_), Some(data)) => keep(signed, &file, &kept_file(tls, data)),
+            (saved, _) => saved,
+        };
         saved.map_err(|error| format!("{error}: replace access.json by hand"))
     }
 }
@@ -75,4 +90,41 @@ fn save(list: &SignedAccess, path: &Path) -> Result<(), Box<dyn std::error::Erro
         File::options().write(true).open(path)?.set_modified(signed)?;
     }
     Ok(())
+}
+
+/// A published list in the data folder.
+#[derive(Serialize, Deserialize)]
+struct Kept {
+    /// The content of the `access.json` that the list stands in for. Times would not do: Kubernetes writes the same file
+    /// anew for each pod.
+    replaces: Vec<Identity>,
+    signed: String,
+}
+
+fn kept_file(tls: &Tls, data: &Path) -> PathBuf {
+    data.join(format!("{}.access.json", tls.identity().id()))
+}
+
+fn keep(signed: &[u8], replaced: &Path, path: &Path) -> Result<(), Box<dyn std::error::Error>> {
+    let kept = Kept {
+        replaces: Access::read(replaced)?.live().cloned().collect(),
+        signed: std::str::from_utf8(signed)?.to_owned(),
+    };
+    Ok(files::replace(path, &serde_json::to_string(&kept)?)?)
+}
+
+/// Returns the list that the folder `data` keeps, unless people have replaced `access.json` since.
+pub(super) fn kept(tls: &Tls, data: &Path) -> Option<Access> {
+    let path = Some(kept_file(tls, data)).filter(|path| path.exists())?;
+    let read = || -> Result<_, Box<dyn std::error::Error>> {
+        let kept: Kept = serde_json::from_str(&files::read(&path)?)?;
+        if !kept.replaces.iter().eq(tls.access.live()) {
+            return Ok(None);
+        }
+        Ok(Some(tls.verify_access(kept.signed.as_bytes())?.access))
+    };
+    read().unwrap_or_else(|error| {
+        warn!("access list: {} is ignored: {error}", path.display());
+        None
+    })
 }

@@ -52,6 +52,7 @@ pub struct Joiner {
     id: RobotId,
     fleet: FleetId,
     link: ZenohSettings,
+    access: AccessList,
     map: RobotMap,
     node: Node,
     journal: Journal<Disk>,
@@ -95,6 +96,7 @@ impl Joiner {
         Ok(Joiner {
             id,
             fleet,
+            access: AccessList::new(link.tls.clone()).with_data(&settings.data),
             link,
             map: map.clone(),
             node,
@@ -142,7 +144,7 @@ impl Joiner {
     /// If the session cannot be opened, or the system gives no thread.
     pub fn start<B: Body>(self, body: impl FnOnce() -> B, stop: &AtomicBool) -> Result<Member<B>, Error> {
         let (id, fleet, map, mut on_event) = (self.id, self.fleet, self.map, self.on_event);
-        let access = AccessList::new(self.link.tls.clone());
+        let access = self.access.clone();
         session::warn_of_missing_address(&self.link);
         let link = self.link.clone();
         if link.connect.is_empty()

@@ -8,7 +8,7 @@ use fleet_site::settings::{LinkTable, Mode, Settings, SettingsFile, span};
 use fleet_site::{Wrong, names};
 use zenoh::Session;
 
-use super::node;
+use super::{access, node};
 use crate::certs::{Identity, Role};
 use crate::{Access, Tls, ZenohSettings};
 
@@ -134,7 +134,7 @@ pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
         return Ok(None);
     };
     names::load(&table.folder.join(NAMES));
-    let tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
+    let mut tls = Tls::open(&table.folder, node::utc()).map_err(|error| Wrong::new("tls.folder", error))?;
     if tls.fleet().to_string() != settings.fleet {
         let message = format!(
             "is of the fleet {0}, and this is {1}: write --fleet {0}, or use a certificate of {1}",
@@ -142,6 +142,15 @@ pub fn certificate(settings: &Settings) -> Result<Option<Tls>, Wrong> {
             settings.fleet
         );
         return Err(Wrong::new("tls.folder", message));
+    }
+    if let Some(published) = access::kept(&tls, &settings.data) {
+        if published.holder(&tls.identity().to_string()).is_none() {
+            return Err(Wrong::new(
+                "tls.folder",
+                "the published access list has revoked this certificate: issue a new one",
+            ));
+        }
+        tls.access = published;
     }
     Ok(Some(tls))
 }

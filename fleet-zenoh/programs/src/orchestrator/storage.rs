@@ -65,7 +65,7 @@ pub(super) fn open(
 
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
-    let scribe = scribe(audit.clone(), tls)?;
+    let scribe = scribe(audit.clone(), tls, settings)?;
     let folder = Folder::of(&settings.data, &name);
     if folder.is_copy() {
         node = node.copied();
@@ -108,13 +108,13 @@ impl Records {
 }
 
 /// What writes the audit; with certificates it also has what Zenoh refuses.
-fn scribe(audit: Audit, tls: Option<&Tls>) -> Result<Scribe, String> {
+fn scribe(audit: Audit, tls: Option<&Tls>, settings: &Settings) -> Result<Scribe, String> {
     let access = tls.map(|tls| tls.access.clone());
     match access.clone() {
         Some(access) => say::begin_with(Watch::new(audit.clone(), access, node::utc))?,
         None => say::begin(),
     }
     let mut scribe = Scribe::new(audit, access);
-    scribe.list = AccessList::new(tls.cloned());
+    scribe.list = AccessList::new(tls.cloned()).with_data(&settings.data);
     Ok(scribe)
 }

@@ -51,6 +51,46 @@ fn a_renewed_certificate_works_and_a_revoked_one_stops_working_without_a_restart
 }
 
 #[test]
+fn the_data_folder_keeps_a_published_list_if_access_json_cannot_be_replaced() {
+    let mut fleet = Fleet::secured("kept-access", 0);
+    let [own, carol] = ["orchestrator-1", "carol"].map(|name| fleet.certs(name));
+    let (list, authority) = (
+        Path::new(&own).join("access.json"),
+        fleet.folder.join("authority"),
+    );
+    // Unlike a read-only folder, this stops root too.
+    fs::create_dir(Path::new(&own).join("access.json.new")).unwrap();
+    let certs = |fleet: &Fleet, more: &[&str]| {
+        let output = fleet.ctl(&[&["certs", "--authority", authority.to_str().unwrap()], more].concat());
+        assert!(output.status.success(), "{output:?}");
+    };
+    let restart = |fleet: &mut Fleet| {
+        fleet.orchestrator = None;
+        fleet.start_orchestrator();
+        until("it answers", || {
+            fleet.ctl(&["status"]).status.success().then_some(())
+        });
+    };
+    let is_admitted = |fleet: &Fleet| fleet.ctl(&["status", "--certs", &carol]).status.success();
+    certs(&fleet, &["issue", "observer", "carol", "--into", &carol]);
+    certs(&fleet, &["publish"]);
+    until("the list is kept", || {
+        let mut files = fs::read_dir(fleet.folder.join("data")).unwrap().flatten();
+        files.find(|file| file.file_name().to_string_lossy().ends_with(".access.json"))
+    });
+    // Kubernetes writes the same file anew for each pod.
+    fs::write(&list, fs::read(&list).unwrap()).unwrap();
+    restart(&mut fleet);
+    assert!(is_admitted(&fleet));
+
+    certs(&fleet, &["revoke", "observer", "carol"]);
+    certs(&fleet, &["revoke", "observer", "bob"]);
+    fs::copy(authority.join("access.json"), &list).unwrap();
+    restart(&mut fleet);
+    assert!(!is_admitted(&fleet));
+}
+
+#[test]
 fn an_orchestrator_shows_a_renewed_certificate_without_a_restart() {
     let mut fleet = Fleet::secured("renewal", 0);
     let authority = fleet.folder.join("authority");
