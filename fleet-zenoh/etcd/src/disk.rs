@@ -112,7 +112,10 @@ fn read(folder: &Path) -> io::Result<BTreeMap<String, Vec<u8>>> {
 
 /// Makes the names in `folder` outlast a loss of power.
 fn sync(folder: &Path) -> io::Result<()> {
-    File::open(folder)?.sync_all()
+    if cfg!(unix) {
+        File::open(folder)?.sync_all()?;
+    }
+    Ok(())
 }
 
 fn ignore_missing(result: io::Result<()>) -> io::Result<()> {

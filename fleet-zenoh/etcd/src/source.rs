@@ -44,9 +44,12 @@ pub(crate) struct EtcdArgs {
         long,
         env = "ETCDCTL_USER",
         hide_env_values = true,
-        value_name = "NAME:PASSWORD"
+        value_name = "NAME[:PASSWORD]"
     )]
     user: Option<String>,
+    /// The password of that user; then --user is only the name
+    #[arg(long, env = "ETCDCTL_PASSWORD", hide_env_values = true)]
+    password: Option<String>,
 }
 
 /// All keys below the prefix at one moment.
@@ -69,7 +72,12 @@ impl EtcdArgs {
             |path: &PathBuf| std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
         let mut options = ConnectOptions::new();
         if let Some(user) = &self.user {
-            let (name, password) = user.split_once(':').ok_or("--user: write NAME:PASSWORD")?;
+            let (name, password) = match &self.password {
+                Some(password) => (user.as_str(), password.as_str()),
+                None => user
+                    .split_once(':')
+                    .ok_or("--user: write NAME:PASSWORD, or give --password")?,
+            };
             options = options.with_user(name, password);
         }
         if let Some(authority) = &self.cacert {
