@@ -46,7 +46,9 @@ impl Link {
     }
 
     fn activate(&self, version: &str) -> Result<Activation, String> {
-        sync(&self.versions.join(version))?;
+        // The file was synced when it was installed. Now it may run, and Windows would not open it for writing.
+        let file = self.versions.join(version);
+        fs::metadata(&file).map_err(at(&file))?;
         sync(&self.versions)?;
         // A relative target stays right if the folder moves.
         point(

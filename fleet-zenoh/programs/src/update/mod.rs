@@ -59,9 +59,12 @@ pub(crate) fn at<E: std::fmt::Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 
-/// Makes a file durable, or the names in a folder.
+/// Makes a file durable, or the names in a folder. Windows can sync only a file that is open for writing.
 fn sync(path: &Path) -> Result<(), String> {
-    std::fs::File::open(path)
-        .and_then(|file| file.sync_all())
-        .map_err(at(path))
+    let found = std::fs::metadata(path).map_err(at(path))?;
+    if !cfg!(unix) && (found.is_dir() || found.permissions().readonly()) {
+        return Ok(());
+    }
+    let file = std::fs::File::options().read(true).write(!cfg!(unix)).open(path);
+    file.and_then(|file| file.sync_all()).map_err(at(path))
 }

@@ -3,10 +3,11 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
+use std::process::Command;
 
 use serde_json::Value;
 
-use crate::processes::{Fleet, Process, err, folder, out, program, until};
+use crate::processes::{Fleet, Process, err, folder, out, outside_of_fleets, path, program, until};
 
 /// A signing key and files to install. The name of the folder has a space.
 struct Releases(PathBuf);
@@ -163,6 +164,51 @@ fn a_robot_restarts_with_a_new_settings_file() {
     until("the robot welds", || {
         (fleet.task("seam").0 == "done").then_some(())
     });
+}
+
+#[test]
+fn the_unit_starts_the_program_that_a_rollout_has_installed() {
+    let (releases, fleet) = (Releases::new("unit"), Fleet::new("update-unit", 0));
+    let root = fleet.folder.display().to_string();
+    let moved = |text: &str| {
+        text.replace("/var/lib/fleet", &root)
+            .replace("/etc/fleet", &root)
+            .replace("/usr/bin/robot", path("robot"))
+    };
+    let unit = moved(include_str!("../../packaging/debian/updates.conf"));
+    let command = |key: &str| {
+        let line = unit.lines().rev().find_map(|line| line.strip_prefix(key));
+        let mut shell = outside_of_fleets(Command::new("sh"));
+        shell
+            .args(["-c", &format!("exec {}", line.unwrap())])
+            .env("ROBOT_ID", "robot-1");
+        shell
+    };
+    let start = || {
+        assert!(command("ExecStartPre=").status().unwrap().success());
+        Process(command("ExecStart=").spawn().unwrap())
+    };
+    // The unit lets the program write to this folder only.
+    fs::create_dir(fleet.folder.join("robot")).unwrap();
+    let table = releases.table(&moved("source = '@'\nprogram = '/var/lib/fleet/robot/robot'"));
+    let shared = fs::read_to_string(fleet.folder.join("fleet.toml")).unwrap();
+    fs::write(fleet.folder.join("robot.toml"), shared + &table).unwrap();
+    let robot = start();
+    until("the robot is there", || (fleet.alive() == 1).then_some(()));
+    releases.sign(
+        "v2",
+        "trusted",
+        &moved("#!/bin/sh\ntouch /etc/fleet/ran\nexec /usr/bin/robot \"$@\"\n"),
+    );
+    assert_eq!(releases.roll_out(&fleet, "v2").0, Some(0));
+    drop(robot);
+    fs::remove_file(fleet.folder.join("ran")).unwrap();
+    let _robot = start();
+    until("the new program runs again", || {
+        fleet.folder.join("ran").exists().then_some(())
+    });
+    // Otherwise `systemctl stop` also ends the health checks, and the robot drops its task.
+    assert!(include_str!("../../packaging/debian/service.in").contains("\nKillMode=mixed\n"));
 }
 
 #[test]
