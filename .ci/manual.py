@@ -61,12 +61,14 @@ FOREIGN = {
     "--examples",
     "--families",
     "--features",
+    "--force-recreate",
     "--git",
     "--ignored",
     "--lib",
     "--locked",
     "--name",
     "--no-default-features",
+    "--no-recreate",
     "--nocapture",
     "--now",
     "--once",
@@ -81,7 +83,7 @@ FOREIGN = {
 }
 
 # What looks like a file of this repository, but is made by a run or is a label of Kubernetes.
-NO_FILES = ("fuzz/artifacts", "fuzz/corpus", "fleet-core/machine")
+NO_FILES = ("fuzz/artifacts", "fuzz/corpus", "fleet-core/machine", "fleet-core/monitoring")
 
 
 def pages() -> list[Path]:

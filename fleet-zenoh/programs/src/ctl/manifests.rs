@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use serde::Serialize;
 
 use super::{Failure, show};
-use crate::manifests::{Files, HEADER, render};
+use crate::manifests::{Files, HEADER, render_and_check};
 use crate::out::outln;
 use crate::placement::PlacedSite;
 use crate::setup::Common;
@@ -24,6 +24,9 @@ pub struct Manifests {
     /// The folder for the files
     #[arg(long, value_name = "FOLDER", default_value = "manifests")]
     into: PathBuf,
+    /// Write only the fleet's own programs, and none of the other services
+    #[arg(long)]
+    programs_only: bool,
 }
 
 /// The files that were written.
@@ -34,9 +37,14 @@ struct Written<'a> {
 
 pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), Failure> {
     let site = PlacedSite::open(&args.site)?;
-    let files = render(&site, overrides(common))
+    let (files, mut warnings) = render_and_check(&site, overrides(common), args.programs_only)
         .map_err(|wrong| Failure::Input(format!("{}: {wrong}", args.site.display())))?;
+    let before = PlacedSite::open(&args.into.join("compose/config/site.toml")).ok();
     replace(&args.into, &files)?;
+    warnings.extend(before.iter().flat_map(|before| moved(before, &site, &files)));
+    for warning in warnings {
+        eprintln!("warning: {warning}");
+    }
     warn(&site, common);
     let folder = args.into.display();
     match json {
@@ -46,11 +54,38 @@ pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), F
         false => outln!(
             "Wrote {} files. First issue certificates: sh {folder}/certificates.sh\n\
              Kubernetes: kubectl apply -k {folder}/kubernetes/overlays/tls && kubectl apply -k {folder}/certs\n\
-             Compose, on each machine: docker compose -f {folder}/compose/MACHINE.tls.yaml up -d",
+             Compose, on each machine: docker compose -f {folder}/compose/MACHINE.tls.yaml up -d --no-recreate\n\
+             These commands restart no orchestrator and no robot: restart them one by one, as the manual's page \"Kubernetes and Compose\" says",
             files.len()
         ),
     }
     Ok(())
+}
+
+/// Names the services in `files` that the placement takes from a machine. Even one more robot can cause that.
+fn moved(before: &PlacedSite, site: &PlacedSite, files: &Files) -> Vec<String> {
+    let machines = |site: &PlacedSite, name: &str| -> Vec<String> {
+        let all = site
+            .placement
+            .decisions
+            .iter()
+            .map(|decision| &decision.assignment);
+        let shared = all.filter(|one| one.component == name && one.robot.is_none());
+        shared.filter_map(|one| one.machine.clone()).collect()
+    };
+    let written = site
+        .file
+        .services
+        .keys()
+        .filter(|name| files.contains_key(&format!("kubernetes/base/workloads/{name}.yaml")));
+    let moves = written.filter_map(|name| {
+        let (old, new) = (machines(before, name), machines(site, name));
+        let (from, to) = (old.join(", "), new.join(", "));
+        (!new.starts_with(&old)).then(|| {
+            format!("{name} moves from {from} to {to}: it must restart, and its volumes stay behind")
+        })
+    });
+    moves.collect()
 }
 
 fn overrides(common: &Common) -> toml::Table {
@@ -71,24 +106,6 @@ fn overrides(common: &Common) -> toml::Table {
 }
 
 fn warn(site: &PlacedSite, common: &Common) {
-    let used = site
-        .file
-        .services
-        .iter()
-        .filter(|(_, service)| service.replicas != Some(0));
-    let unset = used.filter(|(_, service)| {
-        service
-            .image
-            .as_ref()
-            .is_some_and(|image| image.starts_with("example.invalid/"))
-    });
-    let unset: Vec<&str> = unset.map(|(name, _)| name.as_str()).collect();
-    if !unset.is_empty() {
-        eprintln!(
-            "warning: set your own `image`, or `replicas = 0`, for the services {}",
-            unset.join(", ")
-        );
-    }
     if common.config.is_some() || common.size.is_some() || common.map.is_some() {
         eprintln!(
             "warning: --config, --size and --map do not apply: use `settings` and `machines` of the site file"

@@ -31,6 +31,18 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
                 .filter_map(|(name, _)| Some((workload.holder(&name)?, role))),
         );
     }
+    // Programs admit only the certificates that they knew at their start.
+    for robots in deployment
+        .workloads
+        .iter()
+        .filter(|workload| workload.is(Program::Robot))
+    {
+        for k in 1..=usize::from(deployment.options.spare_robots) {
+            roles
+                .entry(format!("{}-{}", robots.name, robots.machines.len() + k))
+                .or_insert("robot");
+        }
+    }
     let servers = roles.iter().filter(|(_, role)| **role != "robot");
     let secrets = servers.map(|(holder, _)| json!({ "name": secret(holder), "files": FILES.map(|file| format!("{holder}/{file}")) }));
     let secrets = kustomization(json!({

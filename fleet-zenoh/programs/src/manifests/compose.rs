@@ -5,16 +5,23 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::Files;
-use super::certificates::FILES;
 use super::workload::{CERTS, CONFIG, Deployment, PORT, TOOLS, Workload};
 use super::yaml::{self, literal};
-use crate::placement::service::{Bytes, Range};
+use crate::placement::service::{Bytes, Program, Range};
+
+/// Where a file serves all robots of a group, the person who starts it names the robot.
+const ANY_ROBOT: &str = "${ROBOT_ID:?name this robot}";
 
 pub(super) fn files(deployment: &Deployment<'_>) -> Files {
     let mut projects = BTreeMap::new();
     for (tls, ending) in [(false, "yaml"), (true, "tls.yaml")] {
         for workload in &deployment.workloads {
-            for (name, machine) in workload.replicas() {
+            let is_shared = is_shared(deployment, workload);
+            let replicas = match is_shared {
+                true => vec![(workload.name.clone(), &workload.name)],
+                false => workload.replicas().collect(),
+            };
+            for (name, machine) in replicas {
                 let project = projects.entry(format!("compose/{machine}.{ending}"));
                 let project = project.or_insert_with(
                     || json!({ "name": format!("{}-{machine}", deployment.options.namespace) }),
@@ -22,6 +29,11 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
                 Container {
                     deployment,
                     workload,
+                    id: if is_shared {
+                        ANY_ROBOT.to_owned()
+                    } else {
+                        name.clone()
+                    },
                     name,
                     machine,
                     tls,
@@ -30,10 +42,32 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
             }
         }
     }
+    let settings = deployment.settings_files().into_iter().map(|(name, mut table)| {
+        // As a variable, the number would change the orchestrators' containers with each new robot.
+        table.extend(
+            deployment
+                .size()
+                .map(|size| ("size".to_owned(), toml::Value::Integer(size as i64))),
+        );
+        (format!("compose/config/{name}"), table.to_string())
+    });
     projects
         .into_iter()
         .map(|(path, project)| (path, yaml::documents(&[project])))
+        .chain(settings)
         .collect()
+}
+
+/// Whether one file, with the name of their group, serves these robots. They must run nothing else.
+fn is_shared(deployment: &Deployment<'_>, robots: &Workload) -> bool {
+    let others = deployment
+        .workloads
+        .iter()
+        .filter(|other| other.name != robots.name);
+    let mut used = others.flat_map(|other| &other.machines);
+    deployment.programs_only
+        && robots.is(Program::Robot)
+        && used.all(|machine| *machine != robots.name && !robots.machines.contains(machine))
 }
 
 /// Asks `/readyz` with Bash, because slim images have no HTTP client.
@@ -48,6 +82,8 @@ struct Container<'a> {
     deployment: &'a Deployment<'a>,
     workload: &'a Workload,
     name: String,
+    /// The name of the replica in the fleet.
+    id: String,
     machine: &'a String,
     tls: bool,
 }
@@ -57,13 +93,6 @@ impl Container<'_> {
         let mut service = self.service();
         for volume in self.workload.service.volumes.keys() {
             project["volumes"][format!("{volume}-{}", self.name)] = json!({});
-        }
-        if let Some(holder) = self.workload.holder(&self.name).filter(|_| self.tls) {
-            service["secrets"] = json!(FILES.map(|file| {
-                let secret = format!("{holder}-{file}");
-                project["secrets"][&secret] = json!({ "file": format!("../certs/{holder}/{file}") });
-                json!({ "source": secret, "target": format!("{CERTS}/{file}") })
-            }));
         }
         // Parameters like net.core.rmem_max belong to the host, so the container's own `sysctls` cannot set them.
         if let Some(command) = self.workload.sysctl() {
@@ -84,6 +113,13 @@ impl Container<'_> {
         let settings = service
             .program
             .map(|_| json!({ "type": "bind", "source": "./config", "target": CONFIG, "read_only": true }));
+        // The whole folder: a container keeps a single file, also when a renewed one has replaced it.
+        let holder = self.workload.holder(&self.id).filter(|_| self.tls);
+        let certs = holder.map(|holder| json!({ "type": "bind", "source": format!("../certs/{holder}"), "target": CERTS, "read_only": true }));
+        // Capabilities have no effect for a user other than root, but limits do.
+        let ulimits = json!({
+            "rtprio": service.has_capability("SYS_NICE").then_some(99), "memlock": service.has_capability("IPC_LOCK").then_some(-1),
+        });
         let listener = self
             .deployment
             .listeners()
@@ -93,7 +129,12 @@ impl Container<'_> {
             "image": service.image.as_deref().map(literal),
             "entrypoint": literals(&service.command),
             "environment": self.environment(),
-            "volumes": volumes.chain(settings).collect::<Value>(),
+            "volumes": volumes.chain(settings).chain(certs).collect::<Value>(),
+            "network_mode": self.workload.has_host_network().then_some("host"),
+            "runtime": service.runtime,
+            "user": service.user.filter(|_| service.program.is_none()).map(|user| format!("{user}:{user}")),
+            "ulimits": ulimits,
+            "labels": { "fleet-core/body": self.deployment.body(self.workload).map(literal) },
             "devices": literals(&service.devices),
             "cap_add": literals(&service.capabilities),
             "ports": [listener.map(|listener| format!("{}:{PORT}", listener.published))],
@@ -109,7 +150,8 @@ impl Container<'_> {
 
     fn environment(&self) -> BTreeMap<String, String> {
         let values = self.deployment.environment(self.workload, self.tls, |peer| {
-            match peer.machine == self.machine {
+            // The host does not know the names of containers.
+            match peer.machine == self.machine && !self.workload.has_host_network() {
                 true => format!("{}:{PORT}", peer.name),
                 false => format!("{}:{}", self.deployment.address(peer.machine), peer.published),
             }
@@ -118,21 +160,27 @@ impl Container<'_> {
             .workload
             .service
             .program
-            .map(|_| ("FLEET_ID".to_owned(), self.deployment.fleet.clone()));
+            .map(|_| ("FLEET_ID".to_owned(), literal(&self.deployment.fleet)));
         let id = self
             .workload
             .id_variable()
-            .map(|name| (name.to_owned(), self.name.clone()));
+            .map(|name| (name.to_owned(), self.id.clone()));
         fleet
             .into_iter()
             .chain(id)
-            .chain(values)
-            .map(|(name, value)| (name, literal(&value)))
+            .chain(values.into_iter().map(|(name, value)| (name, literal(&value))))
             .collect()
     }
 
     fn resources(&self) -> Value {
         let service = &self.workload.service;
+        // What a server needs grows with each robot, and a new amount would replace its container.
+        if self.workload.is(Program::Offload) {
+            let gpus = service
+                .gpu
+                .map(|_| json!({ "driver": "nvidia", "count": "all", "capabilities": ["gpu"] }));
+            return json!({ "reservations": { "devices": [gpus] } });
+        }
         let amounts = |cpu: Option<f64>, memory: Option<Bytes>| {
             json!({
                 "cpus": cpu.map(|cores| cores.to_string()), "memory": memory.map(|bytes| bytes.0.to_string()),

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::workload::{Deployment, PORT, Workload};
-use super::{Files, pod, yaml};
+use super::{Files, pod, security, yaml};
 use crate::placement::service::Program;
 
 pub(super) fn files(deployment: &Deployment<'_>) -> Files {
@@ -30,12 +30,27 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
     });
     add(
         "base/cluster.yaml".to_owned(),
-        &[object("v1", "Namespace", namespace, Value::Null), priority],
+        &[labelled(namespace, "warn"), priority],
     );
     resources.push("cluster.yaml".to_owned());
+    // With certificates, robots need a folder of their host.
+    let is_restricted =
+        deployment.options.user.is_some() && deployment.workloads.iter().all(security::is_restricted);
+    let enforce = is_restricted.then(|| {
+        add(
+            "overlays/plain/namespace.yaml".to_owned(),
+            &[labelled(namespace, "enforce")],
+        );
+        json!({ "path": "namespace.yaml" })
+    });
+    let settings = deployment.settings_files();
     let maps = json!([
         { "name": pod::NAMES, "literals": [format!("FLEET_ID={}", deployment.fleet)] },
-        { "name": pod::SETTINGS, "files": ["fleet.toml", "site.toml"] },
+        { "name": pod::SETTINGS, "files": settings.iter().map(|(name, _)| *name).collect::<Value>() },
+        {
+            "name": pod::SITE, "files": ["site.toml"], "literals": [deployment.size().map(|size| format!("FLEET_SIZE={size}"))],
+            "options": { "disableNameSuffixHash": true },
+        },
     ]);
     for (folder, fields) in [
         (
@@ -44,7 +59,7 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
         ),
         (
             "overlays/plain",
-            json!({ "resources": ["../../base"], "namespace": namespace }),
+            json!({ "resources": ["../../base"], "namespace": namespace, "patches": [enforce] }),
         ),
         (
             "overlays/tls",
@@ -53,7 +68,23 @@ pub(super) fn files(deployment: &Deployment<'_>) -> Files {
     ] {
         add(format!("{folder}/kustomization.yaml"), &[kustomization(fields)]);
     }
+    for (name, table) in settings {
+        files.insert(format!("kubernetes/base/{name}"), table.to_string());
+    }
+    let has_majority =
+        |workload: &Workload| workload.is(Program::Orchestrator) && workload.machines.len() > 1;
+    if deployment.workloads.iter().any(has_majority) {
+        let script = include_str!("restart.sh").replace("@NAMESPACE@", namespace);
+        files.insert("restart.sh".to_owned(), script);
+    }
     files
+}
+
+/// The namespace, with the Pod Security Standard `restricted` in this mode.
+fn labelled(namespace: &str, mode: &str) -> Value {
+    let mut object = object("v1", "Namespace", namespace, Value::Null);
+    object["metadata"]["labels"] = json!({ format!("pod-security.kubernetes.io/{mode}"): "restricted" });
+    object
 }
 
 pub(super) fn kustomization(mut fields: Value) -> Value {
@@ -89,8 +120,9 @@ fn objects(deployment: &Deployment<'_>, workload: &Workload) -> Vec<Value> {
         }
         _ => json!({}),
     };
-    if workload.is_critical {
-        // People decide when a robot is in a safe state for an update.
+    // People decide when a robot is in a safe state for an update. And a rolling update ignores disruption budgets: it
+    // would stop an orchestrator while another one is down.
+    if workload.is_critical || workload.is_on_each_robot() || workload.listens() {
         spec["updateStrategy"] = json!({ "type": "OnDelete" });
     }
     let selector = json!({ "matchLabels": pod::labels(workload) });
@@ -100,6 +132,13 @@ fn objects(deployment: &Deployment<'_>, workload: &Workload) -> Vec<Value> {
     let mut objects = vec![object("apps/v1", kind, name, spec)];
     if kind != "DaemonSet" {
         objects.push(object("v1", "Service", name, service(workload)));
+    }
+    if let Some(ingress) = security::ingress(&workload.service) {
+        let spec = json!({ "podSelector": selector, "policyTypes": ["Ingress"], "ingress": ingress });
+        objects.push(object("networking.k8s.io/v1", "NetworkPolicy", name, spec));
+    }
+    // One robot that is switched off would use up the budget of all.
+    if !workload.is_on_each_robot() {
         objects.push(object(
             "policy/v1",
             "PodDisruptionBudget",

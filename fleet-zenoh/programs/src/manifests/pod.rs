@@ -5,14 +5,17 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::certificates::{FILES, secret};
-use super::workload::{CERTS, CONFIG, Deployment, PORT, TOOLS, USER, Workload};
+use super::security;
+use super::workload::{CERTS, CONFIG, DATA, Deployment, PORT, TOOLS, Workload};
 use super::yaml::literal;
 use crate::placement::service::{Bytes, Program, Range};
 
 /// The config map with the fleet's name.
 pub(super) const NAMES: &str = "fleet-config";
-/// The config map with the settings file and the site file.
+/// The config map with the settings files. Its name changes with its content, so a pod keeps the settings that it began with.
 pub(super) const SETTINGS: &str = "fleet-settings";
+/// The config map with the site file and the number of robots. It keeps its name, so a new robot changes no pod.
+pub(super) const SITE: &str = "fleet-site";
 /// The priority class of safety-critical services.
 pub(super) const CRITICAL: &str = "fleet-critical";
 /// Where each robot keeps its certificate.
@@ -31,11 +34,16 @@ pub(super) fn template(deployment: &Deployment<'_>, workload: &Workload) -> Valu
     let service = &workload.service;
     let devices = service.devices.iter().enumerate();
     let devices = devices.map(|(k, path)| json!({ "name": format!("device-{k}"), "hostPath": { "path": path, "type": "CharDevice" } }));
+    let sources = [SETTINGS, SITE].map(|name| json!({ "configMap": { "name": name } }));
     let settings = service
         .program
-        .map(|_| json!({ "name": SETTINGS, "configMap": { "name": SETTINGS } }));
+        .map(|_| json!({ "name": SETTINGS, "projected": { "sources": sources } }));
+    let scratch = scratch(deployment, workload)
+        .into_iter()
+        .map(|(name, _)| json!({ "name": name, "emptyDir": {} }));
     // Parameters like net.core.rmem_max belong to the host, so the pod's own `sysctls` cannot set them.
-    let sysctl = workload.sysctl().map(|command| json!({ "name": "sysctl", "image": TOOLS, "command": command, "securityContext": { "privileged": true } }));
+    let sysctl = workload.sysctl().map(|command| json!({ "name": "sysctl", "image": TOOLS, "command": command, "securityContext": { "privileged": true, "runAsUser": 0, "runAsNonRoot": false } }));
+    let host_network = sysctl.is_some() || workload.has_host_network();
     // A robot that is out of reach keeps its pods.
     let tolerations = ["unreachable", "not-ready"]
         .map(|taint| json!({ "key": format!("node.kubernetes.io/{taint}"), "operator": "Exists" }));
@@ -43,6 +51,7 @@ pub(super) fn template(deployment: &Deployment<'_>, workload: &Workload) -> Valu
         "metadata": {
             "labels": labels(workload),
             "annotations": {
+                "fleet-core/body": deployment.body(workload),
                 "fleet-core/gpu-request": service.gpu.map(|gpu| gpu.request().to_string()),
                 "fleet-core/gpu-limit": service.gpu.and_then(Range::limit).map(|limit| limit.to_string()),
             },
@@ -50,21 +59,31 @@ pub(super) fn template(deployment: &Deployment<'_>, workload: &Workload) -> Valu
         "spec": {
             "containers": [container(deployment, workload)],
             "initContainers": [sysctl],
-            "hostNetwork": sysctl.is_some().then_some(true),
-            "dnsPolicy": sysctl.is_some().then_some("ClusterFirstWithHostNet"),
-            "volumes": devices.chain(settings).collect::<Value>(),
+            "hostNetwork": host_network.then_some(true),
+            "dnsPolicy": host_network.then_some("ClusterFirstWithHostNet"),
+            "runtimeClassName": service.runtime,
+            "volumes": devices.chain(settings).chain(scratch).collect::<Value>(),
             "affinity": affinity(workload),
-            "tolerations": service.replicas.is_none().then_some(tolerations),
+            "tolerations": workload.is_on_each_robot().then_some(tolerations),
             "priorityClassName": workload.is_critical.then_some(CRITICAL),
-            "securityContext": service.program.map(|_| json!({
-                "runAsUser": USER, "runAsGroup": USER, "fsGroup": USER, "fsGroupChangePolicy": "OnRootMismatch",
-            })),
+            "securityContext": security::of_pod(service),
             "restartPolicy": "Always",
             "terminationGracePeriodSeconds": deployment.grace,
             "enableServiceLinks": false,
             "automountServiceAccountToken": false,
         },
     })
+}
+
+/// Names and paths of the folders that stay writable in a read-only container, and have no volume of the site.
+fn scratch(deployment: &Deployment<'_>, workload: &Workload) -> Vec<(&'static str, &'static str)> {
+    let service = &workload.service;
+    let mut folders = vec![("fleet-tmp", "/tmp"), ("fleet-data", DATA)];
+    folders.retain(|(_, path)| {
+        security::is_read_only(deployment, service)
+            && service.volumes.values().all(|volume| volume.path != *path)
+    });
+    folders
 }
 
 fn affinity(workload: &Workload) -> Value {
@@ -92,6 +111,9 @@ fn container(deployment: &Deployment<'_>, workload: &Workload) -> Value {
         .enumerate()
         .map(|(k, path)| mount(&format!("device-{k}"), path, false));
     let settings = service.program.map(|_| mount(SETTINGS, CONFIG, true));
+    let scratch = scratch(deployment, workload)
+        .into_iter()
+        .map(|(name, path)| mount(name, path, false));
     let probe = |path: &str, failures: u32| {
         let get = json!({ "path": path, "port": service.health_port? });
         Some(json!({ "httpGet": get, "periodSeconds": 5, "timeoutSeconds": 3, "failureThreshold": failures }))
@@ -99,18 +121,14 @@ fn container(deployment: &Deployment<'_>, workload: &Workload) -> Value {
     json!({
         "name": workload.name,
         "image": service.image,
-        "command": service.command.iter().map(|word| literal(word)).collect::<Value>(),
+        "command": security::command(service).iter().map(|word| literal(word)).collect::<Value>(),
         "env": environment(deployment, workload, false),
         "resources": resources(deployment, workload),
-        "volumeMounts": volumes.chain(devices).chain(settings).collect::<Value>(),
+        "volumeMounts": volumes.chain(devices).chain(settings).chain(scratch).collect::<Value>(),
         "startupProbe": probe("/healthz", 60),
         "livenessProbe": probe("/healthz", 3),
         "readinessProbe": probe("/readyz", 2),
-        "securityContext": {
-            // Only a privileged container may open a device of the host.
-            "privileged": !service.devices.is_empty(),
-            "capabilities": { "add": service.capabilities, "drop": [service.program.map(|_| "ALL")] },
-        },
+        "securityContext": security::of_container(deployment, service),
     })
 }
 
@@ -128,10 +146,18 @@ fn environment(deployment: &Deployment<'_>, workload: &Workload, tls: bool) -> V
     let id = workload
         .id_variable()
         .map(|name| (name, json!({ "fieldRef": { "fieldPath": "metadata.name" } })));
+    let size = deployment.size().filter(|_| workload.is(Program::Orchestrator));
+    let size = size.map(|_| {
+        (
+            "FLEET_SIZE",
+            json!({ "configMapKeyRef": { "name": SITE, "key": "FLEET_SIZE" } }),
+        )
+    });
     let values = deployment.environment(workload, tls, |peer| format!("{}:{PORT}", peer.in_cluster()));
     let names = fleet
         .into_iter()
         .chain(id)
+        .chain(size)
         .filter(|(name, _)| !values.contains_key(*name));
     let names = names.map(|(name, source)| json!({ "name": name, "valueFrom": source }));
     names
@@ -166,9 +192,10 @@ fn resources(deployment: &Deployment<'_>, workload: &Workload) -> Value {
 
 /// What certificates add to the template.
 pub(super) fn tls_patch(deployment: &Deployment<'_>, workload: &Workload) -> Value {
-    let (mut mount, mut volume) = (
-        mount("fleet-certs", CERTS, true),
-        json!({ "name": "fleet-certs" }),
+    let mut volume = json!({ "name": "fleet-certs" });
+    let (plain, mut env) = (
+        environment(deployment, workload, false),
+        environment(deployment, workload, true),
     );
     match workload.service.program {
         // Replicas share their template, so a secret would bring the keys of all robots to each robot.
@@ -179,16 +206,19 @@ pub(super) fn tls_patch(deployment: &Deployment<'_>, workload: &Workload) -> Val
                 json!({ "secret": { "name": secret(&name), "items": items } })
             });
             volume["projected"] = json!({ "sources": sources.collect::<Value>(), "defaultMode": 0o440 });
-            mount["subPathExpr"] = json!("$(ORCHESTRATOR_ID)");
+            // A part of a volume, mounted with `subPath`, would never get a renewed certificate.
+            let folder = json!({ "name": "FLEET_CERTS", "value": CERTS });
+            for variable in env.iter_mut().filter(|variable| **variable == folder) {
+                variable["value"] = json!(format!("{CERTS}/$(ORCHESTRATOR_ID)"));
+            }
         }
         _ => {
             volume["secret"] = json!({ "secretName": workload.holder(&workload.name).map(|name| secret(&name)), "defaultMode": 0o440 })
         }
     }
-    let (plain, mut env) = (
-        environment(deployment, workload, false),
-        environment(deployment, workload, true),
-    );
-    env.retain(|variable| !plain.contains(variable));
+    // Kustomize puts the variables of a patch first, and a variable can only use those before it.
+    env.retain(|variable| !plain.contains(variable) || variable["name"] == "ORCHESTRATOR_ID");
+    env.sort_by_key(|variable| variable["name"] != "ORCHESTRATOR_ID");
+    let mount = mount("fleet-certs", CERTS, true);
     json!({ "spec": { "containers": [{ "name": workload.name, "env": env, "volumeMounts": [mount] }], "volumes": [volume] } })
 }

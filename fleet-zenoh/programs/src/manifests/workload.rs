@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
 
-use fleet_core::placement::{Assignment, Resources, Safety};
+use fleet_core::placement::{Assignment, Resources, Safety, Tier};
 
+use super::body;
 use crate::Wrong;
 use crate::placement::PlacedSite;
 use crate::placement::service::{
@@ -18,6 +19,8 @@ pub(super) const CERTS: &str = "/run/fleet/certs";
 /// The name of the volume at [`DATA`].
 pub(super) const JOURNAL: &str = "journal";
 pub(super) const PORT: u16 = 7447;
+/// The first port on a machine where the router of ROS 2 may have [`PORT`].
+const PORT_BESIDE_ROS: u16 = 7450;
 const METRICS: u16 = 9464;
 /// The user and group of the image.
 pub(super) const USER: u32 = 65_532;
@@ -46,6 +49,14 @@ impl Workload {
 
     pub(super) fn is(&self, program: Program) -> bool {
         self.service.program == Some(program)
+    }
+
+    pub(super) fn is_on_each_robot(&self) -> bool {
+        self.service.replicas.is_none()
+    }
+
+    pub(super) fn has_host_network(&self) -> bool {
+        self.service.host_network == Some(true)
     }
 
     pub(super) fn listens(&self) -> bool {
@@ -105,7 +116,7 @@ impl Listener<'_> {
 
 /// All workloads of a site.
 pub(super) struct Deployment<'a> {
-    site: &'a PlacedSite,
+    pub site: &'a PlacedSite,
     pub options: &'a ManifestsTable,
     pub workloads: Vec<Workload>,
     /// The settings file of the programs.
@@ -113,13 +124,20 @@ pub(super) struct Deployment<'a> {
     pub fleet: String,
     /// Seconds that a program gets to stop.
     pub grace: u64,
+    /// Whether the services of other images are left out.
+    pub programs_only: bool,
 }
 
 impl<'a> Deployment<'a> {
-    pub(super) fn new(site: &'a PlacedSite, overrides: toml::Table) -> Result<Self, Wrong> {
+    pub(super) fn new(
+        site: &'a PlacedSite,
+        overrides: toml::Table,
+        programs_only: bool,
+    ) -> Result<Self, Wrong> {
         let options = options(site)?;
         let mut workloads = services(site)?;
-        workloads.extend(offload_servers(site));
+        workloads.retain(|workload| !programs_only || workload.service.program.is_some());
+        workloads.extend(offload_servers(site, options));
         let mut names = BTreeSet::new();
         for workload in &mut workloads {
             complete(&mut workload.service, options);
@@ -140,6 +158,14 @@ impl<'a> Deployment<'a> {
         settings.entry("on_loss_with_load").or_insert("ask".into());
         let checked = Settings::parse(&settings.to_string()).map_err(|wrong| wrong.within("settings"))?;
         let grace = checked.drain_within()?.as_secs().saturating_add(20);
+        for workload in workloads
+            .iter_mut()
+            .filter(|workload| workload.is(Program::Robot))
+        {
+            let needs_host = body::needs_host(&workload.service, &settings);
+            workload.service.host_network.get_or_insert(needs_host);
+        }
+        check_ports(&workloads)?;
         Ok(Deployment {
             site,
             options,
@@ -147,7 +173,39 @@ impl<'a> Deployment<'a> {
             settings,
             fleet: checked.fleet.to_string(),
             grace,
+            programs_only,
         })
+    }
+
+    /// The number of robots, if there are any.
+    pub(super) fn size(&self) -> Option<usize> {
+        Some(replicas_of(&self.workloads, Program::Robot).len()).filter(|robots| *robots > 0)
+    }
+
+    /// The body of the workload, if it is one of robots.
+    pub(super) fn body<'s>(&'s self, workload: &'s Workload) -> Option<&'s str> {
+        workload
+            .is(Program::Robot)
+            .then(|| body::kind(&workload.service, &self.settings))
+    }
+
+    /// The settings files by name. Only robots get a router of ROS 2 on loopback: an orchestrator would find its own port there.
+    pub(super) fn settings_files(&self) -> Vec<(&'static str, toml::Table)> {
+        let mut files = vec![("fleet.toml", self.settings.clone())];
+        if body::has_local_router(&self.settings) {
+            files[0].1.remove("ros2");
+            files.push(("ros2.toml", self.settings.clone()));
+        }
+        files
+    }
+
+    fn settings_file(&self, workload: &Workload) -> &'static str {
+        let reaches_ros =
+            workload.is(Program::Robot) || workload.service.environment.contains_key("FLEET_ROS2");
+        match reaches_ros && body::has_local_router(&self.settings) {
+            true => "ros2.toml",
+            false => "fleet.toml",
+        }
     }
 
     /// The orchestrators in their order, then the offload servers.
@@ -155,8 +213,13 @@ impl<'a> Deployment<'a> {
         let mut listeners: Vec<Listener<'_>> = Vec::new();
         for workload in self.workloads.iter().filter(|workload| workload.listens()) {
             for (name, machine) in workload.replicas() {
+                let mut on_host = self.workloads.iter().filter(|other| other.has_host_network());
+                let first = match on_host.any(|other| other.machines.contains(machine)) {
+                    true => PORT_BESIDE_ROS,
+                    false => PORT,
+                };
                 let published =
-                    PORT + listeners.iter().filter(|other| other.machine == machine).count() as u16;
+                    first + listeners.iter().filter(|other| other.machine == machine).count() as u16;
                 listeners.push(Listener {
                     workload,
                     name,
@@ -191,9 +254,11 @@ impl<'a> Deployment<'a> {
         let peers: Vec<String> = peers.map(|peer| format!("{protocol}/{}", reach(&peer))).collect();
         let choice =
             |key| Some(self.settings.get(key)?.as_str()?.to_owned()).filter(|_| program != Program::Offload);
-        let robots = replicas_of(&self.workloads, Program::Robot).len();
         let variables = [
-            ("FLEET_CONFIG", Some(format!("{CONFIG}/fleet.toml"))),
+            (
+                "FLEET_CONFIG",
+                Some(format!("{CONFIG}/{}", self.settings_file(workload))),
+            ),
             (
                 "FLEET_METRICS",
                 workload.service.health_port.map(|port| format!("0.0.0.0:{port}")),
@@ -220,10 +285,6 @@ impl<'a> Deployment<'a> {
             (
                 "FLEET_PLACEMENT",
                 (program == Program::Robot).then(|| format!("{CONFIG}/site.toml")),
-            ),
-            (
-                "FLEET_SIZE",
-                (program == Program::Orchestrator && robots > 0).then(|| robots.to_string()),
             ),
             ("COORDINATION_STRATEGY", choice("strategy")),
             ("SCHEDULING_ALGORITHM", choice("algorithm")),
@@ -256,6 +317,9 @@ fn options(site: &PlacedSite) -> Result<&ManifestsTable, Wrong> {
     };
     let options = site.file.manifests.as_ref().ok_or_else(missing)?;
     check_name("manifests.namespace", &options.namespace)?;
+    if let Some(runtime) = &options.gpu_runtime {
+        check_word("manifests.gpu_runtime", runtime)?;
+    }
     for (name, address) in &options.addresses {
         check_word("manifests.addresses", address)?;
         if site.site.machines.iter().all(|machine| machine.name != *name) {
@@ -266,6 +330,28 @@ fn options(site: &PlacedSite) -> Result<&ManifestsTable, Wrong> {
         }
     }
     Ok(options)
+}
+
+/// Containers in the network of one host share its ports.
+fn check_ports(workloads: &[Workload]) -> Result<(), Wrong> {
+    let mut taken = BTreeMap::new();
+    for workload in workloads.iter().filter(|workload| workload.has_host_network()) {
+        let Some(port) = workload.service.health_port else {
+            continue;
+        };
+        for machine in &workload.machines {
+            if let Some(other) = taken.insert((machine, port), &workload.name) {
+                return Err(Wrong::new(
+                    "services",
+                    format_args!(
+                        "{other} and {} both need port {port} of {machine}: change a `health_port`",
+                        workload.name
+                    ),
+                ));
+            }
+        }
+    }
+    Ok(())
 }
 
 fn replicas_of(workloads: &[Workload], program: Program) -> Vec<String> {
@@ -302,6 +388,17 @@ fn services(site: &PlacedSite) -> Result<Vec<Workload>, Wrong> {
         let machine =
             |assignment: &Assignment| (assignment.component == *name).then(|| assignment.machine.clone())?;
         let machines: Vec<String> = planned(site).filter_map(machine).collect();
+        let mut spares: BTreeSet<String> = moves(site).filter_map(machine).collect();
+        // The fallbacks vary with the number of robots, and another list would replace the pods. Any server will do.
+        if service.program == Some(Program::Scheduler) && !spares.is_empty() {
+            let tiers = &site.site.components[name].tiers;
+            let servers = site
+                .site
+                .machines
+                .iter()
+                .filter(|one| one.tier != Tier::Robot && tiers.contains(&one.tier));
+            spares.extend(servers.map(|one| one.name.clone()));
+        }
         // Pods are called after their workload, and each robot's pod must have the name of that robot.
         let groups = match service.program {
             Some(Program::Robot) => site
@@ -319,7 +416,7 @@ fn services(site: &PlacedSite) -> Result<Vec<Workload>, Wrong> {
             name: group.clone(),
             service: service.clone(),
             is_critical: site.site.components[name].safety == Safety::Critical,
-            spares: moves(site).filter_map(machine).collect(),
+            spares: spares.clone(),
             machines,
         }));
     }
@@ -328,7 +425,9 @@ fn services(site: &PlacedSite) -> Result<Vec<Workload>, Wrong> {
 
 /// One workload for each server that a robot can offload to. It requests what the planned components need, and has no
 /// limits, because fallbacks add more.
-fn offload_servers(site: &PlacedSite) -> impl Iterator<Item = Workload> {
+fn offload_servers(site: &PlacedSite, options: &ManifestsTable) -> impl Iterator<Item = Workload> {
+    // Our own `offload serve` uses no GPU, and must not wait for a machine that offers one.
+    let may_use_gpu = options.offload_image.is_some() || options.offload_command != ["offload", "serve"];
     let is_offloaded = |assignment: &&Assignment| assignment.robot.is_some();
     let servers: BTreeSet<&str> = planned(site)
         .chain(moves(site))
@@ -350,7 +449,7 @@ fn offload_servers(site: &PlacedSite) -> impl Iterator<Item = Workload> {
             replicas: Some(1),
             cpu: sum(|needs| needs.cpu).map(Range::AtLeast),
             memory: sum(|needs| needs.memory).map(|gb| Range::AtLeast(Bytes((gb * 1e9).round() as u64))),
-            gpu: sum(|needs| needs.gpu).map(Range::AtLeast),
+            gpu: sum(|needs| needs.gpu).filter(|_| may_use_gpu).map(Range::AtLeast),
             ..Service::default()
         };
         Workload {
@@ -363,8 +462,19 @@ fn offload_servers(site: &PlacedSite) -> impl Iterator<Item = Workload> {
     })
 }
 
-/// Adds the image, command, probes and volume of one of this package's programs.
+/// Adds the defaults of the site, and the image, command, probes and volume of one of this package's programs.
 fn complete(service: &mut Service, options: &ManifestsTable) {
+    if service.runtime.is_none()
+        && service
+            .gpu
+            .is_some_and(|gpu| gpu.limit().unwrap_or(gpu.request()) > 0.0)
+    {
+        service.runtime.clone_from(&options.gpu_runtime);
+    }
+    service.user = match service.program {
+        Some(_) => Some(USER),
+        None => service.user.or(options.user.filter(|_| !service.needs_rights())),
+    };
     let (command, image) = match service.program {
         None => return,
         Some(Program::Robot) => (vec!["robot".to_owned()], None),

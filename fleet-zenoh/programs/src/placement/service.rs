@@ -15,6 +15,13 @@ pub(crate) struct ManifestsTable {
     pub namespace: String,
     pub gpu_slices: std::num::NonZeroU16,
     pub gpu_resource: String,
+    /// The container runtime of services that have a GPU and name none.
+    pub gpu_runtime: Option<String>,
+    /// The user of services that need no rights on the host and name none.
+    pub user: Option<u32>,
+    /// How many more robots of each group get a certificate in advance.
+    #[serde(default)]
+    pub spare_robots: u8,
     pub offload_image: Option<String>,
     pub offload_command: Vec<String>,
     /// For Compose: the host name or address of each machine that cannot be reached by its name.
@@ -50,6 +57,9 @@ pub(crate) struct Service {
     pub devices: Vec<String>,
     pub capabilities: Vec<String>,
     pub sysctls: BTreeMap<String, i64>,
+    pub host_network: Option<bool>,
+    pub runtime: Option<String>,
+    pub user: Option<u32>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -141,6 +151,17 @@ impl Bytes {
 }
 
 impl Service {
+    /// Whether the service asks for this capability of Linux, which is named without `CAP_`.
+    pub(crate) fn has_capability(&self, name: &str) -> bool {
+        let mut names = self.capabilities.iter().map(|one| one.to_ascii_uppercase());
+        names.any(|one| one.trim_start_matches("CAP_") == name)
+    }
+
+    /// Whether the service needs rights that only root has.
+    pub(crate) fn needs_rights(&self) -> bool {
+        !(self.devices.is_empty() && self.capabilities.is_empty())
+    }
+
     /// The service as the solver sees it.
     pub(super) fn component(&self) -> Result<Component, Wrong> {
         let missing = || {
@@ -181,6 +202,21 @@ impl Service {
                 "remove this key: the program runs on each robot",
             ));
         }
+        if self.host_network == Some(true) && self.program.is_some_and(|program| program != Program::Robot) {
+            return Err(Wrong::new(
+                "host_network",
+                "remove this key: of the fleet's programs, only `robot` can use the host's network",
+            ));
+        }
+        if self.program.is_some() && self.user.is_some() {
+            return Err(Wrong::new(
+                "user",
+                "remove this key: the fleet's programs run as the user of their image",
+            ));
+        }
+        self.runtime
+            .iter()
+            .try_for_each(|name| check_word("runtime", name))?;
         self.volumes
             .keys()
             .try_for_each(|name| check_name("volumes", name))?;

@@ -3,6 +3,7 @@
 //! These tools only render and check files. With `FLEET_REQUIRE_MANIFESTS=1` it is a failure that one is missing.
 
 mod pods;
+mod robots;
 mod values;
 
 use std::fs;
@@ -57,6 +58,7 @@ fn compose(folder: &Path, files: &[&str]) -> Value {
     let mut command = Command::new("docker-compose");
     command
         .current_dir(folder.join("manifests/compose"))
+        .env("ROBOT_ID", "robot-7")
         .args(files.iter().map(|name| format!("--file={name}.yaml")));
     serde_json::from_str(&succeeds(
         command.args(["config", "--format", "json"]).output().unwrap(),

@@ -13,7 +13,7 @@ use crate::namespaces::Network;
 use crate::place::{copied, edit, fleetctl, succeeds};
 use crate::processes::{Process, copy, err, fed, out, outside_of_fleets, path, until_ok};
 
-const IMAGE: &str = "fleet:0.1.0";
+const IMAGE: &str = "example.invalid/fleet:0.1.0";
 
 struct Container {
     /// The host name.
@@ -59,8 +59,9 @@ fn content(objects: &[Value], volume: &Value) -> Vec<(String, String)> {
             .map(|name| object(objects, kind, name)["data"].as_object().unwrap())
     };
     let decode = |value: &Value| succeeds(fed(Command::new("base64").arg("-d"), text(value)));
-    let maps = data("ConfigMap", &volume["configMap"]["name"])
-        .into_iter()
+    let sources = || items(&volume["projected"]["sources"]);
+    let maps = sources()
+        .filter_map(|source| data("ConfigMap", &source["configMap"]["name"]))
         .flatten();
     let mut files: Vec<_> = maps
         .map(|(key, value)| (key.clone(), text(value).to_owned()))
@@ -71,7 +72,7 @@ fn content(objects: &[Value], volume: &Value) -> Vec<(String, String)> {
             .flatten()
             .map(|(key, value)| (key.clone(), decode(value))),
     );
-    for secret in items(&volume["projected"]["sources"]).map(|source| &source["secret"]) {
+    for secret in sources().filter_map(|source| source.get("secret")) {
         let data = data("Secret", &secret["name"]).unwrap();
         files.extend(
             items(&secret["items"])
@@ -100,25 +101,34 @@ fn of_pod(folder: &Path, objects: &[Value], workload: &Value, ordinal: u64) -> C
     for volume in items(&pod["volumes"]) {
         let mount = named(&container["volumeMounts"], text(&volume["name"]));
         let target = root.join(&text(&mount["mountPath"])[1..]);
-        let part = mount["subPathExpr"]
-            .as_str()
-            .map(|variable| value(named(&container["env"], variable.trim_matches(['$', '(', ')']))));
+        // Such a mount would never get a renewed certificate.
+        assert!(
+            mount.get("subPath").or(mount.get("subPathExpr")).is_none(),
+            "{mount}"
+        );
         for (file, content) in content(objects, volume) {
-            if let Ok(file) = Path::new(&file).strip_prefix(part.as_deref().unwrap_or_default()) {
-                write(&target.join(file), &content);
-            }
+            write(&target.join(file), &content);
         }
         if volume.get("hostPath").is_some() {
             copy(&folder.join("manifests/certs").join(&name), &target);
         }
+    }
+    // As the kubelet does, a value gets only the variables before it.
+    let mut variables: Vec<(&str, String)> = Vec::new();
+    for one in items(&container["env"]) {
+        let filled = variables.iter().fold(value(one), |text, (name, value)| {
+            text.replace(&format!("$({name})"), value)
+        });
+        variables.push((text(&one["name"]), filled));
     }
     Container {
         host: workload["spec"]["serviceName"]
             .as_str()
             .map_or(name.clone(), |service| format!("{name}.{service}")),
         command: words(&container["command"]),
-        environment: items(&container["env"])
-            .map(|one| format!("{}={}", text(&one["name"]), value(one)))
+        environment: variables
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"))
             .collect(),
         root,
     }
@@ -130,12 +140,8 @@ fn of_service(folder: &Path, project: &Value, name: &str) -> Container {
     for bind in items(&service["volumes"]).filter(|volume| volume["type"] == "bind") {
         copy(Path::new(text(&bind["source"])), &target(bind));
     }
-    for secret in items(&service["secrets"]) {
-        write(
-            &target(secret),
-            &fs::read_to_string(text(&project["secrets"][text(&secret["source"])]["file"])).unwrap(),
-        );
-    }
+    // A secret is a single file, which a container keeps after a renewal.
+    assert!(service.get("secrets").is_none(), "{service}");
     let variables = service["environment"].as_object().unwrap().iter();
     let environment = variables
         .map(|(name, value)| format!("{name}={}", text(value)))

@@ -13,13 +13,13 @@ lidar-processing  robot 50 1   1   1G   1G   0.1 0.1 /dev/ttyUSB0
 actuator-control  robot 50 1   1   512M 512M -   -   SYS_NICE SYS_TIME
 motion-control    robot 50 2   2   1G   1G   -   -
 safety-monitor    robot 50 0.5 0.5 256M 256M -   -
-robot             robot 50 2   4   4Gi  8Gi  0.5 1   /var/lib/fleet
+robot             robot 50 2   4   4Gi  8Gi  -   -   /var/lib/fleet
 ai-processing     edge  1  8   8   32G  32G  1   1   /models:ro /data
 planning          edge  1  6   6   16G  16G  0.5 0.5 /maps:ro
 data-processing   edge  1  4   4   8G   8G   -   -   /logs /datasets
 ai-pipeline       cloud 3  8   16  32Gi 64Gi 1   2   MODEL_PATH=/models BATCH_SIZE=32 /models
 data-pipeline     cloud 2  4   8   -    -    -   -   DATA_BUCKET=fleet-data PROCESSING_REGION=local
-orchestrator      edge  3  4   8   8Gi  16Gi -   -   FLEET_SIZE=50 COORDINATION_STRATEGY=centralized /run/fleet/config:ro /var/lib/fleet
+orchestrator      edge  3  4   8   8Gi  16Gi -   -   COORDINATION_STRATEGY=centralized /run/fleet/config:ro /var/lib/fleet
 scheduler         edge  2  2   4   4Gi  8Gi  -   -   SCHEDULING_ALGORITHM=auction-based PRIORITY_SCHEME=urgency-based";
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
@@ -96,7 +96,14 @@ fn check_kubernetes(objects: &[Value], row: &[&str]) {
         affinity["podAntiAffinity"][REQUIRED][0]["labelSelector"],
         spec["selector"]
     );
-    if spec.get("replicas").is_some() {
+    if row[1] == "robot" {
+        assert_eq!(spec["updateStrategy"]["type"], "OnDelete");
+        assert!(
+            !objects
+                .iter()
+                .any(|one| one["apiVersion"] == "policy/v1" && one["metadata"]["name"] == row[0])
+        );
+    } else {
         assert_eq!(
             object(objects, "policy/v1", row[0])["spec"],
             json!({ "maxUnavailable": 1, "selector": spec["selector"] })
@@ -180,6 +187,14 @@ fn each_service_has_its_values() {
         )["data"]["FLEET_ID"],
         "hall-7"
     );
+    let size =
+        &named(&pod("orchestrator")["containers"][0]["env"], "FLEET_SIZE")["valueFrom"]["configMapKeyRef"];
+    assert_eq!(
+        object(&objects, "ConfigMap", text(&size["name"]))["data"][text(&size["key"])],
+        "50"
+    );
+    let settings = std::fs::read_to_string(folder.join("manifests/compose/config/fleet.toml")).unwrap();
+    assert!(settings.contains("\nsize = 50\n"), "{settings}");
     let disk = &object(&objects, "PersistentVolume", "fleet-journal-robot-7")["spec"];
     assert_eq!(disk["claimRef"]["name"], "journal-robot-7");
     assert_eq!(
