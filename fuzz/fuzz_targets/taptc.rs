@@ -3,7 +3,7 @@
 //! The robots come first, and after a line that begins with `%` the tasks.
 #![no_main]
 
-use fleet_fuzz::instances::{Format, Instance, Team};
+use fleet_fuzz::instances::{Format, Team};
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|text: &str| {
@@ -11,7 +11,5 @@ fuzz_target!(|text: &str| {
     let Ok(team) = Team::parse(team) else {
         return;
     };
-    if let Ok(instance) = Instance::parse(tasks, Format::Taptc, Some(&team)) {
-        fleet_fuzz::solve(&instance);
-    }
+    fleet_fuzz::solve(tasks, Format::Taptc, Some(&team));
 });

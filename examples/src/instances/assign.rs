@@ -67,7 +67,7 @@ fn parse(text: &str) -> Result<(usize, Vec<f64>), Wrong> {
         && size <= MOST_WITH_PAIRS
         && let Some(costs) = pairs(size, &costs)
     {
-        return Ok((size, costs));
+        return Ok((size, costs?));
     }
     if costs.len() != size * size {
         let found = costs.len();
@@ -80,7 +80,7 @@ fn parse(text: &str) -> Result<(usize, Vec<f64>), Wrong> {
 }
 
 /// The table in which only these pairs are allowed, if each three numbers are row, column and cost.
-fn pairs(size: usize, numbers: &[f64]) -> Option<Vec<f64>> {
+fn pairs(size: usize, numbers: &[f64]) -> Option<Result<Vec<f64>, Wrong>> {
     let (triples, rest) = numbers.as_chunks::<3>();
     let place = |number: f64| {
         let fits = number.fract() == 0.0 && (1.0..=size as f64).contains(&number);
@@ -93,6 +93,15 @@ fn pairs(size: usize, numbers: &[f64]) -> Option<Vec<f64>> {
         return None;
     }
     let mut costs = vec![f64::INFINITY; size * size];
-    pairs.into_iter().for_each(|(at, cost)| costs[at] = cost);
-    Some(costs)
+    for (at, cost) in pairs {
+        if costs[at].is_finite() && costs[at] != cost {
+            let (row, column) = (at / size + 1, at % size + 1);
+            return Some(Err(Wrong::new(
+                1,
+                format!("row {row} has two costs in column {column}"),
+            )));
+        }
+        costs[at] = cost;
+    }
+    Some(Ok(costs))
 }

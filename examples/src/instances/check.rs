@@ -3,6 +3,7 @@
 use fleet_core::allocate::search::{Solution, Task};
 
 use super::Instance;
+use super::lengths::Lengths;
 
 /// Sums are rounded.
 const TOLERANCE: f64 = 1e-6;
@@ -28,6 +29,11 @@ pub struct Checked {
 
 /// Follows all routes of `solution`, measures them and checks them against `instance`.
 pub fn check(instance: &Instance, solution: &Solution) -> Checked {
+    check_on(instance, &Lengths::default(), solution)
+}
+
+/// Like [`check`], on ways of these lengths.
+pub(super) fn check_on(instance: &Instance, lengths: &Lengths, solution: &Solution) -> Checked {
     let mut wrong = Vec::new();
     let mut times = vec![0; instance.tasks.len()];
     let mut all = Walked::default();
@@ -39,7 +45,7 @@ pub fn check(instance: &Instance, solution: &Solution) -> Checked {
         ));
     }
     for (robot, route) in solution.routes.iter().enumerate().take(instance.robots.len()) {
-        let walked = walk(instance, robot, route, &mut times, &mut wrong);
+        let walked = walk(instance, lengths, robot, route, &mut times, &mut wrong);
         all.metres += walked.metres;
         all.late += walked.late;
         all.end = all.end.max(walked.end);
@@ -77,14 +83,14 @@ struct Walked {
 
 fn walk(
     instance: &Instance,
+    lengths: &Lengths,
     robot: usize,
     route: &[(u32, u32)],
     times: &mut [u32],
     wrong: &mut Vec<String>,
 ) -> Walked {
     let spec = &instance.robots[robot];
-    let point = |place: u32| instance.points[place as usize];
-    let far = |a: u32, b: u32| (point(a).0 - point(b).0).hypot(point(a).1 - point(b).1);
+    let far = |a: u32, b: u32| lengths.between(&instance.points, a as usize, b as usize);
     let (mut place, mut time, mut metres, mut late) = (spec.start, spec.shift.0, 0.0, 0.0);
     let mut aboard = fleet_core::Load::ZERO;
     let mut begun: Vec<u32> = Vec::new();
@@ -145,7 +151,7 @@ fn walk(
     let drawn = spec.draw.metre * metres + spec.draw.second * (time - spec.shift.0);
     if drawn > spec.charge + TOLERANCE && !route.is_empty() {
         wrong.push(format!(
-            "robot {robot}: draws {drawn} from its battery, more than {}",
+            "robot {robot}: its route takes {drawn} of its range, which is {}",
             spec.charge
         ));
     }

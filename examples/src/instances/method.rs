@@ -8,7 +8,7 @@ use fleet_core::allocate::search::{
     Allocator, BundleAuction, NearestRobot, PairwiseExchange, SequentialAuction, Solution,
 };
 
-use super::{Goal, Instance};
+use super::{Goal, Instance, Problem};
 
 /// Writes a choice as it is typed.
 ///
@@ -39,6 +39,23 @@ impl fmt::Display for Method {
 }
 
 impl Instance {
+    /// Gives the tasks to robots by one of the allocators, or by the search, until `spent` reaches 1. Returns the solution,
+    /// and the rounds.
+    ///
+    /// # Errors
+    /// If a number in it is out of range.
+    pub fn allocate(
+        &self,
+        goal: Goal,
+        method: Option<Method>,
+        seed: u64,
+        spent: impl FnMut(u64) -> f64,
+    ) -> Result<(Solution, u64), Invalid> {
+        Problem::from(self.clone()).allocate(goal, method, seed, spent)
+    }
+}
+
+impl Problem {
     /// Gives the tasks to robots by one of the allocators, or by the search, until `spent` reaches 1. Returns the solution,
     /// and the rounds.
     ///

@@ -17,17 +17,26 @@ pub(super) fn parse(text: &str) -> Result<Instance, Wrong> {
     let count = fleet.count(0, "number of robots", MOST)?;
     let mut robot = Robot::new(0);
     robot.end = Some(0);
+    if fleet.len() > 2 {
+        fleet.has(3, "number, capacity and speed of robots")?;
+        // Some published files have 0, and mean 1.
+        if fleet.at(2) != 0.0 {
+            robot.speed = fleet.at(2);
+        }
+    }
     robot.capacity =
         Load::capacity(&[fleet.at(1)]).map_err(|error| Wrong::new(fleet.line, error.to_string()))?;
     let (mut points, mut stops) = (Vec::new(), BTreeMap::new());
     let (mut pickups, mut ids, mut tasks) = (Vec::new(), Vec::new(), Vec::new());
     while let Some(line) = lines.more(9, "number, x, y, load, window, service time, pickup, delivery") {
         let line = line?;
+        line.has(9, "a stop")?;
         points.push((line.at(1), line.at(2)));
         if line.at(5) < line.at(4) {
             return Err(Wrong::new(line.line, "its window ends before it begins"));
         }
         if points.len() == 1 {
+            line.is_idle(&[3, 6])?;
             robot.shift = (line.at(4), line.at(5));
             continue;
         }
@@ -42,7 +51,7 @@ pub(super) fn parse(text: &str) -> Result<Instance, Wrong> {
         stop.service = vec![line.at(6)];
         stop.windows = vec![(line.at(4), line.at(5))];
         stop.load = Load::new(&[line.at(3)]).map_err(|error| Wrong::new(line.line, error.to_string()))?;
-        if stops.insert(number, stop).is_some() {
+        if stops.insert(number, (stop, line.at(7))).is_some() {
             return Err(Wrong::new(line.line, format!("stop {number} was given before")));
         }
         if line.at(7) == 0.0 {
@@ -55,12 +64,18 @@ pub(super) fn parse(text: &str) -> Result<Instance, Wrong> {
     }
     for (line, pickup, delivery) in pickups {
         let pair = [stops.remove(&pickup), stops.remove(&delivery)];
-        let [Some(pickup_stop), Some(delivery_stop)] = pair else {
+        let [Some((pickup_stop, _)), Some((delivery_stop, named))] = pair else {
             return Err(Wrong::new(
                 line,
                 format!("its delivery {delivery} is no stop of its own"),
             ));
         };
+        if named != f64::from(pickup) {
+            return Err(Wrong::new(
+                line,
+                format!("its delivery {delivery} names {named} as its pickup"),
+            ));
+        }
         let (picked, left) = (pickup_stop.load, pickup_stop.load + delivery_stop.load);
         if left != Load::ZERO || !Load::ZERO.fits(&picked) {
             return Err(Wrong::new(

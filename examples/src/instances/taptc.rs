@@ -8,7 +8,7 @@ use std::path::Path;
 
 use fleet_core::allocate::search::{Robot, Stop, Task};
 
-use super::text::{Lines, MOST, Once, ReadError, Wrong, read};
+use super::text::{Lines, MOST, Numbers, Once, ReadError, Wrong, read};
 use super::{Format, Goal, Instance};
 
 /// The most work rates that are read: each task has a service time for each of them.
@@ -40,9 +40,10 @@ impl Team {
     pub fn parse(text: &str) -> Result<Self, Wrong> {
         let (mut points, mut robots, mut rates) = (Vec::new(), Vec::new(), Vec::new());
         let mut lines = Lines::of(text);
-        lines.numbers(1, "the heading of the robots")?;
+        let head = lines.numbers(1, "the heading of the robots")?;
         while let Some(line) = lines.more(4, "number, x, y and work rate of a robot") {
             let line = line?;
+            line.has(4, "a robot")?;
             let rate = line.at(3);
             if rate <= 0.0 {
                 return Err(Wrong::new(line.line, "its work rate must be above zero"));
@@ -63,6 +64,7 @@ impl Team {
             points.push((line.at(1), line.at(2)));
             robots.push(robot);
         }
+        check_count(&head, 0, robots.len(), "robots")?;
         Ok(Team {
             points,
             robots,
@@ -71,13 +73,23 @@ impl Team {
     }
 }
 
+/// That no line is lost, if the heading says in this column how many there are.
+fn check_count(head: &Numbers, column: usize, found: usize, what: &str) -> Result<(), Wrong> {
+    if column < head.len() && head.at(column) > found as f64 {
+        let what = format!("names {} {what}, but {found} follow", head.at(column));
+        return Err(Wrong::new(head.line, what));
+    }
+    Ok(())
+}
+
 pub(super) fn parse(text: &str, team: &Team) -> Result<Instance, Wrong> {
     let mut points = team.points.clone();
     let (mut tasks, mut ids, mut once) = (Vec::new(), Vec::new(), Once::default());
     let mut lines = Lines::of(text);
-    lines.numbers(1, "the heading of the tasks")?;
+    let head = lines.numbers(1, "the heading of the tasks")?;
     while let Some(line) = lines.more(5, "number, x, y, work and deadline of a task") {
         let line = line?;
+        line.has(5, "a task")?;
         ids.push(once.number(&line)?);
         let mut stop = Stop::new(points.len() as u32);
         points.push((line.at(1), line.at(2)));
@@ -92,6 +104,7 @@ pub(super) fn parse(text: &str, team: &Team) -> Result<Instance, Wrong> {
             ));
         }
     }
+    check_count(&head, 3, tasks.len(), "tasks")?;
     Ok(Instance {
         name: String::new(),
         format: Format::Taptc,

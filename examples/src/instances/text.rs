@@ -6,6 +6,7 @@ use std::io;
 use std::iter::Peekable;
 use std::path::{Path, PathBuf};
 
+use fleet_core::Load;
 use fleet_files::text;
 
 /// Files beyond this size are not read.
@@ -119,6 +120,17 @@ pub(super) fn number(line: usize, word: &str, what: &str) -> Result<f64, Wrong> 
     Ok(number)
 }
 
+/// That a line of words has no value, which might limit the solution.
+pub(super) fn check_heading(line: usize, text: &str) -> Result<(), Wrong> {
+    let mut words = text.split(|letter: char| letter.is_whitespace() || ":=".contains(letter));
+    if !words.any(|word| word.parse::<f64>().is_ok_and(f64::is_finite)) {
+        return Ok(());
+    }
+    let text: String = text.chars().take(40).collect();
+    let what = format!("'{text}' is not read, and may limit the solution: remove it if it does not");
+    Err(Wrong::new(line, what))
+}
+
 /// The lines that are not empty, one after the other, up to `EOF`.
 pub(super) struct Lines<'a> {
     lines: Peekable<Box<dyn Iterator<Item = (usize, &'a str)> + 'a>>,
@@ -146,10 +158,12 @@ impl<'a> Lines<'a> {
     }
 
     /// Passes over headings, however many lines they have.
-    pub(super) fn skip_headings(&mut self) {
+    pub(super) fn skip_headings(&mut self) -> Result<(), Wrong> {
         while self.lines.peek().is_some() && !self.is_number() {
-            self.lines.next();
+            let (line, text) = self.text("a heading")?;
+            check_heading(line, text)?;
         }
+        Ok(())
     }
 
     /// The next line, if there is one.
@@ -199,16 +213,40 @@ impl Numbers {
         Ok(Numbers { line, values })
     }
 
-    /// That there are so many numbers.
+    /// That there are so many numbers. A further one might limit the solution.
     pub(super) fn has(&self, count: usize, what: &str) -> Result<(), Wrong> {
         let found = self.values.len();
-        match found >= count {
+        match found == count {
             true => Ok(()),
             false => Err(Wrong::new(
                 self.line,
                 format!("has {found} numbers; a line of {what} has {count}"),
             )),
         }
+    }
+
+    /// That the line of a depot has zero in these columns: those of a demand and of a service time.
+    pub(super) fn is_idle(&self, columns: &[usize]) -> Result<(), Wrong> {
+        let mut values = columns.iter().filter_map(|k| self.values.get(*k));
+        match values.find(|value| **value != 0.0) {
+            Some(value) => Err(Wrong::new(
+                self.line,
+                format!("is the line of a depot, whose demand and service time must be 0, not {value}"),
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// The demand of a task that has one stop.
+    pub(super) fn demand(&self, k: usize) -> Result<Load, Wrong> {
+        if self.at(k) < 0.0 {
+            return Err(Wrong::new(self.line, "its demand must not be negative"));
+        }
+        Load::new(&[self.at(k)]).map_err(|error| Wrong::new(self.line, error.to_string()))
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.values.len()
     }
 
     pub(super) fn at(&self, k: usize) -> f64 {

@@ -6,42 +6,51 @@
 use fleet_core::Load;
 use fleet_core::allocate::search::{Robot, Stop, Task};
 
-use super::text::{Lines, MOST, Once, Wrong};
+use super::text::{Lines, MOST, Once, Wrong, check_heading};
 use super::{Format, Goal, Instance};
 
 pub(super) fn parse(text: &str) -> Result<Instance, Wrong> {
     let mut lines = Lines::of(text);
-    loop {
-        let (_, line) = lines.text("VEHICLE")?;
-        if line.to_ascii_uppercase().starts_with("VEHICLE") {
+    for k in 0.. {
+        let (line, text) = lines.text("VEHICLE")?;
+        let found = text.to_ascii_uppercase().starts_with("VEHICLE");
+        // The first line is the name, which may have a number.
+        if found || k > 0 {
+            check_heading(line, text)?;
+        }
+        if found {
             break;
         }
     }
-    lines.skip_headings();
+    lines.skip_headings()?;
     let fleet = lines.numbers(2, "number and capacity of robots")?;
+    fleet.has(2, "number and capacity of robots")?;
     let count = fleet.count(0, "number of robots", MOST)?;
     let capacity =
         Load::capacity(&[fleet.at(1)]).map_err(|error| Wrong::new(fleet.line, error.to_string()))?;
-    lines.skip_headings();
+    lines.skip_headings()?;
     let (mut points, mut tasks, mut ids) = (Vec::new(), Vec::new(), Vec::new());
     let mut once = Once::default();
     let mut robot = Robot::new(0);
     (robot.end, robot.capacity) = (Some(0), capacity);
     while let Some(line) = lines.more(7, "number, x, y, demand, ready time, due date, service time") {
         let line = line?;
+        line.has(7, "a customer")?;
+        let id = once.number(&line)?;
         points.push((line.at(1), line.at(2)));
         if line.at(5) < line.at(4) {
             return Err(Wrong::new(line.line, "its due date is before its ready time"));
         }
         if points.len() == 1 {
+            line.is_idle(&[3, 6])?;
             robot.shift = (line.at(4), line.at(5));
             continue;
         }
-        ids.push(once.number(&line)?);
+        ids.push(id);
         let mut stop = Stop::new(points.len() as u32 - 1);
         stop.service = vec![line.at(6)];
         stop.windows = vec![(line.at(4), line.at(5))];
-        stop.load = Load::new(&[line.at(3)]).map_err(|error| Wrong::new(line.line, error.to_string()))?;
+        stop.load = line.demand(3)?;
         tasks.push(Task::new(vec![stop]));
         if tasks.len() > MOST as usize {
             return Err(Wrong::new(

@@ -7,12 +7,12 @@ use fleet_core::allocate::search;
 use fleet_core::{Invalid, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, UtcTime};
 
 use super::{NO_ROBOTS, Options, Origin, ReadError, Source};
-use crate::instances::{self, Format, Instance};
+use crate::instances::{self, Format, Instance, Problem, Rounding};
 use crate::scenario::{Floor, NamedRobot, Regions, Scenario, TimedTask, check_tasks};
 
 /// What is left out of every such problem.
-const NOTE: &str = "a robot stays where its last task ends; shifts, and all but the first begin and the last end of a task's \
-                    windows, are left out";
+const NOTE: &str = "a robot stays where its last task ends; a task's deadline leaves time for the way to a depot before that \
+                    closes; all but the first begin and the last end of a task's windows are left out";
 const SLOWEST: &str = "robots work at different paces: all are taken for the slowest";
 
 /// The scenario in a file of this format.
@@ -22,7 +22,15 @@ pub(super) fn read(
     format: Format,
     options: &Options,
 ) -> Result<Scenario, ReadError> {
-    let mut instance = Instance::of(path, &source.text, format).map_err(|error| said(source, error))?;
+    let problem =
+        Problem::of(path, &source.text, format, Rounding::None).map_err(|error| said(source, error))?;
+    if let Some((line, key)) = problem.route_limit() {
+        let what =
+            format!("{key} is not simulated, for the robots of a fleet work without end: `solve` obeys it");
+        return Err(source.origin().line(line).wrong(what));
+    }
+    let instance = problem.in_the_plane();
+    let mut instance = instance.map_err(|wrong| source.origin().line(wrong.line).wrong(wrong.what))?;
     instance.robots.truncate(options.robots.unwrap_or(usize::MAX));
     instance.tasks.truncate(options.tasks.unwrap_or(usize::MAX));
     if instance.robots.is_empty() {
@@ -37,9 +45,11 @@ pub(super) fn read(
     let robots =
         robots.map(|(k, spec)| robot(k, spec, &ground).map_err(|invalid| wrong("robots", k, &invalid)));
     let robots: Vec<NamedRobot> = robots.collect::<Result<_, _>>()?;
+    let mut depots = instance.robots.clone();
+    depots.dedup();
     let tasks = instance.tasks.iter().zip(&instance.ids).enumerate();
     let tasks = tasks.map(|(k, (spec, number))| {
-        task(k, *number, spec, &ground).map_err(|invalid| wrong("tasks", k, &invalid))
+        task(k, *number, spec, &ground, &depots).map_err(|invalid| wrong("tasks", k, &invalid))
     });
     let tasks: Vec<TimedTask> = tasks.collect::<Result<_, _>>()?;
     let floor = ground.floor();
@@ -94,6 +104,24 @@ impl<'a> Ground<'a> {
         Floor::Open { width, height }
     }
 
+    /// From when to when one of `robots` can work on `task`, as it sets out and is back within its shift.
+    fn hours(&self, task: &search::Task, robots: &[search::Robot]) -> (f64, f64) {
+        let mut hours = (f64::INFINITY, f64::NEG_INFINITY);
+        for robot in robots {
+            let way = |depot: Option<u32>, stop: Option<&search::Stop>| {
+                depot.zip(stop).map_or(0.0, |(depot, stop)| {
+                    let (a, b) = (self.points[depot as usize], self.points[stop.place.0 as usize]);
+                    (a.0 - b.0).hypot(a.1 - b.1) / robot.speed
+                })
+            };
+            // A robot whose shift begins with the run cannot be there too early.
+            let from = (robot.shift.0 > 0.0).then_some(robot.start);
+            hours.0 = hours.0.min(robot.shift.0 + way(from, task.stops.first()));
+            hours.1 = hours.1.max(robot.shift.1 - way(robot.end, task.stops.last()));
+        }
+        hours
+    }
+
     fn place(&self, number: u32) -> Place {
         let (x, y) = self.points[number as usize];
         Place::Point(Point::new(x - self.corner.0, y - self.corner.1))
@@ -110,7 +138,13 @@ fn robot(k: usize, spec: &search::Robot, ground: &Ground<'_>) -> Result<NamedRob
     })
 }
 
-fn task(k: usize, number: u32, spec: &search::Task, ground: &Ground<'_>) -> Result<TimedTask, Invalid> {
+fn task(
+    k: usize,
+    number: u32,
+    spec: &search::Task,
+    ground: &Ground<'_>,
+    robots: &[search::Robot],
+) -> Result<TimedTask, Invalid> {
     let longest = |stop: &search::Stop| stop.service.iter().copied().fold(0.0, f64::max);
     let stop = |stop: &search::Stop| Stop {
         place: ground.place(stop.place.0),
@@ -122,10 +156,11 @@ fn task(k: usize, number: u32, spec: &search::Task, ground: &Ground<'_>) -> Resu
         spec.stops.iter().map(stop).collect(),
     );
     let open = spec.stops.first().and_then(|stop| stop.windows.first());
-    own.release = open.and_then(|window| UtcTime::from_secs_f64(window.0));
+    let (earliest, latest) = ground.hours(spec, robots);
+    own.release = open.and_then(|window| UtcTime::from_secs_f64(window.0.max(earliest)));
     own.deadline = spec.stops.last().and_then(|stop| {
         let close = stop.windows.last().map_or(f64::INFINITY, |window| window.1);
-        UtcTime::from_secs_f64(stop.finish.min(close + longest(stop)))
+        UtcTime::from_secs_f64(stop.finish.min(close + longest(stop)).min(latest.max(0.0)))
     });
     Ok(TimedTask {
         at: Duration::ZERO,

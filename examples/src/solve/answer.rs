@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::instances::{Checked, Goal, Instance, Table};
+use crate::instances::{Checked, Goal, Problem, Table};
 use comfy_table::{CellAlignment, LineStyle, Table as Printed, TableStyle};
 use fleet_core::Invalid;
 use fleet_core::allocate::Assignment;
@@ -59,12 +59,13 @@ pub(crate) struct Columns {
 
 impl Answer {
     pub(crate) fn routed(
-        instance: &Instance,
+        problem: &Problem,
         goal: Goal,
         solution: &Solution,
         checked: Checked,
         (seconds, rounds): (f64, u64),
     ) -> Result<Self, Invalid> {
+        let instance = problem.instance();
         let id = |task: &u32| instance.ids[*task as usize];
         let used = solution
             .routes
@@ -75,7 +76,7 @@ impl Answer {
             robot,
             stops: route.iter().map(|(task, stop)| (id(task), *stop)).collect(),
         });
-        let reasons = instance.reasons(goal, solution)?;
+        let reasons = problem.reasons(goal, solution)?;
         let left_out = reasons.iter().map(|(task, _)| id(task));
         let count = |(_, why): &(u32, Vec<Reason>)| {
             let mut robots: BTreeMap<String, usize> = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::instances::{Format, Goal, Method};
+use crate::instances::{Format, Goal, Method, Rounding};
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
 
@@ -12,9 +12,11 @@ Examples:
   solve p01.txt --json                       the same as JSON, with the routes
   solve --rounds 100000 --seed 7 p01.txt     the same result on every machine
   solve --seconds 1 --json solomon/*.txt     one JSON object a line for each file
+  solve --rounding family pr1002.tsp         a cost that compares with published ones
 
 A file is told from its content: Cordeau's multi-depot problems, Solomon's and Gehring & Homberger's with time windows,
-Li & Lim's pickups and deliveries, and tasks with deadlines, with their robots in the folder `agent` beside.
+Li & Lim's pickups and deliveries, the files of VRPLIB and TSPLIB, and tasks with deadlines, with their robots in the
+folder `agent` beside. A key that may limit the solution is obeyed, or the file is refused.
 
 Exit codes:
     0  every solution was checked, and keeps to everything
@@ -58,6 +60,10 @@ pub(crate) struct Args {
     /// What is to be as little as possible [default: that of the format: distance; for pdptw robots; for taptc served].
     #[arg(long, value_enum)]
     pub(crate) goal: Option<Goal>,
+
+    /// How the length of each way is rounded.
+    #[arg(long, value_enum, default_value = "none")]
+    pub(crate) rounding: Rounding,
 
     /// Print one JSON object for each file, a line each.
     #[arg(long)]

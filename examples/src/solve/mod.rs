@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use crate::instances::{Format, Instance, Table, check};
+use crate::instances::{Format, Problem, Table};
 use crate::program::{errln, outln, stop_on_signal};
 use answer::Answer;
 use args::Args;
@@ -66,7 +66,13 @@ fn solve(file: &Path, args: &Args, stop: &AtomicBool) -> Result<Answer, Error> {
     let format = args.format.map_or_else(|| Format::of(file), Ok)?;
     let answer = match format {
         Format::Assign => assign(&Table::read(file)?)?,
-        format => route(&Instance::read(file, format)?, args, stop).map_err(|error| within(file, &error))?,
+        format => {
+            let problem = Problem::read(file, format, args.rounding)?;
+            for note in problem.notes() {
+                errln!("note: {}", within(file, note));
+            }
+            route(&problem, args, stop).map_err(|error| within(file, &error))?
+        }
     };
     for what in answer.wrong() {
         errln!("error: {}", within(file, &what));
@@ -93,7 +99,8 @@ fn assign(table: &Table) -> Result<Answer, Error> {
     Ok(Answer::assigned(table, &found, began.elapsed().as_secs_f64()))
 }
 
-fn route(instance: &Instance, args: &Args, stop: &AtomicBool) -> Result<Answer, Invalid> {
+fn route(problem: &Problem, args: &Args, stop: &AtomicBool) -> Result<Answer, Invalid> {
+    let instance = problem.instance();
     let goal = args.goal.unwrap_or(instance.goal);
     if !args.json {
         let (robots, tasks) = (instance.robots.len(), instance.tasks.len());
@@ -112,14 +119,14 @@ fn route(instance: &Instance, args: &Args, stop: &AtomicBool) -> Result<Answer, 
     let seeds = args.seed..args.seed.saturating_add(args.runs);
     let threads = args.runs as usize;
     let (solution, rounds) = if args.allocator.is_none() && instance.has_parts(goal, threads) {
-        instance.solve_in_parts(goal, args.seed, threads, spent)?
+        problem.solve_in_parts(goal, args.seed, threads, spent)?
     } else {
         best_of(seeds, |seed| {
-            let found = instance.allocate(goal, args.allocator, seed, spent)?;
+            let found = problem.allocate(goal, args.allocator, seed, spent)?;
             Ok((goal.rank(&found.0), found))
         })?
     };
     let seconds = began.elapsed().as_secs_f64();
-    let checked = check(instance, &solution);
-    Answer::routed(instance, goal, &solution, checked, (seconds, rounds))
+    let checked = problem.check(&solution);
+    Answer::routed(problem, goal, &solution, checked, (seconds, rounds))
 }

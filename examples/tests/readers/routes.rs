@@ -77,3 +77,13 @@ fn what_is_wrong_is_named_with_its_line() {
         .to_string();
     assert!(error.contains("is a table of costs: `solve` reads it"), "{error}");
 }
+
+#[test]
+fn the_hours_of_the_depot_bound_release_and_deadline() {
+    let folder = folder("routes_depot");
+    let text = change(problems::VRPLIB, "1 0 100", "1 2 68");
+    let scenario = open(write(&folder, "short-day.vrp", text)).unwrap();
+    // The first task is 5 from the depot, and the second 10.
+    assert_eq!(scenario.tasks[0].task.release(), Some(UtcTime::from_secs(7)));
+    assert_eq!(scenario.tasks[1].task.deadline(), Some(UtcTime::from_secs(58)));
+}

@@ -88,7 +88,7 @@ fn what_is_wrong_with_a_file_is_said_with_its_line() {
         (
             "ways.vrp",
             VRPLIB.replace("EUC_2D", "EXPLICIT"),
-            "ways.vrp:6: ways of the type EXPLICIT are not read",
+            "ways.vrp:6: ways of the type EXPLICIT need an EDGE_WEIGHT_SECTION",
         ),
         (
             "short.vrp",
