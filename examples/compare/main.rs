@@ -36,7 +36,7 @@ fn main() -> ExitCode {
     match compare(&args) {
         Ok(code) => code,
         Err(error) => {
-            eprintln!("error: {error}");
+            eprintln!("error: {}", fleet_files::text::printable(&error.to_string()));
             ExitCode::from(1)
         }
     }

@@ -11,7 +11,7 @@ use crate::results::{PlanRow, Results, Table};
 
 pub(crate) fn print(results: &Results) -> io::Result<()> {
     let mut out = io::stdout().lock();
-    match write!(out, "{}", text(results)) {
+    match write!(out, "{}", fleet_files::text::printable(&text(results))) {
         // Whoever reads our output may stop reading.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         other => other,

@@ -27,7 +27,7 @@ fn main() -> ExitCode {
     match soak(&args) {
         Ok(code) => code,
         Err(error) => {
-            eprintln!("error: {error}");
+            eprintln!("error: {}", fleet_files::text::printable(&error.to_string()));
             ExitCode::from(1)
         }
     }

@@ -8,11 +8,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use values::{fading, seconds, topology};
 
-/// Prints a line as `println!` does, but does not panic if the reader has gone, as `head` does.
+/// Prints a line as `println!` does, but does not panic if the reader has gone, as `head` does. Control characters
+/// from files are spelt out.
 macro_rules! outln {
     ($($text:tt)*) => {{
         use std::io::Write as _;
-        if let Err(error) = writeln!(std::io::stdout(), $($text)*) && error.kind() != std::io::ErrorKind::BrokenPipe {
+        if let Err(error) = writeln!(std::io::stdout(), "{}", fleet_files::text::printable(&format!($($text)*))) && error.kind() != std::io::ErrorKind::BrokenPipe {
             $crate::program::errln!("error: the output cannot be written: {error}");
             std::process::exit(1);
         }
@@ -23,7 +24,7 @@ macro_rules! outln {
 macro_rules! errln {
     ($($text:tt)*) => {{
         use std::io::Write as _;
-        let _ = writeln!(std::io::stderr(), $($text)*);
+        let _ = writeln!(std::io::stderr(), "{}", fleet_files::text::printable(&format!($($text)*)));
     }};
 }
 pub(crate) use {errln, outln};

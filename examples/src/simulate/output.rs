@@ -6,6 +6,7 @@ use crate::report::{Fact, SummaryGroup};
 use crate::run::{Summary, clock};
 use comfy_table::Table;
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
+use fleet_files::text::printable;
 use fleet_live::run::{ResourceFigures, Results};
 
 use super::args::Args;
@@ -32,22 +33,19 @@ pub(crate) fn print(
 
     let mut out = io::stdout().lock();
     let printed = if args.json {
-        serde_json::to_writer_pretty(
-            &mut out,
-            &Json {
-                summary,
-                ran_empty: results.ran_empty.unwrap_or(0),
-                out_of_range: results.out_of_range,
-                resources,
-                rollout,
-            },
-        )
+        serde_json::to_string_pretty(&Json {
+            summary,
+            ran_empty: results.ran_empty.unwrap_or(0),
+            out_of_range: results.out_of_range,
+            resources,
+            rollout,
+        })
         .map_err(io::Error::from)
-        .and_then(|()| writeln!(out))
+        .and_then(|json| writeln!(out, "{}", printable(&json)))
     } else if args.quiet {
         Ok(())
     } else {
-        write!(out, "{}", text(summary, results, resources, rollout))
+        write!(out, "{}", printable(&text(summary, results, resources, rollout)))
     };
     match printed {
         // Whoever reads our output may stop reading.

@@ -1,8 +1,10 @@
 //! Moments as people write them.
 
+mod written;
+
 use std::cell::Cell;
 
-use jiff::civil::{Date, DateTime, Time};
+use jiff::civil::{Date, DateTime};
 use jiff::fmt::strtime;
 pub use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
@@ -76,7 +78,13 @@ impl Calendar {
         if let Ok(moment) = text.parse::<Timestamp>() {
             return Ok(moment.as_microsecond());
         }
-        let at = self.civil(text)?;
+        let (at, offset) = self.civil(text)?;
+        if let Some(offset) = offset {
+            let in_utc = TimeZone::UTC
+                .to_timestamp(at)
+                .map_err(|error| error.to_string())?;
+            return Ok(in_utc.as_microsecond() - offset * 1_000_000);
+        }
         self.assumed.set(true);
         let zoned = self
             .zone
@@ -137,36 +145,41 @@ impl Calendar {
         Ok(spans.filter(|[from, until]| from < until).collect())
     }
 
-    fn civil(&self, text: &str) -> Result<DateTime, String> {
+    /// The day and time in `text`, and the seconds by which it says that they are ahead of UTC.
+    fn civil(&self, text: &str) -> Result<(DateTime, Option<i64>), String> {
+        let no_time = || format!("'{text:.64}' is a day: add the time, as 2026-12-18T14:00");
+        let no_moment = || {
+            format!(
+                "'{text:.64}' is no moment: write it as 2026-12-18T14:00, or with its zone as 2026-12-18T14:00+01:00"
+            )
+        };
         if text.parse::<Date>().is_ok() && !text.contains(':') {
-            return Err(format!("'{text}' is a day: add the time, as 2026-12-18T14:00"));
+            return Err(no_time());
         }
         if let Ok(at) = text.parse::<DateTime>() {
-            return Ok(at);
+            return Ok((at, None));
         }
-        if let Some(time) = text.contains(':').then(|| text.parse::<Time>().ok()).flatten() {
-            return Ok(self
-                .now
-                .to_zoned_datetime(self.zone.clone())
-                .date()
-                .to_datetime(time));
-        }
-        // With points the day comes first everywhere. With slashes it does not.
-        let known = [
-            "%d.%m.%Y %H:%M",
-            "%d.%m.%Y %H:%M:%S",
-            "%Y/%m/%d %H:%M",
-            "%Y/%m/%d %H:%M:%S",
-        ];
-        let read = |format: &&str| {
-            strtime::parse(format, text)
-                .and_then(|parsed| parsed.to_datetime())
-                .ok()
+        let written = written::read(text).ok_or_else(no_moment)?;
+        let time = written.time.ok_or_else(no_time)?;
+        let day = match written.days[..] {
+            // `8:00-10:00` is rather a span than a time with its zone.
+            [] if text.contains('-') => return Err(no_moment()),
+            [] => self.now.to_zoned_datetime(self.zone.clone()).date(),
+            [day] => day,
+            _ => {
+                let days: Vec<String> = written.days.iter().map(Date::to_string).collect();
+                return Err(format!(
+                    "'{text:.64}' can be on {}: write the day in that form",
+                    days.join(" or ")
+                ));
+            }
         };
-        known.iter().find_map(read).ok_or_else(|| {
-            let short = text.chars().take(64).collect::<String>();
-            format!("'{short}' is no moment: write it as 2026-12-18T14:00, or with its zone as 2026-12-18T14:00+01:00")
-        })
+        let day = if written.is_end {
+            day.tomorrow().map_err(|_| no_moment())?
+        } else {
+            day
+        };
+        Ok((day.to_datetime(time), written.offset))
     }
 }
 
@@ -227,6 +240,20 @@ mod tests {
             "18.12.2026 15:00",
             "2026/12/18 15:00",
             "15:00",
+            "3:00 PM",
+            "14:00Z",
+            "18/12/2026 15:00",
+            "12/18/2026 3:00:00 PM",
+            "12/18/2026 3pm",
+            "18-12-2026 15:00",
+            "18.12.26 15:00",
+            "18 Dec 2026 15:00",
+            "18-Dec-26 15:00",
+            "18. Dezember 2026, 15:00 Uhr",
+            "December 18th, 2026 at 3:00 p.m.",
+            "Fri, 18 Dec 2026 14:00:00 GMT",
+            "18/12/2026 09:00 -05:00",
+            "2026-12-18 14:00 UTC",
         ] {
             assert_eq!(berlin().read(text), Ok(TWO), "{text}");
         }
@@ -237,7 +264,13 @@ mod tests {
     fn what_can_mean_two_moments_is_refused() {
         for (text, cause) in [
             ("2026-12-18", "add the time"),
-            ("01/02/2026 14:00", "is no moment"),
+            ("01/02/2026 14:00", "2026-01-02 or 2026-02-01"),
+            ("21/05/30 14:00", "2021-05-30 or 2030-05-21"),
+            ("21 May 2030", "add the time"),
+            ("31/02/2026 14:00", "is no moment"),
+            ("Mon, 18 Dec 2026 14:00", "is no moment"),
+            ("18 Dec 2026 14:00 CST", "is no moment"),
+            ("8:00-10:00", "is no moment"),
             ("soon", "is no moment"),
             ("2026-10-25T02:30", "there twice"),
             ("2026-03-29T02:30", "there twice or never"),

@@ -46,7 +46,7 @@ impl Recurrence {
         let parser = CronParser::builder()
             .fixed_time_rule(FixedTimeRule::NoWildcard)
             .build();
-        let cron = parser.parse(when).map_err(|error| {
+        let cron = parser.parse(&unwrapped(when)?).map_err(|error| {
             Error::new(
                 "when",
                 format_args!("is no cron pattern such as \"0 6 * * MON-FRI\": {error}"),
@@ -112,6 +112,82 @@ impl Recurrence {
     }
 }
 
+/// A field of a pattern: what it counts, its first value, how many values it has, and their names.
+struct Field(&'static str, usize, usize, &'static str);
+
+const FIELDS: [Field; 7] = [
+    Field("seconds", 0, 60, ""),
+    Field("minutes", 0, 60, ""),
+    Field("hours", 0, 24, ""),
+    Field("days", 1, 31, ""),
+    Field("months", 1, 12, "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC"),
+    Field("weekdays", 0, 7, "SUN MON TUE WED THU FRI SAT"),
+    Field("years", 1, 9999, ""),
+];
+
+/// Returns the pattern with lists in the place of ranges that pass the end of their field, as `22-2` does. Checks its steps.
+fn unwrapped(when: &str) -> Result<String, Error> {
+    let texts: Vec<&str> = when.split_whitespace().collect();
+    if !(5..=FIELDS.len()).contains(&texts.len()) {
+        return Ok(when.to_owned());
+    }
+    let fields = FIELDS.iter().skip(usize::from(texts.len() == 5));
+    let lists = texts.iter().zip(fields).map(|(text, field)| {
+        let parts: Result<Vec<_>, _> = text.split(',').map(|part| field.unwrapped(part)).collect();
+        Ok(parts?.join(","))
+    });
+    Ok(lists.collect::<Result<Vec<_>, Error>>()?.join(" "))
+}
+
+impl Field {
+    fn unwrapped(&self, part: &str) -> Result<String, Error> {
+        let Field(unit, first, count, names) = *self;
+        let (range, step) = part.split_once('/').unwrap_or((part, "1"));
+        let number = |text: &str| text.parse::<usize>().ok().filter(|_| !text.starts_with('+'));
+        if step
+            .split('#')
+            .next()
+            .and_then(number)
+            .is_some_and(|step| step > count)
+        {
+            let message = format_args!(
+                "has the step {step} in '{part}', but that field has only {count} {unit} and then begins anew: \
+                 list the times, if need be in several rounds"
+            );
+            return Err(Error::new("when", message));
+        }
+        let value = |text: &str| {
+            let named = names
+                .split_whitespace()
+                .position(|name| name.eq_ignore_ascii_case(text));
+            // Sunday is also 7.
+            let last = first + count - usize::from(unit != "weekdays");
+            named
+                .map(|k| first + k)
+                .or(number(text))
+                .filter(|value| (first..=last).contains(value))
+        };
+        let ends = range
+            .split_once('-')
+            .and_then(|(from, to)| value(from).zip(value(to)));
+        Ok(match (ends, number(step)) {
+            // Years do not begin anew, and where a step lands in the next month depends on the month.
+            (Some((from, to)), Some(step @ 1..))
+                if from > to && unit != "years" && (unit != "days" || step == 1) =>
+            {
+                let values = (from..=to + count)
+                    .step_by(step)
+                    .map(|value| (value - first) % count + first);
+                values
+                    .map(|value| value.to_string())
+                    .collect::<Vec<_>>()
+                    .join(",")
+            }
+            _ => part.to_owned(),
+        })
+    }
+}
+
 fn days(text: &str) -> Option<RangeInclusive<Date>> {
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     Some(first.trim().parse().ok()?..=last.trim().parse().ok()?).filter(|days| !days.is_empty())
@@ -147,6 +223,41 @@ mod tests {
             rounds("30 2,14 * * *", &[], "2027-10-30T12:00Z"),
             ["10-30T12:30", "10-31T00:30", "10-31T13:30"]
         );
+    }
+
+    #[test]
+    fn a_range_goes_on_past_the_end_of_its_field() {
+        assert_eq!(
+            rounds("0 22-2 * * *", &[], "2027-01-04T23:30Z"),
+            ["01-05T00:00", "01-05T01:00", "01-05T21:00"]
+        );
+        for (when, meant) in [
+            ("0 22-4/3 * * *", "0 22,1,4 * * *"),
+            (
+                "58-1 0 0 30-2 nov-FEB FRI-MON",
+                "58,59,0,1 0 0 30,31,1,2 11,12,1,2 5,6,0,1",
+            ),
+            ("0 6 * * 7-2", "0 6 * * 0,1,2"),
+            ("*/60 */24 * * MON-FRI", "*/60 */24 * * MON-FRI"),
+        ] {
+            assert_eq!(unwrapped(when).unwrap(), meant);
+        }
+    }
+
+    #[test]
+    fn a_step_that_is_larger_than_its_field_is_refused() {
+        for (when, field) in [
+            ("*/61 * * * * *", "60 seconds"),
+            ("*/90 * * * *", "60 minutes"),
+            ("5,0-59/90 * * * *", "60 minutes"),
+            ("0 */36 * * *", "24 hours"),
+            ("0 0 */45 * *", "31 days"),
+            ("0 0 1 */18 *", "12 months"),
+            ("0 0 * * */14", "7 weekdays"),
+        ] {
+            let refused = Recurrence::new(when, &[], TimeZone::UTC).unwrap_err();
+            assert!(refused.message.contains(field), "{when}: {refused:?}");
+        }
     }
 
     #[test]

@@ -48,14 +48,18 @@ pub fn is_spreadsheet(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
-/// Reads the table in a [spreadsheet](is_spreadsheet): `.xlsx`, `.xls` or `.ods`.
+/// Reads the table in a [spreadsheet](is_spreadsheet) as it is shown: `.xlsx`, `.xls` or `.ods`.
+///
+/// Hidden sheets, rows and columns are left out, with a remark. Rows have only the known columns. Times and durations are
+/// written as `00:05:00`, and a number keeps the unit of its format. A row is bad if one of its cells shows an error, or has a
+/// formula without a result.
 ///
 /// # Errors
-/// If it cannot be read, or no row names columns.
+/// If it cannot be read, or no row names columns. If it has more than 128 MiB when unpacked, 1,000,000 filled cells or
+/// 64 MiB of text in them, or the table more than 100,000 rows.
 #[cfg(feature = "tables")]
 pub fn of_spreadsheet(bytes: &[u8], columns: Columns<'_>) -> Result<Table, BadRow> {
-    let (rows, remark) = sheet::rows(bytes, |row| head::known(row, columns.known))?;
-    head::table(rows, columns, |_| Decimal::Point, remark)
+    sheet::table(bytes, columns)
 }
 
 /// Reads the table in a text.
@@ -66,9 +70,9 @@ pub fn of_text(text: &Text, columns: Columns<'_>) -> Result<Table, BadRow> {
     let remark = text
         .guessed
         .map(|encoding| format!("the file does not tell its encoding: read as {encoding}"));
-    let separator = cells::separator(&text.text, |row| head::known(row, columns.known));
+    let separator = cells::separator(&text.text, |row| head::known(row, columns));
     let rows = cells::rows(&text.text, separator)?;
-    head::table(rows, columns, |cells| Decimal::of(separator, cells), remark)
+    head::table(rows, columns, separator, remark)
 }
 
 #[cfg(test)]
@@ -127,6 +131,22 @@ mod tests {
         assert_eq!(table.columns, [(0, "id"), (1, "x")]);
         assert_eq!(table.remarks.len(), 1);
         assert!(table.remarks[0].contains("'checked by'"), "{:?}", table.remarks);
+    }
+
+    #[test]
+    fn a_table_tells_what_its_own_cells_mean() {
+        assert_eq!(
+            cells("id,X (mm)\na,1500\nb,2 m\n"),
+            ["id x", "a|1500 mm", "b|2 m"]
+        );
+        assert_eq!(
+            cells("id;x\na;1.204,5\nb;1.300\n"),
+            ["id x", "a|1.204,5", "b|1300"]
+        );
+        assert_eq!(cells("id,x\na,1\nb,2.5\nTotal,3.5\n"), ["id x", "a|1", "b|2.5"]);
+        assert_eq!(cells("id,x\n-,[mm]\na,1500\n"), ["id x", "a|1500 mm"]);
+        assert_eq!(cells("```csv\nid,x\na,1\n```\n"), ["id x", "a|1"]);
+        assert_eq!(cells("id,x\na,1\ntotal,7\n"), ["id x", "a|1", "total|7"]);
     }
 
     #[test]

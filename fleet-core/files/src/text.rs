@@ -1,6 +1,6 @@
 //! Text in any encoding and with any line ends.
 
-use std::fmt;
+use std::fmt::{self, Write};
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
@@ -56,6 +56,36 @@ pub fn decode(bytes: &[u8]) -> Result<Text, NotText> {
     };
     let guessed = sure.is_none().then(|| encoding.name());
     Ok(Text { text, guessed })
+}
+
+/// Returns `text` without the characters that a terminal would obey: control characters, and those that change the direction
+/// of writing. Line feeds stay, and a tab becomes a space. The others are spelt as in JSON, so that JSON keeps its meaning.
+///
+/// ```
+/// assert_eq!(fleet_files::text::printable("\u{1b}[31mred\u{202e}\n"), "\\u001b[31mred\\u202e\n");
+/// ```
+pub fn printable(text: &str) -> String {
+    let mut printable = String::with_capacity(text.len());
+    for letter in text.replace("\r\n", "\n").chars() {
+        let turns = matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        match letter {
+            '\t' => printable.push(' '),
+            _ if turns || (letter.is_control() && letter != '\n') => {
+                let _ = write!(printable, "\\u{:04x}", u32::from(letter));
+            }
+            _ => printable.push(letter),
+        }
+    }
+    printable
+}
+
+/// Returns `text` with ASCII in the place of the full-width letters, digits and signs that East Asian keyboards type.
+pub fn narrow(text: &str) -> String {
+    let narrow = |letter: char| match letter {
+        '\u{ff01}'..='\u{ff5e}' => char::from((u32::from(letter) - 0xfee0) as u8),
+        _ => letter,
+    };
+    text.chars().map(narrow).collect()
 }
 
 /// UTF-16 without a mark: in what people write in Latin letters, every other byte is zero.

@@ -87,6 +87,7 @@ pub struct Round {
     due_within: Option<Duration>,
     deadline_within: Option<Duration>,
     content: String,
+    remarks: Vec<String>,
 }
 
 impl Round {
@@ -120,9 +121,15 @@ impl Round {
             return Err(Wrong::new("catch_up", message));
         }
         let within = |key, seconds: Option<f64>| seconds.map(|seconds| span(key, seconds)).transpose();
-        let lines = read_tasks(table, settings, map)
+        let found = read_tasks(table, settings, map)
             .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
+        let (lines, file) = (found.good, table.tasks.display());
         let round = Round {
+            remarks: found
+                .remarks
+                .iter()
+                .map(|remark| format!("{file}: {remark}"))
+                .collect(),
             content: content(table, catch_up, &lines),
             name: table.name.clone(),
             catch_up,
@@ -151,6 +158,11 @@ impl Round {
     /// out.
     pub fn content(&self) -> &str {
         &self.content
+    }
+
+    /// Returns what a person should know of how the task file was read, such as rows that were left out.
+    pub fn remarks(&self) -> &[String] {
+        &self.remarks
     }
 
     /// Returns how late a round is still submitted.
@@ -246,7 +258,7 @@ fn read_tasks(
     table: &RoundTable,
     settings: &Settings,
     map: Option<&SiteMap>,
-) -> Result<Vec<(usize, Task)>, String> {
+) -> Result<tasks::Found, String> {
     let bytes = fs::read(&table.tasks).map_err(|error| error.to_string())?;
     // Rows without an id must get the same one on every orchestrator.
     let mut ids = NewIds::from(TaskId::from_u128(1));
@@ -269,7 +281,7 @@ fn read_tasks(
         Some((line, _)) => Err(format!(
             "line {line}: a recurring task has no fixed moments: use due_within and deadline_within"
         )),
-        None => Ok(found.good),
+        None => Ok(found),
     }
 }
 

@@ -18,6 +18,12 @@ use source::{Etcd, EtcdArgs};
 /// Time between two attempts to reach etcd.
 const RETRY: Duration = Duration::from_secs(1);
 
+/// `text` without the characters that a terminal would obey: keys in etcd can have any.
+fn printable(text: &str) -> String {
+    let turns = |c| matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    text.replace(|c: char| turns(c) || (c.is_control() && c != '\n'), " ")
+}
+
 type Error = Box<dyn std::error::Error>;
 
 /// Keeps the settings of a fleet equal to those in etcd
@@ -48,7 +54,7 @@ async fn main() -> ExitCode {
         result = run(Args::parse()) => result,
     };
     if let Err(error) = &result {
-        eprintln!("error: {error}");
+        eprintln!("error: {}", printable(&error.to_string()));
     }
     ExitCode::from(u8::from(result.is_err()))
 }
@@ -77,7 +83,7 @@ async fn run(args: Args) -> Result<(), Error> {
         let warning = result.err().map(|error| error.to_string());
         match &warning {
             _ if warning == last_warning => {}
-            Some(warning) => eprintln!("warning: the fleet keeps its settings: {warning}"),
+            Some(warning) => eprintln!("warning: the fleet keeps its settings: {}", printable(warning)),
             None => eprintln!("the fleet follows etcd again"),
         }
         last_warning = warning;

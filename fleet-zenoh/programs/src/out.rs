@@ -1,7 +1,9 @@
-//! What is printed for people.
+//! What is printed for people. No control character of a file or a client gets past these functions.
 
 use std::fmt::{Arguments, Display};
 use std::io::{self, ErrorKind, Write};
+
+use fleet_files::text::printable;
 
 /// One line for people, with names in the place of ids.
 pub(crate) fn line(text: Arguments<'_>) {
@@ -11,7 +13,7 @@ pub(crate) fn line(text: Arguments<'_>) {
 /// One line as it is, such as JSON. Whoever reads our output may stop reading: then there is nobody to go on for.
 pub(crate) fn data(text: &impl Display) {
     let mut out = io::stdout().lock();
-    let printed = writeln!(out, "{text}").and_then(|()| out.flush());
+    let printed = writeln!(out, "{}", printable(&text.to_string())).and_then(|()| out.flush());
     match printed {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => std::process::exit(0),
@@ -31,5 +33,9 @@ pub(crate) use outln;
 
 /// Prints a line for people on the standard error, and does not panic if nobody reads it.
 pub(crate) fn remark(text: impl Display) {
-    let _ = writeln!(io::stderr(), "{}", crate::names::for_people(&text.to_string()));
+    let _ = writeln!(
+        io::stderr(),
+        "{}",
+        printable(&crate::names::for_people(&text.to_string()))
+    );
 }

@@ -62,7 +62,7 @@ impl Work {
             entries: Vec::new(),
             start: UtcTime::default(),
             is_given: additions.task_list.is_some() || !rounds.is_empty(),
-            notes: Vec::new(),
+            notes: rounds.iter().flat_map(Round::remarks).cloned().collect(),
         };
         if let Some(path) = &additions.task_list {
             work.read_list(path, &calendar, map)?;

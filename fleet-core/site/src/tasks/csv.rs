@@ -4,7 +4,8 @@ use fleet_files::table::{self, BadRow, Columns, Decimal, Table};
 use fleet_files::text::Text;
 use serde_json::{Map, Value, json};
 
-use super::{BadLine, Row, Rows};
+use super::fields::keyword;
+use super::{BadLine, Row, Rows, units};
 use crate::Wrong;
 
 /// Columns of the first stop. The second one has them with `to_` before their names.
@@ -70,7 +71,8 @@ pub(super) fn of_text(text: &Text) -> Result<Rows, BadLine> {
 }
 
 /// The tasks of a table.
-fn rows(table: Table) -> Rows {
+fn rows(mut table: Table) -> Rows {
+    drop_unit_of_loads(&mut table);
     let row = |row: Result<table::Row, BadRow>| {
         let row = row?;
         let cells = table
@@ -88,6 +90,25 @@ fn rows(table: Table) -> Rows {
         is_table: true,
         remarks: table.remarks,
     }
+}
+
+/// Loads are in whatever unit the robots' capacities have. So the loads of a table may name one, but not two.
+fn drop_unit_of_loads(table: &mut Table) {
+    let Some((k, _)) = table.columns.iter().find(|(_, name)| *name == LOAD) else {
+        return;
+    };
+    let mut first = None;
+    for row in table.rows.iter_mut().flatten() {
+        let (number, unit) = units::split(&row.cells[*k]);
+        if !unit.is_empty()
+            && table.decimal.number(number).is_ok()
+            && first.get_or_insert_with(|| unit.to_owned()) == unit
+        {
+            row.cells[*k] = number.to_owned();
+        }
+    }
+    let remark = |unit| format!("loads are in '{unit:.64}': the robots' capacities must be too");
+    table.remarks.extend(first.map(remark));
 }
 
 impl From<BadRow> for BadLine {
@@ -114,10 +135,18 @@ fn value<'a>(cells: impl Iterator<Item = (&'static str, &'a str)>, decimal: Deci
     let (mut task, mut from, mut to) = (Map::new(), Map::new(), Map::new());
     let mut load = None;
     for (name, cell) in cells {
-        let number = || decimal.number(cell).map_err(|message| Wrong::new(name, message));
+        let number = || {
+            let number = match name {
+                LOAD => decimal.number(cell),
+                "service" | "to_service" => units::seconds(cell, decimal),
+                _ => units::metres(cell, decimal),
+            };
+            number.map_err(|message| Wrong::new(name, message))
+        };
         let of_stop = || match cell.parse::<u32>() {
             _ if is_number(name) => number().map(Value::from),
-            _ if name.ends_with("action") || name.ends_with("parameters") => Ok(cell.into()),
+            _ if name.ends_with("action") => Ok(keyword(cell).into()),
+            _ if name.ends_with("parameters") => Ok(cell.into()),
             // `007` is a name.
             Ok(whole) if whole.to_string() == cell => Ok(whole.into()),
             _ => Ok(cell.into()),
@@ -130,7 +159,11 @@ fn value<'a>(cells: impl Iterator<Item = (&'static str, &'a str)>, decimal: Deci
             load = Some(number()?);
         } else if LISTS.contains(&name) {
             let items = cell.split([' ', ',', ';', '\n']).filter(|item| !item.is_empty());
-            task.insert(name.to_owned(), items.collect());
+            let item = |item: &str| match name {
+                "needs" => keyword(item),
+                _ => item.to_owned(),
+            };
+            task.insert(name.to_owned(), items.map(item).collect());
         } else {
             task.insert(name.to_owned(), cell.into());
         }

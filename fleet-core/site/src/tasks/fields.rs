@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use fleet_files::text::narrow;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
@@ -134,13 +135,18 @@ impl<'a> Fields<'a> {
     /// If it is none of them; they are listed.
     pub fn choice<T: DeserializeOwned>(&self, field: &str) -> Result<Option<T>, Wrong> {
         let small = |value: &Value| match value {
-            Value::String(text) => text.trim().to_lowercase().into(),
+            Value::String(text) => keyword(text).into(),
             other => other.clone(),
         };
         self.get(field)
             .map(|value| serde_json::from_value(small(value)).map_err(|error| Wrong::new(field, error)))
             .transpose()
     }
+}
+
+/// A word in lower case, without the capitals and the full stop that editors add.
+pub(super) fn keyword(text: &str) -> String {
+    narrow(text).trim().trim_end_matches('.').to_lowercase()
 }
 
 /// A whole number as the name that it is.

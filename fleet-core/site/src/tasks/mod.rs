@@ -13,6 +13,7 @@ mod listed;
 mod on_loss;
 pub mod places;
 mod read;
+mod units;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -52,7 +53,13 @@ pub struct BadLine {
 
 impl fmt::Display for BadLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.wrong)
+        // A cell may have several lines.
+        write!(
+            f,
+            "line {}: {}",
+            self.line,
+            self.wrong.to_string().replace('\n', " ")
+        )
     }
 }
 
@@ -156,7 +163,7 @@ pub fn read_placed(
         found.good.clear();
         found.bad.push(BadLine { line, wrong });
     }
-    found.remarks = remarks;
+    found.remarks = remarks.iter().map(|remark| remark.replace('\n', " ")).collect();
     found.remarks.extend(calendar.remark());
     found
 }

@@ -43,7 +43,7 @@ pub(super) fn run(args: &Manifests, common: &Common, json: bool) -> Result<(), F
     replace(&args.into, &files)?;
     warnings.extend(before.iter().flat_map(|before| moved(before, &site, &files)));
     for warning in warnings {
-        eprintln!("warning: {warning}");
+        crate::out::remark(format_args!("warning: {warning}"));
     }
     warn(&site, common);
     let folder = args.into.display();

@@ -135,7 +135,7 @@ fn start(
                 .map_err(|error| format!("--window: {error}"))?,
         );
     }
-    calendar.remark().iter().for_each(|remark| eprintln!("{remark}"));
+    calendar.remark().iter().for_each(crate::out::remark);
     plan.check().map_err(|invalid| format!("plan: {invalid}"))?;
     Ok(Command::Start(artefact, Box::new(plan)))
 }

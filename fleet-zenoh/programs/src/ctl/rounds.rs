@@ -27,6 +27,10 @@ pub(super) fn run(next: u16, common: &Common, json: bool) -> Result<(), Failure>
             "no [[round]] is set: give --config with the file of an orchestrator".into(),
         ));
     }
+    rounds
+        .iter()
+        .flat_map(Round::remarks)
+        .for_each(crate::out::remark);
     let mut due: Vec<(UtcTime, &Round)> = Vec::new();
     for round in &rounds {
         let moments = std::iter::successors(round.next(node::utc()), |at| round.next(*at));

@@ -53,7 +53,7 @@ pub(super) fn table(head: &[&str], rows: impl Iterator<Item = Vec<String>>) {
         .load_style(TableStyle::new())
         .set_header(head.iter().map(|head| head.to_uppercase()));
     for row in rows {
-        table.add_row(row.iter().map(|cell| names::readable(cell)));
+        table.add_row(row.iter().map(|cell| printable(&names::readable(cell))));
     }
     outln!("{}", table.trim_fmt());
 }
@@ -105,16 +105,21 @@ pub(super) fn stops(task: &Task) -> String {
     task.stops.iter().map(with_action).collect::<Vec<_>>().join(" ")
 }
 
+/// The parameters of a stop's action, as a cell of a table has them.
+pub(super) fn parameters(stop: &Stop) -> String {
+    let pairs = stop
+        .parameters
+        .iter()
+        .map(|(key, value)| format!("{key}={value}"));
+    pairs.collect::<Vec<_>>().join("; ")
+}
+
 /// Prints what is to be done at each stop, and what has come of it.
 fn actions(state: &TaskState) {
     for (k, stop) in state.task.stops.iter().enumerate() {
         if let Some(action) = &stop.action {
-            let parameters = stop
-                .parameters
-                .iter()
-                .map(|(key, value)| format!(" {key}={value}"));
-            let text = format!("{action}{}", parameters.collect::<Vec<_>>().join(";"));
-            outln!("stop {}: {}", k + 1, printable(&text));
+            let text = format!("{action} {}", parameters(stop));
+            outln!("stop {}: {}", k + 1, printable(text.trim_end()));
         }
         for result in state.results.iter().filter(|result| result.stop == k) {
             outln!("result of stop {}: {}", k + 1, printable(&result.text));
@@ -124,7 +129,7 @@ fn actions(state: &TaskState) {
 
 /// `text` in one line, and without characters that a terminal would obey.
 pub(super) fn printable(text: &str) -> String {
-    text.replace(char::is_control, " ")
+    fleet_files::text::printable(&text.replace(char::is_control, " "))
 }
 
 /// Why a task has failed, or nobody works at it.

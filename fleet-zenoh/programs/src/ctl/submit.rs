@@ -2,7 +2,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use fleet_core::{Task, UtcTime};
+use fleet_core::{Alone, Assurance, OnLoss, Task, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_site::protocol::{self, Submitted, TASKS};
 use serde_json::Value;
@@ -33,7 +33,7 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
         Ok(map) => places.check_on(map),
         Err(wrong) if args.common.map.is_some() => return Err(wrong.into()),
         // The settings may be those of an orchestrator on another machine.
-        Err(wrong) => eprintln!("places are not checked here: {wrong}"),
+        Err(wrong) => out::remark(format_args!("places are not checked here: {wrong}")),
     }
     let calendar = Calendar::today(settings.site.zone);
     let tasks = read(command, &calendar, &mut places)?;
@@ -92,32 +92,79 @@ fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     }
     let moment = |moment: Option<UtcTime>| moment.map(|moment| calendar.show(moment.as_micros()));
     let row = |task: &Task| {
-        let written: protocol::Task = serde_json::from_value(places.json(task)).unwrap_or_default();
+        let json = places.json(task);
+        let has_on_loss = json.get("on_loss").is_some();
+        let written: protocol::Task = serde_json::from_value(json).unwrap_or_default();
+        // One value for each stop, in their order.
+        let of_stops = |value: fn(&protocol::Stop) -> String| {
+            let values: Vec<String> = written.stops.iter().map(value).collect();
+            let shown: Vec<&str> = values
+                .iter()
+                .map(|value| if value.is_empty() { "-" } else { value })
+                .collect();
+            when(values.iter().any(|value| !value.is_empty()), shown.join(" | "))
+        };
         [
-            written.id.clone(),
-            show::stops(&written),
-            show::plain(&written.priority),
-            moment(task.release()).unwrap_or_default(),
-            moment(task.due()).unwrap_or_default(),
-            moment(task.deadline()).unwrap_or_default(),
-            written.needs.join(" "),
-            written.robot.unwrap_or_default(),
-            written.after.join(" "),
-            written.team.join(" "),
-            written.note.unwrap_or_default().replace('\n', " "),
+            ("task", written.id.clone()),
+            ("stops", show::stops(&written)),
+            (
+                "service",
+                of_stops(|stop| {
+                    stop.service
+                        .map(|seconds| format!("{seconds} s"))
+                        .unwrap_or_default()
+                }),
+            ),
+            (
+                "load",
+                of_stops(|stop| stop.load.iter().map(f64::to_string).collect::<Vec<_>>().join(" ")),
+            ),
+            ("parameters", of_stops(show::parameters)),
+            ("priority", show::plain(&written.priority)),
+            ("release", moment(task.release()).unwrap_or_default()),
+            ("due", moment(task.due()).unwrap_or_default()),
+            ("deadline", moment(task.deadline()).unwrap_or_default()),
+            ("needs", written.needs.join(" ")),
+            ("robot", written.robot.clone().unwrap_or_default()),
+            ("after", written.after.join(" ")),
+            ("team", written.team.join(" ")),
+            (
+                "assurance",
+                when(
+                    written.assurance != Assurance::default(),
+                    show::plain(&written.assurance),
+                ),
+            ),
+            // With a load, the site's default may be another.
+            (
+                "on_loss",
+                when(
+                    has_on_loss && (task.has_load() || written.on_loss != OnLoss::default()),
+                    show::plain(&written.on_loss),
+                ),
+            ),
+            (
+                "alone",
+                when(written.alone != Alone::default(), show::plain(&written.alone)),
+            ),
+            ("note", written.note.clone().unwrap_or_default()),
         ]
     };
-    let head = [
-        "task", "stops", "priority", "release", "due", "deadline", "needs", "robot", "after", "team", "note",
-    ];
     let rows: Vec<_> = tasks.iter().map(row).collect();
-    let used: Vec<usize> = (0..head.len())
-        .filter(|k| rows.iter().any(|row| !row[*k].is_empty()))
-        .collect();
-    let names: Vec<&str> = used.iter().map(|k| head[*k]).collect();
-    let cells = |row: &[String; 11]| used.iter().map(|k| row[*k].clone()).collect();
-    show::table(&names, rows.iter().map(cells));
+    let head = rows.iter().take(1).flatten().map(|(name, _)| *name).enumerate();
+    let (used, names): (Vec<usize>, Vec<&str>) = head
+        .filter(|(k, _)| rows.iter().any(|row| !row[*k].1.is_empty()))
+        .unzip();
+    show::table(
+        &names,
+        rows.iter()
+            .map(|row| used.iter().map(|k| row[*k].1.clone()).collect()),
+    );
     outln!("{} tasks were read; nothing was submitted", tasks.len());
+}
+
+fn when(is_shown: bool, cell: String) -> String {
+    if is_shown { cell } else { String::new() }
 }
 
 fn bytes(path: &Path) -> io::Result<Vec<u8>> {

@@ -67,7 +67,9 @@ pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failu
         expires: expires.as_secs_f64(),
     };
     show::answer(&answer, json, |_| {
-        eprintln!("token of {role} {name}, valid until {expires}; keep it secret");
+        crate::out::remark(format_args!(
+            "token of {role} {name}, valid until {expires}; keep it secret"
+        ));
         outln!("{token}");
     });
     Ok(())

@@ -55,6 +55,9 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     map.map_or(Ok(()), |map| settings.check_places(map))
         .map_err(|wrong| reading.explain(wrong))?;
     let rounds = Round::all(settings, map).map_err(|wrong| reading.explain(wrong))?;
+    for remark in rounds.iter().flat_map(Round::remarks) {
+        tracing::warn!("{remark}");
+    }
     let link = settings.session_of_orchestrator(at, id)?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());

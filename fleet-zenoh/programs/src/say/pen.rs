@@ -60,6 +60,7 @@ pub(super) fn write(lines: Vec<u8>) {
 
 fn print(lines: &[u8]) {
     let lines = crate::names::for_people(&String::from_utf8_lossy(lines));
+    let lines = fleet_files::text::printable(&lines);
     // Nobody is there to be told if this fails.
     let _ = io::stderr().write_all(lines.as_bytes());
 }
@@ -77,7 +78,11 @@ pub(super) struct Pen;
 
 impl Write for Pen {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        write(line.to_vec());
+        // A line break in a client's text must not begin what looks like another entry.
+        let entry = String::from_utf8_lossy(line)
+            .trim_end_matches('\n')
+            .replace('\n', "\n  ");
+        write((entry + "\n").into_bytes());
         Ok(line.len())
     }
 

@@ -48,6 +48,7 @@ mod secured;
 mod settings;
 mod site;
 mod slow_links;
+mod spreadsheets;
 #[path = "../../../tests/shared/stock.rs"]
 mod stock;
 mod task_files;
