@@ -1,5 +1,6 @@
 //! The program `solve`: the formats that it reads, what it finds and prints, and what it refuses.
 
+mod detours;
 mod goals;
 mod keys;
 pub(crate) mod problems;

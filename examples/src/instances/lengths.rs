@@ -95,7 +95,7 @@ impl Lengths {
         if self.are_straight() {
             return Ok(Ways::straight(points));
         }
-        Ways::new(points.len(), self.all(points).collect())
+        Ways::new(points.len(), self.all(points).collect()).map(Ways::with_shorter_detours)
     }
 }
 

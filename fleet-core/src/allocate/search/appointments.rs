@@ -210,10 +210,10 @@ impl State {
 
     /// Makes all appointments anew, and tells whether what was changed since the last mark keeps all rules: insertions
     /// keep them one by one, but not in what is put down without being picked up any more, nor where no dock is free in
-    /// time.
+    /// time, nor where a route has become longer by losing a stop.
     pub(super) fn holds(&mut self, model: &Model) -> bool {
         let settled = model.links.is_empty() || self.settle(model);
-        let judged = model.draws || model.has_chargers();
+        let judged = model.draws || model.has_chargers() || model.ways.shorter_detours;
         settled && (!judged || self.is_kept(model))
     }
 }

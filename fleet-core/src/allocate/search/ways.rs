@@ -20,6 +20,8 @@ pub struct Ways {
     to: Vec<f64>,
     /// Where the places are, if all ways are straight.
     points: Vec<(f64, f64)>,
+    /// Whether a route may get longer when it loses a stop.
+    pub(super) shorter_detours: bool,
 }
 
 /// The lengths of the ways from one place to all, or from all to it.
@@ -106,7 +108,18 @@ impl Ways {
             from: lengths,
             to,
             points: Vec::new(),
+            shorter_detours: false,
         })
+    }
+
+    /// Says that the way over a third place may be shorter than the direct one, as with rounded or measured lengths.
+    ///
+    /// The search then checks the limits of a route also after it has taken stops out. Without this it relies on the
+    /// triangle inequality, which shortest paths keep.
+    #[must_use]
+    pub const fn with_shorter_detours(mut self) -> Self {
+        self.shorter_detours = true;
+        self
     }
 
     /// Creates straight ways between points, given as `(x, y)` in metres. Places have the numbers of the points.
@@ -123,6 +136,7 @@ impl Ways {
             from,
             to: Vec::new(),
             points: points.to_vec(),
+            shorter_detours: false,
         }
     }
 
@@ -153,6 +167,7 @@ impl Ways {
             from: table(&self.from),
             to: table(&self.to),
             points: Vec::new(),
+            shorter_detours: self.shorter_detours,
         }
     }
 
