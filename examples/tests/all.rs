@@ -16,3 +16,4 @@ mod simulate;
 mod soak;
 mod solve;
 mod tidy;
+mod tls_patch;

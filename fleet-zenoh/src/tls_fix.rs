@@ -1,17 +1,26 @@
 //! Tells whether this build has the workspace's patch of `zenoh-link-tls`, which Cargo drops from published crates.
 
-use std::any::type_name;
+use zenoh_link_tls::TlsConfigurator;
+
+/// Stands in for a constant that only the patch has. A constant of the type itself goes before one of a trait.
+#[allow(dead_code, reason = "only builds without the patch use it")]
+trait Unpatched {
+    #[deprecated = "this build lacks the fix for TLS links, and can crash: add fleet-zenoh/link-tls as zenoh-link-tls to \
+                    [patch.crates-io] of your workspace"]
+    const HAS_ONE_LOCK: bool = false;
+}
+
+impl Unpatched for TlsConfigurator {}
 
 /// Returns whether this program was built with this project's fix for Zenoh's TLS links. Without the fix, a program that
 /// uses certificates can crash. Add this to the `Cargo.toml` of your workspace:
 ///
 /// ```toml
 /// [patch.crates-io]
-/// zenoh-link-tls = { path = "../fleet-core/fleet-zenoh/link-tls" } # in your checkout
+/// zenoh-link-tls = { path = "../fleet-core/fleet-zenoh/link-tls", version = "=1.10.2" } # in your checkout
 /// ```
-pub fn has_tls_fix() -> bool {
-    // This must compile with both crates, which have the same interface. Zenoh's crate defines the type in `utils`.
-    type_name::<zenoh_link_tls::TlsConfigurator>().contains("::config::")
+pub const fn has_tls_fix() -> bool {
+    TlsConfigurator::HAS_ONE_LOCK
 }
 
 pub(crate) fn report_if_missing() {

@@ -24,6 +24,11 @@ use crate::pem::{AUTHORITIES, CONNECT_CERTIFICATE, CONNECT_KEY, LISTEN_CERTIFICA
 #[derive(Clone, Copy, Default, Debug)]
 pub struct TlsConfigurator;
 
+impl TlsConfigurator {
+    /// Tells this crate from Zenoh's own, which has no such constant.
+    pub const HAS_ONE_LOCK: bool = true;
+}
+
 impl ConfigurationInspector<zenoh_config::Config> for TlsConfigurator {
     fn inspect_config(&self, config: &zenoh_config::Config) -> ZResult<String> {
         let tls = config.transport().link().tls();
