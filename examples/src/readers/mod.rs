@@ -126,7 +126,7 @@ fn unknown(path: &Path) -> &'static str {
     match extension(path).as_str() {
         "agents" | "tasks" => "is a part of a LoRR problem: open the .json file that names it",
         _ => {
-            "is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF) or a routing problem"
+            "is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF, openTCS) or a routing problem"
         }
     }
 }

@@ -38,7 +38,7 @@ Exit codes:
 #[derive(Parser, Debug)]
 #[command(name = "simulate", version, max_term_width = 100, after_long_help = AFTER)]
 pub(crate) struct Args {
-    /// A scenario or the settings of a site (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF), or a routing
+    /// A scenario or the settings of a site (.toml), a League of Robot Runners problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF, openTCS), or a routing
     /// problem that `solve` reads [default: the bundled warehouse].
     pub(crate) file: Option<PathBuf>,
 

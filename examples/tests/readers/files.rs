@@ -19,7 +19,7 @@ fn what_is_another_kind_of_file() {
     let error = open(write(&folder, "notes.txt", "buy milk"))
         .unwrap_err()
         .to_string();
-    assert!(error.ends_with("notes.txt: is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF) or a routing problem"), "{error}");
+    assert!(error.ends_with("notes.txt: is none of the files that can be read: a scenario (.toml), a LoRR problem (.json), a map (MovingAI, Nav2, LIF, Open-RMF, openTCS) or a routing problem"), "{error}");
 }
 
 #[test]

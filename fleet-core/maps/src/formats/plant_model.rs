@@ -174,6 +174,12 @@ impl Reader {
             self.remark("these locations are locked, so they are left out", name);
         } else if link.is_there() {
             let (vertex, heading) = self.known(&link.get("point"))?;
+            if location.get("link").at(1).is_there() || link.get("allowedOperation").is_there() {
+                self.remark(
+                    "each `link` but the first, and `allowedOperation`, are not used for these locations",
+                    name.clone(),
+                );
+            }
             self.names.add(Kind::StationId, name, vertex, heading);
         } else {
             self.remark(

@@ -23,10 +23,11 @@ fn kind(feature: &Node<'_>) -> String {
 
 pub(super) fn is_one(root: &Node<'_>) -> bool {
     let features = root.get("features");
-    let mut features = (0..).map(|k| features.at(k)).take_while(Node::is_there);
+    let features = || (0..).map(|k| features.at(k)).take_while(Node::is_there);
+    let has = |feature: &Node<'_>, key| feature.get("properties").get(key).is_there();
     // A route graph of Nav2 that was made from such a file has ids.
-    features
-        .any(|feature| kind(&feature).starts_with("rmf_") && !feature.get("properties").get("id").is_there())
+    features().any(|feature| kind(&feature).starts_with("rmf_") && !has(&feature, "id"))
+        && !features().any(|feature| has(&feature, "startid"))
 }
 
 pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {

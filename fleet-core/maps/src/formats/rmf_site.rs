@@ -103,6 +103,9 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             .filter(|(id, _)| anchors[**id].0 == Owner::Lift(k));
         let stops = cabin.flat_map(|(_, by_level)| by_level);
         let stops = stops.map(|(level, vertex)| (*vertex, doors[k].contains(*level)));
+        if lift.get("properties").get("is_static").flag() == Ok(true) {
+            draft.pass_over(["is_static"]);
+        }
         building::serve(lift, stops.collect(), options, draft)?;
     }
     let mut aside = BTreeSet::new();
@@ -114,6 +117,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         if !is_in(&location, &graphs)? {
             continue;
         }
+        at_most("bytes in the name of a location", name.len(), 256)?;
         match vertices.get(id) {
             Some(by_level) => by_level
                 .values()

@@ -131,9 +131,8 @@ pub(super) fn parse(bytes: &[u8]) -> Result<(Format, Value), String> {
 /// Refuses JSON of Open-RMF that would fill the memory, before it is parsed.
 fn check_size(json: &str) -> Result<(), String> {
     let has = |words: &[&str]| words.iter().any(|word| json.contains(word));
-    if !has(&["\"format_version\"", "\"guided\"", "\"rmf_"])
-        || has(&["\"layouts\"", "\"startid\"", "\"edges\""])
-    {
+    let is_other = has(&["\"layouts\"", "\"startid\"", "\"edges\""]);
+    if !has(&["\"guided\""]) && (is_other || !has(&["\"format_version\"", "\"rmf_"])) {
         return Ok(());
     }
     let values = json

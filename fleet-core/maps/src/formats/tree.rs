@@ -34,7 +34,7 @@ impl<'a> Node<'a> {
         let dot = if self.path.is_empty() { "" } else { "." };
         Node {
             value: value.unwrap_or(&Value::Null),
-            path: format!("{}{dot}{key}", self.path),
+            path: format!("{}{dot}{key:.60}", self.path),
         }
     }
 

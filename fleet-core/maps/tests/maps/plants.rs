@@ -61,8 +61,23 @@ fn geojson_of_open_rmf_is_in_degrees() {
 }
 
 #[test]
+fn a_route_graph_with_an_edge_of_open_rmf_stays_a_route_graph() {
+    let node = |id, x| {
+        format!(
+            r#"{{"properties": {{"id": {id}}}, "geometry": {{"type": "Point", "coordinates": [{x}, 0]}}}}"#
+        )
+    };
+    let edge = r#"{"properties": {"startid": 1, "endid": 2, "rmf_type": "rmf_lane"}, "geometry": {"type": "LineString"}}"#;
+    let features = [node(1, 0), node(2, 5), edge.to_owned()].join(",");
+    let map = parse(&format!(
+        r#"{{"type": "FeatureCollection", "features": [{features}]}}"#
+    ));
+    assert_near(between(&map, "1", "2"), Some(5.0));
+}
+
+#[test]
 fn mistakes_and_other_formats_are_named() {
-    let changed = |name, old, new| text(name).replace(old, new);
+    let changed = |name, old, new: &str| text(name).replace(old, new);
     for (content, cause) in [
         (
             changed("plant.xml", "</model>", ""),
@@ -84,6 +99,10 @@ fn mistakes_and_other_formats_are_named() {
         (
             changed("tower.site.json", "Disable", "Closed"),
             "lanes.13.reverse",
+        ),
+        (
+            changed("tower.site.json", "store", &"s".repeat(300)),
+            "the name of a location",
         ),
         (
             changed("yard.geojson", "0.001", "500"),
