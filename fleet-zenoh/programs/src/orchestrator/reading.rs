@@ -61,9 +61,8 @@ impl Reading {
         let word = match noted {
             Some(EARLIER) => EARLIER,
             _ if !has_journal => OPEN,
-            Some(word) => word,
-            None if settings.map.is_some() => EARLIER,
-            None => CORRECTED,
+            // Also without a map: it may only be forgotten at this start.
+            word => word.unwrap_or(EARLIER),
         };
         let corrected = settings.open_map();
         let hash = corrected.as_ref().ok().map(|map| map::hash(map.as_ref()));

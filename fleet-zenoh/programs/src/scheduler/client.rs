@@ -84,7 +84,7 @@ impl Client {
     /// Returns the name of the first scheduler that answers with the right map.
     fn find(&mut self) -> Option<String> {
         self.avoided.retain(|(_, until)| Instant::now() < *until);
-        for answer in self.ask("*", "map", self.map.to_be_bytes().to_vec()).flatten() {
+        for answer in self.ask("*", "map", Vec::new()).flatten() {
             let name = answer.key_expr().rsplit('/').nth(1)?.to_owned();
             if self.avoided.iter().any(|(avoided, _)| *avoided == name) {
                 continue;
@@ -126,7 +126,7 @@ impl Client {
     ) -> impl Iterator<Item = Result<Sample, String>> + use<> {
         let replies = self
             .session
-            .get(format!("{}/{name}/{verb}", self.prefix))
+            .get(format!("{}/{name}/{verb}?map={}", self.prefix, self.map))
             .payload(payload)
             .target(QueryTarget::All)
             .consolidation(ConsolidationMode::None)

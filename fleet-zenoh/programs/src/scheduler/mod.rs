@@ -4,8 +4,10 @@
 //!
 //! | verb | payload | answer |
 //! |---|---|---|
-//! | `map` | the hash of the orchestrator's map, or none | the hash of the scheduler's map |
+//! | `map` | none | the hash of the scheduler's map |
 //! | `search` | a [`PlanRequest`] | a [`PlanReply`](fleet_core::allocate::PlanReply) |
+//!
+//! The parameter `map` of both has the hash of the orchestrator's map.
 
 mod client;
 
@@ -40,7 +42,9 @@ const QUEUE: usize = 16;
 /// If the settings or the map are wrong, or the link cannot be opened or closed.
 pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
-    let map = settings.open_map()?;
+    let map = settings
+        .open_map()
+        .or_else(|wrong| map::earlier(settings).map(Some).ok_or(wrong))?;
     map.iter().for_each(map::announce);
     let session = settings.session_of_scheduler()?;
     let mut monitoring = Monitoring::start(settings, Program::Scheduler, None, session.tls.as_ref())?;
@@ -91,13 +95,11 @@ struct Scheduler {
 impl Scheduler {
     fn answer(&mut self, query: &Query) {
         let verb = query.key_expr().rsplit('/').next().unwrap_or_default();
+        // Each question chooses the reading, because orchestrators may differ. Those of earlier builds tell no hash.
+        let theirs = query.parameters().get("map").and_then(|hash| hash.parse().ok());
+        self.follow(theirs.or(self.earlier));
         let answer = match (verb, query.payload()) {
-            ("map", theirs) => {
-                let theirs = theirs.and_then(|bytes| <[u8; 8]>::try_from(&*bytes.to_bytes()).ok());
-                // Orchestrators of earlier builds tell no hash.
-                self.follow(theirs.map(u64::from_be_bytes).or(self.earlier));
-                Ok(self.map.to_be_bytes().to_vec())
-            }
+            ("map", _) => Ok(self.map.to_be_bytes().to_vec()),
             ("search", Some(request)) => self.search(&request.to_bytes()),
             _ => Err("a scheduler answers only `map`, and `search` with a request".to_owned()),
         };
