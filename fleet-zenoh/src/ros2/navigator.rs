@@ -199,7 +199,7 @@ impl Navigator {
         let is_short = |(at, left): &(Instant, f64)| now.duration_since(*at) <= FRESH && *left > tolerance;
         if let Some((_, left)) = state.left.filter(is_short) {
             return Drive::Failed(format!(
-                "the robot has stopped {left:.2} m from its goal, and may be {tolerance} m off: the goal may be blocked"
+                "the robot has stopped {left:.2} m from its goal, and may be {tolerance} m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small"
             ));
         }
         // The last feedback is from before the arrival, and a short drive may have none.

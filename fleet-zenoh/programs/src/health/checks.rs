@@ -34,10 +34,24 @@ impl Checks {
         act(&mut lock(&self.monitor), Time::ZERO + self.began.elapsed())
     }
 
-    /// Whether no check reports an error or restricts the robot.
+    /// Whether a failure of the check `name` has this `effect`.
+    pub(super) fn has_effect(&self, name: &str, effect: Effect) -> bool {
+        self.with(|monitor, _| {
+            monitor
+                .rule(name)
+                .is_some_and(|rule| rule.on_error.effect == effect)
+        })
+    }
+
+    /// Whether no check reports an error or restricts the robot. A reading that the robot may work without does not count.
     pub(crate) fn all_pass(&self) -> bool {
+        let mut waived = vec![POSE, BATTERY_READING, NAVIGATION];
+        waived.retain(|name| self.has_effect(name, Effect::None));
         self.with(|monitor, now| {
-            monitor.restriction(now).is_none() && monitor.levels(now).all(|(_, level)| level != Level::Error)
+            monitor.restriction(now).is_none()
+                && monitor
+                    .levels(now)
+                    .all(|(name, level)| level != Level::Error || waived.contains(&name))
         })
     }
 

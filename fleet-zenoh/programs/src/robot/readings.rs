@@ -47,7 +47,10 @@ pub(super) fn wait(
             None => return Ok(true),
         }
     }
-    warn!("the robot does not join its fleet yet: {why}");
+    warn!(
+        "the robot does not join its fleet yet: {why}. To work without a reading, set `effect = \"none\"` for its check, \
+         `health.checks.{POSE}` or `health.checks.{BATTERY_READING}`"
+    );
     let session = match links::open(&settings.session_of_robot(id)?, stop) {
         Err(_) if stop.load(Ordering::Relaxed) => return Ok(true),
         opened => opened?,
@@ -58,6 +61,8 @@ pub(super) fn wait(
     }
     monitoring.follow(stop);
     drop(reporting);
-    session.close().wait().map_err(|error| format!("link: {error}"))?;
+    if let Err(error) = session.close().wait() {
+        warn!("link: {error}");
+    }
     Ok(true)
 }

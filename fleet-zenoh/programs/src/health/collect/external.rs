@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::thread;
 
-use fleet_core::health::{Level, Status};
+use fleet_core::health::{Effect, Level, Status};
 use fleet_files::text;
 
 use super::{EVERY, sysfs};
@@ -21,7 +21,10 @@ pub(super) fn read_file(name: &str, path: &Path, scale: f64, checks: &Checks) {
     let mut bytes = Vec::new();
     let status = match File::open(path).and_then(|file| file.take(LINE).read_to_end(&mut bytes)) {
         Ok(_) => parse(name, &bytes, scale),
-        Err(error) if sysfs::is_asleep(&error) => Some(sysfs::asleep(name)),
+        // A safety sensor that gives no reading must never count as passed.
+        Err(error) if sysfs::is_asleep(&error) && !checks.has_effect(name, Effect::Abort) => {
+            Some(sysfs::asleep(name))
+        }
         Err(error) => Some(Status::new(
             name,
             Level::Stale,

@@ -11,6 +11,7 @@ fn zones_and_load_come_from_sysfs_and_a_sensor_that_sleeps_restricts_nothing() {
     let site = Site::new(
         "jetson",
         "health.sysfs = 'sys'\nhealth.checks.temperature.recover_after = 0\n\
+         health.checks.bumper = { file = 'sys/bumper', effect = 'abort', recover_after = 0 }\n\
          health.checks.dla = { file = 'sys/class/thermal/thermal_zone3/temp', loses = ['gpu'] }",
     );
     let folder = &site.fleet.folder;
@@ -35,6 +36,7 @@ fn zones_and_load_come_from_sysfs_and_a_sensor_that_sleeps_restricts_nothing() {
         write(&format!("class/thermal/thermal_zone{k}/type"), kind);
         write(&format!("class/thermal/thermal_zone{k}/temp"), temp);
     }
+    write("bumper", "OK");
     write("class/devfreq/15340000.vic/device/load", "990");
     write("class/devfreq/17000000.ga10b/device/load", "425");
     let mut robot = site.fleet.command("robot");
@@ -61,4 +63,8 @@ fn zones_and_load_come_from_sysfs_and_a_sensor_that_sleeps_restricts_nothing() {
             .filter(|count| *count > 0)),
         1
     );
+
+    write("bumper", "asleep");
+    let silent = reported(&site.fleet, "near", "bumper", "STALE");
+    assert!(silent.contains("unavailable"), "{silent}");
 }

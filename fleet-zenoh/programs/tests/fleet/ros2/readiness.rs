@@ -115,7 +115,9 @@ fn a_robot_that_stops_short_of_its_goal_has_not_arrived() {
     wait_for_phase(&site.fleet, "t", "done");
     assert_eq!(
         logged(&site.fleet, "failed", "why"),
-        ["the robot has stopped 0.75 m from its goal, and may be 0.5 m off: the goal may be blocked"]
+        [
+            "the robot has stopped 0.75 m from its goal, and may be 0.5 m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small"
+        ]
     );
 }
 
