@@ -66,13 +66,17 @@ impl SignedAccess {
 
     /// Returns the ids of the holders whose certificates in `admitted` have all been revoked, or have expired.
     pub fn revoked_holders<'a>(&self, admitted: &'a Access) -> impl Iterator<Item = &'a str> {
-        let is_valid = |identity: &&Identity| {
-            identity.serial() >= self.next_serial || self.access.holder(&identity.to_string()).is_some()
-        };
-        let valid: BTreeSet<&str> = admitted.live().filter(is_valid).map(Identity::id).collect();
+        let valid: BTreeSet<&str> = self.still_valid(admitted).map(Identity::id).collect();
         admitted
             .live()
             .map(Identity::id)
             .filter(move |id| !valid.contains(id))
+    }
+
+    /// Those of the `admitted` certificates that this list has not revoked. It knows nothing of later ones.
+    pub(crate) fn still_valid<'a>(&self, admitted: &'a Access) -> impl Iterator<Item = &'a Identity> {
+        admitted.live().filter(|identity| {
+            identity.serial() >= self.next_serial || self.access.holder(&identity.to_string()).is_some()
+        })
     }
 }

@@ -1,18 +1,18 @@
 //! Takes over the access list that `fleetctl certs publish` gives to a working fleet.
 //!
 //! Zenoh fixes its rules when a session opens. So the program itself ignores revoked holders, and writes the list to
-//! `access.json` for its next start. If the folder of the certificate is read-only, the data folder keeps the list.
+//! `access.json` for its next start. If the folder of the certificate is read-only, the data folder keeps the list for its
+//! revocations.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
 use fleet_core::{Event, Node, UtcTime};
-use serde::{Deserialize, Serialize};
 use tracing::{info, warn};
 
 use crate::access::SignedAccess;
-use crate::certs::{Identity, files};
+use crate::certs::files;
 use crate::{Access, Blocklist, Tls};
 
 /// The name of the signed list in the store.
@@ -73,58 +73,45 @@ impl AccessList {
             count => warn!("access list: restart this program to admit new certificates: {count}"),
         }
         let file = tls.authority.with_file_name("access.json");
-        let saved = match (save(&list, &file), &self.data) {
-            (Err(_), Some(data)) => keep(signed, &file, &kept_file(tls, data)),
-            (saved, _) => saved,
-        };
-        saved.map_err(|error| format!("{error}: replace access.json by hand"))
+        let saved = save(&list, &file);
+        // A file that seems newer need not be: Kubernetes writes the same one anew for each pod.
+        if let Some(data) = self.data.as_ref().filter(|_| !matches!(saved, Ok(true))) {
+            let kept = files::replace(&kept_file(tls, data), &String::from_utf8_lossy(signed));
+            kept.map_err(|error| format!("{error}: replace access.json by hand"))?;
+        }
+        saved
+            .map(drop)
+            .map_err(|error| format!("{error}: replace access.json by hand"))
     }
 }
 
-/// Replaces the file, unless people have put a newer one there.
-fn save(list: &SignedAccess, path: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    if UtcTime::from(fs::metadata(path)?.modified()?) < list.signed {
+/// Replaces the file, unless people have put a newer one there. Returns whether it did.
+fn save(list: &SignedAccess, path: &Path) -> Result<bool, Box<dyn std::error::Error>> {
+    let is_older = UtcTime::from(fs::metadata(path)?.modified()?) < list.signed;
+    if is_older {
         list.access.write(path)?;
         // The next list is then compared by the authority's clock, and not by this machine's.
         let signed = UNIX_EPOCH + Duration::from_micros(list.signed.as_micros().try_into()?);
         File::options().write(true).open(path)?.set_modified(signed)?;
     }
-    Ok(())
-}
-
-/// A published list in the data folder.
-#[derive(Serialize, Deserialize)]
-struct Kept {
-    /// The content of the `access.json` that the list stands in for. Times would not do: Kubernetes writes the same file
-    /// anew for each pod.
-    replaces: Vec<Identity>,
-    signed: String,
+    Ok(is_older)
 }
 
 fn kept_file(tls: &Tls, data: &Path) -> PathBuf {
     data.join(format!("{}.access.json", tls.identity().id()))
 }
 
-fn keep(signed: &[u8], replaced: &Path, path: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    let kept = Kept {
-        replaces: Access::read(replaced)?.live().cloned().collect(),
-        signed: std::str::from_utf8(signed)?.to_owned(),
-    };
-    Ok(files::replace(path, &serde_json::to_string(&kept)?)?)
-}
-
-/// Returns the list that the folder `data` keeps, unless people have replaced `access.json` since.
+/// Returns `access.json` without the certificates that the list in the folder `data` has revoked, if there is such a list.
 pub(super) fn kept(tls: &Tls, data: &Path) -> Option<Access> {
     let path = Some(kept_file(tls, data)).filter(|path| path.exists())?;
     let read = || -> Result<_, Box<dyn std::error::Error>> {
-        let kept: Kept = serde_json::from_str(&files::read(&path)?)?;
-        if !kept.replaces.iter().eq(tls.access.live()) {
-            return Ok(None);
-        }
-        Ok(Some(tls.verify_access(kept.signed.as_bytes())?.access))
+        Ok(tls.verify_access(files::read(&path)?.as_bytes())?)
     };
-    read().unwrap_or_else(|error| {
-        warn!("access list: {} is ignored: {error}", path.display());
-        None
-    })
+    let list = read()
+        .inspect_err(|error| warn!("access list: {} is ignored: {error}", path.display()))
+        .ok()?;
+    Some(Access::new(
+        tls.access.fleet().clone(),
+        list.still_valid(&tls.access).cloned(),
+    ))
 }

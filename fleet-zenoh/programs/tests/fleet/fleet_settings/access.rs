@@ -51,7 +51,7 @@ fn a_renewed_certificate_works_and_a_revoked_one_stops_working_without_a_restart
 }
 
 #[test]
-fn the_data_folder_keeps_a_published_list_if_access_json_cannot_be_replaced() {
+fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
     let mut fleet = Fleet::secured("kept-access", 0);
     let [own, carol] = ["orchestrator-1", "carol"].map(|name| fleet.certs(name));
     let (list, authority) = (
@@ -73,6 +73,11 @@ fn the_data_folder_keeps_a_published_list_if_access_json_cannot_be_replaced() {
     };
     let is_admitted = |fleet: &Fleet| fleet.ctl(&["status", "--certs", &carol]).status.success();
     certs(&fleet, &["issue", "observer", "carol", "--into", &carol]);
+    fs::copy(authority.join("access.json"), &list).unwrap();
+    restart(&mut fleet);
+    assert!(is_admitted(&fleet));
+
+    certs(&fleet, &["revoke", "observer", "carol"]);
     certs(&fleet, &["publish"]);
     until("the list is kept", || {
         let mut files = fs::read_dir(fleet.folder.join("data")).unwrap().flatten();
@@ -80,12 +85,6 @@ fn the_data_folder_keeps_a_published_list_if_access_json_cannot_be_replaced() {
     });
     // Kubernetes writes the same file anew for each pod.
     fs::write(&list, fs::read(&list).unwrap()).unwrap();
-    restart(&mut fleet);
-    assert!(is_admitted(&fleet));
-
-    certs(&fleet, &["revoke", "observer", "carol"]);
-    certs(&fleet, &["revoke", "observer", "bob"]);
-    fs::copy(authority.join("access.json"), &list).unwrap();
     restart(&mut fleet);
     assert!(!is_admitted(&fleet));
 }
