@@ -26,6 +26,9 @@ patiently() { # command, and what to say if it never succeeds
 
 for pod in "$@"; do
   old=$(field .metadata.uid)
+  if [ "$(field '.metadata.ownerReferences[0].kind')" != StatefulSet ]; then
+    echo "error: $pod will come back under another name: restart it with kubectl delete pod" >&2 && exit 2
+  fi
   patiently evict "was not stopped: first bring back the replica that is down"
   patiently is_back "is not ready again: mend it before you restart another pod"
   echo "$pod is ready"
