@@ -198,6 +198,8 @@ fn what_is_not_obeyed_is_named() {
         (fork("DISTANCE : -1"), "DISTANCE must not be negative"),
         (fork("TYPE : CVRP\nCAPACITY : 1"), "has no DEMAND_SECTION"),
         (fork("TYPE : VRPTW"), "has no TIME_WINDOW_SECTION"),
+        (fork("TYPE : MDVRP"), "has no DEPOT_SECTION"),
+        (fork("TYPE : TSP") + depots, "a tour has one robot and one depot"),
         (after(FORK), "NODE_COORD_SECTION is in line 1 too"),
         (after("4 1 1 1\n"), "line 5: has 4 numbers"),
         (

@@ -1,7 +1,7 @@
 //! What the `TYPE` of a file says about its routes.
 
 use super::super::text::Wrong;
-use super::file::{DEMANDS, File, PAIRS, WINDOWS};
+use super::file::{DEMANDS, DEPOTS, File, PAIRS, WINDOWS};
 
 /// Types with one robot.
 const TOURS: [&str; 6] = ["TSP", "ATSP", "TSPTW", "ATSPTW", "PDTSP", "TSPPD"];
@@ -43,6 +43,7 @@ pub(super) fn check_sections(file: &File<'_>) -> Result<(), Wrong> {
         (PAIRS, name.contains("PD")),
         (DEMANDS, name.contains("VRP") && file.has("CAPACITY")),
         (WINDOWS, name.ends_with("TW")),
+        (DEPOTS, name.starts_with("MD")),
     ];
     // The lines of pickups and deliveries have demands and windows too.
     let missing = |(section, needed): &(&str, bool)| *needed && !file.has(section) && !file.has(PAIRS);

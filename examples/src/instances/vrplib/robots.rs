@@ -98,6 +98,9 @@ fn homes(file: &File<'_>, kind: Kind, places: &Places, enough: usize) -> Result<
             ));
         }
         Some(count) => Some(count as usize),
+        None if kind == Kind::Tour && (places.depots.len() > 1 || file.rows(DEPOT_OF).len() > 1) => {
+            return Err(file.wrong("TYPE", "a tour has one robot and one depot, unless VEHICLES gives more"));
+        }
         None => (kind == Kind::Tour).then_some(1),
     };
     if file.has(DEPOT_OF) {

@@ -119,6 +119,9 @@ impl<'a> Stops<'a> {
                     ));
                 };
                 stops.push(self.stop(delivery, *other)?);
+                if !Load::ZERO.fits(&stops[0].load) {
+                    return Err(Wrong::new(row.line, "the load of a pickup must not be negative"));
+                }
                 if stops[0].load + stops[1].load != Load::ZERO {
                     return Err(Wrong::new(
                         row.line,
