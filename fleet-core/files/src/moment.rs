@@ -271,6 +271,8 @@ mod tests {
             ("Mon, 18 Dec 2026 14:00", "is no moment"),
             ("18 Dec 2026 14:00 CST", "is no moment"),
             ("8:00-10:00", "is no moment"),
+            ("18.12.2026 08:00-10:00", "is no moment"),
+            ("21 May 11.10am", "is no moment"),
             ("soon", "is no moment"),
             ("2026-10-25T02:30", "there twice"),
             ("2026-03-29T02:30", "there twice or never"),

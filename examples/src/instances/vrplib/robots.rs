@@ -99,7 +99,10 @@ fn homes(file: &File<'_>, kind: Kind, places: &Places, enough: usize) -> Result<
         }
         Some(count) => Some(count as usize),
         None if kind == Kind::Tour && (places.depots.len() > 1 || file.rows(DEPOT_OF).len() > 1) => {
-            return Err(file.wrong("TYPE", "a tour has one robot and one depot, unless VEHICLES gives more"));
+            return Err(file.wrong(
+                "TYPE",
+                "a tour has one robot and one depot, unless VEHICLES gives more",
+            ));
         }
         None => (kind == Kind::Tour).then_some(1),
     };

@@ -53,6 +53,11 @@ pub(super) fn read(text: &str) -> Option<Written> {
     };
     let (day, rest) = text.split_at(text[..hours_end].trim_end_matches(is_digit).len());
     let after = rest.trim_start_matches(|c| is_digit(c) || c == ':' || c == '.');
+    // `8:00-10:00` is rather a span than a time with its zone, and `11.10am` has no year.
+    let is_span = after.trim_start_matches(['a', 'p', 'm']).starts_with('-');
+    if is_span || day.strip_suffix('.').is_some_and(|day| day.ends_with(is_digit)) {
+        return None;
+    }
     let mut clock = rest[..rest.len() - after.len()].splitn(3, ':');
     let hour: u8 = clock.next()?.parse().ok()?;
     let (minute, second) = (clock.next().unwrap_or("00"), clock.next().unwrap_or("00"));

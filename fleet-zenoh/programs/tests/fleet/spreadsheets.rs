@@ -306,11 +306,13 @@ fn an_ods_file_is_read_by_the_same_rules() {
     reads(&file, "/robot", json!(["r1", "r1"]), &remarks);
     reads(&file, "/stops/0/service", json!([300.0, null]), &remarks);
     reads(&file, "/due", json!([MAY, null]), &remarks);
-    let formula = ods_row("", "a|1|2|<table:table-cell table:formula='of:=1'/>");
-    refuses(
-        &ods(&format!("<table:table>{head}{formula}</table:table>")),
-        "D2 has a formula without",
-    );
+    let with = |line: &str| ods(&format!("<table:table>{head}{}</table:table>", ods_row("", line)));
+    for result in ["", "office:value-type='float' office:value='0'"] {
+        let formula = format!("a|1|2|<table:table-cell table:formula='of:=1' {result}/>");
+        refuses(&with(&formula), "D2 has a formula without");
+    }
+    let rounded = "a|<table:table-cell office:value-type='float' office:value='1.25'><text:p>1.3 m</text:p></table:table-cell>|2";
+    reads(&with(rounded), "/stops/0/x", json!([1.25]), &[]);
 }
 
 #[test]

@@ -115,6 +115,11 @@ impl Format {
                 let value = format!("{value}e{scale}").parse().unwrap_or(value);
                 let (sign, number) = (if value < 0.0 { "-" } else { "" }, value.abs().to_string());
                 let zeros = "0".repeat(zeros.saturating_sub(number.find('.').unwrap_or(number.len())));
+                let before = if value < 0.0 {
+                    before.trim_end_matches('+')
+                } else {
+                    before
+                };
                 let text = format!("{sign}{before}{zeros}{number}{after}");
                 return Cell::new(Kind::Number, Cell::text(&text).text);
             }

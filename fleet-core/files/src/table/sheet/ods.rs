@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::archive::{Archive, Tag, Xml};
 use super::format::Format;
-use super::grid::{Book, Cell, Sheet};
+use super::grid::{Book, Cell, Kind, Sheet};
 
 /// Comments, drawings, and what is kept of deleted or linked cells.
 const SKIPPED: &[&str] = &[
@@ -137,16 +137,17 @@ impl Written {
         let number = self.value.as_deref().and_then(|value| value.parse::<f64>().ok());
         match (self.kind.as_deref(), self.value.as_deref(), number) {
             _ if self.is_error || (self.has_formula && is_error) => Cell::error(shown),
-            (_, None, _) if self.has_formula && self.shown.is_none() => Cell::without_result(),
+            (_, None | Some("0"), _) if self.has_formula && self.shown.is_none() => Cell::without_result(),
             (Some("percentage"), _, Some(number)) => Format::of("0%").cell(number, false),
             (Some("float" | "currency"), _, Some(number)) => {
                 // A format may add a unit, or zeros as in 007.
                 let has_words =
                     shown.contains(char::is_alphabetic) && shown.replace(',', ".").parse::<f64>().is_err();
                 let has_zeros = shown.parse::<u32>().is_ok_and(|whole| f64::from(whole) == number);
-                match has_words || has_zeros {
-                    true => Cell::text(shown),
-                    false => Format::PLAIN.cell(number, false),
+                match unit(shown, number).filter(|_| has_words) {
+                    Some(unit) => Cell::new(Kind::Number, format!("{number} {unit}")),
+                    None if has_words || has_zeros => Cell::text(shown),
+                    None => Format::PLAIN.cell(number, false),
                 }
             }
             (Some("date"), Some(day), _) if !day.contains(':') && shown.contains(':') => {
@@ -159,6 +160,15 @@ impl Written {
             (_, value, _) => Cell::text(value.unwrap_or(shown)),
         }
     }
+}
+
+/// The unit at the end of `shown`, if the rest is `number`, perhaps rounded.
+fn unit(shown: &str, number: f64) -> Option<&str> {
+    let (digits, unit) = shown.split_at(shown.trim_end_matches(char::is_alphabetic).len());
+    let digits = digits.trim().replace(',', ".");
+    let decimals = digits.split_once('.').map_or(0, |(_, decimals)| decimals.len());
+    let step: f64 = format!("1e-{decimals}").parse().ok()?;
+    ((digits.parse::<f64>().ok()? - number).abs() < step).then_some(unit)
 }
 
 /// The days of a duration such as `PT00H05M00S`.
