@@ -155,6 +155,27 @@ impl Head {
         says_any.then_some(units)
     }
 
+    /// Refuses a coordinate without a unit, if another column is not in metres: people name a unit once, and mean all.
+    fn with_one_scale(&self, row: Row, of: Columns<'_>) -> Result<Row, BadRow> {
+        let is_scaled = |unit: &&str| ["cm", "mm", "km"].contains(unit);
+        let Some(unit) = self.units.iter().flatten().copied().find(is_scaled) else {
+            return Ok(row);
+        };
+        let mut coordinates = self
+            .columns
+            .iter()
+            .filter(|(_, name)| (of.is_number)(name) && name.ends_with(['x', 'y']));
+        match coordinates.find(|(k, _)| row.cells[*k].ends_with(|c: char| c.is_ascii_digit())) {
+            Some((_, name)) => {
+                let message = format_args!(
+                    "can be in m or in {unit}: name the column '{name} ({unit})' or '{name} (m)'"
+                );
+                Err(BadRow::new(row.line, name, message))
+            }
+            None => Ok(row),
+        }
+    }
+
     /// The table of `rows`, in which each cell can be understood by itself.
     pub(super) fn table(
         mut self,
@@ -192,6 +213,10 @@ impl Head {
                 }
             }
         }
+        let rows = rows
+            .into_iter()
+            .map(|row| self.with_one_scale(row?, of))
+            .collect();
         Table {
             columns: self.columns,
             rows,

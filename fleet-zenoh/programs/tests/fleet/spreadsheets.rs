@@ -316,6 +316,16 @@ fn an_ods_file_is_read_by_the_same_rules() {
 }
 
 #[test]
+fn a_unit_that_only_some_coordinates_have_is_refused() {
+    refuses(
+        b"id,x (mm),y (mm),to_x,to_y\na,1000,2000,3000,4000\n",
+        "can be in m or in mm",
+    );
+    let named = b"id,x (mm),y (mm),to_x (m),to_y (m)\na,1500,2000,3.5,4\n";
+    reads(named, "/stops/1/x", json!([3.5]), &[]);
+}
+
+#[test]
 fn an_xls_file_says_what_it_does_not_tell() {
     let file = fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/inputs/tasks.xls")).unwrap();
     let remarks = ["hidden sheet 'old'", "hidden rows and columns are read too"];
