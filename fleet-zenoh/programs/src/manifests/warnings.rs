@@ -24,7 +24,14 @@ pub(super) fn of(deployment: &Deployment<'_>) -> Vec<String> {
             && !workload.has_host_network()
             && body::needs_host(&workload.service, &deployment.settings)
     };
+    let with_files = ["map", "round"]
+        .into_iter()
+        .filter(|key| deployment.settings.contains_key(*key));
+    let with_files = Vec::from_iter(with_files).join(" and ");
     let warnings = [
+        (!with_files.is_empty()).then(|| {
+            format!("[settings] names files in {with_files}, which are not copied: put them into the image, and name them by their full paths there")
+        }),
         // A name without a registry is looked up in a public one.
         (image.starts_with(PLACEHOLDER) || !image.contains('/')).then(|| {
             format!("manifests.image is {image:?}: build the Containerfile, and name that image with your registry")

@@ -28,6 +28,21 @@ fn pod<'a>(objects: &'a [Value], name: &str) -> &'a Value {
 }
 
 #[test]
+fn files_that_the_settings_name_are_not_left_out_in_silence() {
+    let folder = copied("manifests-map", "fleet");
+    edit(
+        &folder.join("site.toml"),
+        "[settings]\n",
+        "[settings]\nmap = '/maps/hall.yaml'\n",
+    );
+    let warnings = write(&folder, &["--programs-only"]);
+    assert!(
+        warnings.contains("names files in map, which are not copied"),
+        "{warnings}"
+    );
+}
+
+#[test]
 fn programs_only_writes_few_files_and_names_what_is_not_real() {
     let folder = copied("manifests-programs", "fleet");
     let warnings = write(&folder, &[]);
