@@ -77,7 +77,15 @@ fn a_wrong_action_is_named_by_its_field() {
         .unwrap_err();
         assert!(error.starts_with(start), "{stop}: {error}");
     }
-    let second = read("x,y,to_x,to_y,to_action\n0,0,1,1,Drop\n", Format::Csv).unwrap_err();
+    let table = |action| {
+        read(
+            &format!("id,x,y,to_x,to_y,to_action\na,0,0,1,1,{action}\n"),
+            Format::Csv,
+        )
+    };
+    // Spreadsheets add the capital.
+    assert_eq!(table("Drop").unwrap(), table("drop").unwrap());
+    let second = table("drop/lift").unwrap_err();
     assert!(second.starts_with("to_action: "), "{second}");
     let need = read("x,y,needs\n0,0,robot.action.pick\n", Format::Csv).unwrap_err();
     assert!(need.starts_with("needs: cannot name the action pick"), "{need}");
