@@ -14,6 +14,7 @@ use crate::axes::{Axes, Axis, usual_settle};
 use crate::column;
 use crate::contender::Contender;
 use crate::fleet::Fleet;
+use crate::loads;
 use crate::values;
 
 const AFTER: &str = "\
@@ -23,19 +24,22 @@ Examples:
   compare --axes robots --robots 10,50,200           larger and larger fleets, and nothing else
   compare --losses 0.3 --axes topology               who hears whom, where three messages of ten are lost
   compare --axes settle --settle 0,0.3,2 --seeds 10  what waiting before a claim saves, and what it costs
+  compare --loads calm,wave-10 --seeds 3             two loads of real sites, beside the nearest robot
+  compare --loads wave --sweep --robots 10 --svg .   waves of 5 to 500 tasks a robot, and their plot
 
 The base case has 50 robots, all hear each other, each message is lost by itself or not, none is, and the waits and the
 bundles are those of the library: of each list this value if it is there, or else the first.
 
 Exit codes:
     0  all runs came to their ends, whatever came of them
-    1  a result could not be written
+    1  a result could not be written, a load could not be read, or --check found a strategy worse
     2  the command line was not understood
   130  interrupted (Ctrl-C or a request to end): the rows whose runs had ended are printed";
 
 const ROBOTS: u64 = 500;
 const WITNESSES: u64 = fleet_core::limits::WITNESSES as u64;
 const TASKS: u64 = 100;
+const TASKS_OF_A_LOAD: u64 = 200_000;
 const BUNDLE: u64 = 100;
 const SEEDS: u64 = 1_000;
 const THREADS: u64 = 1_024;
@@ -114,34 +118,30 @@ pub(crate) struct Args {
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = up_to(BUNDLE), help_heading = "Varied")]
     bundle: Option<Vec<u64>>,
 
-    /// Tasks for each robot.
-    #[arg(long, value_name = "COUNT", default_value_t = 10, value_parser = up_to(TASKS), help_heading = "Fleet")]
-    tasks_per_robot: u64,
+    /// Tasks for each robot, up to 100 unless with --loads [default: 10].
+    #[arg(long, value_name = "COUNT", value_parser = up_to(TASKS_OF_A_LOAD), help_heading = "Fleet")]
+    tasks_per_robot: Option<u64>,
 
     /// How many tasks a robot may be planned that it has not begun, as a multiple of the average.
     #[arg(long, value_name = "FACTOR", default_value_t = 1.75, value_parser = values::room, help_heading = "Fleet")]
     room: f64,
 
-    /// Nodes that grant leases.
-    #[arg(long, value_name = "COUNT", default_value_t = 3, value_parser = up_to(WITNESSES), help_heading = "Fleet")]
-    witnesses: u64,
+    /// Nodes that grant leases [default: 3].
+    #[arg(long, value_name = "COUNT", value_parser = up_to(WITNESSES), help_heading = "Fleet")]
+    witnesses: Option<u64>,
 
     /// Whether they are robots, spread evenly over the order of all; if not, they are nodes of their own, before them.
     #[arg(long, value_name = "true|false", default_value_t = true, action = clap::ArgAction::Set, help_heading = "Fleet")]
     among_robots: bool,
 
-    /// What a good plan is, a name or weights: minisum, minimax, miniave, balanced, punctual, or as travel=1,flowtime=0.1.
-    #[arg(
-        long,
-        value_name = "NAME|WEIGHTS",
-        default_value = "minisum",
-        help_heading = "Fleet"
-    )]
-    objective: ObjectiveChoice,
+    /// What a good plan is, a name or weights: minisum, minimax, miniave, balanced, punctual, or as travel=1,flowtime=0.1
+    /// [default: minisum].
+    #[arg(long, value_name = "NAME|WEIGHTS", help_heading = "Fleet")]
+    objective: Option<ObjectiveChoice>,
 
-    /// Which task goes first.
-    #[arg(long = "priority", alias = "urgency", value_enum, default_value_t = UrgencyChoice::Classes, help_heading = "Fleet")]
-    urgency: UrgencyChoice,
+    /// Which task goes first [default: fixed-classes].
+    #[arg(long = "priority", alias = "urgency", value_enum, help_heading = "Fleet")]
+    urgency: Option<UrgencyChoice>,
 
     /// Simulated seconds after which a run ends, if tasks are left.
     #[arg(long, value_name = "SECONDS", default_value = "1800", value_parser = values::duration, help_heading = "Fleet")]
@@ -167,6 +167,9 @@ pub(crate) struct Args {
     /// Print no tables.
     #[arg(long, short, help_heading = "Results")]
     pub(crate) quiet: bool,
+
+    #[command(flatten)]
+    pub(crate) loads: loads::Options,
 }
 
 fn up_to(most: u64) -> RangedU64ValueParser {
@@ -176,7 +179,8 @@ fn up_to(most: u64) -> RangedU64ValueParser {
 impl Args {
     /// The command line, if it makes sense; otherwise the program ends here.
     pub(crate) fn get() -> Self {
-        let mut command = Args::command().after_long_help(format!("{}\n{AFTER}", column::legend()));
+        let after = format!("{}\n{}\n{AFTER}", column::legend(), loads::legend());
+        let mut command = Args::command().after_long_help(after);
         let mut matches = command.get_matches_mut();
         let args = Args::from_arg_matches_mut(&mut matches).unwrap_or_else(|error| error.exit());
         if let Err(words) = args.check() {
@@ -186,11 +190,16 @@ impl Args {
     }
 
     fn check(&self) -> Result<(), String> {
-        let least = self.axes().least_robots();
-        if self.among_robots && self.witnesses > least as u64 {
+        let (least, witnesses) = (self.axes().least_robots(), self.fleet().witnesses);
+        if self.loads.are_given() {
+            self.loads.check(&self.shared())?;
+        } else if self.among_robots && witnesses > least {
             return Err(format!(
-                "--witnesses {}: there are only {least} robots to choose from; give --among-robots false",
-                self.witnesses
+                "--witnesses {witnesses}: there are only {least} robots to choose from; give --among-robots false"
+            ));
+        } else if let Some(tasks) = self.tasks_per_robot.filter(|tasks| *tasks > TASKS) {
+            return Err(format!(
+                "--tasks-per-robot {tasks}: must be in 1..={TASKS}, unless with --loads"
             ));
         }
         for (option, file) in [("--json", &self.json), ("--html", &self.html)] {
@@ -236,13 +245,16 @@ impl Args {
     /// What all runs have in common.
     pub(crate) fn fleet(&self) -> Fleet {
         Fleet {
-            tasks_per_robot: self.tasks_per_robot as usize,
-            witnesses: self.witnesses as usize,
+            tasks_per_robot: self.tasks_per_robot.unwrap_or(10) as usize,
+            witnesses: self.witnesses.unwrap_or(3) as usize,
             among_robots: self.among_robots,
             room: self.room,
             fit: self.fit,
-            objective: self.objective.clone(),
-            urgency: self.urgency,
+            objective: self
+                .objective
+                .clone()
+                .unwrap_or_else(|| "minisum".parse().expect("it is a preset")),
+            urgency: self.urgency.unwrap_or(UrgencyChoice::Classes),
             duration: self.duration,
             plan_rounds: self
                 .plan_rounds
@@ -250,8 +262,26 @@ impl Args {
         }
     }
 
+    /// What also counts with `--loads`.
+    pub(crate) fn shared(&self) -> loads::Shared {
+        let count = |count: &u64| *count as usize;
+        loads::Shared {
+            strategies: self.strategies.clone(),
+            robots: self.robots.as_ref().map(|list| list.iter().map(count).collect()),
+            tasks_per_robot: self.tasks_per_robot.as_ref().map(count),
+            witnesses: self.witnesses.as_ref().map(count),
+            objective: self.objective.clone(),
+            urgency: self.urgency,
+            seeds: self.seeds(),
+            threads: self.threads(),
+            json: self.json.clone(),
+            svg: self.svg.clone(),
+            quiet: self.quiet,
+        }
+    }
+
     pub(crate) fn seeds(&self) -> Vec<u64> {
-        let usual = match (self.quick, self.full) {
+        let usual = match (self.quick, self.full || self.loads.are_given()) {
             (true, _) => 1,
             (_, true) => 10,
             _ => 3,

@@ -22,7 +22,7 @@ const SERVICE: (u64, u64) = (2_000, 8_000);
 /// Time that nodes take between a question and its answer.
 const STEP: Duration = Duration::from_millis(20);
 /// The first of the witnesses that are no robots.
-const APART: u128 = 0xc000_0000_0000_0000_0000_0000_0000_0001;
+pub(crate) const APART: u128 = 0xc000_0000_0000_0000_0000_0000_0000_0001;
 
 /// What is the same in all runs.
 #[derive(Clone, Debug)]

@@ -1,4 +1,5 @@
 //! `compare`: the strategies side by side, on the same robots and tasks and on worse and worse networks.
+//! With `--loads`: beside two plain dispatchers, under the loads of real sites.
 
 mod args;
 mod axes;
@@ -7,6 +8,7 @@ mod column;
 mod contender;
 mod fleet;
 mod html;
+mod loads;
 mod output;
 mod plan;
 mod plot;
@@ -43,6 +45,9 @@ fn main() -> ExitCode {
 }
 
 fn compare(args: &Args) -> Result<ExitCode, Error> {
+    if args.loads.are_given() {
+        return loads::compare(&args.loads, &args.shared());
+    }
     let stop = stop_on_signal()?;
     let (axes, fleet, seeds) = (args.axes(), args.fleet(), args.seeds());
     let rows: Vec<Case> = axes

@@ -10,8 +10,12 @@ use crate::column::{Column, EFFORT, RESULTS, TIMES};
 use crate::results::{PlanRow, Results, Table};
 
 pub(crate) fn print(results: &Results) -> io::Result<()> {
+    print_text(&text(results))
+}
+
+pub(crate) fn print_text(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
-    match write!(out, "{}", fleet_files::text::printable(&text(results))) {
+    match write!(out, "{}", fleet_files::text::printable(text)) {
         // Whoever reads our output may stop reading.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         other => other,
@@ -47,7 +51,7 @@ fn text(results: &Results) -> String {
 }
 
 /// A table whose columns from `numbers` on are numbers.
-fn printed(heads: Vec<String>, rows: Vec<Vec<String>>, numbers: usize) -> Printed {
+pub(crate) fn printed(heads: Vec<String>, rows: Vec<Vec<String>>, numbers: usize) -> Printed {
     let mut printed = Printed::new();
     let line = LineStyle::none().fill('─').junction('─');
     printed.load_style(TableStyle::new().header_separator(line));

@@ -1,5 +1,7 @@
 //! One picture for each table: four plots over what is varied, as SVG.
 
+use std::ops::Range;
+
 use plotters::coord::Shift;
 use plotters::prelude::*;
 
@@ -31,9 +33,9 @@ const PLOTS: [(&str, &str); 4] = [
 ];
 
 /// Rows that belong together: one point for each value that is varied, where there is one.
-struct Curve {
-    name: String,
-    points: Vec<(f64, f64)>,
+pub(crate) struct Curve {
+    pub(crate) name: String,
+    pub(crate) points: Vec<(f64, f64)>,
 }
 
 /// The picture of a table; none if it has no rows.
@@ -49,6 +51,25 @@ pub(crate) fn plot(table: &Table) -> Option<String> {
     drawn.ok().map(|()| picture)
 }
 
+/// Plots of ratios one above the other, each with its name, over the same values.
+pub(crate) fn panels(values: &[String], plots: &[(String, Vec<Curve>)]) -> Option<String> {
+    let mut picture = String::new();
+    let size = (SIZE.0, SIZE.1 / 2 * plots.len() as u32);
+    let area = SVGBackend::with_string(&mut picture, size).into_drawing_area();
+    area.fill(&WHITE).ok()?;
+    for (k, (place, (name, curves))) in area.split_evenly((plots.len(), 1)).iter().zip(plots).enumerate() {
+        let ratios = || curves.iter().flat_map(|curve| &curve.points).map(|point| point.1);
+        let (least, most) = (ratios().fold(1.0, f64::min), ratios().fold(1.0, f64::max));
+        // The names go below the curves.
+        let room = (most - least).max(ROOM);
+        let range = (least - room * 0.7).max(0.0)..most + room * ROOM;
+        panel(place, values, name, curves, range, k == 0).ok()?;
+    }
+    area.present().ok()?;
+    drop(area);
+    Some(picture)
+}
+
 fn draw(table: &Table, area: &Area<'_>) -> Result<(), Box<dyn std::error::Error>> {
     area.fill(&WHITE)?;
     let values = values(table);
@@ -56,7 +77,10 @@ fn draw(table: &Table, area: &Area<'_>) -> Result<(), Box<dyn std::error::Error>
         let column = RESULTS.iter().chain(EFFORT).find(|column| column.key == key);
         if let Some(column) = column {
             let curves = curves(table, &values, column);
-            panel(place, &values, name, &curves, key == PLOTS[0].0)?;
+            let points = curves.iter().flat_map(|curve| &curve.points);
+            let top = points.map(|point| point.1).fold(0.0, f64::max);
+            let top = if top > 0.0 { top * (1.0 + ROOM) } else { 1.0 };
+            panel(place, &values, name, &curves, 0.0..top, key == PLOTS[0].0)?;
         }
     }
     area.present()?;
@@ -69,18 +93,16 @@ fn panel(
     values: &[String],
     name: &str,
     curves: &[Curve],
+    range: Range<f64>,
     with_names: bool,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    let points = curves.iter().flat_map(|curve| &curve.points);
-    let top = points.map(|point| point.1).fold(0.0, f64::max);
-    let top = if top > 0.0 { top * (1.0 + ROOM) } else { 1.0 };
     let right = values.len() as f64 - 0.5;
     let mut chart = ChartBuilder::on(area)
         .caption(name, ("sans-serif", 16))
         .margin(10)
         .x_label_area_size(28)
         .y_label_area_size(52)
-        .build_cartesian_2d(-0.5..right, 0.0..top)?;
+        .build_cartesian_2d(-0.5..right, range)?;
     let label = |x: &f64| {
         let number = x.round();
         let is_one = (x - number).abs() < 1e-6 && number >= 0.0;

@@ -1,0 +1,190 @@
+//! The part of the command line that is about loads.
+
+use std::path::PathBuf;
+
+use clap::builder::RangedU64ValueParser;
+use fleet_examples::program;
+use fleet_examples::run::{ObjectiveChoice, UrgencyChoice};
+
+use super::load::Load;
+use super::rows::{ROWS, Row, WAVE};
+use super::study::Study;
+use crate::contender::Contender;
+
+const OBJECTIVES: [&str; 5] = ["balanced", "minisum", "miniave", "minimax", "punctual"];
+const STRATEGIES: [Contender; 3] = [Contender::Centralized, Contender::PlanBased, Contender::Hybrid];
+/// Tasks for each robot in a sweep.
+const SWEEP: [usize; 10] = [5, 8, 12, 16, 25, 40, 70, 130, 250, 500];
+/// The most tasks of one run, as in a scenario file.
+const TASKS: usize = 200_000;
+/// The options that only the comparison of networks has.
+const OTHERS: [&str; 15] = [
+    "axes",
+    "quick",
+    "full",
+    "losses",
+    "fadings",
+    "topologies",
+    "arrivals",
+    "settle",
+    "fit",
+    "bundle",
+    "room",
+    "among_robots",
+    "duration",
+    "plan_rounds",
+    "html",
+];
+
+#[derive(clap::Args, Debug)]
+#[command(next_help_heading = "Loads")]
+pub(crate) struct Options {
+    /// Compare with two plain dispatchers, under these loads: names from the list below, or scenario files [default: all
+    /// of the list]. Then the defaults are 10 seeds, all strategies but distributed, one witness that is no robot, and the
+    /// library's priority scheme. --robots and --tasks-per-robot change the size of a named load.
+    #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1, value_parser = Load::parse, conflicts_with_all = OTHERS)]
+    loads: Option<Vec<Load>>,
+
+    /// The objectives to run each load under. For weights of your own, give --objective [default:
+    /// balanced,minisum,miniave,minimax,punctual].
+    #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = OBJECTIVES, hide_possible_values = true, requires = "loads", conflicts_with = "objective")]
+    objectives: Option<Vec<String>>,
+
+    /// Run each load, or else `wave`, with so many tasks for each robot. --svg plots that, as compare-LOAD-ROBOTS.svg
+    /// [default: 5,8,12,16,25,40,70,130,250,500].
+    #[arg(long, value_name = "LIST", value_delimiter = ',', num_args = 0..=1, value_parser = RangedU64ValueParser::<usize>::new().range(1..=TASKS as u64), requires = "loads", conflicts_with = "tasks_per_robot")]
+    sweep: Option<Vec<usize>>,
+
+    /// Also print tasks done, metres, times, bytes and computing.
+    #[arg(long, requires = "loads")]
+    pub(super) details: bool,
+
+    /// End with code 1 if auction-based or plan-based is worse than the nearest robot anywhere.
+    #[arg(long, requires = "loads")]
+    pub(super) check: bool,
+
+    /// Write the ratios to this file, as one Markdown table.
+    #[arg(long, value_name = "FILE", requires = "loads")]
+    pub(super) markdown: Option<PathBuf>,
+
+    /// Run nothing: write each load and seed to this folder for `simulate`, as LOAD-ROBOTS-TASKS-SEED.toml.
+    #[arg(long, value_name = "FOLDER", requires = "loads", conflicts_with_all = ["details", "check", "markdown", "json", "svg"])]
+    pub(super) write_scenarios: Option<PathBuf>,
+}
+
+/// The options that the comparison of networks has too. `None` if they were not given.
+pub(crate) struct Shared {
+    pub(crate) strategies: Option<Vec<Contender>>,
+    pub(crate) robots: Option<Vec<usize>>,
+    pub(crate) tasks_per_robot: Option<usize>,
+    pub(crate) witnesses: Option<usize>,
+    pub(crate) objective: Option<ObjectiveChoice>,
+    pub(crate) urgency: Option<UrgencyChoice>,
+    pub(crate) seeds: Vec<u64>,
+    pub(crate) threads: usize,
+    pub(crate) json: Option<PathBuf>,
+    pub(crate) svg: Option<PathBuf>,
+    pub(crate) quiet: bool,
+}
+
+impl Options {
+    pub(crate) const fn are_given(&self) -> bool {
+        self.loads.is_some()
+    }
+
+    /// Says what makes no sense.
+    pub(crate) fn check(&self, shared: &Shared) -> Result<(), String> {
+        let resizes = shared.robots.is_some() || shared.tasks_per_robot.is_some() || self.sweep.is_some();
+        for load in self.study(shared).loads {
+            match load {
+                Load::File(path) if resizes || self.write_scenarios.is_some() => {
+                    return Err(format!(
+                        "--loads {}: --robots, --tasks-per-robot, --sweep and --write-scenarios are for named loads, not for files",
+                        path.display()
+                    ));
+                }
+                Load::Row(row) if row.robots * row.tasks_per_robot > TASKS => {
+                    return Err(format!(
+                        "{} robots with {} tasks each: a load has at most {TASKS} tasks",
+                        row.robots, row.tasks_per_robot
+                    ));
+                }
+                _ => {}
+            }
+        }
+        if shared
+            .objective
+            .as_ref()
+            .is_some_and(|choice| choice.weights().energy + choice.weights().interruption > 0.0)
+        {
+            return Err("--objective: --loads does not measure energy and interruption".to_owned());
+        }
+        if shared.svg.is_some() && self.sweep.is_none() {
+            return Err("--svg: with --loads only a sweep has a plot; give --sweep".to_owned());
+        }
+        if let Some(folder) = self.write_scenarios.as_ref().filter(|folder| !folder.is_dir()) {
+            return Err(format!(
+                "--write-scenarios {}: there is no such folder",
+                folder.display()
+            ));
+        }
+        let markdown = self.markdown.as_ref();
+        markdown.map_or(Ok(()), |file| program::check_writable("--markdown", file))
+    }
+
+    pub(super) fn study(&self, shared: &Shared) -> Study {
+        let loads = match self.loads.clone().filter(|loads| !loads.is_empty()) {
+            Some(loads) => loads,
+            None if self.sweep.is_some() => vec![Load::Row(WAVE)],
+            None => ROWS.map(Load::Row).to_vec(),
+        };
+        let names = self
+            .objectives
+            .clone()
+            .unwrap_or(OBJECTIVES.map(str::to_owned).to_vec());
+        let objectives = match &shared.objective {
+            Some(objective) => vec![objective.clone()],
+            None => names.iter().filter_map(|name| name.parse().ok()).collect(),
+        };
+        Study {
+            loads: without_repeats(loads.into_iter().flat_map(|load| self.sized(load, shared))),
+            objectives: without_repeats(objectives),
+            strategies: without_repeats(shared.strategies.clone().unwrap_or(STRATEGIES.to_vec())),
+            seeds: shared.seeds.clone(),
+            witnesses: shared.witnesses.unwrap_or(1),
+            urgency: shared.urgency.unwrap_or_default(),
+        }
+    }
+
+    /// The load in each size that is asked for.
+    fn sized(&self, load: Load, shared: &Shared) -> Vec<Load> {
+        let Load::Row(row) = load else { return vec![load] };
+        let mut each = match &self.sweep {
+            Some(sizes) if sizes.is_empty() => SWEEP.to_vec(),
+            Some(sizes) => sizes.clone(),
+            None => vec![shared.tasks_per_robot.unwrap_or(row.tasks_per_robot)],
+        };
+        each.sort_unstable();
+        let mut loads = Vec::new();
+        for robots in shared.robots.clone().unwrap_or(vec![row.robots]) {
+            loads.extend(each.iter().map(|&tasks_per_robot| {
+                Load::Row(Row {
+                    robots,
+                    tasks_per_robot,
+                    ..row
+                })
+            }));
+        }
+        loads
+    }
+}
+
+fn without_repeats<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut kept = Vec::new();
+    for item in items {
+        if !kept.contains(&item) {
+            kept.push(item);
+        }
+    }
+    kept
+}

@@ -1,0 +1,200 @@
+//! The results as tables and plots.
+
+use super::bound::Bound;
+use super::figures::{Figures, mean};
+use super::results::{Cell, Results, Row};
+use crate::output::printed;
+use crate::plot::{Curve, panels};
+
+/// A column of `--details`: its head, its decimals, and its value in one run.
+type Detail = (&'static str, usize, fn(&Figures) -> Option<f64>);
+
+const DETAILS: [Detail; 9] = [
+    ("done", 1, |run| Some(run.done as f64)),
+    ("metres", 0, |run| Some(run.metres)),
+    ("empty", 0, |run| Some(run.empty_metres)),
+    ("flowtime s", 1, |run| Some(run.flowtime)),
+    ("last end s", 0, |run| Some(run.last_end)),
+    ("critical wait s", 1, |run| run.critical_wait),
+    ("kB", 0, |run| run.kilobytes),
+    ("CPU s", 2, |run| run.cpu_seconds),
+    ("wall s", 2, |run| run.wall_seconds),
+];
+
+/// One table for each objective.
+pub(super) fn text(results: &Results, with_details: bool) -> String {
+    let mut parts = Vec::new();
+    for objective in &results.objectives {
+        let rows: Vec<&Row> = results
+            .rows
+            .iter()
+            .filter(|row| row.objective == *objective)
+            .collect();
+        let Some(first) = rows.first() else { continue };
+        parts.push(format!("{objective}: cost / the nearest robot's"));
+        let mut heads = ["load", "robots", "tasks", "nearest"].map(str::to_owned).to_vec();
+        heads.extend(first.rivals().map(|cell| cell.name.clone()));
+        heads.push("bound".to_owned());
+        let lines = rows.iter().map(|row| line(row, results.seeds.len() > 1));
+        parts.push(printed(heads, lines.collect(), 1).trim_fmt());
+        if with_details {
+            let heads = ["load", "dispatcher", "tasks"]
+                .into_iter()
+                .chain(DETAILS.map(|detail| detail.0));
+            let lines = rows.iter().flat_map(|row| details(row));
+            parts.push(printed(heads.map(str::to_owned).collect(), lines.collect(), 2).trim_fmt());
+        }
+    }
+    parts.extend(results.award_delay.map(|delay| {
+        format!(
+            "Seeds: {}. ± is the standard error of paired seeds. In brackets: tasks done, less the nearest robot's.\n\
+             ! marks fewer tasks done (by two standard errors), or as many at a higher cost (by 2 % and two standard errors).\n\
+             The baselines get a task {:.0} ms after its submission. The assignment is made every {} s.\n",
+            results.seeds.len(),
+            delay * 1e3,
+            results.assignment_period
+        )
+    }));
+    parts.join("\n\n")
+}
+
+fn line(row: &Row, with_errors: bool) -> Vec<String> {
+    let shown = |cell: &Cell| {
+        let error = cell
+            .ratio
+            .filter(|_| with_errors)
+            .map(|ratio| format!(" ±{:.3}", ratio.error));
+        let mark = if cell.worse { "! " } else { "" };
+        format!(
+            "{mark}{}{}{}",
+            ratio(cell, 3),
+            error.unwrap_or_default(),
+            more_done(cell)
+        )
+    };
+    let mut line = vec![row.load.clone(), row.robots.to_string(), row.tasks.to_string()];
+    line.push(number(Some(row.nearest.cost), 0));
+    line.extend(row.rivals().map(shown));
+    line.push(number(row.bound_ratio, 3));
+    line
+}
+
+fn details(row: &Row) -> Vec<Vec<String>> {
+    let begin = |name: &str| vec![row.load.clone(), name.to_owned(), row.tasks.to_string()];
+    let mut lines = Vec::new();
+    for cell in [&row.nearest].into_iter().chain(row.rivals()) {
+        let mut line = begin(&cell.name);
+        line.extend(DETAILS.map(|(_, decimals, value)| {
+            number(
+                mean(&cell.runs.iter().filter_map(value).collect::<Vec<_>>()),
+                decimals,
+            )
+        }));
+        lines.push(line);
+    }
+    if !row.bounds.is_empty() {
+        let least =
+            |value: fn(&Bound) -> f64| number(mean(&row.bounds.iter().map(value).collect::<Vec<_>>()), 0);
+        let mut line = begin("bound");
+        line.extend([
+            String::new(),
+            least(|bound| bound.metres),
+            least(|bound| bound.empty_metres),
+            String::new(),
+            least(|bound| bound.last_end),
+        ]);
+        lines.push(line);
+    }
+    lines
+}
+
+fn number(value: Option<f64>, decimals: usize) -> String {
+    value.map_or(String::new(), |value| format!("{value:.decimals$}"))
+}
+
+fn ratio(cell: &Cell, decimals: usize) -> String {
+    cell.ratio
+        .map_or("-".to_owned(), |ratio| number(Some(ratio.mean), decimals))
+}
+
+fn more_done(cell: &Cell) -> String {
+    match cell.more_done.mean {
+        0.0 => String::new(),
+        more => format!(" ({more:+.1})"),
+    }
+}
+
+/// One table: a line for each load, a column for each objective.
+pub(super) fn markdown(results: &Results) -> String {
+    let Some(first) = results.rows.first() else {
+        return String::new();
+    };
+    let names: Vec<&str> = first.rivals().map(|cell| cell.name.as_str()).collect();
+    let mut text = format!(
+        "Cost divided by the nearest robot's: {}. Bold is worse than the nearest robot. In brackets: tasks done, less \
+         the nearest robot's.\n\n| load | robots | tasks | `{}` |\n|---|--:|--:|{}\n",
+        names.join(" / "),
+        results.objectives.join("` | `"),
+        "--:|".repeat(results.objectives.len())
+    );
+    let shown = |cell: &Cell| {
+        let bold = if cell.worse { "**" } else { "" };
+        format!("{bold}{}{bold}{}", ratio(cell, 2), more_done(cell))
+    };
+    for rows in results
+        .rows
+        .chunk_by(|a, b| (&a.load, a.robots, a.tasks) == (&b.load, b.robots, b.tasks))
+    {
+        // The name of a file stays text.
+        let name = fleet_files::text::printable(&rows[0].load).replace(['`', '|', '\n'], " ");
+        text += &format!("| `{name}` | {} | {} |", rows[0].robots, rows[0].tasks);
+        for objective in &results.objectives {
+            let row = rows.iter().find(|row| row.objective == *objective);
+            let cells: Vec<String> = row.into_iter().flat_map(Row::rivals).map(shown).collect();
+            text += &format!(" {} |", cells.join(" / "));
+        }
+        text.push('\n');
+    }
+    text
+}
+
+/// A picture for each load and size of the fleet, and a name for it: the ratios over the tasks for each robot.
+pub(super) fn sweeps(results: &Results) -> Vec<(String, String)> {
+    let sweeps = results
+        .rows
+        .chunk_by(|a, b| (&a.load, a.robots) == (&b.load, b.robots));
+    let picture = |rows: &[Row]| {
+        let mut sizes: Vec<usize> = rows.iter().map(|row| row.tasks / row.robots).collect();
+        sizes.dedup();
+        let panel = |objective: &String| {
+            let rows: Vec<&Row> = rows.iter().filter(|row| row.objective == *objective).collect();
+            let name = format!("{objective}: cost / nearest robot's, by tasks a robot");
+            (name, curves(&rows, &sizes))
+        };
+        let values: Vec<String> = sizes.iter().map(usize::to_string).collect();
+        let picture = panels(&values, &results.objectives.iter().map(panel).collect::<Vec<_>>())?;
+        Some((format!("{}-{}", rows[0].load, rows[0].robots), picture))
+    };
+    sweeps.filter_map(picture).collect()
+}
+
+fn curves(rows: &[&Row], sizes: &[usize]) -> Vec<Curve> {
+    let mut curves: Vec<Curve> = Vec::new();
+    for row in rows {
+        let x = sizes.iter().position(|size| *size == row.tasks / row.robots);
+        for (k, cell) in row
+            .strategies
+            .iter()
+            .chain([&row.assignment, &row.nearest])
+            .enumerate()
+        {
+            if k == curves.len() {
+                let (name, points) = (cell.name.clone(), Vec::new());
+                curves.push(Curve { name, points });
+            }
+            let point = x.zip(cell.ratio).map(|(x, ratio)| (x as f64, ratio.mean));
+            curves[k].points.extend(point);
+        }
+    }
+    curves
+}

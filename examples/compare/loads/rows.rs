@@ -1,0 +1,127 @@
+//! The loads that come with the program.
+
+use Arrivals::{Stream, Wave};
+use Extra::{Abilities, Batteries, Deadlines, DueTimes, Priorities, Visits, Warehouse};
+use Places::{Clustered, Even, Stations};
+
+/// When tasks come.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Arrivals {
+    /// A Poisson stream. Stops and drives with a load take this share of the fleet's time, so from 1 on no dispatcher
+    /// keeps up.
+    Stream(f64),
+    /// All at once.
+    Wave,
+}
+
+/// Where the stops are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Places {
+    Even,
+    Clustered,
+    Stations,
+}
+
+/// How a load differs from plain deliveries on an open floor.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Extra {
+    Visits,
+    Warehouse,
+    Priorities,
+    DueTimes,
+    Deadlines,
+    Batteries,
+    Abilities,
+}
+
+/// One kind of load, and its size.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Row {
+    pub(super) name: &'static str,
+    pub(super) robots: usize,
+    pub(super) tasks_per_robot: usize,
+    pub(super) arrivals: Arrivals,
+    pub(super) places: Places,
+    pub(super) extras: &'static [Extra],
+}
+
+const fn row(
+    name: &'static str,
+    (robots, tasks_per_robot): (usize, usize),
+    arrivals: Arrivals,
+    places: Places,
+    extras: &'static [Extra],
+) -> Row {
+    Row {
+        name,
+        robots,
+        tasks_per_robot,
+        arrivals,
+        places,
+        extras,
+    }
+}
+
+pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
+
+pub(super) const ROWS: [Row; 16] = [
+    row("calm", (10, 12), Stream(0.4), Even, &[]),
+    row("busy", (10, 20), Stream(0.7), Even, &[]),
+    row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
+    row("stations", (10, 15), Stream(0.7), Stations, &[Priorities]),
+    row("visits", (8, 25), Stream(0.3), Clustered, &[Visits]),
+    row("warehouse", (10, 15), Stream(0.6), Even, &[Warehouse]),
+    row("due", (10, 15), Stream(0.75), Even, &[DueTimes]),
+    row("deadlines", (10, 15), Stream(0.8), Even, &[Deadlines]),
+    row("batteries", (8, 20), Stream(0.5), Even, &[Batteries]),
+    row("abilities", (9, 15), Stream(0.6), Even, &[Abilities]),
+    row("wave-10", (12, 10), Wave, Even, &[]),
+    row("wave-visits", (8, 25), Wave, Even, &[Visits]),
+    row("wave-clusters", (8, 25), Wave, Clustered, &[Priorities]),
+    row("wave-warehouse", (8, 25), Wave, Stations, &[Warehouse]),
+    WAVE,
+    row("wave-500", (3, 500), Wave, Even, &[]),
+];
+
+impl Row {
+    pub(super) fn has(&self, extra: Extra) -> bool {
+        self.extras.contains(&extra)
+    }
+
+    fn words(&self) -> String {
+        let arrivals = match self.arrivals {
+            Stream(share) => format!("stream at {share}"),
+            Wave => "wave".to_owned(),
+        };
+        let places = match self.places {
+            Even => "even",
+            Clustered => "clustered",
+            Stations => "between stations",
+        };
+        let extras = self.extras.iter().map(|extra| match extra {
+            Visits => "visits",
+            Warehouse => "the bundled warehouse",
+            Priorities => "four priorities",
+            DueTimes => "due times",
+            Deadlines => "deadlines",
+            Batteries => "batteries",
+            Abilities => "mixed abilities",
+        });
+        let words: Vec<&str> = [arrivals.as_str(), places].into_iter().chain(extras).collect();
+        words.join(", ")
+    }
+}
+
+/// The loads, for `--help`.
+pub(crate) fn legend() -> String {
+    let line = |row: &Row| {
+        let (name, robots, each) = (row.name, row.robots, row.tasks_per_robot);
+        format!("  {name:<15}{robots:>3} x {each:<4} {}\n", row.words())
+    };
+    format!(
+        "Loads (robots x tasks for each):\n{}\n\
+         Unless a load says otherwise, tasks are deliveries on an open floor of 80 x 50 m. Robots drive 1 m/s, carry\n\
+         one load and stop for 5 s. In a stream at 0.7, stops and drives with a load take 0.7 of the fleet's time.\n",
+        ROWS.iter().map(line).collect::<String>()
+    )
+}

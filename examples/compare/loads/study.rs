@@ -1,0 +1,63 @@
+//! What is compared, and the settings that the fleet and the baselines share.
+
+use fleet_core::NodeId;
+use fleet_core::sim::{Faults, Setup};
+use fleet_examples::run::{Choices, ObjectiveChoice, UrgencyChoice};
+use fleet_examples::scenario::Scenario;
+
+use super::baseline::Rules;
+use super::load::Load;
+use crate::contender::Contender;
+use crate::fleet::APART;
+
+/// The messages between the submission of a task and an idle robot's setting out: announcement, bid and award.
+const MESSAGES: u32 = 3;
+
+pub(super) struct Study {
+    pub(super) loads: Vec<Load>,
+    pub(super) objectives: Vec<ObjectiveChoice>,
+    pub(super) strategies: Vec<Contender>,
+    pub(super) seeds: Vec<u64>,
+    pub(super) witnesses: usize,
+    pub(super) urgency: UrgencyChoice,
+}
+
+impl Study {
+    /// Reads the files, so that a mistake in one shows before any run.
+    pub(super) fn check(&self) -> Result<(), String> {
+        let mut files = self.loads.iter().filter(|load| matches!(load, Load::File(_)));
+        files.try_for_each(|load| load.scenario(self.seeds[0]).map(drop))
+    }
+
+    pub(super) fn setup(
+        &self,
+        scenario: &Scenario,
+        strategy: Contender,
+        objective: &ObjectiveChoice,
+    ) -> Setup {
+        let delays = Faults::default();
+        let choices = Choices {
+            strategy: Some(strategy.strategy()),
+            allocator: Some(strategy.allocator()),
+            urgency: Some(self.urgency),
+            objective: Some(objective.clone()),
+            delay: Some((delays.delay_min, delays.delay_max)),
+            ..Choices::default()
+        };
+        let mut setup = choices.setup(scenario);
+        let witness = |k| NodeId::from_u128(APART + k);
+        setup.config.witnesses = (0..self.witnesses as u128).map(witness).collect();
+        setup
+    }
+
+    pub(super) fn rules(&self, scenario: &Scenario) -> Rules {
+        let setup = self.setup(scenario, Contender::Centralized, &ObjectiveChoice::default());
+        let message = (setup.faults.delay_min + setup.faults.delay_max) / 2;
+        Rules {
+            delay: (setup.config.gather + message * MESSAGES).as_secs_f64(),
+            charge_below: setup.config.charge_below.0,
+            charge_to: setup.config.charge_to.0,
+            charging_time: setup.charging_time.as_secs_f64(),
+        }
+    }
+}
