@@ -94,9 +94,14 @@ pub(super) fn run(
         }
         let is_round = run.now >= round;
         round += if is_round { PERIOD } else { 0.0 };
-        run.charge_if_low();
         if is_round || dispatcher == Dispatcher::Nearest {
-            progress = progress.max(run.dispatch(dispatcher));
+            run.update_batteries();
+            // A task can take no time at all: then its robot is free again.
+            while let Some(end) = run.dispatch(dispatcher) {
+                progress = progress.max(end);
+            }
+            // As in the fleet, a low battery sends only a robot to charge that has nothing to do.
+            run.charge_if_low();
         }
         // Every robot has had the time to charge: none will ever do the tasks that are left.
         if run.now > progress + 2.0 * rules.charging_time {
@@ -141,11 +146,15 @@ impl<'a, 'b> Run<'a, 'b> {
             .collect()
     }
 
-    /// Brings the batteries of free robots up to date, and sends the low ones to charge.
+    fn update_batteries(&mut self) {
+        for k in self.free() {
+            self.vehicles[k].stand(self.now, self.rules.charging_time);
+        }
+    }
+
     fn charge_if_low(&mut self) {
         for k in self.free() {
-            let vehicle = &mut self.vehicles[k];
-            vehicle.stand(self.now, self.rules.charging_time);
+            let vehicle = &self.vehicles[k];
             let Some(battery) = vehicle.battery else { continue };
             let Some((_, metres)) = self.problem.charger(vehicle.place) else {
                 continue;
@@ -174,8 +183,8 @@ impl<'a, 'b> Run<'a, 'b> {
         vehicle.is_docked = true;
     }
 
-    /// Gives tasks to free robots. Returns when the last of these tasks ends.
-    fn dispatch(&mut self, dispatcher: Dispatcher) -> f64 {
+    /// Gives tasks to free robots. Returns when the last of these tasks ends, if there are any.
+    fn dispatch(&mut self, dispatcher: Dispatcher) -> Option<f64> {
         let (now, free) = (self.now, self.free());
         self.waiting
             .retain(|order| self.problem.orders[*order].deadline > now);
@@ -184,7 +193,7 @@ impl<'a, 'b> Run<'a, 'b> {
             Dispatcher::Nearest => nearest(pairs),
             Dispatcher::Assignment => assignment(&pairs, &free, &self.waiting),
         };
-        let mut last: f64 = 0.0;
+        let mut last = None;
         for pair in chosen {
             let (vehicle, order) = (&mut self.vehicles[pair.vehicle], &self.problem.orders[pair.order]);
             let begun = now + pair.metres / vehicle.robot.speed();
@@ -194,7 +203,7 @@ impl<'a, 'b> Run<'a, 'b> {
             self.record.metres += pair.metres + order.metres;
             self.waiting.retain(|order| *order != pair.order);
             short.retain(|other| other.vehicle != pair.vehicle && other.order != pair.order);
-            last = last.max(ended);
+            last = Some(ended.max(last.unwrap_or(ended)));
         }
         // A robot that only lacks the charge for a task that is left goes to get it.
         short.dedup_by_key(|pair| pair.vehicle);

@@ -10,7 +10,8 @@ use super::load::Load;
 use crate::contender::Contender;
 use crate::fleet::APART;
 
-/// The messages between the submission of a task and an idle robot's setting out: announcement, bid and award.
+/// Under `plan-based`, the quickest strategy, an idle robot sets out `gather` and the time of so many messages after the
+/// submission of a task.
 const MESSAGES: u32 = 3;
 
 pub(super) struct Study {
