@@ -1,6 +1,6 @@
 //! How long one call keeps the coordinator of a working fleet busy, while new tasks arrive.
 //!
-//! The fleet is simulated. Each robot has ten tasks from the start. Then one more task arrives in each half second. The
+//! The fleet is simulated. It gets ten tasks for each robot at the start. Then one more task arrives in each half second. The
 //! longest call of the coordinator in that half second counts as its decision. The last two columns are for the
 //! calls that send an award, which with `plan-based` include the plan.
 
@@ -16,7 +16,7 @@ use rand::SeedableRng;
 use rand::rngs::Xoshiro256PlusPlus;
 
 const COORDINATOR: NodeId = NodeId::from_u128(1 << 64);
-/// By then the first tasks are awarded.
+/// By then each robot has its next tasks. The others may still wait for an award.
 const START: Duration = Duration::from_secs(5);
 const APART: Duration = Duration::from_millis(500);
 const ARRIVALS: u32 = 100;
