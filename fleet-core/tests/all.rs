@@ -35,6 +35,7 @@ mod schedule;
 mod search;
 mod search_chargers;
 mod search_links;
+mod search_long;
 mod search_parts;
 mod search_reasons;
 mod settings;

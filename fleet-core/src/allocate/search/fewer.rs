@@ -40,7 +40,7 @@ impl Search<'_> {
                 if part >= 1.0 {
                     break 'spare;
                 }
-                let temperature = heat.at(part);
+                let temperature = heat.at(part, f64::INFINITY);
                 found = (0..ROUNDS).any(|_| self.round_without(&mut absences, temperature));
             }
             self.keep(self.current);

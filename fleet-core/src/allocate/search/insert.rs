@@ -14,7 +14,7 @@ use super::ways::{Lines, Row};
 /// How often a gap is not looked at.
 const BLINK: f64 = 0.01;
 /// With more stops than this only gaps beside near stops are looked at.
-const ALL_GAPS: usize = 256;
+pub(super) const ALL_GAPS: usize = 256;
 /// The number of near stops beside which gaps are looked at.
 const NEAR: usize = 40;
 /// The number of near stops known for each stop, to take out stops that are near each other.
@@ -119,6 +119,11 @@ impl Orders {
             looked: alloc::vec![0; model.robots.len()],
             round: 0,
         }
+    }
+
+    /// In a large problem with robots: one of those that begin nearest to a stop.
+    pub(super) fn nearest_robot(&self, stop: u32) -> usize {
+        self.starts[self.near_starts.of(stop)[0] as usize].1[0] as usize
     }
 
     /// Whether no empty route of this kind was looked at in this round.

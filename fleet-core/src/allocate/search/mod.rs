@@ -23,11 +23,21 @@
 //!
 //! A round puts about ten tasks back. With up to 256 stops the search looks at all gaps of all routes for each task.
 //! With more stops it looks only at the gaps beside the 40 nearest stops. So a round costs about the same in all larger
-//! problems. The total time grows with the number of tasks times the rounds that each task needs. For thousands of
+//! problems with routes of the same length. The total time grows with the number of tasks times the rounds that each task needs. For thousands of
 //! tasks, or for several processors, use the [`Partwise`] search.
 //!
 //! Memory: 400 bytes for each stop, and 8 bytes for each pair of places, or 16 if the way back has another length.
 //! Straight ways between more than 2,048 places need no memory for pairs.
+//!
+//! # Long routes and large problems
+//! In a route of 80 stops or more, a round takes out strings at several places. Afterwards it exchanges up to five legs
+//! at a time for shorter ones, where the route has changed: 2-opt, Or-opt and longer moves. Each move keeps all rules
+//! and lowers the cost. No move shifts a stop of a task that is fixed, waits, is waited for or has a team.
+//!
+//! A problem is *plain* if each task is one stop that may be done at any time, by itself and in any order, time costs
+//! nothing, and no robot unloads or charges. It may have capacities, shifts and abilities. With more than 256 stops,
+//! such a problem gets a first plan by the savings method too. If the budget has fewer than 100 rounds for each stop,
+//! the search then begins colder in proportion, to keep what is good in that plan.
 //!
 //! # Example
 //! ```
@@ -63,9 +73,11 @@ mod partwise;
 mod random;
 mod reasons;
 mod recreate;
+mod reorder;
 mod resume;
 mod route;
 mod ruin;
+mod savings;
 mod spec;
 mod state;
 mod tails;
@@ -93,12 +105,15 @@ use insert::Orders;
 use lenience::Lenience;
 use random::Random;
 use recreate::recreate;
+use reorder::Reorder;
 use ruin::ruin;
 use state::{State, visits};
 
 /// Temperatures at the beginning and at the end, in what an average leg costs.
 const HOT: f64 = 1.0;
 const COLD: f64 = 0.01;
+/// Rounds for each stop that make up for the heat, after a first plan by savings. From 40 to 200 it hardly matters.
+const ENOUGH: f64 = 100.0;
 /// Rounds between two looks at the budget.
 const ROUNDS: u64 = 32;
 
@@ -108,6 +123,7 @@ pub struct Search<'a> {
     model: &'a Model,
     state: State,
     orders: Orders,
+    reorder: Reorder,
     random: Random,
     current: f64,
     best: Best,
@@ -128,20 +144,36 @@ struct Best {
 /// How hot it is.
 struct Temperatures {
     hot: f64,
-    /// The logarithm of the cold over the hot.
-    ratio: f64,
+    cold: f64,
+    /// With a budget of fewer rounds the search begins colder, as it could not make up for the loss of its first plan.
+    enough: f64,
 }
 
 impl Temperatures {
-    fn new((hot, cold): (f64, f64)) -> Self {
-        let ratio = libm::log(cold.max(f64::MIN_POSITIVE) / hot.max(f64::MIN_POSITIVE));
-        Temperatures { hot, ratio }
+    fn new(state: &State, (hot, cold): (f64, f64)) -> Self {
+        let stops = if savings::suits(state) {
+            state.stops.len()
+        } else {
+            0
+        };
+        let enough = ENOUGH * stops as f64;
+        Temperatures { hot, cold, enough }
     }
 
-    /// When this part of the budget is spent.
-    fn at(&self, part: f64) -> f64 {
-        self.hot * libm::exp(self.ratio * part)
+    /// When this part of the budget is spent, and the whole budget seems to be so many `rounds`.
+    fn at(&self, part: f64, rounds: f64) -> f64 {
+        let mut hot = self.hot;
+        if rounds < self.enough {
+            hot = hot.min((hot * rounds / self.enough).max(self.cold));
+        }
+        let ratio = libm::log(self.cold.max(f64::MIN_POSITIVE) / hot.max(f64::MIN_POSITIVE));
+        hot * libm::exp(ratio * part)
     }
+}
+
+/// The rounds of a whole budget, if so many `rounds` took this `part` of it. Zero while that is not known.
+fn whole_budget(rounds: u64, part: f64) -> f64 {
+    if part > 0.0 { rounds as f64 / part } else { 0.0 }
 }
 
 /// A plan that a search or an [`Allocator`] found: the routes of all robots, and the tasks left out.
@@ -159,7 +191,8 @@ pub struct Solution {
 }
 
 impl<'a> Search<'a> {
-    /// Creates a search, and puts the tasks into routes one after the other as a first plan.
+    /// Creates a search, and puts the tasks into routes one after the other as a first plan. A large
+    /// [plain problem](self#long-routes-and-large-problems) begins with the plan of the savings method if that costs less.
     ///
     /// O(stops squared), to find out which stops are near each other. Large problems with straight ways take less.
     pub fn new(model: &'a Model, seed: u64) -> Self {
@@ -181,12 +214,28 @@ impl<'a> Search<'a> {
     fn from(model: &'a Model, seed: u64, mut state: State) -> Self {
         let mut orders = Orders::new(model);
         let mut random = Random::new(seed);
-        state.mark(model);
-        state.removed = state.absent.len();
-        let before = state.cost(model);
-        recreate(&mut state, model, &mut orders, f64::INFINITY, &mut random);
-        if !state.holds(model) || state.cost(model) > before {
-            state.undo(model); // what was left out is better left out
+        let mut reorder = Reorder::default();
+        let is_first = state.used() == 0;
+        let mut complete = |state: &mut State, orders: &mut Orders| {
+            state.mark(model);
+            state.removed = state.absent.len();
+            let before = state.cost(model);
+            recreate(state, model, orders, f64::INFINITY, &mut random);
+            if is_first {
+                reorder.all(state, model, &orders.near);
+            }
+            if !state.holds(model) || state.cost(model) > before {
+                state.undo(model); // what was left out is better left out
+            }
+        };
+        complete(&mut state, &mut orders);
+        if is_first && savings::suits(&state) {
+            let mut chained = State::new(model);
+            savings::give_chains(&mut chained, model, &orders);
+            complete(&mut chained, &mut orders);
+            if chained.cost(model) < state.cost(model) {
+                state = chained;
+            }
         }
         let current = state.cost(model);
         let mut search = Search {
@@ -199,6 +248,7 @@ impl<'a> Search<'a> {
             },
             state,
             orders,
+            reorder,
             random,
             current,
             rounds: 0,
@@ -213,7 +263,8 @@ impl<'a> Search<'a> {
     /// The defaults are 1 and 0.01.
     ///
     /// At a higher temperature the search accepts more plans that cost more for a while. So it tries more, and takes
-    /// longer to find good plans.
+    /// longer to find good plans. A large [plain problem](self#long-routes-and-large-problems) with a small budget begins
+    /// below `hot`.
     #[must_use]
     pub const fn with_heat(mut self, hot: f64, cold: f64) -> Self {
         self.heat = (hot, cold);
@@ -251,12 +302,14 @@ impl<'a> Search<'a> {
     pub fn run(&mut self, mut spent: impl FnMut(u64) -> f64) {
         let heat = self.temperatures();
         self.current = self.counted(self.state.cost(self.model));
+        let mut first = None;
         loop {
             let part = spent(self.rounds);
             if part >= 1.0 {
                 return;
             }
-            let temperature = heat.at(part);
+            let (before, begun) = *first.get_or_insert((self.rounds, part));
+            let temperature = heat.at(part, whole_budget(self.rounds - before, part - begun));
             let mut whole = 0;
             for _ in 0..ROUNDS {
                 self.round(temperature);
@@ -284,7 +337,7 @@ impl<'a> Search<'a> {
     /// The temperatures for the present routes, in units of cost.
     fn temperatures(&self) -> Temperatures {
         let leg = self.leg();
-        Temperatures::new((self.heat.0 * leg, self.heat.1 * leg))
+        Temperatures::new(&self.state, (self.heat.0 * leg, self.heat.1 * leg))
     }
 
     fn round(&mut self, temperature: f64) {
@@ -315,7 +368,13 @@ impl<'a> Search<'a> {
         let (state, model) = (&mut self.state, self.model);
         state.mark(model);
         ruin(state, model, &self.orders.near, &mut self.random);
-        let holds = recreate(state, model, &mut self.orders, limit, &mut self.random) && state.holds(model);
+        // A better order may make up for what the tasks cost, and only in plain models it is quickly found.
+        let may_recover = state.plain && state.touches_long_route();
+        let limit = if may_recover { f64::INFINITY } else { limit };
+        let holds = recreate(state, model, &mut self.orders, limit, &mut self.random) && {
+            self.reorder.changes(state, model, &self.orders.near);
+            state.holds(model)
+        };
         if !holds {
             state.undo(model);
         }

@@ -303,6 +303,26 @@ impl Model {
         !self.chargers.is_empty()
     }
 
+    /// Whether the order of the stops matters only for the metres of a route. Then a shorter order keeps every rule
+    /// that a longer one keeps, and costs no more. O(stops).
+    pub(super) fn is_plain(&self) -> bool {
+        let any_time = |stop: &Flat| {
+            let always = stop.open == f64::NEG_INFINITY && stop.close == f64::INFINITY;
+            always && stop.finish == f64::INFINITY && self.windows(stop).is_empty()
+        };
+        let anywhere = |task: &Terms| task.second == NONE && !task.fixed;
+        !(self.timed || self.mixed || self.has_chargers())
+            && self.ways_back.is_empty()
+            && self.links.is_empty()
+            && self.stops.iter().all(any_time)
+            && self.tasks.iter().all(anywhere)
+    }
+
+    /// Whether stops take the same metres in the opposite order. O(stops).
+    pub(super) fn is_symmetric(&self) -> bool {
+        self.ways.are_symmetric() && self.stops.iter().all(|stop| stop.at == stop.leave)
+    }
+
     /// Returns the number of robots.
     pub fn robots(&self) -> usize {
         self.robots.len()

@@ -6,7 +6,7 @@ use super::parallel::each;
 use super::part::Part;
 use super::random::Random;
 use super::state::State;
-use super::{COLD, HOT, Model, Search, Solution, Temperatures};
+use super::{COLD, HOT, Model, Search, Solution, Temperatures, whole_budget};
 
 /// Stops of a part. Larger parts have fewer borders; the ways of smaller ones fit into the processor's caches.
 const SIZE: usize = 500;
@@ -85,12 +85,12 @@ impl<'a> Partwise<'a> {
     /// budget that is spent, from 0 to 1. At 1 the search stops.
     pub fn run(&mut self, spent: impl Fn(u64) -> f64 + Sync) {
         let (begun, before) = (spent(self.rounds), self.rounds);
-        let heat = Temperatures::new(self.heat);
+        let heat = Temperatures::new(&self.state, self.heat);
         let mut now = begun;
         while now < 1.0 {
             let stops = self.model.stops.len() as f64;
-            // How many rounds for each stop the whole budget is.
-            let share = match (self.rounds - before) as f64 / (now - begun) / stops {
+            let rounds = whole_budget(self.rounds - before, now - begun);
+            let share = match rounds / stops {
                 whole if whole > 0.0 && whole.is_finite() => {
                     let left = whole * (1.0 - now);
                     let share = (SHARE * whole).clamp(ROUNDS.0, ROUNDS.1);
@@ -99,7 +99,7 @@ impl<'a> Partwise<'a> {
                 }
                 _ => FIRST,
             };
-            if !self.look(share, heat.at(now), &spent) {
+            if !self.look(share, heat.at(now, rounds), &spent) {
                 return;
             }
             now = spent(self.rounds);

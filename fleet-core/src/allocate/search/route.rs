@@ -9,6 +9,8 @@ use crate::load::Load;
 
 /// Windows are kept to this, in seconds, and lengths, in metres: sums are rounded.
 pub(super) const TOLERANCE: f64 = 1e-7;
+/// A route with so many stops is long. In shorter ones, putting tasks back finds a good order by itself.
+const LONG: usize = 80;
 
 /// The longest legs: between two stops, and from the start or to the end.
 #[derive(Clone, Copy, Default, Debug)]
@@ -161,6 +163,57 @@ impl Route {
         if model.mixed {
             self.weigh(model, spec.aboard);
         }
+        self.cost = self.price(model, robot);
+    }
+
+    /// Whether the route has so many stops that the search treats it as a long one.
+    #[inline]
+    pub(super) fn is_long(&self) -> bool {
+        self.stops.len() >= LONG
+    }
+
+    /// Puts a stop of a [plain](Model::is_plain) model into a gap of a route that has stops. No robot waits there, so
+    /// all times shift by the same seconds, which is many times quicker than [`time`](Self::time).
+    pub(super) fn splice(&mut self, model: &Model, robot: usize, number: u32, gap: usize) {
+        let (stop, old) = (&model.stops[number as usize], self.spots[gap]);
+        let (service, pace) = (
+            model.services(robot)[number as usize],
+            1.0 / model.robots[robot].speed,
+        );
+        let way_in = model.ways.length(old.leave, stop.at);
+        let way_out = self.ways_by(model, gap, stop.leave).1;
+        let (own, metres) = (
+            service + stop.metres * pace,
+            way_in + stop.metres + way_out - old.leg,
+        );
+        let delay = service + metres * pace;
+        self.spots[..gap].iter_mut().for_each(|spot| spot.latest -= delay);
+        self.spots[gap + 1..]
+            .iter_mut()
+            .for_each(|spot| spot.free += delay);
+        self.spots[gap] = Spot {
+            leave: stop.leave,
+            leg: way_out,
+            free: old.free + way_in * pace + own,
+            ..old
+        };
+        let before = Spot {
+            at: stop.at,
+            leg: way_in,
+            latest: old.latest - way_out * pace - own,
+            ..old
+        };
+        self.spots.insert(gap, before);
+        self.stops.insert(gap, number);
+        for (leg, is_outer) in [(way_in, gap == 0), (way_out, gap + 1 == self.stops.len())] {
+            let Longest { inner, outer } = &mut self.longest;
+            let longest = if is_outer { outer } else { inner };
+            *longest = longest.max(leg);
+        }
+        self.metres += metres;
+        self.finish += delay;
+        self.total = self.total + stop.load;
+        self.timed += model.weights.work * service + leaving(model, robot, number);
         self.cost = self.price(model, robot);
     }
 

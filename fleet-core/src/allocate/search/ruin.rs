@@ -49,12 +49,21 @@ pub(super) fn ruin(state: &mut State, model: &Model, near: &Near, random: &mut R
             break;
         }
         let route = state.route_of[stop as usize];
-        if route == NONE || holes[..count].iter().any(|hole| hole.route == route) {
+        if route == NONE {
+            continue;
+        }
+        let known = holes[..count].iter().position(|hole| hole.route == route);
+        // A long route passes the same area more than once, as several short ones do.
+        let is_elsewhere = |hole: Hole| {
+            let apart = hole.gap.abs_diff(state.index_of[stop as usize] as usize);
+            state.routes[route as usize].is_long() && apart as f64 > LONGEST
+        };
+        if known.is_some_and(|k| !is_elsewhere(holes[k])) {
             continue;
         }
         let gap = cut(state, model, random, route, stop, longest);
-        holes[count] = Hole { route, gap };
-        count += 1;
+        holes[known.unwrap_or(count)] = Hole { route, gap };
+        count += usize::from(known.is_none());
         strings -= 1;
     }
     // Appointments and docks tie a route to others, so its tail cannot move alone.

@@ -33,6 +33,9 @@ pub(super) struct State {
     pub(super) along: bool,
     /// So many robots may be used.
     pub(super) most: usize,
+    /// Whether the model is [plain](Model::is_plain), and whether it is [symmetric](Model::is_symmetric).
+    pub(super) plain: bool,
+    pub(super) symmetric: bool,
     undo: Undo,
 }
 
@@ -91,6 +94,8 @@ impl State {
             removed: 0,
             along: true,
             most: model.robots.len(),
+            plain: model.is_plain(),
+            symmetric: model.is_symmetric(),
             undo: Undo {
                 is_saved: alloc::vec![false; model.robots.len()],
                 ..Undo::default()
@@ -161,7 +166,18 @@ impl State {
     /// Puts an absent task into a gap of a route; not if the robot cannot charge in time then. Whether it was put.
     pub(super) fn put(&mut self, model: &Model, route: u32, task: u32, gap: Gap) -> bool {
         self.save(route);
-        self.routes[route as usize].put(task, model, gap);
+        let changed = &mut self.routes[route as usize];
+        if self.plain && changed.is_long() && changed.metres.is_finite() {
+            let (stop, gap) = (model.tasks[task as usize].first, gap.first as usize);
+            changed.splice(model, route as usize, stop, gap);
+            self.longest = self.longest.max(changed.longest);
+            self.route_of[stop as usize] = route;
+            for (k, stop) in changed.stops.iter().enumerate().skip(gap) {
+                self.index_of[*stop as usize] = k as u32;
+            }
+            return true;
+        }
+        changed.put(task, model, gap);
         self.changed(model, route);
         if model.has_chargers() && !self.routes[route as usize].is_kept(model, route as usize) {
             self.pull(model, task);
@@ -189,6 +205,15 @@ impl State {
         let route_of = &self.route_of;
         self.absent
             .retain(|task| route_of[model.tasks[*task as usize].first as usize] == NONE);
+    }
+
+    /// Gives a robot a route that is timed for it, with all stops that it has. `other` gets the old route.
+    pub(super) fn adopt(&mut self, model: &Model, route: u32, other: &mut Route) {
+        self.save(route);
+        self.longest = self.longest.max(other.longest);
+        core::mem::swap(&mut self.routes[route as usize], other);
+        self.index(route);
+        self.book(model, route);
     }
 
     /// The stops of a route are others.
@@ -229,6 +254,16 @@ impl State {
     /// The routes that were changed since the last mark.
     pub(super) fn touched(&self) -> impl Iterator<Item = u32> + '_ {
         self.undo.routes[..self.undo.used].iter().map(|(route, _)| *route)
+    }
+
+    /// Whether one of them is long.
+    pub(super) fn touches_long_route(&self) -> bool {
+        self.touched().any(|route| self.routes[route as usize].is_long())
+    }
+
+    /// The routes that were changed since the last mark, as they were then.
+    pub(super) fn before(&self) -> impl Iterator<Item = &Route> {
+        self.undo.routes[..self.undo.used].iter().map(|(_, route)| route)
     }
 
     /// How much more the routes cost than at the last mark.

@@ -144,6 +144,11 @@ impl Ways {
         !self.points.is_empty()
     }
 
+    /// Whether each way is as long as the way back.
+    pub(super) const fn are_symmetric(&self) -> bool {
+        self.to.is_empty()
+    }
+
     /// Where a place is, if all ways are straight.
     pub(super) fn point(&self, place: u32) -> Point {
         let (x, y) = self.points[place as usize];
