@@ -140,6 +140,8 @@ pub(super) struct Board {
     sums: Sums,
     /// Those that have ended, the earliest first.
     ended: VecDeque<(Time, TaskId)>,
+    /// Those that have an owner. In a wave these are few of all.
+    owned: BTreeSet<TaskId>,
     /// Those that their owners do not claim: under which epoch, and since when.
     unclaimed: BTreeMap<TaskId, (Epoch, Time)>,
     /// Those that may still lack their actions, and when a robot may be asked for them again.
@@ -189,6 +191,10 @@ impl Board {
         if new && post.lacks_actions() {
             self.incomplete.insert(task);
         }
+        match post.owner() {
+            Some(_) => self.owned.insert(task),
+            None => self.owned.remove(&task),
+        };
         if new {
             self.sums.set(task, Some(&post.said()).filter(|_| !after));
             if after && !before {
@@ -233,6 +239,7 @@ impl Board {
     fn forget(&mut self, task: TaskId) -> Option<Post> {
         self.sums.set::<()>(task, None);
         self.incomplete.remove(&task);
+        self.owned.remove(&task);
         let post = self.posts.remove(&task)?;
         if post.has_ended() {
             self.ended.retain(|(_, ended)| *ended != task);
@@ -302,7 +309,10 @@ impl Board {
     ) -> Vec<TaskId> {
         let mut changed = Vec::new();
         let mut unclaimed = BTreeMap::new();
-        for (task, post) in &mut self.posts {
+        for task in &self.owned {
+            let Some(post) = self.posts.get_mut(task) else {
+                continue;
+            };
             let Some(owner) = post.owner() else { continue };
             // The witnesses remember the owner of a task that asks, and open the task if its owner has not begun it.
             let asks = post.content.is_some() && post.waits_for_its_owner();

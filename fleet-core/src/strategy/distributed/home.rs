@@ -45,7 +45,15 @@ impl Distributed {
             self.consensus.retain(|robot| circle.contains(&robot.node()));
         }
         self.neighbours_changed();
-        self.agenda.look_at_all(&self.board);
+        self.look_at_homes();
+    }
+
+    /// Tasks may be left to other cells than before. That matters only without advice, and with its end the robot looks
+    /// at all tasks.
+    fn look_at_homes(&mut self) {
+        if self.advice.tasks().is_none() {
+            self.agenda.look_at_all(&self.board);
+        }
     }
 
     pub(super) fn hear_of_cells(&mut self, from: NodeId, said: message::Cells, cx: &mut Context<'_>) {
@@ -69,7 +77,7 @@ impl Distributed {
         let Some(cells) = &mut self.cells else { return };
         cells.pass(passes);
         if cells.take_moved() {
-            self.agenda.look_at_all(&self.board);
+            self.look_at_homes();
         }
         self.speak_of_cells(body, cx);
     }
@@ -96,7 +104,12 @@ impl Distributed {
     /// Of the leader of a cell: tasks that were left to it for a while, and that none of its robots bids for though some
     /// have room. Others may be able to do them.
     fn passes(&self, cx: &mut Context<'_>) -> Vec<TaskId> {
-        let Some(cells) = self.cells.as_ref().filter(|cells| cells.leads()) else {
+        // Robots that are advised bid only for their advice, so their silence says nothing of a task.
+        let Some(cells) = self
+            .cells
+            .as_ref()
+            .filter(|cells| cells.leads() && self.advice.tasks().is_none())
+        else {
             return Vec::new();
         };
         let most = cx.config.limits.bundle;
