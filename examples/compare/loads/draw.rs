@@ -29,6 +29,8 @@ const CENTRES: usize = 8;
 const SPREAD: f64 = 4.0;
 /// Seconds from the submission of a task to its due time or deadline. A delivery takes about a minute.
 const ALLOWED: (f64, f64) = (90.0, 300.0);
+/// In a wave, the times spread over so many seconds for each task of a robot: about as long as the wave takes.
+const ALLOWED_IN_WAVE: f64 = 50.0;
 /// The priorities of twenty tasks.
 const PRIORITIES: [(Priority, usize); 4] = [
     (Priority::Low, 4),
@@ -204,7 +206,11 @@ impl<'a> Draw<'a> {
             let count = all.clone().count();
             spec.priority = all.nth(self.random.random_range(0..count)).unwrap_or_default();
         }
-        let end = UtcTime::from_secs_f64(at + self.random.random_range(ALLOWED.0..ALLOWED.1));
+        let most = match self.row.arrivals {
+            Arrivals::Stream(_) => ALLOWED.1,
+            Arrivals::Wave => ALLOWED.1.max(ALLOWED_IN_WAVE * self.row.tasks_per_robot as f64),
+        };
+        let end = UtcTime::from_secs_f64(at + self.random.random_range(ALLOWED.0..most));
         spec.due = end.filter(|_| self.row.has(Extra::DueTimes));
         spec.deadline = end.filter(|_| self.row.has(Extra::Deadlines));
         if self.row.has(Extra::Abilities) {

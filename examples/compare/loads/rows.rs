@@ -64,10 +64,12 @@ const fn row(
 
 pub(super) const WAVE: Row = row("wave", (30, 50), Wave, Even, &[]);
 
-pub(super) const ROWS: [Row; 16] = [
+pub(super) const ROWS: [Row; 22] = [
     row("calm", (10, 12), Stream(0.4), Even, &[]),
     row("busy", (10, 20), Stream(0.7), Even, &[]),
     row("overload", (10, 20), Stream(1.3), Even, &[Priorities]),
+    row("long-overload", (5, 60), Stream(1.4), Even, &[]),
+    row("long-visits", (4, 150), Stream(0.95), Even, &[Visits]),
     row("stations", (10, 15), Stream(0.7), Stations, &[Priorities]),
     row("visits", (8, 25), Stream(0.3), Clustered, &[Visits]),
     row("warehouse", (10, 15), Stream(0.6), Even, &[Warehouse]),
@@ -79,6 +81,10 @@ pub(super) const ROWS: [Row; 16] = [
     row("wave-visits", (8, 25), Wave, Even, &[Visits]),
     row("wave-clusters", (8, 25), Wave, Clustered, &[Priorities]),
     row("wave-warehouse", (8, 25), Wave, Stations, &[Warehouse]),
+    row("wave-due", (6, 35), Wave, Even, &[DueTimes]),
+    row("wave-deadlines", (6, 35), Wave, Even, &[Deadlines]),
+    row("wave-batteries", (6, 50), Wave, Even, &[Batteries]),
+    row("wave-abilities", (6, 35), Wave, Even, &[Abilities]),
     WAVE,
     row("wave-500", (3, 500), Wave, Even, &[]),
 ];
