@@ -33,6 +33,14 @@ pub trait PriorityScheme: fmt::Debug {
     fn weight(&self, task: &Task) -> f64 {
         class_weight(task.priority())
     }
+
+    /// Returns by how much `task` may be less urgent than another waiting task of its priority, and still count as
+    /// equally urgent. `is_highest` says that no task of a higher priority was submitted lately. By default 0.
+    ///
+    /// A coordinator that awards tasks uses this to choose among more tasks, which shortens the ways between them.
+    fn leeway(&self, _task: &Task, _is_highest: bool) -> f64 {
+        0.0
+    }
 }
 
 /// Returns the weight of a priority: 1 for low, 2 for normal, 4 for high, 8 for critical.
@@ -115,6 +123,16 @@ impl PriorityScheme for Scheme {
                 Urgency::new(-(due - task.service()).as_secs_f64())
             }),
             Scheme::Ageing { patience } => aged(*patience, task.priority(), submitted),
+        }
+    }
+
+    fn leeway(&self, task: &Task, is_highest: bool) -> f64 {
+        // As much as `outranked_until` allows, but less than a class beside higher priorities.
+        let most = STEPS * i64::from(Priority::Critical as u8 - task.priority() as u8);
+        match self {
+            Scheme::Ageing { .. } if is_highest => most as f64,
+            Scheme::Ageing { .. } => most.min(STEPS - 1) as f64,
+            _ => 0.0,
         }
     }
 }

@@ -348,9 +348,10 @@ impl Tier<'_> {
         let mut search = resumed
             .or_else(|_| Search::resume(&model, seed, &plan(routes)))
             .ok()?;
-        if self.cluster.warm {
-            search = search.with_heat(0.1, 0.01);
-        }
+        // The cost of a plan includes the work of its tasks and their waits so far, which no search changes.
+        let leg = self.cost_of_leg(ways, robots, &search.best(), &tasks) / search.leg();
+        let hot = if self.cluster.warm { 0.1 } else { 1.0 };
+        search = search.with_heat(hot * leg, 0.01 * leg);
         search.run(spent);
         let best = search.best();
         let found = best
@@ -358,6 +359,28 @@ impl Tier<'_> {
             .iter()
             .map(|route| route.iter().map(|visit| tasks[visit.0 as usize]).collect());
         Some((found.collect(), search.rounds()))
+    }
+
+    /// Returns what an average way to a task costs in `plan`: its metres, and the time by which it delays its route.
+    fn cost_of_leg(&self, ways: &Ways, robots: &[Robot], plan: &Solution, tasks: &[usize]) -> f64 {
+        let (objective, mut cost, mut legs) = (self.cluster.objective, 0.0, 0.0_f64);
+        for (robot, route) in robots.iter().zip(&plan.routes) {
+            let (mut place, mut seconds) = (robot.start, 0.0);
+            for (task, _) in route {
+                let Movable { job, places, .. } = &self.movable[tasks[*task as usize]];
+                let metres = ways.length(place, places.0);
+                (place, seconds, legs) = (places.1, seconds + metres / robot.speed, legs + 1.0);
+                let lateness = if job.due == NEVER {
+                    0.0
+                } else {
+                    objective.tardiness * job.weight()
+                };
+                cost += (objective.travel + robot.cost.metre) * metres;
+                cost += (objective.waiting(job.weight(), job.haste.0) + lateness) * seconds;
+            }
+            cost += objective.makespan * seconds / robots.len() as f64;
+        }
+        cost.max(1e-9) / legs.max(1.0)
     }
 
     fn task(&self, number: usize, robots: usize) -> Task {

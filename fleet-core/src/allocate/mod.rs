@@ -20,7 +20,7 @@ pub use auction::{Auction, Award, Rule};
 pub(crate) use improve::Cluster;
 pub use improve::improve;
 pub use problem::{Plan, Problem, Unserved};
+pub(crate) use replan::{Backlog, Effort, Extension, RobotInPlan, Routes, Snapshot, TaskInPlan};
 pub use replan::{Change, Replanner, Replanning};
-pub(crate) use replan::{Effort, RobotInPlan, Routes, Snapshot, TaskInPlan};
 pub use request::{PlanReply, PlanRequest};
 pub use sequential::sequential_auction;

@@ -1,7 +1,12 @@
 //! A plan that is kept up while robots work.
 
 mod auction;
+mod backlog;
+mod demand;
+mod extend;
 mod groups;
+mod nearest;
+mod passing;
 mod room;
 mod seats;
 mod snapshot;
@@ -13,6 +18,8 @@ use core::hash::{Hash, Hasher};
 
 use ordered_float::OrderedFloat;
 
+pub(crate) use self::backlog::Backlog;
+pub(crate) use self::extend::Extension;
 pub(crate) use self::groups::Effort;
 use self::seats::unable;
 pub(crate) use self::snapshot::{RobotInPlan, Routes, Snapshot, TaskInPlan};

@@ -96,6 +96,8 @@ pub enum Waiting {
         /// Why the robot has left the task, in words.
         why: String,
     },
+    /// The robots that are able to do the task have enough other work for now. Each gets only its next few tasks.
+    Queued,
 }
 
 /// One reason why robots do not take a task, and the robots that it holds for.
@@ -230,6 +232,7 @@ impl Waiting {
             }
             Waiting::Planned { robot: owner, .. } => format!("its robot {} is on its way", robot(owner)),
             Waiting::Rests { until } => format!("its last start failed: it is offered again at {until}"),
+            Waiting::Queued => "it waits for its turn: the robots have other tasks first".to_string(),
             Waiting::Auction => "robots are being asked for their price".to_string(),
             Waiting::Offered(winner) => {
                 format!("it was offered to {}, which has yet to take it", robot(winner))

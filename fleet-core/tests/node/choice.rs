@@ -36,22 +36,16 @@ fn announced(fleet: &Fleet) -> BTreeSet<u128> {
 
 #[test]
 fn no_more_is_offered_at_once_than_robots_keep_in_mind_and_the_most_urgent_first() {
-    let mut fleet = fleet([robot(1, 0.0), robot(2, 50.0)]);
-    fleet.run(1.5);
+    let mut config = Config::new(CHIEF);
+    config.limits.lots = 5;
+    let mut fleet = Fleet::with(config, [robot(1, 0.0), robot(2, 50.0)]);
     fleet.work_by_themselves(0.1);
     (1..=200).for_each(|k| fleet.submit(task(k, k as f64)));
     (201..=300).for_each(|k| fleet.submit(urgent(k)));
     fleet.said.clear();
     fleet.run(fleet.config.gather.as_secs_f64());
     let first = announced(&fleet);
-    assert_eq!(first.len(), LOTS);
-    let waited = first.iter().filter(|k| **k <= 200).count();
-    assert_eq!(waited, LOTS / 4, "one of four is one that has waited longest");
-    let most: BTreeSet<u128> = (201..249).chain(1..17).collect();
-    assert_eq!(first, most, "of equally urgent ones those with the lowest ids");
-    // The rest follows, and all are done.
-    fleet.run(2.0);
-    assert!(announced(&fleet).len() > 2 * LOTS);
+    assert!(first.len() == 5 && first.iter().all(|k| *k > 200), "{first:?}");
     fleet.wait(600.0, |fleet| (1..=300).all(|k| fleet.phase(k) == Phase::Done));
 }
 
@@ -100,20 +94,14 @@ fn a_team_is_announced_as_a_whole_whatever_room_there_is() {
 }
 
 #[test]
-fn while_a_fleet_gathers_each_robot_gets_one_task_and_the_rest_is_for_all_that_come() {
+fn the_first_robot_of_a_fleet_does_not_stand_idle_and_leaves_tasks_to_those_that_come() {
     let mut fleet = Fleet::of([]);
     (1..=6).for_each(|k| fleet.submit(task(k, 10.0 * k as f64)));
     fleet.run(1.0);
     fleet.join(robot(1, 0.0), 1);
-    fleet.run(1.0);
-    let owned = |fleet: &Fleet| (1..=6).filter(|k| fleet.is_owned(*k)).count();
-    assert_eq!(
-        (owned(&fleet), fleet.owner(1)),
-        (1, Some(1)),
-        "it does not stand idle"
-    );
+    fleet.wait(1.0, |fleet| fleet.owner(1) == Some(1));
     fleet.join(robot(2, 70.0), 1);
-    fleet.wait(3.0, |fleet| owned(fleet) == 6);
+    fleet.run(3.0);
     let owners = [1, 2, 3, 4, 5, 6].map(|k| fleet.owner(k));
     assert_eq!(owners, [1, 1, 1, 2, 2, 2].map(Some));
 }

@@ -55,7 +55,11 @@ fn a_backlog_is_offered_bit_by_bit_and_an_urgent_task_passes_it() {
         _ => 0,
     };
     let lots: usize = fleet.said.iter().map(announced).sum();
-    assert!((72..300).contains(&lots), "{lots} lots");
+    let done = fleet.done.len();
+    assert!(
+        done >= 24 && lots <= done + 3 * fleet.config.limits.plan,
+        "{lots} lots, {done} done"
+    );
     let mut urgent = task(1_200, 5.0);
     urgent.priority = fleet_core::Priority::Critical;
     fleet.submit(urgent);
@@ -192,7 +196,7 @@ fn heavy(k: u128) -> TaskSpec {
 
 #[test]
 fn heavy_tasks_are_announced_in_messages_that_arrive() {
-    let mut fleet = Fleet::of([robot(1, 0.0), robot(2, 0.0)]);
+    let mut fleet = Fleet::of((1..=30).map(|k| robot(k, 0.0)));
     (1..=60).for_each(|k| fleet.submit(heavy(k)));
     fleet.run(0.06);
     // The harness decodes every frame within the limit, or fails.

@@ -46,23 +46,18 @@ fn a_robot_gives_back_what_it_has_not_begun_for_one_that_comes_nearer() {
 }
 
 #[test]
-fn while_robots_are_joining_each_gets_only_its_first_task() {
-    let config = Config {
-        scheduling: Scheduling::PlanBased,
-        objective: Objective::miniave(),
-        ..Config::new(CHIEF)
-    };
-    let mut fleet = Fleet::with(config, []);
+fn robots_that_begin_together_get_one_plan_and_give_nothing_back() {
+    let mut fleet = planned([]);
     fleet.join(robot(1, 0.0), 1);
-    for (k, x) in [(1, 10.0), (2, 20.0), (3, 210.0), (4, 220.0)] {
+    for (k, x) in [(1, 10.0), (2, 20.0), (3, 210.0), (4, 410.0)] {
         fleet.submit(task(k, x));
     }
-    let owners = |fleet: &Fleet| (1..=4).map(|k| fleet.owner(k)).collect::<Vec<_>>();
+    for (k, x) in [(2, 200.0), (3, 400.0)] {
+        fleet.run(0.4);
+        fleet.join(robot(k, x), 1);
+    }
     fleet.run(1.0);
-    assert_eq!(owners(&fleet), [Some(1), None, None, None]);
-    fleet.join(robot(2, 200.0), 1);
-    fleet.run(1.5);
-    assert_eq!(owners(&fleet), [Some(1), Some(1), Some(2), Some(2)]);
+    assert_eq!([1, 2, 3, 4].map(|k| fleet.owner(k)), [1, 1, 2, 3].map(Some));
     assert_eq!(fleet.count("return"), 0);
 }
 
@@ -150,12 +145,12 @@ fn an_auction_waits_once_more_for_the_robot_of_the_plan() {
 }
 
 #[test]
-fn a_long_trip_is_put_off_only_while_tasks_keep_coming_and_time_has_no_price() {
+fn a_long_trip_is_put_off_only_while_tasks_keep_coming_and_that_pays() {
     let cases = [
         (Objective::minisum(), Priority::Normal, 60, 15..17),
-        (Objective::minisum(), Priority::Normal, 4, 4..7),
+        (Objective::minisum(), Priority::Normal, -9, 0..1),
         (Objective::minisum(), Priority::High, 60, 0..1),
-        (Objective::balanced(), Priority::Normal, 60, 0..1),
+        (Objective::miniave(), Priority::Normal, 60, 0..1),
     ];
     for scheduling in [Scheduling::AuctionBased, Scheduling::PlanBased] {
         for (objective, priority, stream, waits) in cases.clone() {
@@ -167,9 +162,9 @@ fn a_long_trip_is_put_off_only_while_tasks_keep_coming_and_time_has_no_price() {
                 },
                 [robot(1, 0.0), robot(2, 1_000.0)],
             );
-            let waited = (-3..30).find(|second| {
+            let waited = (-9..30).find(|second| {
                 if *second < stream {
-                    fleet.submit(task((second + 10) as u128, 0.0));
+                    fleet.submit(task((second + 20) as u128, 0.0));
                 }
                 if *second == 0 {
                     fleet.submit(TaskSpec {

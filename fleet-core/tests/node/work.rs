@@ -111,7 +111,7 @@ fn displaced_tasks_are_auctioned_again() {
         Event::Task { reopened, .. } => reopened.clone(),
         _ => None,
     });
-    assert_eq!(why, [Reopened::Forfeited(Forfeit::Displaced)]);
+    assert_eq!(why, [Reopened::Replanned]);
     let displaced = Order::Stop(1, StopReason::Lost(Forfeit::Displaced));
     assert_eq!(fleet.orders(1), [Order::Start(1), displaced, Order::Start(2)]);
 }

@@ -36,7 +36,7 @@ pub(crate) struct Effort {
 impl Effort {
     fn rounds_for(self, tasks: usize) -> u64 {
         let new = if self.is_draft { tasks } else { self.new };
-        let rounds = self.rounds.saturating_mul((new / NEW).max(1) as u64);
+        let rounds = self.rounds.saturating_mul(new.max(NEW) as u64) / NEW as u64;
         rounds.min(MOST_ROUNDS * tasks as u64) * self.times
     }
 }
@@ -166,7 +166,8 @@ impl Replanner {
         let mut tasks = 0;
         let mut group = Vec::new();
         for (_, robot) in near {
-            tasks += self.seats[robot].schedule.len();
+            // The search measures the ways from the start of an idle robot too.
+            tasks += self.seats[robot].schedule.len().max(1);
             if tasks > self.settings.group && group.len() > 1 {
                 break;
             }

@@ -1,12 +1,12 @@
 //! A plan as plain data, from which a coordinator or a scheduler builds a [`Replanner`].
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Replanner, Replanning};
+use super::{KnownTask, Replanner, Replanning};
 use crate::ids::{RobotId, TaskId};
 use crate::objective::Objective;
 use crate::place::Place;
@@ -60,7 +60,7 @@ pub(crate) struct TaskInPlan {
 
 /// What a task must save to change robots: about a metre and a second. That second delays a few other tasks too.
 fn cost_of_move(objective: &Objective) -> f64 {
-    (objective.travel + 3.0 * objective.flowtime + objective.makespan + objective.tardiness).max(1.0)
+    objective.travel + 3.0 * objective.flowtime + objective.makespan + objective.tardiness
 }
 
 impl Snapshot {
@@ -84,19 +84,9 @@ impl Snapshot {
         }
         let mut held = Vec::new();
         for one in self.tasks {
-            let id = one.task.id();
-            if plan.submit((*one.task).clone(), one.standing, travel).is_err() {
-                continue;
+            if plan.add(&one, travel) {
+                held.extend(one.holder.map(|robot| (one.task.id(), robot)));
             }
-            if !one.bound {
-                plan.begun(id);
-            }
-            if let Some(known) = plan.known(id) {
-                // A coordinator plans a task only after its predecessors are done.
-                known.after.clear();
-                (known.settled, known.barred) = (one.holder.is_some(), one.barred);
-            }
-            held.extend(one.holder.map(|robot| (id, robot)));
         }
         for (robot, tasks) in &self.routes {
             plan.give_route(tasks, *robot, travel);
@@ -105,5 +95,57 @@ impl Snapshot {
             plan.give(task, robot, travel);
         }
         plan
+    }
+}
+
+impl Replanner {
+    /// Lets a task wait in the plan. Returns `false` if the plan has it already, or there is no way between its stops.
+    pub(super) fn add<T: Travel + ?Sized>(&mut self, one: &TaskInPlan, travel: &mut T) -> bool {
+        let id = one.task.id();
+        if self.submit((*one.task).clone(), one.standing, travel).is_err() {
+            return false;
+        }
+        if !one.bound {
+            self.begun(id);
+        }
+        if let Some(known) = self.known(id) {
+            // A coordinator plans a task only after its predecessors are done.
+            known.after.clear();
+            (known.settled, known.barred) = (one.holder.is_some(), one.barred.clone());
+        }
+        true
+    }
+
+    pub(crate) const fn set_group(&mut self, visits: usize) {
+        self.settings.group = visits;
+    }
+
+    /// Returns the `snapshot` from which this plan was built, with the tasks and routes that the plan has now.
+    pub(crate) fn update_snapshot(&self, mut snapshot: Snapshot) -> Snapshot {
+        let holders = snapshot
+            .tasks
+            .iter()
+            .filter_map(|one| Some((one.task.id(), one.holder?)));
+        let holders: BTreeMap<TaskId, RobotId> = holders.collect();
+        let in_plan = |known: &KnownTask| TaskInPlan {
+            // A plan needs no name and no actions, and a scheduler may be of an earlier build.
+            task: Task::without_details(&Arc::new(known.task.clone())),
+            standing: Standing::new(
+                known.job.urgency(),
+                known.job.weight(),
+                UtcTime::from_micros(known.job.since),
+            ),
+            bound: known.bound,
+            holder: holders.get(&known.task.id()).copied(),
+            barred: known.barred.clone(),
+        };
+        (snapshot.tasks, snapshot.routes) = (self.tasks.values().map(in_plan).collect(), self.routes());
+        for one in &mut snapshot.robots {
+            one.room = self
+                .places
+                .get(&one.robot.id())
+                .map_or(one.room, |seat| self.seats[*seat].room);
+        }
+        snapshot
     }
 }

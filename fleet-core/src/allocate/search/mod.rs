@@ -323,7 +323,7 @@ impl<'a> Search<'a> {
     }
 
     /// The average cost of a leg.
-    fn leg(&self) -> f64 {
+    pub(crate) fn leg(&self) -> f64 {
         let legs = self.state.legs().max(1) as f64;
         self.state.ways(self.model).max(1e-9) / legs
     }

@@ -9,7 +9,7 @@ use core::cmp::Reverse;
 
 use ordered_float::OrderedFloat;
 
-use super::fleet::Fleet;
+use super::facts::Facts;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -58,15 +58,15 @@ type Listeners<'a> = BTreeMap<RobotId, Listener<'a>>;
 impl Audiences {
     /// Brings all audiences up to date and returns them, those of the most urgent tasks first. O(robots) for each
     /// audience that is new or grows.
-    pub(super) fn update(&mut self, fleet: &Fleet, cx: &mut Context<'_>) -> Vec<(TaskId, &[RobotId])> {
+    pub(super) fn update(&mut self, facts: &Facts, cx: &mut Context<'_>) -> Vec<(TaskId, &[RobotId])> {
         let now = cx.now.time;
-        let mut listeners: Listeners<'_> = fleet
+        let mut listeners: Listeners<'_> = facts
             .working()
             .map(|member| (member.robot().id(), Listener { member, audiences: 0 }))
             .collect();
-        let shown = self.select(listeners.len() * TASKS_PER_ROBOT, fleet, cx);
+        let shown = self.select(listeners.len() * TASKS_PER_ROBOT, facts, cx);
         // Substitutes take a task that they have known for long. So the planned robot has to know it first.
-        let grows = match fleet.strategy {
+        let grows = match facts.strategy {
             Strategy::Hybrid => now + cx.config.commit,
             _ => now,
         };
@@ -82,11 +82,11 @@ impl Audiences {
                 listener.map(|listener| listener.audiences += 1).is_some()
             });
             let is_deserted = before > 0 && audience.robots.is_empty();
-            if let Some(record) = fleet
+            if let Some(record) = facts
                 .record(*task)
                 .filter(|_| is_deserted || now >= audience.grows)
             {
-                audience.grow(&record.task, &mut listeners, fleet, cx);
+                audience.grow(&record.task, &mut listeners, facts, cx);
             }
         }
         let audience = |task| (task, &self.0[&task].robots[..]);
@@ -94,13 +94,13 @@ impl Audiences {
     }
 
     /// Returns the open tasks that get an audience, `most` at most. The others lose theirs.
-    fn select(&mut self, most: usize, fleet: &Fleet, cx: &Context<'_>) -> Vec<TaskId> {
-        self.0.retain(|task, _| fleet.is_free(*task));
+    fn select(&mut self, most: usize, facts: &Facts, cx: &Context<'_>) -> Vec<TaskId> {
+        self.0.retain(|task, _| facts.is_free(*task));
         let turns = |task: &TaskId| self.0.get(task).map_or(0, |known| known.steps / STEPS_PER_TURN);
-        let mut open: Vec<TaskId> = fleet.tasks.ids().filter(|task| fleet.is_free(*task)).collect();
+        let mut open: Vec<TaskId> = facts.tasks.ids().filter(|task| facts.is_free(*task)).collect();
         open.sort_by_cached_key(|task| {
-            let later = fleet.is_for_later(*task, cx.now.utc);
-            (later, Reverse(fleet.urgency(*task, cx)), turns(task))
+            let later = facts.is_for_later(*task, cx.now.utc);
+            (later, Reverse(facts.urgency(*task, cx)), turns(task))
         });
         if open.len() > most {
             open[most - most / WAITED..].sort_by_cached_key(turns);
@@ -116,12 +116,12 @@ impl Audiences {
 
 impl Audience {
     /// Adds robots until enough of them have room in their plans. From the second step on, adds idle robots too.
-    fn grow(&mut self, task: &Task, listeners: &mut Listeners<'_>, fleet: &Fleet, cx: &mut Context<'_>) {
+    fn grow(&mut self, task: &Task, listeners: &mut Listeners<'_>, facts: &Facts, cx: &mut Context<'_>) {
         let (now, config) = (cx.now.time, cx.config);
-        let size = first_size(fleet.strategy, config) + task.team().len();
+        let size = first_size(facts.strategy, config) + task.team().len();
         let has_room = |member: &Member| {
             let mut holds = member.holds.iter();
-            holds.len() < config.limits.plan || holds.any(|held| fleet.is_for_later(*held, cx.now.utc))
+            holds.len() < config.limits.plan || holds.any(|held| facts.is_for_later(*held, cx.now.utc))
         };
         let with_room = self
             .robots
@@ -137,7 +137,7 @@ impl Audience {
             .filter(|member| !self.robots.contains(&member.robot().id()))
             .collect();
         let mut candidates = measure(&candidates, task, cx);
-        let barred = fleet.barred(task.id(), now);
+        let barred = facts.barred(task.id(), now);
         candidates.retain(|candidate| !barred.contains(&candidate.robot));
         // Near robots make short routes, and robots that are free soon make short waits.
         let mut new = take_best(&mut candidates, missing / 2, |candidate| candidate.metres);

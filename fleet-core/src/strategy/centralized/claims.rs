@@ -4,7 +4,6 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::Coordinator;
-use super::fleet::{Fleet, ROLL_CALL};
 use super::tasks::Since;
 use super::timers::Timer;
 use crate::context::Context;
@@ -22,47 +21,42 @@ const DUPLICATES: usize = 4_096;
 
 impl Coordinator {
     pub(super) fn arrived(&mut self, robot: RobotId, arrival: Arrival, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
+        let facts = &mut self.facts;
         match arrival {
             Arrival::Same => return,
             Arrival::Restarted => {
-                fleet.witness.restarted(robot.node());
-                fleet.services.forget_confirmation(robot);
+                facts.witness.restarted(robot.node());
+                facts.services.forget_confirmation(robot);
                 let why = Reopened::Forfeited(Forfeit::Forgotten);
-                return self.awards.release(robot, &why, fleet, cx);
+                return self.release(robot, &why, cx);
             }
             Arrival::Changed => return self.reconsider(robot, cx),
             Arrival::Joined => self.ask_again(robot),
         }
-        let fleet = &mut self.fleet;
+        let facts = &mut self.facts;
         cx.out.event(Event::RobotJoined(robot));
-        if fleet.members.is_alone(robot) {
-            fleet.complete_from = cx.now.time + cx.config.heartbeat * ROLL_CALL;
-            // Waiting for all robots saves metres and costs time. A plan is revised when more robots join.
-            fleet.gives_from = match cx.config.objective.travel == 0.0 {
-                true => cx.now.time + cx.config.retry * ROLL_CALL,
-                false => fleet.complete_from,
-            };
-        }
-        fleet
-            .timers
+        facts.note_join(robot, cx.now.time, cx.config);
+        self.timers
             .set(cx.now.time + cx.config.lease.guard(), Timer::Silent(robot));
         self.reconsider(robot, cx);
     }
 
     /// A robot can do other tasks than before.
     fn reconsider(&mut self, robot: RobotId, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        fleet.offer_unsold(cx);
-        fleet.plan_soon(robot, cx);
-        fleet.relists = true;
-        self.shortlists.start(fleet, cx);
+        let apart = self.facts.tasks.iter().filter(|(_, row)| row.apart.is_some());
+        for task in apart.map(|(task, _)| task).collect::<Vec<_>>() {
+            self.regroup(task, cx);
+        }
+        self.market.offer_unsold(&self.facts);
+        self.horizon.stir(robot, &self.facts, cx);
+        self.shortlists.note_change();
+        self.shortlists.start(&self.facts, cx);
     }
 
     pub(super) fn heartbeat(&mut self, from: RobotId, beat: &Heartbeat, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        let Some(arrival) = fleet.members.heartbeat(from, beat, cx.now.time) else {
-            let member = fleet.members.get(from);
+        let facts = &mut self.facts;
+        let Some(arrival) = facts.members.heartbeat(from, beat, cx.now.time) else {
+            let member = facts.members.get(from);
             if member.is_none_or(|member| member.boot() < beat.boot) {
                 let unknown = Heard {
                     boot: beat.boot,
@@ -73,18 +67,21 @@ impl Coordinator {
                     drain: (0, None),
                     open_from: 0,
                     known: false,
-                    leads: fleet.leading,
+                    leads: facts.leading,
                     fellows: Vec::new(),
                 };
                 cx.out.send(from.node(), Class::State, Message::Heard(unknown));
             }
             return;
         };
-        fleet.may_award(cx.now.time);
-        fleet.see_adrift(from, beat.adrift, cx);
+        if let Some(from) = facts.witness.grants_from().filter(|from| cx.now.time < *from) {
+            self.timers.set(from, Timer::Begin);
+        }
+        self.see_adrift(from, beat.adrift, cx);
         self.arrived(from, arrival, cx);
-        self.fleet.learn_orders(from, beat, cx);
-        self.fleet.tell_halt(from, cx);
+        self.learn_orders(from, beat, cx);
+        self.horizon.see_robot(from, &self.facts, cx);
+        self.facts.tell_halt(from, cx);
         let mut refused = Vec::new();
         let mut noted = Vec::new();
         for (task, epoch, news) in &beat.news {
@@ -101,16 +98,16 @@ impl Coordinator {
         }
         self.catch_up(cx);
         self.miss_unnamed(from, beat, cx);
-        self.fleet.call_off_drained(from);
+        self.call_off_drained(from);
         self.catch_up(cx);
-        let fleet = &mut self.fleet;
+        let facts = &mut self.facts;
         let order = |claim: &Claim| {
-            let order = fleet.record(claim.task)?.order;
+            let order = facts.record(claim.task)?.order;
             (order.number > 0).then_some((claim.task, order))
         };
         // This tells the robot that the witness keeps commitments. Earlier builds ignore it.
         let needs_commitment = |claim: &&Claim| {
-            let record = fleet.record(claim.task);
+            let record = facts.record(claim.task);
             record.is_some_and(|record| Commitment::is_needed_for(&record.task))
         };
         noted.extend(
@@ -125,13 +122,13 @@ impl Coordinator {
             refused,
             noted,
             orders: beat.claims.iter().filter_map(order).collect(),
-            drain: fleet.services.drain_of(from).into(),
-            open_from: self.awards.lots.open_from(),
+            drain: facts.services.drain_of(from).into(),
+            open_from: self.market.open_from(),
             known: true,
-            leads: fleet.leading,
-            fellows: fleet.fellows(from, &beat.claims, cx.now.time),
+            leads: facts.leading,
+            fellows: facts.fellows(from, &beat.claims, cx.now.time),
         };
-        fleet.see_drained(from, beat, cx);
+        facts.see_drained(from, beat, cx);
         cx.out.send(from.node(), Class::State, Message::Heard(heard));
     }
 
@@ -151,26 +148,26 @@ impl Coordinator {
             there,
         } = *claim;
         // Its acceptance was lost, or is still on its way.
-        if self.fleet.is_offered(from, task, epoch) {
-            let fleet = &mut self.fleet;
-            self.awards
-                .accepted(from, (task, epoch), (ask, Vec::new()), fleet, cx);
+        if self.market.offered(task) == Some((from, epoch)) {
+            let facts = &mut self.facts;
+            self.market
+                .accepted(from, (task, epoch), (ask, Vec::new()), facts, cx);
         }
         let may_be_told = self.may_be_told_by(from);
-        let (fleet, now) = (&mut self.fleet, cx.now.time);
+        let (facts, now) = (&mut self.facts, cx.now.time);
         let same_edition = edition == cx.config.edition;
-        let barring = fleet
+        let barring = facts
             .commitments
             .barring(task)
             .filter(|barring| barring.robot() != from);
-        let barring = barring.filter(|_| fleet.tasks.get(task).is_some());
+        let barring = barring.filter(|_| facts.tasks.get(task).is_some());
         let granted = match (same_edition, barring) {
             (true, Some(barring)) => Err(Refusal::Taken(barring.report.epoch)),
-            (true, None) => match fleet.witness.claim(from.node(), task, epoch, now) {
+            (true, None) => match facts.witness.claim(from.node(), task, epoch, now) {
                 Err(Refusal::Later)
                     if leased
                         && cx.config.has_one_witness()
-                        && fleet.witness.renew(from.node(), task, epoch, now) =>
+                        && facts.witness.renew(from.node(), task, epoch, now) =>
                 {
                     Ok(())
                 }
@@ -182,55 +179,57 @@ impl Coordinator {
         };
         // The one witness of a fleet is a majority.
         if leased || (granted.is_ok() && cx.config.has_one_witness()) {
-            fleet.witness.holds(from, task, epoch, stops_done, now);
+            facts.witness.holds(from, task, epoch, stops_done, now);
         }
         self.see_duplicate(from, task, stops_done.is_some(), cx);
-        let fleet = &mut self.fleet;
-        fleet.note_place(from, task, epoch, there && leased && granted.is_ok());
+        let facts = &mut self.facts;
+        facts.note_place(from, task, epoch, there && leased && granted.is_ok());
         if granted.is_ok() {
-            fleet.note_claim(from, task, epoch, ask);
+            self.note_claim(from, task, epoch, ask);
         }
         granted
     }
 
     /// What `from` should have named in this heartbeat and did not, it has lost without a word.
     fn miss_unnamed(&mut self, from: RobotId, beat: &Heartbeat, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        let Some(member) = fleet.members.get(from) else {
+        let Some(member) = self.facts.members.get(from) else {
             return;
         };
         let named: BTreeSet<TaskId> = beat.claims.iter().map(|claim| claim.task).collect();
         let unnamed: Vec<TaskId> = member.holds.difference(&named).copied().collect();
         for task in unnamed {
-            match fleet.tasks.get(task) {
+            let facts = &mut self.facts;
+            match facts.tasks.get(task) {
                 Some(row) if row.is_due((from, beat.boot), beat.ask) => {
-                    fleet.witness.abandon(from.node(), task);
+                    facts.witness.abandon(from.node(), task);
                     let why = Reopened::Forfeited(Forfeit::Forgotten);
-                    self.awards.lose(task, from, why, fleet, cx);
+                    self.lose(task, from, why, cx);
                 }
-                Some(row) if row.robot() == Some(from) => {}
+                Some(row)
+                    if row.owner().map(|(robot, _)| robot).or(self.market.winner(task)) == Some(from) => {}
                 // The task has ended, or its row counts the heartbeats of another robot. No plan may wait for this claim.
-                _ => fleet.members.lost(from, task),
+                _ => facts.members.lost(from, task),
             }
         }
     }
 
     /// The robot has given no sign of life for a while.
     pub(super) fn silent(&mut self, robot: RobotId, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        let Some(member) = fleet.members.get(robot).filter(|member| member.is_alive()) else {
+        let facts = &mut self.facts;
+        let Some(member) = facts.members.get(robot).filter(|member| member.is_alive()) else {
             return;
         };
         // Every lease of it counts from a heartbeat that was heard by then.
         let free = member.heard() + cx.config.lease.guard();
         if cx.now.time < free {
-            fleet.timers.set(free, Timer::Silent(robot));
+            self.timers.set(free, Timer::Silent(robot));
             return;
         }
-        fleet.members.lose(robot);
-        fleet.adrift.remove(&robot);
+        facts.members.lose(robot);
+        facts.adrift.remove(&robot);
         cx.out.event(Event::RobotLost(robot));
-        self.awards.release(robot, &Reopened::RobotLost, fleet, cx);
+        self.release(robot, &Reopened::RobotLost, cx);
+        self.horizon.see_robot(robot, &self.facts, cx);
     }
 
     /// `from` reports how far it has come with a task, or how that ended.
@@ -249,15 +248,16 @@ impl Coordinator {
             _ => None,
         };
         if let Some(stops) = stops {
-            self.fleet.witness.holds(from, task, epoch, Some(stops), now);
+            self.facts.witness.holds(from, task, epoch, Some(stops), now);
             return Said::Kept;
         }
         if *news == News::Done {
             self.see_duplicate(from, task, true, cx);
         }
         let may_be_told = self.may_be_told_by(from);
-        let fleet = &mut self.fleet;
-        if let Some(row) = fleet.tasks.get_mut(task).filter(|row| row.is_with(from, epoch)) {
+        let facts = &mut self.facts;
+        let is_with = self.market.is_with(task, (from, epoch), facts);
+        if let Some(row) = facts.tasks.get_mut(task).filter(|_| is_with) {
             row.why = match news {
                 News::Forfeited(Forfeit::Displaced) if row.why == Some(Reopened::Replanned) => row.why.take(),
                 News::Forfeited(why) => Some(Reopened::Forfeited(why.clone())),
@@ -265,20 +265,20 @@ impl Coordinator {
                 _ => None,
             };
         }
-        let said = match fleet.witness.report(from, task, epoch, news, now) {
+        let said = match facts.witness.report(from, task, epoch, news, now) {
             Said::Unknown if may_be_told => Said::Unheard,
             said => said,
         };
         // Done is done, even by an earlier owner.
-        if said == Said::Late && fleet.leading {
-            fleet.decisions.push_back((task, Phase::Done, Some(from)));
+        if said == Said::Late && facts.leading {
+            self.decisions.push_back((task, Phase::Done, Some(from)));
         }
         said
     }
 
     /// Two robots worked at one task that allows it: that is worth telling, once for each.
     fn see_duplicate(&mut self, robot: RobotId, task: TaskId, begun: bool, cx: &mut Context<'_>) {
-        let Some(record) = self.fleet.record(task).filter(|_| begun) else {
+        let Some(record) = self.facts.record(task).filter(|_| begun) else {
             return;
         };
         let other = record.state.robot;
@@ -287,7 +287,7 @@ impl Coordinator {
         if best_effort && worked && other.is_some_and(|other| other != robot) {
             // Those of tasks that are forgotten are of no use any more.
             if self.duplicates.len() >= DUPLICATES {
-                let ledger = self.fleet.witness.ledger();
+                let ledger = self.facts.witness.ledger();
                 self.duplicates.retain(|(task, _)| ledger.state(*task).is_some());
             }
             let new = self.duplicates.len() < DUPLICATES && self.duplicates.insert((task, robot));
@@ -296,25 +296,24 @@ impl Coordinator {
             }
         }
     }
-}
 
-impl Fleet {
     /// Whether `robot` hears who leads, as it says.
     fn see_adrift(&mut self, robot: RobotId, adrift: bool, cx: &Context<'_>) {
         if !adrift {
-            self.adrift.remove(&robot);
-        } else if self.adrift.insert(robot) {
-            self.advise_soon(cx);
+            self.facts.adrift.remove(&robot);
+        } else if self.facts.adrift.insert(robot) {
+            self.horizon.revise_soon(&self.facts, cx);
         }
     }
 
     /// `robot` has claimed it, and was granted it.
     fn note_claim(&mut self, robot: RobotId, task: TaskId, epoch: Epoch, ask: u32) {
-        let start = (robot, self.boot_of(robot));
-        let Some(row) = self.tasks.get_mut(task) else {
+        let start = (robot, self.facts.boot_of(robot));
+        let is_with = self.market.is_with(task, (robot, epoch), &self.facts);
+        let Some(row) = self.facts.tasks.get_mut(task) else {
             return;
         };
-        if !row.is_with(robot, epoch)
+        if !is_with
             && row.owner().is_none_or(|(_, owned)| owned < epoch)
             && row.since.ask != ask
             && row.is_due(start, ask)
@@ -322,6 +321,6 @@ impl Fleet {
             let start = Some(start);
             row.since = Since { start, ask };
         }
-        self.members.has(robot, task);
+        self.facts.members.has(robot, task);
     }
 }

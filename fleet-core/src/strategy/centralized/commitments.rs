@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Coordinator;
-use super::fleet::Fleet;
+use super::facts::Facts;
 use super::timers::Timer;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -34,8 +34,8 @@ impl Coordinator {
             } => {
                 let own = |commitment: &Commitment| commitment.robot() == from.robot();
                 if commitments.iter().all(own) && self.store_all(from, boot, &commitments, cx) {
-                    self.fleet.send_content(from, &lacks, cx);
-                    self.fleet
+                    self.facts.send_content(from, &lacks, cx);
+                    self.facts
                         .answer_robot(from.robot(), (boot, ask), &commitments, cx);
                 }
             }
@@ -43,11 +43,11 @@ impl Coordinator {
                 self.store_all(from, boot, &commitments, cx);
                 // The others are shared with each heartbeat.
                 let is_news = |theirs: &Commitment| {
-                    let mine = self.fleet.commitments.get(theirs.key)?;
+                    let mine = self.facts.commitments.get(theirs.key)?;
                     (mine.is_over() && !theirs.is_over()).then(|| mine.clone())
                 };
                 let over = commitments.iter().filter_map(is_news).collect();
-                self.fleet.share(&[from], over, cx);
+                self.facts.share(&[from], over, cx);
             }
             _ => {}
         }
@@ -63,11 +63,11 @@ impl Coordinator {
     ) -> bool {
         let mut has_all = true;
         for commitment in commitments {
-            let table = &self.fleet.commitments;
+            let table = &self.facts.commitments;
             let has_room = table.len() < cx.config.limits.tasks * 2 || table.get(commitment.key).is_some();
             if has_room && commitment.is_valid() {
                 self.store_commitment(commitment, cx);
-                self.fleet.commitments.note_holder(commitment.key, from, boot);
+                self.facts.commitments.note_holder(commitment.key, from, boot);
             } else {
                 has_all = false;
             }
@@ -76,27 +76,26 @@ impl Coordinator {
     }
 
     fn store_commitment(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        let was_barred = commitment.task().is_some_and(|task| fleet.is_committed(task));
-        let Some(joined) = fleet.commitments.join(commitment, cx.now.time) else {
+        let facts = &mut self.facts;
+        let was_barred = commitment.task().is_some_and(|task| facts.is_committed(task));
+        let Some(joined) = facts.commitments.join(commitment, cx.now.time) else {
             return;
         };
         cx.out.store(Entry::Commitment(joined.clone().into()));
-        fleet
-            .timers
+        self.timers
             .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
         let Some(task) = joined.task() else { return };
-        fleet.restore_owner(&joined, cx);
+        facts.restore_owner(&joined, cx);
         // A robot that was off for days may tell of a forgotten task whose id is in use again.
         let latest = joined.key.2 + cx.config.remember / 2;
-        let is_live = fleet
+        let is_live = facts
             .record(task)
             .is_some_and(|record| !record.state.phase.is_terminal() && record.submitted <= latest);
         if joined.is_done() && is_live {
             // A robot that restarts forgets the news that it has not delivered.
             self.news(joined.robot(), task, joined.report.epoch, &News::Done, cx);
-        } else if was_barred && !fleet.is_committed(task) {
-            fleet.offer(task, cx);
+        } else if was_barred && !facts.is_committed(task) {
+            self.offer(task, cx);
         }
         self.catch_up(cx);
     }
@@ -113,31 +112,31 @@ impl Coordinator {
             self.store_commitment(commitment, cx);
         }
         let has_any = !commitments.is_empty();
-        self.fleet.share(&self.fleet.witness.others(), commitments, cx);
+        self.facts.share(&self.facts.witness.others(), commitments, cx);
         has_any
     }
 
     /// A person wants other robots to have `task`. Returns whether a robot was committed to it.
     pub(super) fn release_commitments(&mut self, task: TaskId, cx: &mut Context<'_>) -> bool {
-        let barring = self.fleet.commitments.of_task(task).filter(|one| one.bars());
+        let barring = self.facts.commitments.of_task(task).filter(|one| one.bars());
         self.mark(barring.cloned().collect(), |one| one.is_released = true, cx)
     }
 
     /// A person has taken a load off `robot`: that of `task`, or all that no task moves. Returns whether there was one.
     pub(crate) fn clear_load(&mut self, robot: RobotId, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
-        let fleet = &self.fleet;
+        let facts = &self.facts;
         let is_meant = |one: &&Commitment| {
-            let is_idle = fleet.is_stranded(one) || one.task().is_none();
+            let is_idle = facts.is_stranded(one) || one.task().is_none();
             one.robot() == robot && task.is_none_or(|task| one.task() == Some(task)) && is_idle
         };
-        let meant = fleet.commitments.iter().filter(is_meant).cloned().collect();
+        let meant = facts.commitments.iter().filter(is_meant).cloned().collect();
         self.mark(meant, |one| one.is_cleared = true, cx)
     }
 
     /// The commitments that are not over, with the places at which their robots were last heard.
     pub(crate) fn commitments(&self) -> impl Iterator<Item = Commitment> + '_ {
-        self.fleet.commitments.iter().cloned().map(|mut commitment| {
-            let member = self.fleet.members.get(commitment.robot());
+        self.facts.commitments.iter().cloned().map(|mut commitment| {
+            let member = self.facts.members.get(commitment.robot());
             if let Some(member) = member.filter(|member| member.is_alive()) {
                 commitment.seen.1 = member.robot().pose().place;
             }
@@ -146,37 +145,36 @@ impl Coordinator {
     }
 
     pub(crate) fn stranded_loads(&self) -> impl Iterator<Item = Commitment> + '_ {
-        self.commitments().filter(|one| self.fleet.is_stranded(one))
+        self.commitments().filter(|one| self.facts.is_stranded(one))
     }
 
     /// Runs with each heartbeat while a commitment is not over.
     pub(super) fn see_commitments(&mut self, cx: &mut Context<'_>) {
-        let all: Vec<Commitment> = self.fleet.commitments.iter().cloned().collect();
+        let all: Vec<Commitment> = self.facts.commitments.iter().cloned().collect();
         for commitment in all {
-            self.store_commitment(&self.fleet.brought_up_to_date(&commitment, cx), cx);
-            self.fleet.restore_owner(&commitment, cx);
-            self.fleet.tell_if_stranded(&commitment, cx);
+            self.store_commitment(&self.facts.brought_up_to_date(&commitment, cx), cx);
+            self.facts.restore_owner(&commitment, cx);
+            self.facts.tell_if_stranded(&commitment, cx);
         }
-        let fleet = &mut self.fleet;
-        let ledger = fleet.witness.ledger();
+        let facts = &mut self.facts;
+        let ledger = facts.witness.ledger();
         let is_needed = |over: &Commitment| {
             // The journal of a robot that is being repaired would bring back what people have ended.
-            let is_away = !fleet.members.get(over.robot()).is_some_and(Member::is_alive);
+            let is_away = !facts.members.get(over.robot()).is_some_and(Member::is_alive);
             over.task().is_some_and(|task| ledger.state(task).is_some())
                 || (is_away && !over.is_over_by_report())
         };
-        fleet.commitments.tidy(cx.now.time, cx.config.remember, is_needed);
-        let open: Vec<Commitment> = fleet.commitments.iter().cloned().collect();
+        facts.commitments.tidy(cx.now.time, cx.config.remember, is_needed);
+        let open: Vec<Commitment> = facts.commitments.iter().cloned().collect();
         if !open.is_empty() {
-            fleet
-                .timers
+            self.timers
                 .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
         }
-        fleet.share(&fleet.witness.others(), open, cx);
+        facts.share(&facts.witness.others(), open, cx);
     }
 }
 
-impl Fleet {
+impl Facts {
     /// Whether the robot may carry a load that no task moves on.
     fn is_stranded(&self, commitment: &Commitment) -> bool {
         let robot = commitment.robot();

@@ -1,6 +1,6 @@
 //! What a robot does, as a coordinator sees it.
 
-use super::fleet::Fleet;
+use super::facts::Facts;
 use crate::condition::{Awaited, Condition};
 use crate::config::Config;
 use crate::context::Moment;
@@ -12,7 +12,7 @@ use crate::place::Place;
 use crate::resource::{self, Need, Queue};
 use crate::time::Time;
 
-impl Fleet {
+impl Facts {
     /// The condition of a robot. Resources are without their holders, which cost a pass over the `queue`.
     pub(super) fn condition(
         &self,

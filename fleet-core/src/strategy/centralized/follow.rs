@@ -1,13 +1,13 @@
-//! What follows when the ledger changes: here, or by what another witness says.
+//! What follows when the ledger changes, here or by what another witness says, and when the market has news.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::Coordinator;
-use super::fleet::Decision;
-use super::tasks::Disowned;
+use super::market::News;
+use super::tasks::Since;
 use super::timers::Timer;
+use super::{Coordinator, Decision};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
@@ -21,14 +21,37 @@ impl Coordinator {
     /// the end of every call from outside.
     pub(super) fn catch_up(&mut self, cx: &mut Context<'_>) {
         loop {
-            while let Some(effect) = self.fleet.witness.poll() {
+            if let Some(news) = self.market.poll() {
+                self.follow_up(news, cx);
+            } else if let Some(effect) = self.facts.witness.poll() {
                 self.perform(effect, cx);
+            } else if !self.see_who_leads(cx) {
+                let Some(decision) = self.decisions.pop_front() else {
+                    return;
+                };
+                self.decide(decision, cx);
             }
-            self.see_who_leads(cx);
-            let Some(decision) = self.fleet.decisions.pop_front() else {
-                return;
-            };
-            self.decide(decision, cx);
+        }
+    }
+
+    fn follow_up(&mut self, news: News, cx: &mut Context<'_>) {
+        match news {
+            News::Queued(task) => self.plan_for(task, cx),
+            News::Accepted(task, robot, ask) => {
+                let start = Some((robot, self.facts.boot_of(robot)));
+                if let Some(row) = self.facts.tasks.get_mut(task) {
+                    row.since = Since { start, ask };
+                }
+            }
+            News::Declined(robot) => self.horizon.see_decline(robot, &self.facts, cx),
+            News::Unsold(task, mut declined) => {
+                self.ranges.explain(task, &mut declined, &self.facts, cx);
+                self.market.note_reasons(task, &declined);
+                self.horizon.see_gone(task, &self.facts, cx);
+                cx.out.event(Event::Unsold { task, declined });
+            }
+            News::Unanswered(task, Some(robot)) => self.lose(task, robot, Reopened::Unanswered, cx),
+            News::Unanswered(task, None) => self.reopen(task, Reopened::Unanswered, cx),
         }
     }
 
@@ -36,7 +59,7 @@ impl Coordinator {
         match effect {
             Effect::Store(entry) => cx.out.store(entry),
             Effect::Send(to, between) => {
-                let (results, limit) = (self.fleet.witness.results_for(&between), cx.config.limits.frame);
+                let (results, limit) = (self.facts.witness.results_for(&between), cx.config.limits.frame);
                 let message = Message::Witness(cx.config.edition, between);
                 cx.out
                     .send_with_results(&[to], Class::Control, message, results, limit);
@@ -48,190 +71,208 @@ impl Coordinator {
     }
 
     fn decide(&mut self, (task, phase, robot): Decision, cx: &Context<'_>) {
-        let (fleet, now) = (&mut self.fleet, cx.now.time);
-        let floor = fleet.tasks.get(task).map_or(Epoch::ZERO, |row| row.floor);
+        let (facts, now) = (&mut self.facts, cx.now.time);
+        let floor = self.market.floor(task);
         let open = phase == Phase::Open;
-        let tried = fleet.witness.rule(task, phase, robot, floor, now);
+        let tried = facts.witness.rule(task, phase, robot, floor, now);
         if open && !tried {
-            let lease = fleet.witness.taken_until(task, now);
+            let lease = facts.witness.taken_until(task, now);
             let at = lease.unwrap_or(now + cx.config.retry * 2);
-            fleet.timers.set(at, Timer::Reopen(task));
+            self.timers.set(at, Timer::Reopen(task));
         }
     }
 
-    /// Whether this node has begun or ceased to lead, or sees a majority of the witnesses again.
-    fn see_who_leads(&mut self, cx: &mut Context<'_>) {
-        let (fleet, now) = (&mut self.fleet, cx.now.time);
-        let (leads, quorum) = (fleet.witness.leads(now), fleet.witness.has_quorum(now));
-        let (led, had_quorum) = (fleet.leading, fleet.has_quorum);
+    /// Returns whether this node has begun or ceased to lead, or to see a majority of the witnesses.
+    fn see_who_leads(&mut self, cx: &mut Context<'_>) -> bool {
+        let (facts, now) = (&mut self.facts, cx.now.time);
+        let (leads, quorum) = (facts.witness.leads(now), facts.witness.has_quorum(now));
+        let (led, had_quorum) = (facts.leading, facts.has_quorum);
         if (leads, quorum) == (led, had_quorum) {
-            return;
+            return false;
         }
-        (fleet.leading, fleet.has_quorum) = (leads, quorum);
-        let tasks: Vec<TaskId> = fleet.tasks.ids().collect();
+        (facts.leading, facts.has_quorum) = (leads, quorum);
+        let tasks: Vec<TaskId> = facts.tasks.ids().collect();
         if leads && (!led || quorum) {
             for task in tasks {
-                fleet.see_team(task, cx);
-                fleet.look_again(task, cx);
-                fleet.see_deadline(task, cx);
-                fleet.see_predecessors(task);
-                fleet.see_called_off(task);
-                fleet.offer(task, cx);
+                self.see_team(task, cx);
+                self.look_again(task, cx);
+                self.see_deadline(task, cx);
+                self.see_predecessors(task);
+                self.see_called_off(task);
+                self.offer(task, cx);
             }
         } else if led && !leads {
             // The coordinator that leads now sells them.
             for task in tasks {
-                self.awards.take_back(task, fleet, cx);
+                self.market.take_back(task, &self.facts, cx);
             }
         }
+        self.horizon.revise_soon(&self.facts, cx);
+        true
     }
 
     fn changed(&mut self, task: TaskId, before: Option<&TaskState>, after: &TaskState, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        fleet.posts.note(task);
+        self.posts.note(task);
         if before.is_none() {
-            fleet.know(task);
-            fleet.see_deadline(task, cx);
-            fleet.see_predecessors(task);
-            fleet.see_called_off(task);
-            fleet.see_team(task, cx);
+            self.market.forget(task, &self.facts, cx);
+            self.facts.know(task);
+            if let Some(record) = self.facts.record(task) {
+                self.horizon.see_arrival(record, cx);
+            }
+            self.see_deadline(task, cx);
+            self.see_predecessors(task);
+            self.see_called_off(task);
+            self.see_team(task, cx);
         }
         let accepted = before.is_some_and(TaskState::is_accepted);
         if !accepted && after.is_accepted() {
             cx.out.event(Event::Accepted(task));
-            fleet.see_team(task, cx);
-            fleet.rally(task, cx);
+            self.see_team(task, cx);
+            self.rally(task, cx);
         }
         match &after.phase {
             Phase::Submitted => {}
             Phase::Held | Phase::Running(_) => self.owned(task, after, cx),
-            Phase::Open if after.epoch == Epoch::ZERO => fleet.offer(task, cx),
+            Phase::Open if after.epoch == Epoch::ZERO => self.offer(task, cx),
             Phase::Open => self.opened(task, after, cx),
             _ if after.settled => self.ended(task, after, cx),
-            _ => self.awards.take_back(task, fleet, cx),
+            _ => self.withdraw(task, cx),
         }
+    }
+
+    /// Nobody is to get it for now.
+    fn withdraw(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        self.market.take_back(task, &self.facts, cx);
+        self.horizon.see_gone(task, &self.facts, cx);
     }
 
     /// A robot owns it.
     fn owned(&mut self, task: TaskId, state: &TaskState, cx: &mut Context<'_>) {
         let Some(robot) = state.robot else { return };
-        let (fleet, owner) = (&mut self.fleet, (robot, state.epoch));
+        let (facts, owner) = (&mut self.facts, (robot, state.epoch));
         // Its acceptance was lost, or is still on its way.
-        if fleet.is_offered(robot, task, state.epoch) {
+        if self.market.offered(task) == Some(owner) {
             let nothing = (0, Vec::new());
-            self.awards
-                .accepted(robot, (task, state.epoch), nothing, fleet, cx);
+            self.market
+                .accepted(robot, (task, state.epoch), nothing, facts, cx);
         }
-        let Some(row) = fleet.tasks.get(task) else {
+        let Some(row) = facts.tasks.get_mut(task) else {
             return;
         };
-        let former = row.owner();
-        if former != Some(owner) {
-            let sold = fleet.tasks.own(task, robot, state.epoch);
-            self.awards.clear(sold, fleet, cx);
-        }
-        if let Some((former, _)) = former {
-            fleet.members.lost(former, task);
-        }
-        fleet.members.has(robot, task);
-        if let (Phase::Running(stops), Some(row)) = (&state.phase, fleet.tasks.get_mut(task)) {
-            if former != Some(owner) || row.progress.is_none_or(|(known, _)| known != *stops) {
-                row.progress = Some((*stops, cx.now.time));
+        let (former, has_begun) = (row.owner(), matches!(state.phase, Phase::Running(_)));
+        if let Phase::Running(stops) = state.phase {
+            if former != Some(owner) || row.progress.is_none_or(|(known, _)| known != stops) {
+                row.progress = Some((stops, cx.now.time));
             }
             row.parted = 0;
-            fleet.rally(task, cx);
         }
-        fleet.look_again(task, cx);
+        if former != Some(owner) {
+            row.own(robot, state.epoch);
+            self.market.take_back(task, facts, cx);
+        }
+        if let Some((former, _)) = former {
+            facts.members.lost(former, task);
+        }
+        facts.members.has(robot, task);
+        self.horizon.see_owner(task, robot, has_begun, facts, cx);
+        if has_begun {
+            self.rally(task, cx);
+        }
+        self.look_again(task, cx);
         tell(task, state, None, cx);
         // Called off, it may have been claimed under a higher epoch than that decision had.
-        fleet.see_called_off(task);
+        self.see_called_off(task);
     }
 
     /// Nobody owns it any more.
     fn opened(&mut self, task: TaskId, state: &TaskState, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        let Some(Disowned { owner, why }) = fleet.tasks.disown(task) else {
+        let facts = &mut self.facts;
+        let Some((owner, why)) = facts.tasks.get_mut(task).map(|row| row.disown()) else {
             return;
         };
         if let Some(owner) = owner {
-            fleet.members.lost(owner, task);
+            facts.members.lost(owner, task);
         }
-        self.awards.take_back(task, fleet, cx);
-        if state.failures >= cx.config.attempts && fleet.leading {
+        self.market.take_back(task, facts, cx);
+        if state.failures >= cx.config.attempts && facts.leading {
             let reason = match why {
                 Some(Reopened::Failed(reason)) => reason,
                 _ => format!("failed {} times", state.failures),
             };
-            return fleet.end(task, Phase::Failed(reason));
+            return self.end(task, Phase::Failed(reason));
         }
         if let (Some(Reopened::Failed(_)), Some(robot)) = (&why, owner)
-            && let Some(row) = fleet.tasks.get_mut(task)
+            && let Some(row) = facts.tasks.get_mut(task)
         {
             row.failed_by(robot, cx.now.time + cx.config.pause_after(state.failures));
         }
         if why == Some(Reopened::Forfeited(Forfeit::Team)) {
-            fleet.part(task, cx);
+            self.part(task, cx);
+        }
+        if !self.facts.is_free(task) {
+            self.horizon.see_gone(task, &self.facts, cx);
         }
         tell(task, state, why, cx);
-        fleet.see_called_off(task);
-        fleet.see_deadline(task, cx);
-        fleet.see_team(task, cx);
-        fleet.rally(task, cx);
-        fleet.offer(task, cx);
+        self.see_called_off(task);
+        self.see_deadline(task, cx);
+        self.see_team(task, cx);
+        self.rally(task, cx);
+        self.offer(task, cx);
     }
 
     /// It has ended, and a majority knows.
     fn ended(&mut self, task: TaskId, state: &TaskState, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        if let Some(row) = fleet.tasks.get(task).filter(|_| fleet.leading) {
-            let offered = row.offer().map(|offer| (offer.robot, row.floor));
-            let taker = row.taker().map(|taker| (taker.robot, taker.epoch));
+        let facts = &mut self.facts;
+        if let Some(row) = facts.tasks.get(task).filter(|_| facts.leading) {
             let done_by = |owner: &(RobotId, Epoch)| (state.robot.unwrap_or(owner.0), state.epoch);
             let owner = row.owner().filter(|owner| *owner != done_by(owner));
-            let at_work: BTreeSet<_> = [owner, offered, taker].into_iter().flatten().collect();
-            for (robot, epoch) in at_work {
+            let at_work = [owner, self.market.offered(task), self.market.taker(task)];
+            for (robot, epoch) in at_work.into_iter().flatten().collect::<BTreeSet<_>>() {
                 let cancel = Message::Cancel { task, epoch };
                 cx.out.send(robot.node(), Class::Safety, cancel);
             }
         }
-        self.awards.take_back(task, fleet, cx);
-        let row = fleet.tasks.remove(task);
-        if let Some((owner, _)) = row.and_then(|row| row.owner()) {
-            fleet.members.lost(owner, task);
-            if fleet
+        self.market.forget(task, facts, cx);
+        self.ranges.forget(task);
+        self.horizon.see_gone(task, facts, cx);
+        if let Some((owner, _)) = facts.tasks.remove(task).and_then(|row| row.owner()) {
+            facts.members.lost(owner, task);
+            if facts
                 .members
                 .get(owner)
                 .is_some_and(|member| member.holds.is_empty())
             {
-                fleet.plan_soon(owner, cx);
+                self.horizon.stir(owner, facts, cx);
             }
         }
         tell(task, state, None, cx);
-        fleet.rally(task, cx);
-        for follower in fleet.tasks.take_followers(task) {
-            if let Some(row) = fleet.tasks.get_mut(follower) {
+        self.rally(task, cx);
+        for follower in self.facts.tasks.take_followers(task) {
+            if let Some(row) = self.facts.tasks.get_mut(follower) {
                 row.waiting_for = row.waiting_for.saturating_sub(1);
             }
-            fleet.posts.note(follower);
+            self.posts.note(follower);
             if state.phase == Phase::Done {
-                fleet.offer(follower, cx);
+                self.offer(follower, cx);
             } else {
-                fleet.fail_after(follower, task);
+                self.fail_after(follower, task);
             }
         }
     }
 
     /// People ordered something of it.
     fn ordered(&mut self, task: TaskId, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
-        fleet.posts.note(task);
-        let order = fleet.record(task).map(|record| record.order).unwrap_or_default();
-        fleet.see_called_off(task);
-        let offered = fleet.tasks.get(task).is_some_and(|row| row.offer().is_some());
-        if order.stops() && !offered {
-            self.awards.take_back(task, fleet, cx);
+        self.posts.note(task);
+        let order = self
+            .facts
+            .record(task)
+            .map(|record| record.order)
+            .unwrap_or_default();
+        self.see_called_off(task);
+        if order.stops() && self.market.offered(task).is_none() {
+            self.withdraw(task, cx);
         } else {
-            fleet.offer(task, cx);
+            self.offer(task, cx);
         }
     }
 }

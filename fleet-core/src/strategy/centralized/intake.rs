@@ -3,7 +3,7 @@
 use alloc::sync::Arc;
 
 use super::Coordinator;
-use super::fleet::Fleet;
+use super::facts::Facts;
 use crate::ability::Ability;
 use crate::context::Context;
 use crate::ids::TaskId;
@@ -57,22 +57,22 @@ pub enum SubmitError {
 
 impl Coordinator {
     pub(crate) fn submit(&mut self, task: Task, cx: &mut Context<'_>) -> Result<(), SubmitError> {
-        let (id, fleet) = (task.id(), &self.fleet);
+        let (id, facts) = (task.id(), &self.facts);
         // One that robots tell what it has forgotten writes new tasks down meanwhile: the others know if one is not
         // new.
         if !self.is_recalling() {
-            fleet.can_take_orders(cx)?;
+            facts.can_take_orders(cx)?;
         }
         if let Some(need) = task.lost_action() {
             return Err(SubmitError::Action(need.clone()));
         }
-        if let Some(record) = fleet.record(id) {
+        if let Some(record) = facts.record(id) {
             if !record.task.matches(&task) {
                 return Err(SubmitError::OtherContent(id));
             }
             let is_accepted = record.state.is_accepted();
             if task.has_details() && !record.task.has_details() {
-                self.fleet.witness.complete(task, cx.now.time);
+                self.facts.witness.complete(task, cx.now.time);
                 self.catch_up(cx);
             }
             if is_accepted {
@@ -80,35 +80,35 @@ impl Coordinator {
             }
             return Ok(());
         }
-        if fleet.witness.ledger().state(id).is_some() {
+        if facts.witness.ledger().state(id).is_some() {
             return Ok(()); // it ended long ago
         }
-        fleet.check(&task, cx)?;
-        self.fleet.witness.submit(Arc::new(task), cx.now.utc, cx.now.time);
+        facts.check(&task, cx)?;
+        self.facts.witness.submit(Arc::new(task), cx.now.utc, cx.now.time);
         self.catch_up(cx);
         Ok(())
     }
 
     pub(crate) fn results(&self, task: TaskId) -> &[StopResult] {
-        self.fleet.witness.ledger().results(task)
+        self.facts.witness.ledger().results(task)
     }
 
     pub(crate) fn keep_results(&mut self, results: &[StopResult], cx: &mut Context<'_>) {
         for result in results {
-            self.fleet.witness.keep_result(result);
+            self.facts.witness.keep_result(result);
         }
         self.catch_up(cx);
     }
 
     pub(crate) fn cancel(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<bool, SubmitError> {
-        let fleet = &mut self.fleet;
-        fleet.can_take_orders(cx)?;
-        let state = fleet.witness.ledger().state(task);
+        let facts = &mut self.facts;
+        facts.can_take_orders(cx)?;
+        let state = facts.witness.ledger().state(task);
         if state.ok_or(SubmitError::Unknown(task))?.phase.is_terminal() {
             return Ok(false);
         }
-        fleet.witness.call_off(task, cx.now.time);
-        fleet.end(task, Phase::Cancelled);
+        facts.witness.call_off(task, cx.now.time);
+        self.end(task, Phase::Cancelled);
         self.catch_up(cx);
         Ok(true)
     }
@@ -119,34 +119,34 @@ impl Coordinator {
         rest: bool,
         cx: &mut Context<'_>,
     ) -> Result<(), SubmitError> {
-        let fleet = &mut self.fleet;
-        fleet.can_take_orders(cx)?;
-        let record = fleet.record(task).ok_or(SubmitError::Unknown(task))?;
+        let facts = &mut self.facts;
+        facts.can_take_orders(cx)?;
+        let record = facts.record(task).ok_or(SubmitError::Unknown(task))?;
         // Also if it is so already, as far as this node knows: others may have been ordered otherwise before.
         if !record.state.phase.is_terminal() {
-            fleet.witness.order(task, rest, cx.now.utc, cx.now.time);
+            facts.witness.order(task, rest, cx.now.utc, cx.now.time);
         }
         self.catch_up(cx);
         Ok(())
     }
 
     pub(crate) fn give_to_others(&mut self, task: TaskId, cx: &mut Context<'_>) -> Result<bool, SubmitError> {
-        let fleet = &mut self.fleet;
-        let record = fleet.record(task).ok_or(SubmitError::Unknown(task))?;
-        if !fleet.leading || record.state.phase.is_terminal() {
+        let facts = &mut self.facts;
+        let record = facts.record(task).ok_or(SubmitError::Unknown(task))?;
+        if !facts.leading || record.state.phase.is_terminal() {
             return Ok(false);
         }
         let is_owned = record.state.phase.is_owned();
         let was_committed = self.release_commitments(task, cx);
         if is_owned {
-            self.awards.reopen(task, Reopened::RobotLost, &mut self.fleet, cx);
+            self.reopen(task, Reopened::RobotLost, cx);
             self.catch_up(cx);
         }
         Ok(is_owned || was_committed)
     }
 }
 
-impl Fleet {
+impl Facts {
     /// Without its memory a witness takes nothing from people: it could not pass it on.
     fn can_take_orders(&self, cx: &Context<'_>) -> Result<(), SubmitError> {
         let can = self.witness.is_ready() || cx.config.has_one_witness();

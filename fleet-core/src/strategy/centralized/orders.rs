@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Coordinator;
-use super::fleet::Fleet;
+use super::facts::Facts;
 use super::services::Wish;
 use super::timers::Timer;
 use crate::context::Context;
@@ -27,11 +27,10 @@ impl Coordinator {
     }
 
     fn command(&mut self, robot: RobotId, wish: Wish, cx: &mut Context<'_>) {
-        let fleet = &mut self.fleet;
         // Also if it is so already, as far as this node knows: others may have been ordered otherwise before.
-        let number = fleet.services.number_after(robot, wish, cx.now.utc);
-        fleet.learn_service(robot, number, wish, cx);
-        fleet.tell_services(cx);
+        let number = self.facts.services.number_after(robot, wish, cx.now.utc);
+        self.learn_service(robot, number, wish, cx);
+        self.tell_services(cx);
         self.catch_up(cx);
     }
 
@@ -40,13 +39,12 @@ impl Coordinator {
         let is_witness = cx.config.is_witness(from);
         for halt in halts.into_iter().take(cx.config.limits.batch) {
             let is_own = halt.robot.node() == from;
-            if !(is_witness || is_own) || !self.fleet.can_order(halt.robot, cx) {
+            if !(is_witness || is_own) || !self.facts.can_order(halt.robot, cx) {
                 continue;
             }
-            self.fleet
-                .learn_service(halt.robot, halt.number, Wish::Halt(halt.halted), cx);
+            self.learn_service(halt.robot, halt.number, Wish::Halt(halt.halted), cx);
             if is_own {
-                self.fleet.services.confirm(halt.robot, halt.number);
+                self.facts.services.confirm(halt.robot, halt.number);
             }
         }
         self.catch_up(cx);
@@ -56,29 +54,23 @@ impl Coordinator {
     /// have forgotten since, and robots would obey for ever what no witness knows of, or leave a task to an owner that is
     /// gone, of which no person is told.
     pub(crate) fn be_reminded(&mut self, tasks: BTreeMap<TaskId, Recalled>, cx: &Context<'_>) {
-        let (fleet, now) = (&mut self.fleet, cx.now.time);
+        let (facts, now) = (&mut self.facts, cx.now.time);
         for (task, Recalled { order, owner }) in tasks {
-            let Some(record) = fleet.record(task) else {
+            let Some(record) = facts.record(task) else {
                 continue;
             };
             let owner = owner.filter(|(_, epoch)| record.state.epoch < *epoch);
             if order > record.order {
-                fleet.witness.learn_order(task, order, now);
+                facts.witness.learn_order(task, order, now);
             }
             if let Some((robot, epoch)) = owner {
-                fleet.witness.holds(robot, task, epoch, None, now);
+                facts.witness.holds(robot, task, epoch, None, now);
             }
         }
     }
-}
-
-impl Fleet {
-    fn can_order(&self, robot: RobotId, cx: &Context<'_>) -> bool {
-        self.services.has_room_for(robot, cx.config.limits.robots)
-    }
 
     fn learn_service(&mut self, robot: RobotId, number: u64, wish: Wish, cx: &mut Context<'_>) {
-        if !self.services.set(robot, number, wish) {
+        if !self.facts.services.set(robot, number, wish) {
             return;
         }
         match wish {
@@ -92,39 +84,33 @@ impl Fleet {
                     number,
                     halted,
                 }));
-                self.tell_halt(robot, cx);
+                self.facts.tell_halt(robot, cx);
                 self.timers.repeat(cx.now.time + cx.config.retry, Timer::Halts);
             }
-        }
-    }
-
-    /// Tells a robot to stand still, or to go on, unless it has confirmed that.
-    pub(super) fn tell_halt(&self, robot: RobotId, cx: &mut Context<'_>) {
-        if let Some(halt) = self.services.unconfirmed(robot) {
-            let halts = Message::Halts(alloc::vec![halt]);
-            cx.out.send(robot.node(), Class::Safety, halts);
         }
     }
 
     /// Tells again those that have not confirmed. Robots that are silent are told with their next sign of life.
     pub(super) fn repeat_halts(&mut self, cx: &mut Context<'_>) {
         let responsive = |robot: &RobotId| {
-            let member = self.members.get(*robot);
+            let member = self.facts.members.get(*robot);
             member.is_some_and(|member| member.is_responsive(cx.now.time, cx.config))
         };
-        let robots: Vec<RobotId> = self.services.unsure().filter(responsive).collect();
+        let robots: Vec<RobotId> = self.facts.services.unsure().filter(responsive).collect();
         if !robots.is_empty() {
             self.timers.repeat(cx.now.time + cx.config.retry, Timer::Halts);
         }
-        robots.into_iter().for_each(|robot| self.tell_halt(robot, cx));
+        robots
+            .into_iter()
+            .for_each(|robot| self.facts.tell_halt(robot, cx));
     }
 
     /// If people want what `robot` has to be called off, the coordinator that leads does so; again with each heartbeat of that
     /// robot, for another coordinator may lead by now.
     pub(super) fn call_off_drained(&mut self, robot: RobotId) {
-        if self.leading
-            && self.services.drain_of(robot).wish == Some(Drain::Cancel)
-            && let Some(member) = self.members.get(robot)
+        if self.facts.leading
+            && self.facts.services.drain_of(robot).wish == Some(Drain::Cancel)
+            && let Some(member) = self.facts.members.get(robot)
         {
             let tasks = member.holds.iter().map(|task| (*task, Phase::Cancelled, None));
             self.decisions.extend(tasks);
@@ -133,23 +119,23 @@ impl Fleet {
 
     /// Tells the other witnesses; again with every heartbeat, for they may begin anew.
     pub(super) fn tell_services(&mut self, cx: &mut Context<'_>) {
-        let others = self.witness.others();
-        if self.services.is_empty() || others.is_empty() {
+        let others = self.facts.witness.others();
+        if self.facts.services.is_empty() || others.is_empty() {
             return;
         }
-        let drains: Vec<_> = self.services.drains().collect();
+        let drains: Vec<_> = self.facts.services.drains().collect();
         for part in drains.chunks(cx.config.limits.batch) {
             let message = Message::Witness(cx.config.edition, Between::Drains(part.to_vec()));
             cx.out.send_each(&others, Class::State, message);
         }
-        let halts: Vec<_> = self.services.halts().collect();
+        let halts: Vec<_> = self.facts.services.halts().collect();
         for part in halts.chunks(cx.config.limits.batch) {
             cx.out
                 .send_each(&others, Class::State, Message::Halts(part.to_vec()));
         }
         self.timers.retain(|timer| *timer != Timer::Services);
         self.timers
-            .repeat(cx.now.time + cx.config.heartbeat, Timer::Services);
+            .set(cx.now.time + cx.config.heartbeat, Timer::Services);
     }
 
     pub(super) fn learn_drains(
@@ -162,7 +148,7 @@ impl Fleet {
             return;
         }
         for (robot, number, drain) in drains.into_iter().take(cx.config.limits.batch) {
-            if self.can_order(robot, cx) {
+            if self.facts.can_order(robot, cx) {
                 self.learn_service(robot, number, Wish::Drain(drain), cx);
             }
         }
@@ -176,8 +162,22 @@ impl Fleet {
         }
         for (task, order) in beat.orders.iter().take(cx.config.limits.batch) {
             if beat.claims.iter().any(|claim| claim.task == *task) {
-                self.witness.learn_order(*task, *order, cx.now.time);
+                self.facts.witness.learn_order(*task, *order, cx.now.time);
             }
+        }
+    }
+}
+
+impl Facts {
+    fn can_order(&self, robot: RobotId, cx: &Context<'_>) -> bool {
+        self.services.has_room_for(robot, cx.config.limits.robots)
+    }
+
+    /// Tells a robot to stand still, or to go on, unless it has confirmed that.
+    pub(super) fn tell_halt(&self, robot: RobotId, cx: &mut Context<'_>) {
+        if let Some(halt) = self.services.unconfirmed(robot) {
+            let halts = Message::Halts(alloc::vec![halt]);
+            cx.out.send(robot.node(), Class::Safety, halts);
         }
     }
 

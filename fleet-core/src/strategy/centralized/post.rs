@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::fleet::Fleet;
+use super::facts::Facts;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::{Phase, TaskState};
@@ -25,38 +25,38 @@ impl Posts {
             self.changed.insert(task);
         }
     }
-}
 
-impl Fleet {
     /// What has changed of tasks since this was last asked.
-    pub(super) fn take_postings(&mut self) -> Vec<Posting> {
-        let tasks = core::mem::take(&mut self.posts.changed);
-        tasks.into_iter().filter_map(|task| self.posting(task)).collect()
+    pub(super) fn take(&mut self, facts: &Facts) -> Vec<Posting> {
+        let tasks = core::mem::take(&mut self.changed);
+        tasks.into_iter().filter_map(|task| facts.posting(task)).collect()
     }
 
     /// From now on robots that choose for themselves are told of tasks, of all of them first, or are not. Whether they are
     /// and were not before.
-    pub(super) fn begin_to_post(&mut self, told: bool) -> bool {
-        let begins = told && !self.posts.told;
-        self.posts.told = told;
+    pub(super) fn begin(&mut self, told: bool, facts: &Facts) -> bool {
+        let begins = told && !self.told;
+        self.told = told;
         match (begins, told) {
-            (true, _) => self.posts.changed.extend(self.tasks.ids()),
-            (_, false) => self.posts.changed.clear(),
+            (true, _) => self.changed.extend(facts.tasks.ids()),
+            (_, false) => self.changed.clear(),
             _ => {}
         }
         begins
     }
 
     /// Others speak of these as if they had not ended: those that have are to be told of.
-    pub(super) fn post_ended(&mut self, tasks: impl IntoIterator<Item = TaskId>) {
+    pub(super) fn note_ended(&mut self, tasks: impl IntoIterator<Item = TaskId>, facts: &Facts) {
         for task in tasks {
-            let record = self.record(task);
+            let record = facts.record(task);
             if record.is_some_and(|record| record.state.phase.is_terminal()) {
-                self.posts.note(task);
+                self.note(task);
             }
         }
     }
+}
 
+impl Facts {
     pub(super) fn posting(&self, task: TaskId) -> Option<Posting> {
         let record = self.record(task).filter(|record| record.state.is_accepted())?;
         let row = self.tasks.get(task);

@@ -43,18 +43,18 @@ impl Recall {
 impl Coordinator {
     /// Whether it does not know what the fleet has agreed on before.
     pub(crate) fn is_blank(&self) -> bool {
-        self.fleet.witness.grants_from().is_some()
+        self.facts.witness.grants_from().is_some()
     }
 
     /// It has no journal, or a lost one: it cannot tell which.
     pub(crate) fn forget(&mut self) {
-        self.fleet.witness.forget_all();
+        self.facts.witness.forget_all();
     }
 
     /// Robots will tell what they know, if that is so.
     pub(crate) fn ask_robots(&mut self) {
         self.recall = self.is_blank().then(Recall::default);
-        self.fleet.witness.ask_robots();
+        self.facts.witness.ask_robots();
     }
 
     /// Whether it has lost its memory and is getting it back from others, robots among them.
@@ -64,7 +64,7 @@ impl Coordinator {
 
     /// Another process works under the name of `robot`.
     pub(crate) fn replaced(&mut self, robot: RobotId, cx: &mut Context<'_>) {
-        self.fleet.witness.replaced(robot.node());
+        self.facts.witness.replaced(robot.node());
         if let Some(recall) = &mut self.recall {
             recall.told.remove(&robot);
         }
@@ -73,13 +73,13 @@ impl Coordinator {
 
     /// Whether `robot` may know tasks that this coordinator has forgotten.
     pub(super) fn may_be_told_by(&self, robot: RobotId) -> bool {
-        let recall = self.recall.as_ref().filter(|_| self.fleet.witness.minds_robots());
+        let recall = self.recall.as_ref().filter(|_| self.facts.witness.minds_robots());
         recall.is_some_and(|recall| recall.waits_for(robot))
     }
 
     /// How many robots are there.
     pub(crate) fn robots(&self) -> usize {
-        self.fleet
+        self.facts
             .members
             .iter()
             .filter(|(_, member)| member.is_alive())
@@ -88,7 +88,7 @@ impl Coordinator {
 
     /// The robots that are there and have not told what they know.
     fn untold(&self) -> impl Iterator<Item = RobotId> + '_ {
-        let alive = self.fleet.members.iter().filter(|(_, member)| member.is_alive());
+        let alive = self.facts.members.iter().filter(|(_, member)| member.is_alive());
         let robots = alive.map(|(robot, _)| robot);
         robots.filter(|robot| self.may_be_told_by(*robot))
     }
@@ -127,12 +127,12 @@ impl Coordinator {
         (part, more): (u32, bool),
         cx: &mut Context<'_>,
     ) {
-        if !self.fleet.witness.minds_robots() {
+        if !self.facts.witness.minds_robots() {
             return;
         }
         let Some(recall) = &mut self.recall else { return };
         let (now, most) = (cx.now.time, cx.config.limits.batch);
-        if self.fleet.members.get(from).is_some() {
+        if self.facts.members.get(from).is_some() {
             let told = recall.told.entry(from).or_default();
             // Only who has heard all parts knows all.
             if part == 0 || part == told.next {
@@ -141,28 +141,27 @@ impl Coordinator {
             }
         }
         for (task, epoch) in done.iter().take(most) {
-            self.fleet.witness.recall_done(*task, *epoch, from, now);
+            self.facts.witness.recall_done(*task, *epoch, from, now);
         }
         for record in records.iter().take(most) {
-            self.fleet.witness.recall(record, now);
+            self.facts.witness.recall(record, now);
         }
         self.catch_up(cx);
     }
 
     /// From now on nobody can act on what a former start has granted, and robots have told what they know.
     pub(super) fn end_recall(&mut self, cx: &mut Context<'_>) {
-        let grants_from = self.fleet.witness.grants_from();
+        let grants_from = self.facts.witness.grants_from();
         let Some(recall) = self.recall.as_mut().filter(|recall| !recall.over) else {
             return;
         };
         match grants_from {
             Some(from) => self
-                .fleet
                 .timers
                 .set(from.max(cx.now.time + cx.config.retry), Timer::Begin),
             None => {
                 recall.over = true;
-                let tasks = self.fleet.tasks.len();
+                let tasks = self.facts.tasks.len();
                 cx.out.event(Event::Recalled { tasks });
             }
         }

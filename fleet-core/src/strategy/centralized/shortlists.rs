@@ -11,13 +11,12 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 use super::audience::Audiences;
-use super::fleet::Fleet;
-use super::timers::Timer;
+use super::delivery::Delivery;
+use super::facts::Facts;
 use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::fingerprint;
 use crate::message::{Message, Posting, Scope, Sign};
-use crate::regime::Strategy;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -39,8 +38,8 @@ impl Sent {
         cx.out.send(to, Class::Control, Message::Tasks { tasks, scope });
     }
 
-    fn send_sign(&self, to: NodeId, fleet: &Fleet, cx: &mut Context<'_>) {
-        let sign = Sign::of_shortlist(fleet.witness.boot(), self.digest, self.rivals.clone());
+    fn send_sign(&self, to: NodeId, facts: &Facts, cx: &mut Context<'_>) {
+        let sign = Sign::of_shortlist(facts.witness.boot(), self.digest, self.rivals.clone());
         cx.out.send(to, Class::State, Message::Sign(sign));
     }
 }
@@ -51,27 +50,31 @@ pub(super) struct Shortlists {
     sent: BTreeMap<NodeId, Sent>,
     /// When all nodes get their digests again.
     next_round: Time,
-    /// Whether the timer is set.
-    runs: bool,
+    /// When the lists are looked at next. `None` while the fleet needs none.
+    due: Option<Time>,
+    /// Whether a shortlist may lack a task, or a robot its shortlist.
+    is_outdated: bool,
 }
 
 impl Shortlists {
     /// Starts the timer if the fleet needs shortlists.
-    pub(super) fn start(&mut self, fleet: &mut Fleet, cx: &Context<'_>) {
-        if are_needed(fleet, cx) && !core::mem::replace(&mut self.runs, true) {
-            fleet.timers.set(cx.now.time, Timer::Shortlists);
-        }
+    pub(super) fn start(&mut self, facts: &Facts, cx: &Context<'_>) {
+        self.due = self.due.or(are_needed(facts, cx).then_some(cx.now.time));
+    }
+
+    pub(super) const fn note_change(&mut self) {
+        self.is_outdated = true;
+    }
+
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        self.due
     }
 
     /// Sends what is due. A witness that is not `ready` still learns tasks from the robots, which must not forget any.
-    pub(super) fn tick(&mut self, ready: bool, fleet: &mut Fleet, cx: &mut Context<'_>) {
+    pub(super) fn tick(&mut self, ready: bool, delivery: &Delivery, facts: &Facts, cx: &mut Context<'_>) {
         let now = cx.now.time;
-        self.runs = are_needed(fleet, cx);
-        if self.runs {
-            let pause = cx.config.retry.min(cx.config.heartbeat);
-            fleet.timers.set(now + pause, Timer::Shortlists);
-        }
-        if !(self.runs && ready && fleet.leading) {
+        self.due = are_needed(facts, cx).then(|| now + cx.config.retry.min(cx.config.heartbeat));
+        if !(self.due.is_some() && ready && facts.leading) {
             (self.audiences, self.sent) = Default::default();
             return;
         }
@@ -79,41 +82,41 @@ impl Shortlists {
         if is_round {
             self.next_round = now + cx.config.heartbeat;
         }
-        if core::mem::take(&mut fleet.relists) || is_round {
-            let lists = self.draw_up(fleet, cx);
-            self.send_news(&lists, is_round, fleet, cx);
+        if core::mem::take(&mut self.is_outdated) || is_round {
+            let lists = self.draw_up(delivery, facts, cx);
+            self.send_news(&lists, is_round, facts, cx);
         }
     }
 
     /// A node has missed its list or its sign.
-    pub(super) fn send_again(&self, to: NodeId, fleet: &Fleet, cx: &mut Context<'_>) {
+    pub(super) fn send_again(&self, to: NodeId, facts: &Facts, cx: &mut Context<'_>) {
         if let Some(sent) = self.sent.get(&to) {
             sent.send_list(to, cx);
-            sent.send_sign(to, fleet, cx);
+            sent.send_sign(to, facts, cx);
         }
     }
 
-    fn draw_up(&mut self, fleet: &Fleet, cx: &mut Context<'_>) -> Lists {
-        let mut lists = Lists::new(fleet, cx);
-        for (task, robot) in fleet.claimed() {
-            lists.add(task, [robot.node()], fleet);
+    fn draw_up(&mut self, delivery: &Delivery, facts: &Facts, cx: &mut Context<'_>) -> Lists {
+        let mut lists = Lists::new(facts, cx);
+        for (task, robot) in facts.claimed() {
+            lists.add(task, [robot.node()], facts);
         }
-        if fleet.strategy == Strategy::Hybrid {
-            for (task, row) in fleet.tasks.iter() {
-                lists.add(task, row.planned.map(|robot| robot.node()), fleet);
-            }
+        for (robot, tasks) in delivery.advice() {
+            tasks
+                .iter()
+                .for_each(|task| lists.add(*task, [robot.node()], facts));
         }
         // While the fleet gathers, the first few robots would be the audience of all tasks.
-        if cx.now.time >= fleet.complete_from {
-            for (task, robots) in self.audiences.update(fleet, cx) {
-                lists.add(task, robots.iter().map(|robot| robot.node()), fleet);
+        if cx.now.time >= facts.complete_from(cx.config) {
+            for (task, robots) in self.audiences.update(facts, cx) {
+                lists.add(task, robots.iter().map(|robot| robot.node()), facts);
             }
         }
         lists
     }
 
     /// Sends the lists that have a new task to bid for. In a round, sends all digests, and all lists that changed.
-    fn send_news(&mut self, lists: &Lists, is_round: bool, fleet: &Fleet, cx: &mut Context<'_>) {
+    fn send_news(&mut self, lists: &Lists, is_round: bool, facts: &Facts, cx: &mut Context<'_>) {
         self.sent.retain(|node, _| lists.of_node.contains_key(node));
         for (node, tasks) in &lists.of_node {
             let listed: Vec<&Listed> = tasks.iter().map(|task| &lists.tasks[task]).collect();
@@ -135,14 +138,14 @@ impl Shortlists {
                 sent.send_list(*node, cx);
             }
             (sent.digest, sent.rivals) = (digest, rivals(*node, &listed));
-            sent.send_sign(*node, fleet, cx);
+            sent.send_sign(*node, facts, cx);
         }
     }
 }
 
 /// Lost robots count too, so that a fleet near the limit does not change back and forth.
-fn are_needed(fleet: &Fleet, cx: &Context<'_>) -> bool {
-    fleet.strategy.robots_choose() && fleet.members.len() > cx.config.limits.invited
+fn are_needed(facts: &Facts, cx: &Context<'_>) -> bool {
+    facts.strategy.robots_choose() && facts.members.len() > cx.config.limits.invited
 }
 
 /// A task that is on some shortlists.
@@ -163,8 +166,8 @@ struct Lists {
 
 impl Lists {
     /// Creates empty lists. Witnesses get one too, which stops them telling all robots of all tasks.
-    fn new(fleet: &Fleet, cx: &Context<'_>) -> Self {
-        let alive = fleet.members.iter().filter(|(_, member)| member.is_alive());
+    fn new(facts: &Facts, cx: &Context<'_>) -> Self {
+        let alive = facts.members.iter().filter(|(_, member)| member.is_alive());
         let witnesses = cx.config.witnesses.iter().chain(&cx.config.successors);
         let nodes = alive.map(|(robot, _)| robot.node()).chain(witnesses.copied());
         Lists {
@@ -175,9 +178,9 @@ impl Lists {
     }
 
     /// Puts `task` and the rest of its team on the lists of `nodes`, as far as these have room.
-    fn add(&mut self, task: TaskId, nodes: impl IntoIterator<Item = NodeId> + Clone, fleet: &Fleet) {
-        for task in [task].into_iter().chain(fleet.team_of(task)) {
-            let Some(mut listed) = self.tasks.remove(&task).or_else(|| Listed::of(task, fleet)) else {
+    fn add(&mut self, task: TaskId, nodes: impl IntoIterator<Item = NodeId> + Clone, facts: &Facts) {
+        for task in [task].into_iter().chain(facts.team_of(task)) {
+            let Some(mut listed) = self.tasks.remove(&task).or_else(|| Listed::of(task, facts)) else {
                 continue;
             };
             for node in nodes.clone() {
@@ -193,13 +196,13 @@ impl Lists {
 
 impl Listed {
     /// Returns `None` for a task that has ended or is not accepted.
-    fn of(task: TaskId, fleet: &Fleet) -> Option<Self> {
-        let mut posting = fleet.posting(task)?;
+    fn of(task: TaskId, facts: &Facts) -> Option<Self> {
+        let mut posting = facts.posting(task)?;
         posting.content = None;
         (!posting.state.phase.is_terminal()).then(|| Listed {
             digest: fingerprint(&posting),
             posting,
-            is_open: fleet.is_free(task),
+            is_open: facts.is_free(task),
             readers: Vec::new(),
         })
     }

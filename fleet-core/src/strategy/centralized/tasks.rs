@@ -1,113 +1,34 @@
-//! Where each task is on its way to a robot.
+//! What a coordinator knows of each task that has not ended, besides its record.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::FIRST_ASK;
-use crate::objective::Cost;
 use crate::output::Reopened;
 use crate::time::Time;
-use crate::waiting::Obstacle;
 
-/// If bids give a task to another robot than the plan so often, that robot keeps the task.
-const OUTBID: u32 = 2;
-
-/// The way of a task from its submission to the robot that owns it.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) enum Stage {
-    /// Nobody is to have it for now, or another coordinator sells it.
-    #[default]
-    Idle,
-    /// It waits to be offered again.
-    Resting(Rest),
-    /// It is to be in the next announcement. If it is not announced after all, it rests as before.
-    Queued(Option<Rest>),
-    /// Robots are asked for their price, under this lot number.
-    Bidding(u32),
-    /// The robot that is to have it was told, and has not answered.
-    Awarded(Offer),
-    /// A robot has accepted it, and is not yet known to own it.
-    Accepted(Taker),
-    /// This robot owns it, by the ledger.
-    Owned(RobotId, Epoch),
-}
-
-/// Why and until when a task is not offered.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Rest {
-    pub(super) until: Time,
-    /// Its team did not come together: it rests whatever else changes.
-    pub(super) apart: bool,
-}
-
-/// An award without an answer.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Offer {
-    pub(super) robot: RobotId,
-    pub(super) lot: u32,
-    pub(super) cost: Cost,
-    pub(super) second: Option<Cost>,
-    /// When the award was first sent, and when last.
-    pub(super) first: Time,
-    pub(super) sent: Time,
-}
-
-/// An award that was accepted.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Taker {
-    pub(super) robot: RobotId,
-    pub(super) epoch: Epoch,
-    pub(super) at: Time,
-}
-
-/// What a coordinator minds of one task, besides its record.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Row {
-    stage: Stage,
+    owner: Option<(RobotId, Epoch)>,
     /// Its owner is lost and no majority can take it from that robot, but it may be done twice: it is offered.
-    lapsed: Option<(RobotId, Epoch)>,
+    is_lapsed: bool,
     /// Predecessors that are not done.
     pub(super) waiting_for: usize,
     /// Its robot is at its first stop, and waits for others of its team; under which epoch.
     pub(super) there: Option<(RobotId, Epoch)>,
     /// How many stops its robot has finished, and since when this node knows that. None until the task has begun.
     pub(super) progress: Option<(u32, Time)>,
-    /// How often in a row its team did not come together.
+    /// How often in a row its team did not come together, and until when it rests for that.
     pub(super) parted: u32,
-    /// The highest epoch that this coordinator offered it under, or was told of.
-    pub(super) floor: Epoch,
-    /// Robots to ask next time.
-    pub(super) reach: usize,
+    pub(super) apart: Option<Time>,
     /// The first heartbeat that must name it.
     pub(super) since: Since,
     /// Why it will be open again.
     pub(super) why: Option<Reopened>,
-    /// How often in a row nobody could be granted it.
-    pub(super) contended: u32,
-    /// Why nobody took it when it was last offered; none if a robot did, and was not granted it.
-    pub(super) obstacles: Option<Vec<Obstacle>>,
-    /// For which robot it was planned when it was offered last.
-    pub(super) planned: Option<RobotId>,
-    /// How often another robot won it than that one.
-    pub(super) outbid: u32,
-    /// It is open because it was planned for another robot.
-    pub(super) replanned: bool,
-    /// The robot that it was planned for refused it, or failed at it: it goes to the lowest bidder.
-    pub(super) by_bids: bool,
-    /// No charge allows any robot to do it.
-    pub(super) is_out_of_range: bool,
     /// Robots that failed at it, and until when others are to have it.
     failed: BTreeMap<RobotId, Time>,
-    /// The robots that may not use a resource on their way to the task, and until when plans rely on that.
-    pub(super) no_way: (BTreeSet<RobotId>, Time),
-}
-
-/// Who owned a task, and why that has ended.
-pub(super) struct Disowned {
-    pub(super) owner: Option<RobotId>,
-    pub(super) why: Option<Reopened>,
 }
 
 /// From when on heartbeats must name a task.
@@ -120,36 +41,15 @@ pub(super) struct Since {
 }
 
 impl Row {
-    pub(super) const fn new(owner: Option<(RobotId, Epoch)>) -> Self {
+    pub(super) fn new(owner: Option<(RobotId, Epoch)>) -> Self {
         Row {
-            stage: match owner {
-                Some((robot, epoch)) => Stage::Owned(robot, epoch),
-                None => Stage::Idle,
-            },
-            lapsed: None,
-            waiting_for: 0,
-            there: None,
-            progress: None,
-            parted: 0,
-            floor: Epoch::ZERO,
-            reach: 0,
-            since: Since { start: None, ask: 0 },
-            why: None,
-            contended: 0,
-            obstacles: None,
-            planned: None,
-            outbid: 0,
-            replanned: false,
-            by_bids: false,
-            is_out_of_range: false,
-            failed: BTreeMap::new(),
-            no_way: (BTreeSet::new(), Time::ZERO),
+            owner,
+            ..Row::default()
         }
     }
 
     /// `robot` failed at it: others are to have it until then.
     pub(super) fn failed_by(&mut self, robot: RobotId, until: Time) {
-        self.by_bids = true;
         self.failed.insert(robot, until);
     }
 
@@ -166,81 +66,16 @@ impl Row {
 
     /// Who owns it, by the ledger.
     pub(super) const fn owner(&self) -> Option<(RobotId, Epoch)> {
-        match self.stage {
-            Stage::Owned(robot, epoch) => Some((robot, epoch)),
-            _ => self.lapsed,
-        }
+        self.owner
     }
 
-    pub(super) const fn offer(&self) -> Option<Offer> {
-        match self.stage {
-            Stage::Awarded(offer) => Some(offer),
-            _ => None,
-        }
-    }
-
-    pub(super) const fn taker(&self) -> Option<Taker> {
-        match self.stage {
-            Stage::Accepted(taker) => Some(taker),
-            _ => None,
-        }
-    }
-
-    /// Under which number it is for sale.
-    pub(super) const fn lot(&self) -> Option<u32> {
-        match self.stage {
-            Stage::Bidding(lot) | Stage::Awarded(Offer { lot, .. }) => Some(lot),
-            _ => None,
-        }
-    }
-
-    /// When it is offered again, if nothing else brings that about.
-    pub(super) const fn rest(&self) -> Option<Rest> {
-        match self.stage {
-            Stage::Resting(rest) => Some(rest),
-            Stage::Queued(rest) => rest,
-            _ => None,
-        }
-    }
-
-    /// Who has it, or is to have it.
-    pub(super) fn robot(&self) -> Option<RobotId> {
-        let owner = self.owner().map(|(robot, _)| robot);
-        let offered = self.offer().map(|offer| offer.robot);
-        owner.or(offered).or(self.taker().map(|taker| taker.robot))
-    }
-
-    /// Whether it is for sale, or awarded, and not yet known to be owned.
-    pub(super) const fn is_being_sold(&self) -> bool {
-        matches!(
-            self.stage,
-            Stage::Bidding(_) | Stage::Awarded(_) | Stage::Accepted(_)
-        )
-    }
-
-    pub(super) const fn is_queued(&self) -> bool {
-        matches!(self.stage, Stage::Queued(_))
-    }
-
+    /// Whether it has an owner that others must wait for.
     pub(super) const fn is_owned(&self) -> bool {
-        matches!(self.stage, Stage::Owned(..))
-    }
-
-    /// Whether the plan must leave the task with its robot. Robots that outbid the plan know their costs better.
-    pub(super) const fn stays(&self) -> bool {
-        self.outbid >= OUTBID
+        self.owner.is_some() && !self.is_lapsed
     }
 
     pub(super) const fn is_lapsed(&self) -> bool {
-        self.lapsed.is_some()
-    }
-
-    /// Whether `robot` has it under this epoch, as far as is known here.
-    pub(super) fn is_with(&self, robot: RobotId, epoch: Epoch) -> bool {
-        self.owner() == Some((robot, epoch))
-            || self
-                .taker()
-                .is_some_and(|taker| (taker.robot, taker.epoch) == (robot, epoch))
+        self.is_lapsed
     }
 
     /// Whether heartbeat `ask` of a robot since this start has to name it, if the robot has it. Robots that ask before they take
@@ -250,38 +85,26 @@ impl Row {
         since.ask <= ask || (since.ask.max(ask) >= FIRST_ASK && since.start != Some(start))
     }
 
-    /// It may be offered again, whatever its team did.
-    pub(super) const fn wake(&mut self) {
-        if let Stage::Resting(rest) = &mut self.stage {
-            rest.apart = false;
-        }
-    }
-
-    pub(super) const fn set_stage(&mut self, stage: Stage) {
-        self.stage = stage;
-    }
-
     /// Its owner is lost, and need not be waited for.
-    pub(super) fn lapse(&mut self) {
-        if let Stage::Owned(robot, epoch) = self.stage {
-            (self.stage, self.lapsed) = (Stage::Idle, Some((robot, epoch)));
-        }
+    pub(super) const fn lapse(&mut self) {
+        self.is_lapsed = self.owner.is_some();
     }
-}
 
-/// What was for sale of a task, or awarded, until now.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(super) struct Sold {
-    pub(super) lot: Option<u32>,
-    pub(super) offer: Option<Offer>,
+    pub(super) fn own(&mut self, robot: RobotId, epoch: Epoch) {
+        (self.owner, self.is_lapsed, self.apart, self.why) = (Some((robot, epoch)), false, None, None);
+    }
+
+    /// Nobody owns it any more. Returns who did, and why that has ended.
+    pub(super) fn disown(&mut self) -> (Option<RobotId>, Option<Reopened>) {
+        (self.is_lapsed, self.apart) = (false, None);
+        (self.owner.take().map(|(robot, _)| robot), self.why.take())
+    }
 }
 
 /// All tasks that have not ended.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Tasks {
     rows: BTreeMap<TaskId, Row>,
-    /// Those that are queued, and since when they are.
-    queue: BTreeMap<TaskId, Time>,
     /// For each task that others wait for: which.
     followers: BTreeMap<TaskId, Vec<TaskId>>,
 }
@@ -323,58 +146,5 @@ impl Tasks {
     /// The tasks that waited for this one.
     pub(super) fn take_followers(&mut self, task: TaskId) -> Vec<TaskId> {
         self.followers.remove(&task).unwrap_or_default()
-    }
-
-    /// Those that are queued, and since when they are.
-    pub(super) const fn queue(&self) -> &BTreeMap<TaskId, Time> {
-        &self.queue
-    }
-
-    pub(super) fn enqueue(&mut self, task: TaskId, now: Time) {
-        if let Some(row) = self.rows.get_mut(&task) {
-            row.stage = Stage::Queued(row.rest());
-            self.queue.insert(task, now);
-        }
-    }
-
-    /// Takes a task out of the queue, to be announced. `false` if it is not there.
-    pub(super) fn dequeue(&mut self, task: TaskId) -> bool {
-        if let Some(row) = self.rows.get_mut(&task).filter(|row| row.is_queued()) {
-            row.stage = row.rest().map_or(Stage::Idle, Stage::Resting);
-        }
-        self.queue.remove(&task).is_some()
-    }
-
-    /// Nobody is to have it for now, but for its owner. Returns what was for sale.
-    pub(super) fn take_back(&mut self, task: TaskId) -> Option<Sold> {
-        let row = self.rows.get_mut(&task)?;
-        let (lot, offer) = (row.lot(), row.offer());
-        if !row.is_owned() {
-            row.stage = Stage::Idle;
-        }
-        self.queue.remove(&task);
-        Some(Sold { lot, offer })
-    }
-
-    /// `robot` owns it from now on. Returns what was for sale.
-    pub(super) fn own(&mut self, task: TaskId, robot: RobotId, epoch: Epoch) -> Option<Sold> {
-        let sold = self.take_back(task);
-        if let Some(row) = self.rows.get_mut(&task) {
-            (row.stage, row.lapsed, row.why) = (Stage::Owned(robot, epoch), None, None);
-        }
-        sold
-    }
-
-    /// Nobody owns it any more.
-    pub(super) fn disown(&mut self, task: TaskId) -> Option<Disowned> {
-        let row = self.rows.get_mut(&task)?;
-        let owner = row.owner().map(|(robot, _)| robot);
-        if row.is_owned() {
-            row.stage = Stage::Idle;
-        }
-        row.lapsed = None;
-        let why = row.why.take();
-        row.replanned = why == Some(Reopened::Replanned);
-        Some(Disowned { owner, why })
     }
 }

@@ -5,10 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::fleet::Fleet;
+use super::facts::Facts;
 use super::tasks::Row;
-use super::timers::Timer;
-use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Phase, TaskState};
@@ -20,7 +18,7 @@ fn has_begun(state: &TaskState) -> bool {
     matches!(state.phase, Phase::Running(_) | Phase::Done)
 }
 
-impl Fleet {
+impl Facts {
     /// The other tasks of its team.
     pub(super) fn team_of(&self, task: TaskId) -> Vec<TaskId> {
         self.record(task)
@@ -45,13 +43,6 @@ impl Fleet {
     /// Whether somebody may do a task who does not own it, as far as its team goes too.
     pub(super) fn is_free(&self, task: TaskId) -> bool {
         self.is_free_alone(task) && self.team_allows(task)
-    }
-
-    /// Whether this coordinator is to sell a task, and does not yet.
-    pub(super) fn is_for_sale(&self, task: TaskId) -> bool {
-        let sells = self.leading && !self.strategy.robots_choose();
-        let unsold = |row: &Row| !row.is_being_sold();
-        sells && self.is_free(task) && self.tasks.get(task).is_some_and(unsold)
     }
 
     /// Whether the others of its team, if it has one that has not begun, are known, and owned or free.
@@ -88,56 +79,13 @@ impl Fleet {
         record.task.team().iter().all(known)
     }
 
-    /// If its team can never begin, it will never be done; whoever leads decides so. A fellow that nobody has submitted by
-    /// the time that any submission can be late will not come.
-    pub(super) fn see_team(&mut self, task: TaskId, cx: &Context<'_>) {
-        let Some(record) = self
-            .record(task)
-            .filter(|record| !record.state.phase.is_terminal())
-        else {
-            return;
-        };
-        let (content, submitted) = (record.task.clone(), record.submitted);
-        let team = content.team();
-        if team.is_empty() || !self.leading || self.team_has_begun(task, team) {
-            return;
-        }
-        let unknown = |fellow: &&TaskId| self.witness.ledger().state(**fellow).is_none();
-        if let Some(reason) = team.iter().find_map(|fellow| self.is_lost_to(task, *fellow)) {
-            return self.end(task, Phase::Failed(reason));
-        }
-        let late = submitted + cx.config.remember <= cx.now.utc;
-        if let Some(fellow) = team.iter().find(unknown).filter(|_| late) {
-            return self.end(
-                task,
-                Phase::Failed(format!("{fellow} of its team was never submitted")),
-            );
-        }
-        if !self.is_complete(task) {
-            // At whole multiples, so that looking twice sets no second timer.
-            let span = cx.config.reoffer.as_micros().max(1) as u64;
-            let next = (cx.now.time.as_micros() / span + 1).saturating_mul(span);
-            self.timers.set(Time::from_micros(next), Timer::Team(task));
-        }
-    }
-
     /// Why `task` cannot be begun together with `fellow` any more.
-    fn is_lost_to(&self, task: TaskId, fellow: TaskId) -> Option<String> {
+    pub(super) fn is_lost_to(&self, task: TaskId, fellow: TaskId) -> Option<String> {
         if self.is_stranger(task, fellow) {
             return Some(format!("{fellow} does not name the same team"));
         }
         let state = self.witness.ledger().state(fellow)?;
         state.settled.then(|| format!("{fellow} of its team is not done"))
-    }
-
-    /// The robots that have, or are to have, a task of a team that has not begun.
-    pub(super) fn waiting_for_teams(&self) -> BTreeSet<RobotId> {
-        let waiting = self.tasks.iter().filter_map(|(task, row)| {
-            let taker = row.taker().map(|taker| taker.robot);
-            let robot = row.owner().map(|(robot, _)| robot).or(taker)?;
-            self.is_bound(task).then_some(robot)
-        });
-        waiting.collect()
     }
 
     /// `robot` says where it is with a task that it claims.

@@ -1,26 +1,15 @@
+//! What a part of the coordinator looks at again later.
+
 use alloc::collections::BTreeSet;
 
 use crate::ids::{RobotId, TaskId};
 use crate::time::Time;
 
-/// What a coordinator looks at again later. A timer whose reason has gone does nothing.
+/// The timers of the coordinator's inputs. A timer whose reason has gone does nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Timer {
-    /// Announce what was gathered.
-    Gather,
-    /// Announce these lots again to those who have not answered.
-    Repeat {
-        /// The first of them.
-        from: u32,
-        /// The first that is none of them.
-        until: u32,
-    },
-    /// Stop waiting for answers to a lot.
-    Close(u32),
-    /// Repeat an award.
-    Retry(TaskId),
-    /// Offer a task again.
-    Reoffer(TaskId),
+    /// Offer a task again whose team did not come together.
+    Regroup(TaskId),
     /// See whether a robot is lost.
     Silent(RobotId),
     /// See whether an open task has missed its deadline.
@@ -31,36 +20,36 @@ pub(super) enum Timer {
     Reopen(TaskId),
     /// Tell the other witnesses what people want of robots.
     Services,
-    /// Tell robots what they should do.
-    Advise,
     /// See whether all of a team are known by now.
     Team(TaskId),
     /// Tell robots again to stand still, or to go on, that have not confirmed it.
     Halts,
-    /// Send the robots of a large fleet their shortlists.
-    Shortlists,
     /// Share the commitments with the other witnesses, and look for stranded loads.
     Commitments,
 }
 
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Timers(BTreeSet<(Time, Timer)>);
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Timers<T>(BTreeSet<(Time, T)>);
 
-impl Timers {
-    pub(super) fn set(&mut self, at: Time, timer: Timer) {
+impl<T: Copy + Ord> Timers<T> {
+    pub(super) const fn new() -> Self {
+        Timers(BTreeSet::new())
+    }
+
+    pub(super) fn set(&mut self, at: Time, timer: T) {
         self.0.insert((at, timer));
     }
 
     /// Sets a timer that sets itself again for as long as it is needed, unless it rings by `at` already. Otherwise each
     /// further cause would start one more chain of such timers.
-    pub(super) fn repeat(&mut self, at: Time, timer: Timer) {
+    pub(super) fn repeat(&mut self, at: Time, timer: T) {
         if !self.0.range(..=(at, timer)).any(|(_, set)| *set == timer) {
             self.set(at, timer);
         }
     }
 
     /// Forgets all but those that `keep` names.
-    pub(super) fn retain(&mut self, keep: impl Fn(&Timer) -> bool) {
+    pub(super) fn retain(&mut self, keep: impl Fn(&T) -> bool) {
         self.0.retain(|(_, timer)| keep(timer));
     }
 
@@ -69,7 +58,7 @@ impl Timers {
     }
 
     /// The next timer that is due at `now`.
-    pub(super) fn pop(&mut self, now: Time) -> Option<Timer> {
+    pub(super) fn pop(&mut self, now: Time) -> Option<T> {
         let first = *self.0.first().filter(|(at, _)| *at <= now)?;
         self.0.remove(&first);
         Some(first.1)

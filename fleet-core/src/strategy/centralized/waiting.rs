@@ -3,7 +3,7 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use super::fleet::Fleet;
+use super::Coordinator;
 use super::tasks::Row;
 use crate::bid::Decline;
 use crate::condition::Condition;
@@ -17,31 +17,31 @@ use crate::resource::Queue;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::waiting::{Obstacle, Unfit, Waiting};
 
-impl Fleet {
+impl Coordinator {
     /// Why nobody works at a task; none if somebody does, it has ended, or is unknown.
-    pub(super) fn why_waiting(
+    pub(crate) fn why_waiting(
         &self,
         task: TaskId,
         queue: &Queue,
         now: Moment,
         config: &Config,
     ) -> Option<Waiting> {
-        let (record, row) = (self.record(task)?, self.tasks.get(task)?);
+        let (record, row) = (self.facts.record(task)?, self.facts.tasks.get(task)?);
         let owner = record.state.robot.filter(|_| record.state.phase.is_owned());
         let begun = matches!(record.state.phase, Phase::Running(_));
         if record.order.cancelled || record.state.phase.is_terminal() {
             return Some(Waiting::Ending);
         }
         let exclusive = record.task.assurance() == Assurance::Exclusive;
-        let has_quorum = self.witness.has_quorum(now.time);
+        let has_quorum = self.facts.witness.has_quorum(now.time);
         if record.state.phase == Phase::Submitted || (owner.is_none() && exclusive && !has_quorum) {
-            let silent = self.witness.silent(now.time);
+            let silent = self.facts.witness.silent(now.time);
             return Some(Waiting::NoMajority { silent });
         }
         if record.order.paused {
             return Some(Waiting::Paused);
         }
-        let barring = self.commitments.barring(task);
+        let barring = self.facts.commitments.barring(task);
         if let Some(waiting) = barring.and_then(|barring| self.why_committed(barring)) {
             return Some(waiting);
         }
@@ -62,8 +62,8 @@ impl Fleet {
         now: Moment,
         config: &Config,
     ) -> Option<Waiting> {
-        let member = self.members.get(robot);
-        let condition = member.map(|member| self.condition(member, queue, now, config));
+        let member = self.facts.members.get(robot);
+        let condition = member.map(|member| self.facts.condition(member, queue, now, config));
         let begun = matches!(record.state.phase, Phase::Running(_));
         match condition {
             None | Some(Condition::Silent { .. }) => {
@@ -85,7 +85,7 @@ impl Fleet {
     /// Why the robot does not go on with a task that no other robot may have; none if it does.
     fn why_committed(&self, commitment: &Commitment) -> Option<Waiting> {
         let robot = commitment.robot();
-        if !self.members.get(robot).is_some_and(Member::is_alive) {
+        if !self.facts.members.get(robot).is_some_and(Member::is_alive) {
             return Some(Waiting::RobotGone { robot, ask: true });
         }
         let why = match commitment.report.left.as_ref()? {
@@ -98,7 +98,7 @@ impl Fleet {
 
     /// What must come before it, for any robot.
     fn not_yet(&self, record: &TaskRecord, now: Moment) -> Option<Waiting> {
-        let ledger = self.witness.ledger();
+        let ledger = self.facts.witness.ledger();
         let phase = |task: &TaskId| ledger.state(*task).map(|state| state.phase.clone());
         let undone = |task: &&TaskId| phase(task) != Some(Phase::Done);
         if let Some(before) = record.task.after().iter().find(undone) {
@@ -109,12 +109,12 @@ impl Fleet {
             return Some(Waiting::Release(release));
         }
         let (task, team) = (record.task.id(), record.task.team());
-        if team.is_empty() || self.team_has_begun(task, team) {
+        if team.is_empty() || self.facts.team_has_begun(task, team) {
             return None;
         }
         let stands = |fellow: &TaskId| {
             let owned = |record: &TaskRecord| record.state.phase.is_owned();
-            self.record(*fellow).is_some_and(owned) || self.is_free_alone(*fellow)
+            self.facts.record(*fellow).is_some_and(owned) || self.facts.is_free_alone(*fellow)
         };
         let missing: Vec<TaskId> = team.iter().filter(|fellow| !stands(fellow)).copied().collect();
         (!missing.is_empty()).then_some(Waiting::Team { missing })
@@ -133,48 +133,48 @@ impl Fleet {
         if task.lacks_actions() {
             return Waiting::ActionsLost;
         }
-        let nobody = || Waiting::NoRobot(self.why_nobody(task, row, queue, now, config));
-        if self.strategy.robots_choose() || !self.leading {
+        let (facts, id) = (&self.facts, task.id());
+        let nobody = || Waiting::NoRobot(self.why_nobody(task, queue, now, config));
+        let is_unfit = |(robot, member)| self.unfit(robot, member, task, queue, now, config).is_some();
+        let are_all_unfit = || facts.members.iter().all(is_unfit);
+        if !facts.sells() {
             // This witness asks no robot, but it knows those that cannot take the task.
-            let is_unfit = |(robot, member)| self.unfit(robot, member, task, queue, now, config).is_some();
-            let has_candidates = self.members.len() > 0 || task.robot().is_some();
-            return match self.strategy.robots_choose() {
-                _ if has_candidates && self.members.iter().all(is_unfit) => nobody(),
+            let has_candidates = facts.members.len() > 0 || task.robot().is_some();
+            return match facts.strategy.robots_choose() {
+                _ if has_candidates && are_all_unfit() => nobody(),
                 true => Waiting::RobotsChoose,
                 false => Waiting::Elsewhere,
             };
         }
-        let taker = row.taker().map(|taker| taker.robot);
-        if let Some(robot) = row.offer().map(|offer| offer.robot).or(taker) {
+        if let Some(robot) = self.market.winner(id) {
             return Waiting::Offered(robot);
         }
-        match row.rest().filter(|rest| rest.until > now.time) {
-            Some(rest) if rest.apart || row.obstacles.is_none() => Waiting::Rests {
-                until: now.utc + rest.until.since(now.time),
+        let rest = row.apart.or(self.market.rests_until(id));
+        match rest.filter(|until| *until > now.time) {
+            Some(until) if row.apart.is_some() || self.market.obstacles(id).is_none() => Waiting::Rests {
+                until: now.utc + until.since(now.time),
             },
             Some(_) => nobody(),
-            // Without a robot that takes work there is no plan, and so the task never rests.
-            None if self.members.len() > 0 && self.working().next().is_none() => nobody(),
+            None if are_all_unfit() => nobody(),
+            None if self.market.is_queued(id) && self.horizon.keeps_waiting(id, facts, now.time, config) => {
+                Waiting::Queued
+            }
             None => Waiting::Auction,
         }
     }
 
     /// Why no robot takes it: what is known of each now, and what those said who were asked.
-    fn why_nobody(
-        &self,
-        task: &Task,
-        row: &Row,
-        queue: &Queue,
-        now: Moment,
-        config: &Config,
-    ) -> Vec<Obstacle> {
+    fn why_nobody(&self, task: &Task, queue: &Queue, now: Moment, config: &Config) -> Vec<Obstacle> {
         let mut found = Vec::new();
-        if let Some(robot) = task.robot().filter(|robot| self.members.get(*robot).is_none()) {
+        if let Some(robot) = task
+            .robot()
+            .filter(|robot| self.facts.members.get(*robot).is_none())
+        {
             Obstacle::add(&mut found, Unfit::Unknown, robot);
             return found;
         }
         let only = |robot: RobotId| task.robot().is_none_or(|only| only == robot);
-        for (robot, member) in self.members.iter().filter(|(robot, _)| only(*robot)) {
+        for (robot, member) in self.facts.members.iter().filter(|(robot, _)| only(*robot)) {
             if let Some(why) = self.unfit(robot, member, task, queue, now, config) {
                 Obstacle::add(&mut found, why, robot);
             }
@@ -190,9 +190,10 @@ impl Fleet {
                     | Decline::OutOfRange
             )
         };
-        let said = row
-            .obstacles
-            .iter()
+        let said = self
+            .market
+            .obstacles(task.id())
+            .into_iter()
             .flatten()
             .filter(|obstacle| match &obstacle.why {
                 Unfit::Declined(decline) => !outdated(decline),
@@ -213,20 +214,23 @@ impl Fleet {
     ) -> Option<Unfit> {
         if let Some(need) = member.robot().lacks(task.needs()) {
             Some(Unfit::Declined(Decline::Needs(need.clone())))
-        } else if self.is_out_of_range(task.id()) && member.is_alive() && member.robot().battery().is_some() {
+        } else if self.ranges.is_out_of_range(task.id())
+            && member.is_alive()
+            && member.robot().battery().is_some()
+        {
             Some(Unfit::Declined(Decline::OutOfRange))
-        } else if self.is_barred(task.id(), robot, now.time) {
+        } else if self.facts.is_barred(task.id(), robot, now.time) {
             Some(Unfit::Declined(Decline::Failed))
         } else if !member.is_responsive(now.time, config) {
             Some(Unfit::Silent)
-        } else if self.services.halt_of(robot) != HaltState::Free {
+        } else if self.facts.services.halt_of(robot) != HaltState::Free {
             Some(Unfit::Halted)
-        } else if self.services.drain_of(robot).wish.is_some() {
+        } else if self.facts.services.drain_of(robot).wish.is_some() {
             Some(Unfit::Drained)
         } else if !member.is_fit() {
             Some(Unfit::Unhealthy)
         } else {
-            match self.condition(member, queue, now, config) {
+            match self.facts.condition(member, queue, now, config) {
                 Condition::Empty => Some(Unfit::Empty),
                 Condition::WaitingForCharger(_) => Some(Unfit::WaitingForCharger),
                 Condition::Charging => Some(Unfit::Declined(Decline::Charging)),

@@ -3,8 +3,9 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::fleet::Fleet;
-use super::lots::{Lots, price};
+use super::lots::price;
+use super::sales::Sale;
+use super::{Facts, Market};
 use crate::allocate::{Award as Winner, assignment};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -30,25 +31,25 @@ enum Verdict {
     Waits,
 }
 
-impl Lots {
+impl Market {
     /// The teams that can be awarded, the most urgent last. Those that cannot, for want of robots or because one of their
     /// tasks is not for sale, are taken off the market.
-    pub(super) fn team_awards(&mut self, fleet: &mut Fleet, cx: &mut Context<'_>) -> Vec<TeamAward> {
-        self.release_reserved();
+    pub(super) fn team_awards(&mut self, facts: &Facts, cx: &mut Context<'_>) -> Vec<TeamAward> {
+        self.lots.release_reserved();
         let mut teams = BTreeMap::<TaskId, Vec<u32>>::new();
-        for lot in self.bound() {
-            let task = self.get(lot).map(|sale| sale.task);
-            let lead = task.filter(|task| fleet.is_bound(*task));
-            match lead.and_then(|task| fleet.record(task)?.task.lead()) {
+        for lot in self.lots.bound() {
+            let task = self.lots.get(lot).map(|sale| sale.task);
+            let lead = task.filter(|task| facts.is_bound(*task));
+            match lead.and_then(|task| facts.record(task)?.task.lead()) {
                 Some(lead) => teams.entry(lead).or_default().push(lot),
-                None => self.enter(lot),
+                None => self.lots.enter(lot),
             }
         }
         let mut awards = Vec::new();
         for lots in teams.into_values() {
-            match self.team_award(&lots, fleet) {
+            match self.team_award(&lots, facts) {
                 Verdict::Award(award) => awards.push(award),
-                Verdict::Impossible => lots.into_iter().for_each(|lot| self.give_up(lot, fleet, cx)),
+                Verdict::Impossible => lots.into_iter().for_each(|lot| self.give_up(lot, facts, cx)),
                 Verdict::Waits => {}
             }
         }
@@ -62,19 +63,20 @@ impl Lots {
     }
 
     /// The cheapest way to give these lots of one team to as many robots.
-    fn team_award(&self, lots: &[u32], fleet: &Fleet) -> Verdict {
-        let Some(sale) = lots.iter().find_map(|lot| self.get(*lot)) else {
+    fn team_award(&self, lots: &[u32], facts: &Facts) -> Verdict {
+        let Some(sale) = lots.iter().find_map(|lot| self.lots.get(*lot)) else {
             return Verdict::Waits;
         };
         let mut taken = BTreeSet::new();
-        for fellow in fleet.team_of(sale.task) {
-            let Some(row) = fleet.tasks.get(fellow) else {
+        for fellow in facts.team_of(sale.task) {
+            let Some(row) = facts.tasks.get(fellow) else {
                 return Verdict::Impossible;
             };
-            match (row.robot(), row.lot()) {
+            let robot = row.owner().map(|(robot, _)| robot).or(self.winner(fellow));
+            match (robot, self.sales.get(&fellow).and_then(Sale::lot)) {
                 (Some(robot), _) => drop(taken.insert(robot)),
                 (None, Some(lot)) if lots.contains(&lot) => {}
-                (None, None) if !row.is_queued() => return Verdict::Impossible,
+                (None, None) if !self.is_queued(fellow) => return Verdict::Impossible,
                 (None, _) => return Verdict::Waits,
             }
         }
@@ -83,12 +85,12 @@ impl Lots {
     }
 
     fn cheapest(&self, lots: &[u32], taken: &BTreeSet<RobotId>) -> Option<TeamAward> {
-        let sales = || lots.iter().filter_map(|lot| self.get(*lot));
+        let sales = || lots.iter().filter_map(|lot| self.lots.get(*lot));
         let bidders = sales().flat_map(|sale| sale.answers.keys().copied());
         let robots: BTreeSet<RobotId> = bidders.filter(|robot| !taken.contains(robot)).collect();
         let robots: Vec<RobotId> = robots.into_iter().collect();
         let cost = |lot: u32, robot: RobotId| {
-            let (_, answer) = self.get(lot)?.answers.get(&robot)?;
+            let (_, answer) = self.lots.get(lot)?.answers.get(&robot)?;
             price(answer)
         };
         let cells = lots
@@ -111,16 +113,16 @@ impl Lots {
 
     /// Who is to be offered which lot of a team, if all its robots can be offered something now. Otherwise those that can
     /// wait for the others: what is less urgent does not come between.
-    pub(super) fn take_team(&mut self, team: &TeamAward, fleet: &Fleet) -> Vec<(u32, Winner)> {
-        let seat = |(_, robot, _): &(u32, RobotId, Cost)| fleet.members.get(*robot).map(|member| member.seat);
+    pub(super) fn take_team(&mut self, team: &TeamAward, facts: &Facts) -> Vec<(u32, Winner)> {
+        let seat = |(_, robot, _): &(u32, RobotId, Cost)| facts.members.get(*robot).map(|member| member.seat);
         let seats: Vec<usize> = team.winners.iter().filter_map(seat).collect();
         let (busy, free): (Vec<usize>, Vec<usize>) =
-            seats.iter().partition(|seat| self.is_passed_over(**seat));
+            seats.iter().partition(|seat| self.lots.is_passed_over(**seat));
         for seat in &free {
-            self.pass_over(*seat);
+            self.lots.pass_over(*seat);
         }
         if !busy.is_empty() || free.len() < team.winners.len() {
-            self.reserve(free);
+            self.lots.reserve(free);
             return Vec::new();
         }
         // Not the lowest bid for this one, perhaps: it has no limit.
@@ -135,7 +137,7 @@ impl Lots {
             (lot, winner)
         };
         let winners: Vec<_> = team.winners.iter().zip(seats).map(winner).collect();
-        winners.iter().for_each(|(lot, _)| self.unbind(*lot));
+        winners.iter().for_each(|(lot, _)| self.lots.unbind(*lot));
         winners
     }
 }

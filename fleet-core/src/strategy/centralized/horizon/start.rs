@@ -1,17 +1,19 @@
-//! Where and when the planned route of a robot begins: after the work that the plan cannot move.
+//! Where, when and with what charge the planned route of a robot begins: after the work that the plan cannot move.
 
 use core::time::Duration;
 
-use super::fleet::Fleet;
+use super::Facts;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::ledger::Phase;
 use crate::membership::Member;
 use crate::message::Activity;
 use crate::place::Place;
+use crate::robot::Robot;
 use crate::time::UtcTime;
+use crate::travel::{Euclidean, way};
 
-impl Fleet {
+impl Facts {
     /// If the robot `member` works at a stop of `task`: the place of the stop, and how much of the work there is done.
     fn work_in_hand(&self, task: TaskId, member: &Member, cx: &mut Context<'_>) -> Option<(Place, Duration)> {
         let (record, (done, since)) = (self.record(task)?, self.tasks.get(task)?.progress?);
@@ -74,4 +76,24 @@ impl Fleet {
         };
         (place, cx.now.utc + busy + delay)
     }
+}
+
+/// The robot with the charge that it has left when it is `free`.
+pub(super) fn when_free(
+    robot: &Robot,
+    free: (Place, UtcTime),
+    docks: &[Place],
+    cx: &mut Context<'_>,
+) -> Robot {
+    let mut robot = robot.clone();
+    // A robot that is free at a charger has counted a charge into that time.
+    if let Some(battery) = robot.battery().filter(|_| !docks.contains(&free.0)) {
+        let (here, seconds) = (robot.pose().place, free.1.since(cx.now.utc).as_secs_f64());
+        // A robot that drives is beside the map's ways for moments. Without any distance, no charge is counted on.
+        let metres = way(cx.travel, here, free.0).or_else(|| way(&mut Euclidean, here, free.0));
+        let level = metres.map_or(0.0, |metres| battery.level_after(battery.energy(metres, seconds)));
+        // The level is always from 0 to 1.
+        let _ = robot.charged(level);
+    }
+    robot
 }

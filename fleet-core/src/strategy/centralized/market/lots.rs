@@ -16,7 +16,7 @@ use crate::time::UtcTime;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Lots {
     auction: Auction,
-    lots: BTreeMap<u32, Sale>,
+    lots: BTreeMap<u32, Bidding>,
     /// The lot in each slot of the auction.
     slots: BTreeMap<usize, u32>,
     next: u32,
@@ -29,7 +29,7 @@ pub(super) struct Lots {
 
 /// One lot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Sale {
+pub(super) struct Bidding {
     pub(super) task: TaskId,
     pub(super) standing: Standing,
     pub(super) opened: UtcTime,
@@ -46,10 +46,15 @@ pub(super) struct Sale {
     extended: bool,
 }
 
-impl Sale {
+impl Bidding {
     /// Whether answers are waited for no more.
     pub(super) const fn is_closed(&self) -> bool {
         self.closed
+    }
+
+    /// Whether it is awarded by plan, and nobody was asked.
+    pub(super) fn is_without_bids(&self) -> bool {
+        self.invited.is_empty()
     }
 
     /// Whether it has no bid, though it is in the auction.
@@ -96,18 +101,18 @@ impl Lots {
         self.lots.first_key_value().map_or(self.next, |(lot, _)| *lot)
     }
 
-    pub(super) fn get(&self, lot: u32) -> Option<&Sale> {
+    pub(super) fn get(&self, lot: u32) -> Option<&Bidding> {
         self.lots.get(&lot)
     }
 
-    pub(super) fn get_mut(&mut self, lot: u32) -> Option<&mut Sale> {
+    pub(super) fn get_mut(&mut self, lot: u32) -> Option<&mut Bidding> {
         self.lots.get_mut(&lot)
     }
 
     /// Those from one number to another that wait for answers.
-    pub(super) fn waiting(&self, from: u32, until: u32) -> impl Iterator<Item = (u32, &Sale)> {
-        let lots = self.lots.range(from..until).map(|(lot, sale)| (*lot, sale));
-        lots.filter(|(_, sale)| !sale.closed)
+    pub(super) fn waiting(&self, from: u32, until: u32) -> impl Iterator<Item = (u32, &Bidding)> {
+        let lots = self.lots.range(from..until).map(|(lot, bidding)| (*lot, bidding));
+        lots.filter(|(_, bidding)| !bidding.closed)
     }
 
     /// A new lot, for which `invited` are asked.
@@ -123,7 +128,7 @@ impl Lots {
         for robot in &invited {
             self.bidders.entry(*robot).or_default().lots.insert(lot);
         }
-        let sale = Sale {
+        let bidding = Bidding {
             task,
             standing,
             opened: now,
@@ -135,59 +140,59 @@ impl Lots {
             closed: false,
             extended: false,
         };
-        self.lots.insert(lot, sale);
+        self.lots.insert(lot, bidding);
         lot
     }
 
     /// A lot that is planned for one robot: nobody else is asked.
     pub(super) fn open_for_one(&mut self, task: TaskId, standing: Standing, now: UtcTime) -> u32 {
         let lot = self.open(task, standing, now, Vec::new());
-        if let Some(sale) = self.lots.get_mut(&lot) {
-            sale.closed = true;
+        if let Some(bidding) = self.lots.get_mut(&lot) {
+            bidding.closed = true;
         }
         lot
     }
 
     pub(super) fn answer(&mut self, lot: u32, robot: RobotId, seat: usize, answer: Answer) {
-        let Some(sale) = self.lots.get_mut(&lot) else {
+        let Some(bidding) = self.lots.get_mut(&lot) else {
             return;
         };
-        if sale.invited.binary_search(&robot).is_err() {
+        if bidding.invited.binary_search(&robot).is_err() {
             return;
         }
-        sale.waiting.remove(&robot);
-        if let Some(slot) = sale.slot {
+        bidding.waiting.remove(&robot);
+        if let Some(slot) = bidding.slot {
             self.auction.bid(slot, seat, price(&answer));
         }
-        sale.answers.insert(robot, (seat, answer));
+        bidding.answers.insert(robot, (seat, answer));
     }
 
     /// The waiting for answers is over: it is awarded to the lowest bidder.
     pub(super) fn enter(&mut self, lot: u32) {
         self.bound.remove(&lot);
-        let Some(sale) = self.lots.get_mut(&lot) else {
+        let Some(bidding) = self.lots.get_mut(&lot) else {
             return;
         };
-        let slot = self.auction.open(sale.standing.urgency);
-        for (seat, answer) in sale.answers.values() {
+        let slot = self.auction.open(bidding.standing.urgency);
+        for (seat, answer) in bidding.answers.values() {
             self.auction.bid(slot, *seat, price(answer));
         }
-        (sale.slot, sale.closed) = (Some(slot), true);
+        (bidding.slot, bidding.closed) = (Some(slot), true);
         self.slots.insert(slot, lot);
     }
 
     /// The waiting for answers is over: it is put aside, to be awarded together with others of its team.
     pub(super) fn bind(&mut self, lot: u32) {
-        if let Some(sale) = self.lots.get_mut(&lot) {
-            sale.closed = true;
+        if let Some(bidding) = self.lots.get_mut(&lot) {
+            bidding.closed = true;
             self.bound.insert(lot);
         }
     }
 
     /// Notes that the wait for answers is extended. `false` if it is over, or was extended before.
     pub(super) fn note_extension(&mut self, lot: u32) -> bool {
-        let sale = self.lots.get_mut(&lot).filter(|sale| !sale.closed);
-        sale.is_some_and(|sale| !core::mem::replace(&mut sale.extended, true))
+        let bidding = self.lots.get_mut(&lot).filter(|bidding| !bidding.closed);
+        bidding.is_some_and(|bidding| !core::mem::replace(&mut bidding.extended, true))
     }
 
     /// Those that were put aside.
@@ -213,19 +218,19 @@ impl Lots {
     }
 
     /// Takes a lot off the market.
-    pub(super) fn remove(&mut self, lot: u32) -> Option<Sale> {
-        let sale = self.lots.remove(&lot)?;
+    pub(super) fn remove(&mut self, lot: u32) -> Option<Bidding> {
+        let bidding = self.lots.remove(&lot)?;
         self.bound.remove(&lot);
-        if let Some(slot) = sale.slot {
+        if let Some(slot) = bidding.slot {
             self.auction.withdraw(slot);
             self.slots.remove(&slot);
         }
-        for robot in &sale.invited {
+        for robot in &bidding.invited {
             if let Some(bidder) = self.bidders.get_mut(robot) {
                 bidder.lots.remove(&lot);
             }
         }
-        Some(sale)
+        Some(bidding)
     }
 
     /// The lots that `robot` is asked for besides this one, the latest `most` of them.
@@ -290,12 +295,12 @@ impl Lots {
         let lots = bidder.map(|bidder| core::mem::take(&mut bidder.lots));
         let lots = lots.unwrap_or_default();
         for lot in &lots {
-            let Some(sale) = self.lots.get_mut(lot) else {
+            let Some(bidding) = self.lots.get_mut(lot) else {
                 continue;
             };
-            sale.waiting.remove(&robot);
-            sale.answers.remove(&robot);
-            if let Some(slot) = sale.slot {
+            bidding.waiting.remove(&robot);
+            bidding.answers.remove(&robot);
+            if let Some(slot) = bidding.slot {
                 self.auction.bid(slot, seat, None);
             }
         }

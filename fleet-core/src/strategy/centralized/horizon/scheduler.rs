@@ -5,6 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::plan::robots_of;
 use crate::allocate::{Effort, PlanReply, PlanRequest, Routes, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
@@ -27,6 +28,12 @@ pub(super) struct Pending {
     unsearched: BTreeSet<RobotId>,
     /// The tasks that the scheduler may move, each with the robot that it was planned for.
     movable: BTreeMap<TaskId, Option<RobotId>>,
+}
+
+impl Pending {
+    pub(super) const fn deadline(&self) -> Time {
+        self.deadline
+    }
 }
 
 impl Scheduler {
@@ -81,14 +88,6 @@ impl Scheduler {
         merge(routes, reply.routes, &pending.movable);
         &pending.unsearched & &reply.unsearched
     }
-}
-
-/// Returns the robot of each planned task.
-pub(super) fn robots_of(routes: &[(RobotId, Vec<TaskId>)]) -> BTreeMap<TaskId, RobotId> {
-    let pairs = routes
-        .iter()
-        .flat_map(|(robot, tasks)| tasks.iter().map(|task| (*task, *robot)));
-    pairs.collect()
 }
 
 /// Takes `proposed` into `routes`. A task that has come or changed its robot during the search stays where it is now.

@@ -1,0 +1,99 @@
+//! How much of its route a robot is to have now. The rest stays open, so that the plan can change it without a message.
+
+use alloc::vec::Vec;
+
+use super::arrivals::long_trip;
+use super::work::Work;
+use super::{Facts, Horizon};
+use crate::allocate::{Extension, Replanner};
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::membership::Member;
+use crate::schedule::Schedule;
+use crate::travel::way;
+
+/// A robot gets so many tasks at a time. From 3 to 6, routes hardly differ. With fewer, a lost message leaves a robot
+/// waiting. With more, many awards are called back.
+pub(super) const NEXT: usize = 6;
+
+impl Horizon {
+    /// Commits the next tasks of each route, whose times are in `timed`. Returns whether a task is put off.
+    pub(super) fn commit(
+        &mut self,
+        timed: &Replanner,
+        extension: &Extension<'_>,
+        work: &Work<'_>,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> bool {
+        let could_work =
+            |robot| !self.limits.is_paused(robot) && !extension.lacks_charge.contains_key(&robot);
+        let can_begin = |task: &TaskId| !facts.is_for_later(*task, cx.now.utc);
+        let is_idle =
+            |member: &&Member| could_work(member.robot().id()) && self.plan.leaves_idle(member, can_begin);
+        let idle: Vec<&Member> = work.robots.iter().copied().filter(is_idle).collect();
+        // Robots say why they cannot do a task, and one that lacks the charge for it goes to charge.
+        let homeless = extension.homeless.iter().map(|one| one.task.id());
+        let mut auctioned: Vec<TaskId> = homeless.chain(extension.lacks_charge.values().copied()).collect();
+        auctioned.retain(|task| self.plan.robot_of(*task).is_none());
+        // A team is sold as a whole, wherever its tasks are in the routes.
+        let in_teams = self
+            .plan
+            .tasks()
+            .map(|(task, _)| task)
+            .filter(|task| facts.is_bound(*task));
+        auctioned.extend(in_teams);
+        let fellows: Vec<TaskId> = auctioned
+            .iter()
+            .filter(|task| facts.is_bound(**task))
+            .flat_map(|task| facts.team_of(*task))
+            .collect();
+        auctioned.extend(fellows);
+        self.plan.close(auctioned, !idle.is_empty());
+        let (has_backlog, mut waits) = (work.len() > self.plan.tasks().count(), false);
+        for (robot, schedule) in timed.schedules() {
+            let (tasks, puts_off) = self.next_tasks((timed, schedule), &idle, work, facts, cx);
+            self.plan.commit(robot.id(), tasks, has_backlog);
+            waits |= puts_off;
+        }
+        waits
+    }
+
+    /// Returns how many of the first tasks of a schedule are committed, and whether a task is worth waiting with.
+    fn next_tasks(
+        &self,
+        (timed, schedule): (&Replanner, &Schedule),
+        idle: &[&Member],
+        work: &Work<'_>,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> (usize, bool) {
+        let rate = self.arrivals.rate(work.robots.len(), cx.now.time);
+        let (mut place, mut next, mut cut) = (schedule.start().place, 0, None);
+        for (before, visit) in schedule.visits().filter(|visit| visit.last).enumerate() {
+            let from = core::mem::replace(&mut place, visit.place);
+            let Some(record) = timed.task(visit.key).and_then(|task| facts.record(task.id())) else {
+                continue;
+            };
+            let task = &record.task;
+            // Short tasks would be done before the next ones arrive.
+            let is_soon = before < NEXT || visit.end <= cx.now.utc + cx.config.commit;
+            // No task stays open beside an idle robot: that one may know better than the plan, and bid for it.
+            if is_soon
+                || idle
+                    .iter()
+                    .any(|member| member.robot().lacks(task.needs()).is_none())
+            {
+                next = before + 1;
+            }
+            let long = long_trip(task, &self.peers.standing(record, cx), rate, cx);
+            let long = long.filter(|_| !work.held.contains_key(&task.id()));
+            let mut is_long =
+                |long| way(cx.travel, from, task.stops()[0].place).is_some_and(|trip| trip > long);
+            // The robot drives as far as its last task that cannot wait in any case.
+            cut = long.and_then(|long| cut.or_else(|| is_long(long).then_some(before)));
+        }
+        let cut = cut.filter(|cut| *cut < next);
+        (cut.unwrap_or(next).min(cx.config.limits.plan), cut.is_some())
+    }
+}

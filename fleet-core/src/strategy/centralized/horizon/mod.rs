@@ -1,0 +1,237 @@
+//! The rolling horizon: one plan for the tasks that matter most, of which each robot gets its next few.
+//!
+//! Each revision keeps the routes of the last one, fills them up from all open tasks by urgency and nearness, and
+//! searches for better routes. Its work depends on the number of robots, and only a little on how many tasks wait.
+//! This file decides when the plan is revised. What becomes of a [`Plan`] is up to [delivery](super::delivery).
+
+mod arrivals;
+mod commit;
+mod limits;
+mod peers;
+mod plan;
+mod resume;
+mod revise;
+mod scheduler;
+mod search;
+mod start;
+mod work;
+
+use alloc::collections::BTreeMap;
+use core::time::Duration;
+
+use ordered_float::OrderedFloat;
+
+use arrivals::Arrivals;
+use limits::Limits;
+use peers::Peers;
+pub(super) use plan::Plan;
+use search::Search;
+use work::Work;
+
+use super::facts::Facts;
+use super::market::Market;
+use crate::allocate::PlanReply;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::{RobotId, TaskId};
+use crate::ledger::TaskRecord;
+use crate::standing::Standing;
+use crate::time::Time;
+
+/// The shortest pause between two revisions. In it the coordinator answers heartbeats, so that no lease runs out. Any
+/// value of a few round trips or less does that.
+const PAUSE: Duration = Duration::from_millis(20);
+/// The pause is as long again for each so many planned tasks, so that a large plan leaves time for other work. From
+/// 100 to 400, routes hardly differ.
+const TASKS_PER_PAUSE: u32 = 100;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Horizon {
+    plan: Plan,
+    /// Who had which task when the plan was made.
+    held: BTreeMap<TaskId, RobotId>,
+    /// The mean seconds of a planned task, with the way to it.
+    pace: OrderedFloat<f64>,
+    peers: Peers,
+    arrivals: Arrivals,
+    limits: Limits,
+    search: Search,
+    /// When the plan was revised, until when only urgent tasks bring about another revision, and when the next one is.
+    revised: Time,
+    rests_until: Time,
+    due: Option<Time>,
+}
+
+/// What changes the plan.
+impl Horizon {
+    /// The plan is out of date.
+    pub(super) fn revise_soon(&mut self, facts: &Facts, cx: &Context<'_>) {
+        self.revise_from(self.rests_until, facts, cx);
+    }
+
+    fn revise_from(&mut self, earliest: Time, facts: &Facts, cx: &Context<'_>) {
+        if facts.plans_for_any(cx.now.time) || self.plan != Plan::default() {
+            // The other half is for the advice, which is to arrive before the lots.
+            self.revise_by(earliest.max(cx.now.time + cx.config.gather / 2));
+        }
+    }
+
+    fn revise_by(&mut self, time: Time) {
+        self.due = Some(self.due.map_or(time, |due| due.min(time)));
+    }
+
+    /// A robot has come, is late, or needs tasks: perhaps there is a better plan around it.
+    pub(super) fn stir(&mut self, robot: RobotId, facts: &Facts, cx: &Context<'_>) {
+        if facts.plans_for(robot, cx.now.time) {
+            self.search.stir([robot]);
+        }
+        self.revise_soon(facts, cx);
+    }
+
+    /// A robot was heard, or is lost.
+    pub(super) fn see_robot(&mut self, robot: RobotId, facts: &Facts, cx: &Context<'_>) {
+        let Some(member) = facts.members.get(robot) else {
+            return;
+        };
+        let takes_part = facts.takes_work(robot, member) && facts.plans_for(robot, cx.now.time);
+        // Time alone changes what a robot may do: a pause ends, or its battery fills.
+        let is_stale = takes_part
+            && self.revised + cx.config.reoffer <= cx.now.time
+            && facts.tasks.len() > member.holds.len()
+            && member
+                .holds
+                .iter()
+                .all(|task| facts.is_for_later(*task, cx.now.utc));
+        if takes_part != self.plan.has_robot(robot) || is_stale {
+            self.revise_soon(facts, cx);
+        }
+    }
+
+    /// A task was submitted.
+    pub(super) fn see_arrival(&mut self, record: &TaskRecord, cx: &Context<'_>) {
+        self.peers.note(record.task.priority(), cx.now.time);
+        self.arrivals.note(cx.now.time, cx.config);
+    }
+
+    /// A task is open. Returns `true` if the plan has called it back, and so knows already who is to have it.
+    pub(super) fn see_open(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) -> bool {
+        let (holder, planned) = (self.held.remove(&task), self.plan.robot_of(task));
+        let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
+        if !is_called_back {
+            let is_urgent = |record: &TaskRecord| self.peers.standing(record, cx).haste() > 0.0;
+            let earliest = match facts.record(task).is_some_and(is_urgent) {
+                true => self.rests_until.min(self.revised + cx.config.retry),
+                false => self.rests_until,
+            };
+            self.revise_from(earliest, facts, cx);
+        }
+        is_called_back
+    }
+
+    /// A robot owns a task, and perhaps has begun it.
+    pub(super) fn see_owner(
+        &mut self,
+        task: TaskId,
+        robot: RobotId,
+        has_begun: bool,
+        facts: &Facts,
+        cx: &Context<'_>,
+    ) {
+        let was_known = self.held.get(&task) == Some(&robot);
+        match self.plan.robot_of(task) {
+            Some(planned) if planned != robot && (has_begun || !was_known) => self.stir(planned, facts, cx),
+            None if !has_begun && !was_known && facts.plans_for_all(cx.now.time) => {
+                self.revise_soon(facts, cx)
+            }
+            _ => {}
+        }
+    }
+
+    /// A task has ended, is paused, or went unsold.
+    pub(super) fn see_gone(&mut self, task: TaskId, facts: &Facts, cx: &Context<'_>) {
+        self.held.remove(&task);
+        if let Some(robot) = self.plan.remove(task) {
+            self.stir(robot, facts, cx);
+        }
+    }
+
+    /// A robot has declined a task of its route. The plan does not know enough of it, and gives it no more for a while.
+    pub(super) fn see_decline(&mut self, robot: RobotId, facts: &Facts, cx: &Context<'_>) {
+        self.limits.pause(robot, cx.now.time + cx.config.reoffer);
+        self.revise_soon(facts, cx);
+    }
+
+    pub(super) const fn use_scheduler(&mut self, patience: Option<Duration>) {
+        self.search.use_scheduler(patience);
+    }
+
+    pub(super) fn handle_reply(&mut self, reply: PlanReply) {
+        self.search.receive(reply);
+        if self.search.is_unfinished() {
+            self.revise_by(self.revised + PAUSE);
+        }
+    }
+}
+
+/// The plan.
+impl Horizon {
+    /// `None` while a mostly new plan is being searched.
+    pub(super) fn plan(&self) -> Option<&Plan> {
+        (!self.search.is_draft()).then_some(&self.plan)
+    }
+
+    /// Whether the plan has seen this task, and has it wait.
+    pub(super) fn keeps_waiting(&self, task: TaskId, facts: &Facts, now: Time, config: &Config) -> bool {
+        let is_about_to_plan = self.due.is_some_and(|due| due <= now + config.gather);
+        !is_about_to_plan && self.plan().is_some_and(|plan| !plan.is_due(task)) && facts.plans_for_all(now)
+    }
+
+    /// Whether the plan knows that `robot` has a task.
+    pub(super) fn knows_holder(&self, task: TaskId, robot: RobotId) -> bool {
+        self.held.get(&task) == Some(&robot)
+    }
+
+    /// The standing with which a task is planned and sold.
+    pub(super) fn standing(&self, record: &TaskRecord, cx: &Context<'_>) -> Standing {
+        self.peers.standing(record, cx)
+    }
+
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        self.due
+    }
+
+    /// Revises the plan if that is due. Returns whether there is a new one to deliver.
+    pub(super) fn step(&mut self, facts: &Facts, market: &Market, cx: &mut Context<'_>) -> bool {
+        let now = cx.now.time;
+        if self.due.take_if(|due| *due <= now).is_none() {
+            return false;
+        }
+        if !facts.plans_for_any(now) {
+            (self.plan, self.held) = Default::default();
+            self.search.stop();
+            return true;
+        }
+        let reply = self.search.awaits_reply(now).filter(|_| self.search.is_draft());
+        if let Some(later) = reply.or(Some(facts.complete_from(cx.config)).filter(|from| now < *from)) {
+            self.revise_by(later);
+            return false;
+        }
+        let work = Work::of(facts, market, now);
+        let rest = self.revise(&work, facts, market, cx);
+        let pause = match self.search.is_draft() {
+            true => PAUSE,
+            false => (PAUSE * (rest.size as u32 / TASKS_PER_PAUSE).max(1)).min(cx.config.heartbeat),
+        };
+        (self.revised, self.rests_until) = (now, now + pause);
+        let reply = self.search.awaits_reply(now);
+        let searches_on = reply.is_none() && self.search.is_unfinished();
+        let again = (rest.has_more || searches_on).then_some(self.rests_until);
+        let looks_again = rest.waits.then(|| now + cx.config.heartbeat);
+        // With its release a task passes those that are less urgent.
+        let releases = work.open.iter().filter_map(|record| record.task.release());
+        let release = releases.filter(|release| *release > cx.now.utc).min();
+        let release = release.map(|release| self.rests_until.max(now + release.since(cx.now.utc)));
+        self.due = [reply, again, looks_again, release].into_iter().flatten().min();
+        !self.search.is_draft()
+    }
+}

@@ -1,0 +1,146 @@
+//! The plan as it was made last: each robot's route, and how much of it the robot is to have now.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use crate::allocate::Routes;
+use crate::ids::{RobotId, TaskId};
+use crate::membership::Member;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Route {
+    tasks: Vec<TaskId>,
+    /// The robot is to have so many of the first tasks.
+    committed: usize,
+    /// The plan is made anew when no more than so many of these are left.
+    low: usize,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) struct Plan {
+    routes: BTreeMap<RobotId, Route>,
+    robots: BTreeMap<TaskId, RobotId>,
+    /// The tasks for which no route has a place, and the tasks of teams.
+    auctioned: Vec<TaskId>,
+    has_idle_robot: bool,
+}
+
+impl Plan {
+    /// A plan with these routes, of which nothing is committed.
+    pub(super) fn of(routes: Routes) -> Self {
+        let route = |(robot, tasks)| {
+            (
+                robot,
+                Route {
+                    tasks,
+                    ..Route::default()
+                },
+            )
+        };
+        Plan {
+            robots: robots_of(&routes),
+            routes: routes.into_iter().map(route).collect(),
+            ..Plan::default()
+        }
+    }
+
+    pub(super) fn close(&mut self, auctioned: Vec<TaskId>, has_idle_robot: bool) {
+        (self.auctioned, self.has_idle_robot) = (auctioned, has_idle_robot);
+    }
+
+    /// Whether a robot has nothing planned or in hand that `can_begin`.
+    pub(super) fn leaves_idle(&self, member: &Member, can_begin: impl Fn(&TaskId) -> bool) -> bool {
+        let keeps = member.holds.iter().filter(|task| !self.robots.contains_key(task));
+        let planned = self
+            .routes
+            .get(&member.robot().id())
+            .into_iter()
+            .flat_map(|route| &route.tasks);
+        !keeps.chain(planned).any(can_begin)
+    }
+
+    /// Commits so many of the first tasks of a robot. With `has_backlog`, further tasks wait.
+    pub(super) fn commit(&mut self, robot: RobotId, tasks: usize, has_backlog: bool) {
+        if let Some(route) = self.routes.get_mut(&robot) {
+            route.committed = tasks.min(route.tasks.len());
+            let has_more = has_backlog || route.committed < route.tasks.len();
+            route.low = if has_more { route.committed / 2 } else { 0 };
+        }
+    }
+
+    /// Takes a task out. Returns its robot if that now needs further tasks.
+    pub(super) fn remove(&mut self, task: TaskId) -> Option<RobotId> {
+        let robot = self.robots.remove(&task)?;
+        let route = self.routes.get_mut(&robot)?;
+        let place = route.tasks.iter().position(|planned| *planned == task)?;
+        route.tasks.remove(place);
+        route.committed -= usize::from(place < route.committed);
+        (route.committed <= route.low).then_some(robot)
+    }
+
+    /// Returns the routes, each with the tasks that it `keeps`. It is told the robot and how many it has kept.
+    pub(super) fn routes(&self, keeps: impl Fn(TaskId, RobotId, usize) -> bool) -> Routes {
+        let route = |(robot, route): (&RobotId, &Route)| {
+            let mut kept = Vec::new();
+            for task in &route.tasks {
+                kept.extend(keeps(*task, *robot, kept.len()).then_some(*task));
+            }
+            (*robot, kept)
+        };
+        self.routes.iter().map(route).collect()
+    }
+
+    pub(super) fn has_robot(&self, robot: RobotId) -> bool {
+        self.routes.contains_key(&robot)
+    }
+
+    pub(crate) fn robot_of(&self, task: TaskId) -> Option<RobotId> {
+        self.robots.get(&task).copied()
+    }
+
+    /// All planned tasks, each with its robot.
+    pub(crate) fn tasks(&self) -> impl Iterator<Item = (TaskId, RobotId)> + '_ {
+        self.robots.iter().map(|(task, robot)| (*task, *robot))
+    }
+
+    /// What each robot is to have now, in order.
+    pub(crate) fn commitments(&self) -> impl Iterator<Item = (RobotId, &[TaskId])> {
+        self.routes
+            .iter()
+            .map(|(robot, route)| (*robot, &route.tasks[..route.committed]))
+    }
+
+    /// The tasks that are sold by bids, whatever the routes say.
+    pub(crate) fn auctioned(&self) -> &[TaskId] {
+        &self.auctioned
+    }
+
+    /// Whether a task is to be sold now.
+    pub(crate) fn is_due(&self, task: TaskId) -> bool {
+        let route = self.robot_of(task).and_then(|robot| self.routes.get(&robot));
+        route.is_some_and(|route| route.tasks[..route.committed].contains(&task))
+            || self.auctioned.contains(&task)
+    }
+
+    /// The robots for which more is planned than they know of.
+    pub(crate) fn booked(&self) -> BTreeSet<RobotId> {
+        let booked = self
+            .routes
+            .iter()
+            .filter(|(_, route)| route.committed < route.tasks.len());
+        booked.map(|(robot, _)| *robot).collect()
+    }
+
+    /// Whether a robot has nothing that can begin now.
+    pub(crate) const fn has_idle_robot(&self) -> bool {
+        self.has_idle_robot
+    }
+}
+
+/// Returns the robot of each planned task.
+pub(super) fn robots_of(routes: &[(RobotId, Vec<TaskId>)]) -> BTreeMap<TaskId, RobotId> {
+    let pairs = routes
+        .iter()
+        .flat_map(|(robot, tasks)| tasks.iter().map(|task| (*task, *robot)));
+    pairs.collect()
+}

@@ -1,0 +1,157 @@
+//! Where a revision begins: with what is left of the last plan, and with the tasks that wait besides.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use super::commit::NEXT;
+use super::start::when_free;
+use super::work::Work;
+use super::{Facts, Horizon, Market};
+use crate::allocate::{Backlog, RobotInPlan, Routes, Snapshot, TaskInPlan};
+use crate::context::Context;
+use crate::ids::{RobotId, TaskId};
+use crate::ledger::TaskRecord;
+use crate::membership::Member;
+
+/// A route is filled up to so many tasks. From 8 to 18, routes hardly differ. The work of a revision grows with it.
+const DEPTH: usize = 12;
+
+impl Horizon {
+    /// Returns the last plan as far as it still holds, and all open tasks.
+    pub(super) fn resume(
+        &mut self,
+        work: &Work<'_>,
+        facts: &Facts,
+        market: &Market,
+        cx: &mut Context<'_>,
+    ) -> (Snapshot, Backlog) {
+        let depth = DEPTH.min(cx.config.limits.plan);
+        self.search.stir(self.limits.tidy(facts, cx.now.time));
+        self.peers.regroup(work, facts, cx);
+        let routes = self.kept_routes(work, depth, cx);
+        let robots = self.robots_in_plan(work, &routes, depth, facts, cx);
+        let in_plan = |record: &TaskRecord| self.task_in_plan(record, work, facts, market, cx);
+        let open: Vec<TaskInPlan> = work.open.iter().copied().map(in_plan).collect();
+        let routed: BTreeSet<&TaskId> = routes.iter().flat_map(|(_, tasks)| tasks).collect();
+        let held = work.held.keys().filter_map(|task| facts.record(*task));
+        let kept = open.iter().filter(|one| routed.contains(&one.task.id()));
+        let tasks = held.map(in_plan).chain(kept.cloned()).collect();
+        let mut backlog = Backlog::new(
+            open,
+            &robots,
+            (depth, self.pace.0),
+            cx.config.objective,
+            cx.now.utc,
+        );
+        backlog.expect(self.arrivals.rate(robots.len(), cx.now.time), NEXT / 2);
+        let snapshot = Snapshot {
+            now: cx.now.utc,
+            objective: backlog.objective_of_plan(work.held.len()).breaking_ties(),
+            group: 0, // it follows from how many tasks are new
+            robots,
+            tasks,
+            routes,
+        };
+        (snapshot, backlog)
+    }
+
+    /// Returns the routes of the last plan with what is still to be done. A task that another robot took goes to that one.
+    fn kept_routes(&mut self, work: &Work<'_>, depth: usize, cx: &Context<'_>) -> Routes {
+        let is_new = |task: &TaskId, robot: &RobotId| self.held.get(task) != Some(robot);
+        let taken = work
+            .held
+            .iter()
+            .filter(|(task, robot)| is_new(task, robot) && self.plan.robot_of(**task) != Some(**robot));
+        let taken: BTreeMap<TaskId, RobotId> = taken.map(|(task, robot)| (*task, *robot)).collect();
+        for (task, robot) in &taken {
+            if self.plan.robot_of(*task).is_some() {
+                self.limits.note_outbid(*task);
+            }
+            self.search.stir([*robot]);
+        }
+        let open: BTreeSet<TaskId> = work
+            .open
+            .iter()
+            .map(|record| record.task.id())
+            .filter(|task| self.plan.robot_of(*task).is_some())
+            .collect();
+        let longest = room_for(depth as f64, cx);
+        let keeps = |task, robot, kept| match work.held.get(&task) {
+            Some(holder) => !taken.contains_key(&task) && (*holder == robot || !self.limits.is_paused(robot)),
+            // More urgent tasks may have made the route longer than its room.
+            None => open.contains(&task) && kept < longest && !self.limits.is_paused(robot),
+        };
+        let mut routes = self.plan.routes(keeps);
+        self.search.take_reply(&mut routes, cx.now.time);
+        routes
+    }
+
+    /// Each robot may have more tasks than the average, by the fleet's settings.
+    fn robots_in_plan(
+        &self,
+        work: &Work<'_>,
+        routes: &Routes,
+        depth: usize,
+        facts: &Facts,
+        cx: &mut Context<'_>,
+    ) -> Vec<RobotInPlan> {
+        let average = work.len() as f64 / work.robots.len().max(1) as f64;
+        let average = average + self.arrivals.expected(work.robots.len(), cx);
+        let room = room_for(average.min(depth as f64), cx);
+        // The average falls as work gets done. That is no reason to cut a planned route short, but a new robot is.
+        let keeps_lengths = work.robot_ids().all(|robot| self.plan.has_robot(robot));
+        let planned = routes
+            .iter()
+            .filter(|_| keeps_lengths)
+            .map(|(robot, tasks)| (*robot, tasks.len()));
+        let planned: BTreeMap<RobotId, usize> = planned.collect();
+        let mut holds = BTreeMap::<RobotId, usize>::new();
+        work.held
+            .values()
+            .for_each(|robot| *holds.entry(*robot).or_default() += 1);
+        let in_plan = |member: &&Member| {
+            let (id, docks) = (member.robot().id(), cx.config.docks_of(member.robot()));
+            let free = facts.start_of(member, |task| work.held.contains_key(task), cx);
+            let room = match self.limits.is_paused(id) {
+                true => 0,
+                false => room.max(planned.get(&id).copied().unwrap_or(0)),
+            };
+            RobotInPlan {
+                robot: when_free(member.robot(), free, &docks, cx),
+                free,
+                docks,
+                waits_for_team: work.in_teams.contains(&id),
+                // What a robot has already it may keep, however few tasks are left.
+                room: room.max(holds.get(&id).copied().unwrap_or(0)),
+            }
+        };
+        work.robots.iter().map(in_plan).collect()
+    }
+
+    fn task_in_plan(
+        &self,
+        record: &TaskRecord,
+        work: &Work<'_>,
+        facts: &Facts,
+        market: &Market,
+        cx: &Context<'_>,
+    ) -> TaskInPlan {
+        let task = record.task.id();
+        let holder = work.held.get(&task).copied();
+        // A plan that a robot has refused knows less of this task than the bids do.
+        let stays = holder.is_some() && market.needs_bids(task);
+        TaskInPlan {
+            task: record.task.clone(),
+            standing: self.peers.standing(record, cx),
+            bound: !record.task.team().is_empty() && facts.is_bound(task),
+            holder,
+            barred: self.limits.barred(task, stays, work, facts, cx.now.time),
+        }
+    }
+}
+
+/// Returns how many tasks a robot may have if robots have so many on `average`. One more than the next task is always allowed.
+fn room_for(average: f64, cx: &Context<'_>) -> usize {
+    let room = libm::ceil(average * cx.config.room.0) as usize;
+    room.max(2).min(cx.config.limits.plan)
+}

@@ -1,0 +1,113 @@
+//! The search for a better plan, in steps: one group of near robots at a time, here or on a scheduler.
+
+use alloc::collections::BTreeSet;
+use core::time::Duration;
+
+use super::scheduler::{Pending, Scheduler};
+use crate::allocate::{Effort, PlanReply, Replanner, Routes, Snapshot};
+use crate::context::Context;
+use crate::ids::RobotId;
+use crate::time::Time;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Search {
+    scheduler: Scheduler,
+    /// The search that a scheduler is doing.
+    pending: Option<Pending>,
+    /// The robots around which the search has yet to look.
+    unsearched: BTreeSet<RobotId>,
+    /// The robots that have yet to be searched before a mostly new plan is committed.
+    draft: BTreeSet<RobotId>,
+}
+
+impl Search {
+    pub(super) const fn use_scheduler(&mut self, patience: Option<Duration>) {
+        self.scheduler.patience = patience;
+    }
+
+    pub(super) fn receive(&mut self, reply: PlanReply) {
+        self.scheduler.receive(reply);
+    }
+
+    /// Whether the plan is mostly new, and too rough to be committed yet.
+    pub(super) fn is_draft(&self) -> bool {
+        !self.draft.is_empty()
+    }
+
+    /// Whether further steps are to come.
+    pub(super) fn is_unfinished(&self) -> bool {
+        self.is_draft() || !self.unsearched.is_empty() || self.pending.is_some()
+    }
+
+    /// Until when the reply of a scheduler may still come.
+    pub(super) fn awaits_reply(&self, now: Time) -> Option<Time> {
+        let pending = self.pending.as_ref();
+        pending
+            .filter(|pending| self.scheduler.is_busy_with(pending, now))
+            .map(Pending::deadline)
+    }
+
+    /// Drops the steps that are still to come.
+    pub(super) fn stop(&mut self) {
+        (self.draft, self.unsearched, self.pending) = Default::default();
+    }
+
+    /// The next steps are to search around these robots.
+    pub(super) fn stir(&mut self, robots: impl IntoIterator<Item = RobotId>) {
+        self.unsearched.extend(robots);
+    }
+
+    pub(super) fn begin_draft(&mut self, robots: impl IntoIterator<Item = RobotId>) {
+        self.draft.extend(robots);
+    }
+
+    pub(super) fn keep_only(&mut self, is_planned: impl Fn(&RobotId) -> bool) {
+        self.draft.retain(&is_planned);
+        self.unsearched.retain(&is_planned);
+    }
+
+    /// Takes the reply of a scheduler into `routes`, or gives up on one that is overdue.
+    pub(super) fn take_reply(&mut self, routes: &mut Routes, now: Time) {
+        if let Some(pending) = self
+            .pending
+            .take_if(|pending| !self.scheduler.is_busy_with(pending, now))
+        {
+            let unsearched = self.scheduler.finish(pending, routes);
+            self.draft.retain(|robot| unsearched.contains(robot));
+            self.stir(unsearched);
+        }
+    }
+
+    /// Searches one group of `plan`, into which so many tasks have come. If there is a scheduler, asks that instead.
+    /// The plan was built from `snapshot`.
+    pub(super) fn step(
+        &mut self,
+        plan: &mut Replanner,
+        new: usize,
+        snapshot: Snapshot,
+        cx: &mut Context<'_>,
+    ) {
+        let Some(middle) = self.draft.first().or(self.unsearched.first()).copied() else {
+            return;
+        };
+        let effort = Effort {
+            rounds: cx.config.limits.search,
+            new,
+            is_draft: self.is_draft(),
+            times: 1,
+        };
+        if self.scheduler.patience.is_none() {
+            for robot in plan.search_around(middle, effort, cx.travel) {
+                self.draft.remove(&robot);
+                self.unsearched.remove(&robot);
+            }
+        } else if self.pending.is_none() {
+            let unsearched = &core::mem::take(&mut self.unsearched) | &self.draft;
+            self.pending =
+                Some(
+                    self.scheduler
+                        .request(plan.update_snapshot(snapshot), unsearched, effort, cx),
+                );
+        }
+    }
+}

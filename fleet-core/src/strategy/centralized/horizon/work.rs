@@ -1,0 +1,86 @@
+//! What there is to plan: the robots that take part, the tasks that they hold, and the open tasks.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use super::{Facts, Market};
+use crate::ids::{RobotId, TaskId};
+use crate::ledger::{Phase, TaskRecord};
+use crate::membership::Member;
+use crate::regime::Strategy;
+use crate::time::Time;
+
+pub(super) struct Work<'a> {
+    /// In the order of their ids.
+    pub(super) robots: Vec<&'a Member>,
+    /// Tasks that robots have or are about to have, and that others may get instead.
+    pub(super) held: BTreeMap<TaskId, RobotId>,
+    /// Tasks that nobody has, those first that were submitted first.
+    pub(super) open: Vec<&'a TaskRecord>,
+    /// The robots that have a task of a team that has not begun.
+    pub(super) in_teams: BTreeSet<RobotId>,
+}
+
+impl<'a> Work<'a> {
+    /// O(tasks log tasks).
+    pub(super) fn of(facts: &'a Facts, market: &Market, now: Time) -> Self {
+        let (claimed, for_all) = (facts.claimed(), facts.plans_for_all(now));
+        let robots = facts
+            .working()
+            .filter(|member| facts.plans_for(member.robot().id(), now));
+        let mut work = Work {
+            robots: robots.collect(),
+            held: BTreeMap::new(),
+            open: Vec::new(),
+            in_teams: BTreeSet::new(),
+        };
+        for (task, row) in facts.tasks.iter() {
+            let Some(record) = facts.record(task) else {
+                continue;
+            };
+            let owner = row.owner().filter(|_| row.is_owned()).map(|(robot, _)| robot);
+            // A lapsed task is for sale, also if its former owner is back and the ledger still names it.
+            let lapsed = row.owner().filter(|_| row.is_lapsed()).map(|(robot, _)| robot);
+            let claimant = claimed.get(&task).copied().filter(|robot| Some(*robot) != lapsed);
+            let Some(robot) = owner.or(market.winner(task)).or(claimant) else {
+                let is_open = (!facts.sells() || market.is_open(task)) && facts.is_free(task);
+                work.open.extend(is_open.then_some(record));
+                continue;
+            };
+            work.in_teams.extend(facts.is_bound(task).then_some(robot));
+            let has_begun =
+                matches!(record.state.phase, Phase::Running(_)) || record.state.phase.is_terminal();
+            let is_there =
+                facts.members.get(robot).is_some_and(Member::is_alive) && facts.services.serves(robot);
+            // Others wait for the robots of a team.
+            if for_all && is_there && !has_begun && record.task.team().is_empty() {
+                work.held.insert(task, robot);
+            }
+        }
+        work.open.sort_by_key(|record| record.submitted);
+        work
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.held.len() + self.open.len()
+    }
+
+    pub(super) fn robot_ids(&self) -> impl Iterator<Item = RobotId> + '_ {
+        self.robots.iter().map(|member| member.robot().id())
+    }
+}
+
+impl Facts {
+    /// Whether this coordinator plans for all robots. Otherwise it plans for those that hear no leader.
+    pub(super) fn plans_for_all(&self, now: Time) -> bool {
+        self.strategy != Strategy::Distributed && self.may_award(now)
+    }
+
+    pub(super) fn plans_for_any(&self, now: Time) -> bool {
+        self.plans_for_all(now) || (self.strategy != Strategy::Distributed && !self.adrift.is_empty())
+    }
+
+    pub(super) fn plans_for(&self, robot: RobotId, now: Time) -> bool {
+        self.plans_for_all(now) || (self.plans_for_any(now) && self.adrift.contains(&robot))
+    }
+}

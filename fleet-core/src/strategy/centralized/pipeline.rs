@@ -1,0 +1,102 @@
+//! Passes on what one stage returns to the next: open tasks to the horizon, its plan to delivery, and orders to the market.
+
+use super::Coordinator;
+use super::delivery::Dispatch;
+use super::tasks::Row;
+use super::timers::Timer;
+use crate::context::Context;
+use crate::ids::TaskId;
+use crate::message::Message;
+use crate::output::Reopened;
+use crate::time::pause;
+use crate::transport::Class;
+
+impl Coordinator {
+    /// A task may have become open.
+    pub(super) fn offer(&mut self, task: TaskId, cx: &Context<'_>) {
+        self.shortlists.note_change();
+        if self.facts.sells() {
+            self.market.offer(task, &self.facts);
+        } else if self.facts.tasks.get(task).is_some_and(|row| !row.is_owned()) {
+            self.plan_for(task, cx);
+        }
+    }
+
+    pub(super) fn plan_for(&mut self, task: TaskId, cx: &Context<'_>) {
+        if self.horizon.see_open(task, &self.facts, cx) {
+            self.delivery.dispatch_by(cx.now.time + cx.config.gather);
+        }
+    }
+
+    /// A robot claims a task no more. If it waited for that lease alone, it need not any longer.
+    pub(super) fn released(&mut self, task: TaskId, cx: &Context<'_>) {
+        let waits = |row: &Row| row.owner().is_none() && self.market.rests_until(task).is_none();
+        if self.facts.tasks.get(task).is_some_and(waits) {
+            self.offer(task, cx);
+        }
+    }
+
+    /// Something about a task has changed that matters to the others of its team.
+    pub(super) fn rally(&mut self, task: TaskId, cx: &Context<'_>) {
+        let team = self.facts.team_of(task);
+        if team.is_empty() {
+            return;
+        }
+        for fellow in team {
+            self.posts.note(fellow);
+            self.see_team(fellow, cx);
+        }
+        self.offer(task, cx);
+    }
+
+    /// Its robot gave it back because the team did not come together: it rests, longer each time.
+    pub(super) fn part(&mut self, task: TaskId, cx: &Context<'_>) {
+        if let Some(row) = self.facts.tasks.get_mut(task) {
+            let until = cx.now.time + pause(cx.config.reoffer, row.parted, task.uuid().as_u128() as u64);
+            (row.parted, row.apart) = (row.parted.saturating_add(1), Some(until));
+            self.timers.set(until, Timer::Regroup(task));
+        }
+    }
+
+    /// Ends the rest of a task whose team did not come together.
+    pub(super) fn regroup(&mut self, task: TaskId, cx: &Context<'_>) {
+        if self
+            .facts
+            .tasks
+            .get_mut(task)
+            .is_some_and(|row| row.apart.take().is_some())
+        {
+            self.offer(task, cx);
+        }
+    }
+
+    /// Revises and delivers the plan, as far as that is due.
+    pub(super) fn plan_and_deliver(&mut self, cx: &mut Context<'_>) {
+        let facts = &self.facts;
+        if self.horizon.step(facts, &self.market, cx)
+            && let Some(plan) = self.horizon.plan()
+        {
+            self.delivery.begin(plan, facts, &self.market, cx);
+            self.shortlists.note_change();
+        }
+        let Dispatch {
+            awards,
+            lots,
+            bidders,
+            returns,
+        } = self.delivery.step(&self.horizon, facts, &self.market, cx);
+        for order in &awards {
+            self.market.give(order, facts, cx);
+        }
+        if !lots.is_empty() && !self.market.announce(&lots, &bidders, facts, cx) {
+            self.delivery.dispatch_by(cx.now.time + cx.config.retry);
+        }
+        for (task, robot, epoch) in returns {
+            if let Some(row) = self.facts.tasks.get_mut(task) {
+                row.why = Some(Reopened::Replanned);
+            }
+            cx.out
+                .send(robot.node(), Class::Control, Message::Return { task, epoch });
+        }
+    }
+}
