@@ -77,7 +77,8 @@ pub struct Config {
     /// 1.75. At least 1.
     ///
     /// Tasks that a robot has begun do not count. A higher value shortens the routes, a lower one ends the work sooner.
-    /// The bound holds for plans that award tasks, and for those that are only advice.
+    /// The bound holds for plans that award tasks, and for those that are only advice. The average counts the tasks that
+    /// are expected soon, and is 12 at most.
     pub room: OrderedFloat<f64>,
     /// The time between two heartbeats of a robot. Default: 1 s.
     pub heartbeat: Duration,
@@ -211,7 +212,8 @@ pub struct Limits {
     pub cell: usize,
     /// How many rounds a coordinator searches for a better plan, for every 20 new tasks. Default: 500.
     ///
-    /// Fewer new tasks count as 20. The search ends after ten rounds for each task of the plan.
+    /// Fewer new tasks count as 20. The search ends after ten rounds for each task of the plan. If tasks wait outside
+    /// the plan, it is shorter in proportion.
     pub search: u64,
     /// The most tasks in one message. Default: 64.
     pub batch: usize,

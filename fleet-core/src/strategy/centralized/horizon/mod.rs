@@ -220,7 +220,7 @@ impl Horizon {
         let rest = self.revise(&work, facts, market, cx);
         let pause = match self.search.is_draft() {
             true => PAUSE,
-            false => (PAUSE * (rest.size as u32 / TASKS_PER_PAUSE).max(1)).min(cx.config.heartbeat),
+            false => (PAUSE * (rest.size as u32 / TASKS_PER_PAUSE).max(1)).min(cx.config.reoffer),
         };
         (self.revised, self.rests_until) = (now, now + pause);
         let reply = self.search.awaits_reply(now);

@@ -114,6 +114,13 @@ impl Horizon {
         let tasks = (10 * if self.search.is_draft() { size } else { new }).clamp(GROUP.0, GROUP.1);
         snapshot.group = (tasks * visits / size.max(1)).max(tasks);
         plan.set_group(snapshot.group);
-        self.search.step(plan, new, snapshot, cx);
+        // Tasks that were chosen as the nearest of many leave little to gain.
+        let rounds = cx
+            .config
+            .limits
+            .search
+            .saturating_mul(size as u64)
+            .div_ceil(work.len().max(size).max(1) as u64);
+        self.search.step(plan, (new, rounds), snapshot, cx);
     }
 }

@@ -78,12 +78,12 @@ impl Search {
         }
     }
 
-    /// Searches one group of `plan`, into which so many tasks have come. If there is a scheduler, asks that instead.
+    /// Searches one group of `plan`, into which so many tasks have come, with so many rounds for every 20. If there is a scheduler, asks that instead.
     /// The plan was built from `snapshot`.
     pub(super) fn step(
         &mut self,
         plan: &mut Replanner,
-        new: usize,
+        (new, rounds): (usize, u64),
         snapshot: Snapshot,
         cx: &mut Context<'_>,
     ) {
@@ -91,7 +91,7 @@ impl Search {
             return;
         };
         let effort = Effort {
-            rounds: cx.config.limits.search,
+            rounds,
             new,
             is_draft: self.is_draft(),
             times: 1,
