@@ -104,9 +104,10 @@ impl Delivery {
                 continue;
             }
             let is_needed = chooses || tasks.iter().any(|task| market.is_open(*task));
-            // A bidder need not hear that it has done a task.
+            // A bidder need not hear that it has done a task, or that it gets none.
             let is_known = |told: Vec<TaskId>| told == tasks || (!is_needed && told.ends_with(tasks));
-            if !before.remove(&robot).is_some_and(is_known) || (repeat && is_needed) {
+            let told = before.remove(&robot).or_else(|| (!is_needed).then(Vec::new));
+            if !told.is_some_and(is_known) || (repeat && is_needed) {
                 tell(robot, tasks, plan.has_idle_robot(), cx);
             }
             goes_on |= is_needed;
@@ -133,7 +134,8 @@ impl Delivery {
         cx: &Context<'_>,
     ) -> Dispatch {
         let mut dispatch = Dispatch {
-            bidders: Bidders::new(plan.booked()),
+            // With a price on the makespan a robot bids when it will be done, which the backlog decides too.
+            bidders: Bidders::new(plan.booked(cx.config.objective.makespan > 0.0)),
             ..Dispatch::default()
         };
         // If there is no room for all lots, the first task of each robot comes before the second of any.

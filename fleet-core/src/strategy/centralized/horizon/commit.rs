@@ -49,11 +49,12 @@ impl Horizon {
             .flat_map(|task| facts.team_of(*task))
             .collect();
         auctioned.extend(fellows);
-        self.plan.close(auctioned, !idle.is_empty());
-        let (has_backlog, mut waits) = (work.len() > self.plan.tasks().count(), false);
+        let has_backlog = work.len() > self.plan.tasks().count();
+        self.plan.close(auctioned, !idle.is_empty(), has_backlog);
+        let mut waits = false;
         for (robot, schedule) in timed.schedules() {
             let (tasks, puts_off) = self.next_tasks((timed, schedule), &idle, work, facts, cx);
-            self.plan.commit(robot.id(), tasks, has_backlog);
+            self.plan.commit(robot.id(), tasks);
             waits |= puts_off;
         }
         waits

@@ -23,6 +23,8 @@ pub(crate) struct Plan {
     /// The tasks for which no route has a place, and the tasks of teams.
     auctioned: Vec<TaskId>,
     has_idle_robot: bool,
+    /// Whether tasks wait outside the plan.
+    has_backlog: bool,
 }
 
 impl Plan {
@@ -44,8 +46,8 @@ impl Plan {
         }
     }
 
-    pub(super) fn close(&mut self, auctioned: Vec<TaskId>, has_idle_robot: bool) {
-        (self.auctioned, self.has_idle_robot) = (auctioned, has_idle_robot);
+    pub(super) fn close(&mut self, auctioned: Vec<TaskId>, has_idle_robot: bool, has_backlog: bool) {
+        (self.auctioned, self.has_idle_robot, self.has_backlog) = (auctioned, has_idle_robot, has_backlog);
     }
 
     /// Whether a robot has nothing planned or in hand that `can_begin`.
@@ -59,11 +61,11 @@ impl Plan {
         !keeps.chain(planned).any(can_begin)
     }
 
-    /// Commits so many of the first tasks of a robot. With `has_backlog`, further tasks wait.
-    pub(super) fn commit(&mut self, robot: RobotId, tasks: usize, has_backlog: bool) {
+    /// Commits so many of the first tasks of a robot.
+    pub(super) fn commit(&mut self, robot: RobotId, tasks: usize) {
         if let Some(route) = self.routes.get_mut(&robot) {
             route.committed = tasks.min(route.tasks.len());
-            let has_more = has_backlog || route.committed < route.tasks.len();
+            let has_more = self.has_backlog || route.committed < route.tasks.len();
             route.low = if has_more { route.committed / 2 } else { 0 };
         }
     }
@@ -122,12 +124,13 @@ impl Plan {
             || self.auctioned.contains(&task)
     }
 
-    /// The robots for which more is planned than they know of.
-    pub(crate) fn booked(&self) -> BTreeSet<RobotId> {
+    /// The robots that will do more than they know of: planned tasks, or with `or_waiting` also those of the backlog.
+    pub(crate) fn booked(&self, or_waiting: bool) -> BTreeSet<RobotId> {
+        let goes_on = |route: &Route| or_waiting && self.has_backlog && !route.tasks.is_empty();
         let booked = self
             .routes
             .iter()
-            .filter(|(_, route)| route.committed < route.tasks.len());
+            .filter(|(_, route)| route.committed < route.tasks.len() || goes_on(route));
         booked.map(|(robot, _)| *robot).collect()
     }
 

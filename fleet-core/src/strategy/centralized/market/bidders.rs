@@ -19,7 +19,7 @@ const RIVALS: usize = 3;
 
 #[derive(Default)]
 pub(crate) struct Bidders {
-    /// The robots for which more is planned than they know of.
+    /// The robots that will do more than they know of.
     booked: BTreeSet<RobotId>,
 }
 
