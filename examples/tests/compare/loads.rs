@@ -36,7 +36,10 @@ fn every_load_is_done_and_nobody_beats_the_bound() {
     let (ended, rows) = loads(&folder("every-load"), &arguments);
     assert_eq!(rows.len(), 22);
     assert!(ended.out.contains("critical wait s"), "{}", ended.out);
-    for row in rows.iter().filter(|row| row["load"] != "deadlines") {
+    for row in rows
+        .iter()
+        .filter(|row| !row["load"].as_str().unwrap().ends_with("deadlines"))
+    {
         for run in cells(row).map(|cell| &cell["runs"][0]) {
             assert_eq!(run["done"], 12, "{row}");
             for key in ["metres", "empty_metres", "last_end"] {

@@ -93,10 +93,10 @@ fn a_copied_robot_is_kept_out_and_says_so() {
 fn an_orchestrator_that_lost_its_folder_learns_its_tasks_from_the_robots() {
     let mut fleet = Fleet::new("forgetful", 2);
     assert!(fleet.ctl_with(&["submit"], &tasks(13, 1.0)).status.success());
-    until("they work", || {
-        let running = fleet.json(&["list", "--phase", "running"]);
-        (running.as_array().unwrap().len() == 2).then_some(())
-    });
+    let count = |phase| fleet.json(&["list", "--phase", phase]).as_array().unwrap().len();
+    until("they work", || (count("running") == 2).then_some(()));
+    // A robot gets only its next few tasks, and knows no others.
+    until("they have all tasks", || (count("open") == 0).then_some(()));
     fleet.orchestrator = None; // as kill -9 does
     fs::remove_file(fleet.folder.join("data/orchestrator-1.journal")).unwrap();
     fleet.start_orchestrator();
