@@ -77,7 +77,9 @@ fn the_algorithm_changes_the_run() {
     let map = format!("type octile\nheight 20\nwidth 20\nmap\n{}", row.repeat(20));
     std::fs::write(folder.join("hall.map"), map).expect("the scratch folder");
     let travel = |allocator| {
-        let fixed = "hall.map --robots 5 --kind delivery --json --quiet --no-report --algorithm";
+        // The order of the awards matters only where bids often decide against the plan.
+        let fixed =
+            "hall.map --robots 5 --kind delivery --objective miniave --json --quiet --no-report --algorithm";
         let arguments: Vec<&str> = fixed.split(' ').chain([allocator]).collect();
         let ended = run("simulate", &folder, &arguments);
         assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
