@@ -40,7 +40,6 @@ fn every_choice_changes_the_run() {
     let quarter = ["--duration", "900"];
     let usual = results(summary("usual", &quarter));
     for options in [
-        ["--priority", "fixed-classes"],
         ["--priority", "earliest-due"],
         ["--priority", "slack"],
         ["--objective", "minisum"],
@@ -67,6 +66,9 @@ fn every_choice_changes_the_run() {
         assert_eq!(number(&changed, "/tasks/failed"), 0.0, "{options:?}");
         assert_ne!(results(changed), usual, "{options:?} changes nothing");
     }
+    // Within its leeway the age of a task does not count, so this shows only in the whole run.
+    let fixed = summary("fixed-classes", &["--priority", "fixed-classes"]);
+    assert_ne!(results(fixed), results(summary("ageing", &[])));
 }
 
 /// Many tasks at once: where they come one by one there is nothing to choose between.
