@@ -2,6 +2,7 @@
 
 use fleet_core::health::{Effect, Restriction};
 use fleet_core::ledger::{Entry, Phase};
+use fleet_core::message::{Message, Refusal};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, Strategy,
@@ -123,6 +124,29 @@ fn reopen(fleet: &mut Fleet) {
     let now = fleet.now;
     assert_eq!(fleet.chief().reopen(now, task_id(1), &mut Euclidean), Ok(true));
     fleet.settle();
+}
+
+#[test]
+fn an_end_that_only_one_witness_tells_of_gives_no_begun_task_to_another_robot() {
+    let mut fleet = loaded(OnLoss::Ask);
+    let (lone, owner) = (witness(2), robot_id(1).node());
+    fleet.lose = Box::new(move |from, to, _| (from, to) == (lone, owner));
+    fleet.run(1.5);
+    let answer = |(from, to, message): &(_, _, Message)| match message {
+        Message::Heard(heard) if (*from, *to) == (lone, owner) => Some(heard.clone()),
+        _ => None,
+    };
+    let mut heard = fleet.sent.iter().rev().find_map(answer).unwrap();
+    heard.refused = vec![(task_id(1), fleet.state(1).epoch, Refusal::Ended)];
+    fleet.deliver(lone, owner, &Message::Heard(heard));
+    fleet.heal();
+    fleet.run(30.0);
+    assert!(!fleet.permit_of(1, 1));
+    assert_eq!(starts(&fleet, 2), [0; 0]);
+    assert_eq!(stranded(&mut fleet).len(), 1);
+
+    reopen(&mut fleet);
+    fleet.wait(10.0, |fleet| fleet.permit_of(2, 1));
 }
 
 #[test]

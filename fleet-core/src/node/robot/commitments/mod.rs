@@ -499,8 +499,11 @@ impl Commitments {
     /// No majority grants `task`, for this reason.
     pub(super) fn refused(&mut self, task: TaskId, refusal: Refusal, cx: &mut Context<'_>) {
         let Some(index) = self.held(task) else { return };
+        let keeps_commitments = cx.config.witnesses.iter().any(|one| !self.earlier.contains(one));
         let own = &mut self.own[index];
         match refusal {
+            // One of several witnesses says so, and may be overruled. They release the commitment once the end is settled.
+            Refusal::Ended if keeps_commitments && !cx.config.has_one_witness() => own.has_given_up = true,
             Refusal::Ended | Refusal::Unknown => {
                 own.commitment.is_released = true;
                 self.save(index, cx);
