@@ -104,13 +104,17 @@ impl Coordinator {
         let facts = &mut self.facts;
         facts.can_take_orders(cx)?;
         let state = facts.witness.ledger().state(task);
-        if state.ok_or(SubmitError::Unknown(task))?.phase.is_terminal() {
-            return Ok(false);
+        let state = state.ok_or(SubmitError::Unknown(task))?;
+        let (is_settled, has_ended) = (state.settled, state.phase.is_terminal());
+        // Until an end is settled, the other witnesses may overrule it.
+        if !is_settled {
+            facts.witness.call_off(task, cx.now.time);
         }
-        facts.witness.call_off(task, cx.now.time);
-        self.end(task, Phase::Cancelled);
+        if !has_ended {
+            self.end(task, Phase::Cancelled);
+        }
         self.catch_up(cx);
-        Ok(true)
+        Ok(!has_ended)
     }
 
     pub(crate) fn pause(
@@ -123,7 +127,7 @@ impl Coordinator {
         facts.can_take_orders(cx)?;
         let record = facts.record(task).ok_or(SubmitError::Unknown(task))?;
         // Also if it is so already, as far as this node knows: others may have been ordered otherwise before.
-        if !record.state.phase.is_terminal() {
+        if !record.state.settled {
             facts.witness.order(task, rest, cx.now.utc, cx.now.time);
         }
         self.catch_up(cx);
