@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use fleet_core::ledger::Phase;
-use fleet_core::{Ability, Config, Place, Priority, RobotSpec, Scheduling, Stop, TaskSpec, UtcTime, Waiting};
+use fleet_core::{
+    Ability, Config, Event, Place, Priority, RobotSpec, Scheduling, Stop, TaskSpec, UtcTime, Waiting,
+};
 
 use crate::node::fleet::{CHIEF, Fleet, robot, task, task_id};
 
@@ -80,6 +82,22 @@ fn near_robots_do_not_outbid_the_others_for_all_of_a_backlog() {
         let owners: BTreeSet<u128> = (1..=1_200).filter_map(|k| fleet.owner(k)).collect();
         assert_eq!(owners.len(), 8, "{far}: {owners:?}");
     }
+}
+
+#[test]
+fn few_robots_bid_for_each_task_of_a_backlog_however_short_the_tasks_are() {
+    let mut fleet = Fleet::of((1..=10).map(|k| robot(k, k as f64 / 10.0)));
+    for k in 1..=1_000 {
+        let stop = Stop::at(Place::at(k as f64 / 1_000.0, 0.0));
+        fleet.submit(TaskSpec::new(task_id(k), vec![stop]));
+    }
+    fleet.run(0.5);
+    let bids = fleet.news(|event| match event {
+        Event::Awarded(award) => Some(award.bids.len() + award.declined.len()),
+        _ => None,
+    });
+    assert!(bids.len() >= 100, "{} awards", bids.len());
+    assert_eq!(bids.iter().max(), Some(&3));
 }
 
 #[test]

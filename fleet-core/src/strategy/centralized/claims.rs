@@ -16,7 +16,7 @@ use crate::output::{Event, Reopened};
 use crate::task::Assurance;
 use crate::transport::Class;
 
-/// Doubles that are remembered, so that each is told once.
+/// Doubles that are remembered, so that each is told once. This only bounds the memory, and decides no award.
 const DUPLICATES: usize = 4_096;
 
 impl Coordinator {
@@ -205,8 +205,7 @@ impl Coordinator {
                     let why = Reopened::Forfeited(Forfeit::Forgotten);
                     self.lose(task, from, why, cx);
                 }
-                Some(row)
-                    if row.owner().map(|(robot, _)| robot).or(self.market.winner(task)) == Some(from) => {}
+                Some(_) if self.market.holder(task, facts) == Some(from) => {}
                 // The task has ended, or its row counts the heartbeats of another robot. No plan may wait for this claim.
                 _ => facts.members.lost(from, task),
             }

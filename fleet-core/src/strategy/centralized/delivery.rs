@@ -135,7 +135,10 @@ impl Delivery {
     ) -> Dispatch {
         let mut dispatch = Dispatch {
             // With a price on the makespan a robot bids when it will be done, which the backlog decides too.
-            bidders: Bidders::new(plan.booked(cx.config.objective.makespan > 0.0)),
+            bidders: Bidders::new(
+                plan.booked(cx.config.objective.makespan > 0.0),
+                plan.is_more_to_come(),
+            ),
             ..Dispatch::default()
         };
         // If there is no room for all lots, the first task of each robot comes before the second of any.
@@ -164,7 +167,7 @@ impl Delivery {
         }
         for (task, planned) in plan.tasks() {
             let owner = facts.tasks.get(task).and_then(|row| row.owner());
-            let holder = owner.map(|(robot, _)| robot).or(market.winner(task));
+            let holder = market.holder(task, facts);
             let has_begun = || {
                 facts
                     .record(task)

@@ -1,5 +1,6 @@
 //! How much of its route a robot is to have now. The rest stays open, so that the plan can change it without a message.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::arrivals::long_trip;
@@ -49,6 +50,8 @@ impl Horizon {
             .flat_map(|task| facts.team_of(*task))
             .collect();
         auctioned.extend(fellows);
+        let mut named = BTreeSet::new();
+        auctioned.retain(|task| named.insert(*task));
         let has_backlog = work.len() > self.plan.tasks().count();
         self.plan.close(auctioned, !idle.is_empty(), has_backlog);
         let mut waits = false;

@@ -134,6 +134,15 @@ impl Plan {
         booked.map(|(robot, _)| *robot).collect()
     }
 
+    /// Whether tasks wait that are not committed.
+    pub(crate) fn is_more_to_come(&self) -> bool {
+        self.has_backlog
+            || self
+                .routes
+                .values()
+                .any(|route| route.committed < route.tasks.len())
+    }
+
     /// Whether a robot has nothing that can begin now.
     pub(crate) const fn has_idle_robot(&self) -> bool {
         self.has_idle_robot

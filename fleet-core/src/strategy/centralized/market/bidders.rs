@@ -13,19 +13,24 @@ use crate::membership::Member;
 use crate::task::Task;
 use crate::time::Time;
 
-/// While robots do not know all of their routes, so many are asked for a planned task. The others would often win by
-/// what they do not know. Up to 3, routes hardly differ.
+/// While there is work that robots do not know of, so many are asked for a planned task. The others would often win by
+/// what they do not know, and each bid costs messages. Up to 3, routes hardly differ.
 const RIVALS: usize = 3;
 
 #[derive(Default)]
 pub(crate) struct Bidders {
     /// The robots that will do more than they know of.
     booked: BTreeSet<RobotId>,
+    /// Whether tasks wait that no robot is to have yet, in the plan or outside it.
+    is_more_to_come: bool,
 }
 
 impl Bidders {
-    pub(crate) const fn new(booked: BTreeSet<RobotId>) -> Self {
-        Bidders { booked }
+    pub(crate) const fn new(booked: BTreeSet<RobotId>, is_more_to_come: bool) -> Self {
+        Bidders {
+            booked,
+            is_more_to_come,
+        }
     }
 
     /// Returns the robots that are asked for a task, by id, and those that are able but too booked. The task has gone
@@ -47,7 +52,7 @@ impl Bidders {
         let (booked, able): (Vec<_>, Vec<_>) = facts
             .able(task, cx.now.time, cx.config)
             .partition(|(robot, _)| is_booked(robot));
-        let is_open_to_all = self.booked.is_empty() || planned.is_none() || is_team;
+        let is_open_to_all = !self.is_more_to_come || planned.is_none() || is_team;
         let most = if is_open_to_all {
             invited
         } else {

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::Market;
+use super::{Facts, Market};
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::objective::Cost;
@@ -119,6 +119,12 @@ impl Market {
             Stage::Awarded(Offer { robot, .. }) | Stage::Accepted(Taker { robot, .. }) => Some(robot),
             _ => None,
         }
+    }
+
+    /// The robot that owns it, or else the one that is to own it.
+    pub(crate) fn holder(&self, task: TaskId, facts: &Facts) -> Option<RobotId> {
+        let owner = facts.tasks.get(task).and_then(|row| row.owner());
+        owner.map(|(robot, _)| robot).or(self.winner(task))
     }
 
     pub(crate) fn rests_until(&self, task: TaskId) -> Option<Time> {

@@ -69,11 +69,13 @@ impl Market {
         };
         let mut taken = BTreeSet::new();
         for fellow in facts.team_of(sale.task) {
-            let Some(row) = facts.tasks.get(fellow) else {
+            if facts.tasks.get(fellow).is_none() {
                 return Verdict::Impossible;
-            };
-            let robot = row.owner().map(|(robot, _)| robot).or(self.winner(fellow));
-            match (robot, self.sales.get(&fellow).and_then(Sale::lot)) {
+            }
+            match (
+                self.holder(fellow, facts),
+                self.sales.get(&fellow).and_then(Sale::lot),
+            ) {
                 (Some(robot), _) => drop(taken.insert(robot)),
                 (None, Some(lot)) if lots.contains(&lot) => {}
                 (None, None) if !self.is_queued(fellow) => return Verdict::Impossible,
