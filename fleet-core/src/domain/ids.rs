@@ -21,11 +21,11 @@ macro_rules! id {
         #[serde(transparent)]
         pub struct $name(Uuid);
 
-        // The order of the bytes, as one number: comparing them as bytes takes a call.
+        // The order of the bytes, as one number: comparing them as bytes takes a call, and so does `Uuid::as_u128`.
         impl Ord for $name {
             #[inline]
             fn cmp(&self, other: &Self) -> core::cmp::Ordering {
-                self.0.as_u128().cmp(&other.0.as_u128())
+                u128::from_be_bytes(*self.0.as_bytes()).cmp(&u128::from_be_bytes(*other.0.as_bytes()))
             }
         }
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fleet_core::allocate::search::Rounds;
 use fleet_core::allocate::{PlanReply, PlanRequest};
-use fleet_core::{Config, Euclidean, Event, Scheduling, Strategy};
+use fleet_core::{Config, Euclidean, Event, Place, Scheduling, Stop, Strategy, TaskSpec};
 use serde_json::json;
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
@@ -61,6 +61,15 @@ fn robots_get_their_tasks_as_soon_as_the_scheduler_replies() {
         fleet.chief().handle_plan(reply);
         fleet.wait(1.5, |fleet| (1..=2).all(|k| fleet.owner(k) == Some(k)));
     }
+}
+
+#[test]
+fn no_robot_waits_for_a_search_that_would_take_longer_than_its_tasks() {
+    let mut fleet = with_scheduler(PLANNERS[0]);
+    let stop = Stop::at(Place::at(0.000_1, 0.0));
+    fleet.submit(TaskSpec::new(task_id(1), vec![stop]));
+    fleet.wait(0.2, |fleet| fleet.is_owned(1));
+    assert_eq!(requests(&fleet).len(), 0);
 }
 
 #[test]

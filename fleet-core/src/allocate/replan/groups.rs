@@ -13,11 +13,10 @@ use crate::ids::RobotId;
 use crate::schedule::Schedule;
 use crate::travel::{Travel, way};
 
-/// Rounds of search on one group of robots, if there are more.
+/// Rounds of search on one group of robots, if there are more, so that each gets its turn. From 500 to 2,000, routes
+/// hardly differ.
 const ROUNDS: u64 = 1_000;
-/// The usual rounds of search are spent on a group for every so many new tasks, and at least once.
-const NEW: usize = 20;
-/// A plan for few tasks is as good after so many rounds for each of them.
+/// A plan for few tasks is as good after so many rounds for each of them. From 5 to 20, routes hardly differ.
 const MOST_ROUNDS: u64 = 10;
 
 /// How long one group of a coordinator's plan is searched.
@@ -34,9 +33,12 @@ pub(crate) struct Effort {
 }
 
 impl Effort {
+    /// The usual rounds are those for so many new tasks. This is only the unit of the setting: fewer tasks get as many.
+    pub(crate) const TASKS: usize = 20;
+
     fn rounds_for(self, tasks: usize) -> u64 {
         let new = if self.is_draft { tasks } else { self.new };
-        let rounds = self.rounds.saturating_mul(new.max(NEW) as u64) / NEW as u64;
+        let rounds = self.rounds.saturating_mul(new.max(Self::TASKS) as u64) / Self::TASKS as u64;
         rounds.min(MOST_ROUNDS * tasks as u64) * self.times
     }
 }
@@ -157,6 +159,7 @@ impl Replanner {
 
     fn group_around<T: Travel + ?Sized>(&self, middle: usize, travel: &mut T) -> Vec<usize> {
         let from = self.seats[middle].schedule.start().place;
+        travel.prepare(from);
         let mut near: Vec<(f64, usize)> = Vec::with_capacity(self.seats.len());
         for (robot, seat) in self.seats.iter().enumerate() {
             let far = way(travel, from, seat.schedule.start().place).unwrap_or(f64::INFINITY);

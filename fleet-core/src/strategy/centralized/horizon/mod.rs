@@ -38,12 +38,12 @@ use crate::ledger::TaskRecord;
 use crate::standing::Standing;
 use crate::time::Time;
 
-/// The shortest pause between two revisions. In it the coordinator answers heartbeats, so that no lease runs out. Any
-/// value of a few round trips or less does that.
+/// The shortest pause between two revisions. In it the coordinator answers heartbeats, so that no lease runs out. From 5
+/// to 100 ms, routes hardly differ.
 const PAUSE: Duration = Duration::from_millis(20);
-/// The pause is as long again for each so many planned tasks, so that a large plan leaves time for other work. From
-/// 100 to 400, routes hardly differ.
-const TASKS_PER_PAUSE: u32 = 100;
+/// In a plan that is too large for one search, the pause is as long again for each so many further tasks. That leaves time
+/// for other work. From 25 to 400, routes hardly differ. From 100 on, the revisions of a large backlog slow its awards.
+const TASKS_PER_PAUSE: usize = 50;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Horizon {
@@ -137,7 +137,7 @@ impl Horizon {
         facts: &Facts,
         cx: &Context<'_>,
     ) {
-        let was_known = self.held.get(&task) == Some(&robot);
+        let was_known = self.knows_holder(task, robot);
         match self.plan.robot_of(task) {
             Some(planned) if planned != robot && (has_begun || !was_known) => self.stir(planned, facts, cx),
             None if !has_begun && !was_known && facts.plans_for_all(cx.now.time) => {
@@ -218,9 +218,10 @@ impl Horizon {
         }
         let work = Work::of(facts, market, now);
         let rest = self.revise(&work, facts, market, cx);
+        let further = rest.size.saturating_sub(revise::GROUP.0) / TASKS_PER_PAUSE;
         let pause = match self.search.is_draft() {
             true => PAUSE,
-            false => (PAUSE * (rest.size as u32 / TASKS_PER_PAUSE).max(1)).min(cx.config.reoffer),
+            false => (PAUSE * (1 + further as u32)).min(cx.config.reoffer),
         };
         (self.revised, self.rests_until) = (now, now + pause);
         let reply = self.search.awaits_reply(now);

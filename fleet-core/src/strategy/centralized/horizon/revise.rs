@@ -7,13 +7,17 @@ use super::plan::Plan;
 use super::work::Work;
 use super::{Facts, Horizon, Market};
 use crate::allocate::search::Rounds;
-use crate::allocate::{Replanner, Snapshot};
+use crate::allocate::{Effort, Replanner, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 
 /// The search takes ten tasks together for each new one, but at least and at most so many. With twice as many, routes
 /// hardly differ. The work of a step grows with the square.
-const GROUP: (usize, usize) = (150, 500);
+pub(super) const GROUP: (usize, usize) = (150, 500);
+
+/// The most rounds of search for each second of the fleet's work. A round takes some 50 µs, so the coordinator keeps up
+/// with its robots, however many they are and however short their tasks. From 250 to 4,000, routes hardly differ.
+const ROUNDS_A_SECOND: f64 = 1_000.0;
 
 /// What a revision has left to do.
 pub(super) struct Rest {
@@ -95,6 +99,10 @@ impl Horizon {
         let (size, visits) = plan.tasks().fold((0, 0), |(tasks, visits), task| {
             (tasks + 1, visits + task.stops().len())
         });
+        let rounds = rounds_for(plan, size, work, cx);
+        if rounds == 0 {
+            return self.search.keep_only(|_| false);
+        }
         let newcomers: Vec<RobotId> = work
             .robot_ids()
             .filter(|robot| !self.plan.has_robot(*robot))
@@ -110,17 +118,19 @@ impl Horizon {
                 .binary_search_by_key(robot, |member| member.robot().id())
                 .is_ok()
         };
-        self.search.keep_only(|robot| size > 0 && takes_part(robot));
+        self.search.keep_only(takes_part);
         let tasks = (10 * if self.search.is_draft() { size } else { new }).clamp(GROUP.0, GROUP.1);
         snapshot.group = (tasks * visits / size.max(1)).max(tasks);
         plan.set_group(snapshot.group);
-        // Tasks that were chosen as the nearest of many leave little to gain.
-        let rounds = cx
-            .config
-            .limits
-            .search
-            .saturating_mul(size as u64)
-            .div_ceil(work.len().max(size).max(1) as u64);
         self.search.step(plan, (new, rounds), snapshot, cx);
     }
+}
+
+/// Returns the rounds of search for every [`Effort::TASKS`] tasks, if the plan has `size` tasks.
+fn rounds_for(plan: &Replanner, size: usize, work: &Work<'_>, cx: &Context<'_>) -> u64 {
+    // Tasks that were chosen as the nearest of many leave little to gain.
+    let usual = cx.config.limits.search.saturating_mul(size as u64);
+    let usual = usual.div_ceil(work.len().max(size).max(1) as u64);
+    let seconds = plan.pace() / work.robots.len().max(1) as f64;
+    usual.min(((ROUNDS_A_SECOND * seconds) as u64).saturating_mul(Effort::TASKS as u64))
 }
