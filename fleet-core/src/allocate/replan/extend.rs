@@ -12,13 +12,16 @@ use super::nearest::{Candidates, End, is_able};
 use super::snapshot::TaskInPlan;
 use crate::bid::Decline;
 use crate::ids::{RobotId, TaskId};
+use crate::place::Place;
 use crate::schedule::Job;
 use crate::travel::Travel;
 
-/// A robot is passed over after its schedule has declined so many tasks, and goes first after others have taken so many
-/// of its choices. This only bounds the work: from 2 to 16, plans
+/// A robot is passed over after its schedule has declined so many tasks. This only bounds the work: from 2 to 16, routes
 /// hardly differ.
-const TRIES: usize = 8;
+const DECLINES: usize = 8;
+/// A robot chooses first after others have taken so many of its choices. This only bounds the work: from 2 to 16, routes
+/// hardly differ.
+const MISSES: usize = 8;
 
 /// What has come of filling the routes.
 #[derive(Default)]
@@ -41,6 +44,12 @@ struct Filling {
     declined: Vec<TaskId>,
     lacks_charge: Option<TaskId>,
     is_full: bool,
+}
+
+/// Returns where the routes end so far.
+fn ends_of(fillings: &[Filling]) -> Vec<Place> {
+    let ends = fillings.iter().filter_map(|filling| filling.prefix);
+    ends.map(|(_, end)| end.place).collect()
 }
 
 impl Replanner {
@@ -67,10 +76,7 @@ impl Replanner {
             let candidates = (from.is_some() || !has_rest).then(|| {
                 let mut candidates = Candidates::new(backlog, class, from.unwrap_or(0.0), second);
                 if from.is_some() {
-                    let ends = fillings
-                        .iter()
-                        .filter_map(|filling| Some(filling.prefix?.1.place));
-                    candidates.add_demand(&ends.collect::<Vec<_>>());
+                    candidates.add_demand(&ends_of(&fillings));
                 }
                 let mut takers = self.share_out(&mut candidates, open.clone(), &mut fillings, travel);
                 // Only the greatest class that is left: its tasks pass none that matters more.
@@ -87,16 +93,7 @@ impl Replanner {
             // This is decided now: a robot that fills up with tasks of a lesser class was not too full for these.
             let is_left = |task: &usize| !candidates.as_ref().is_some_and(|all| all.is_taken(*task));
             let left = (0..class.len()).filter(is_left).map(|task| class[task]);
-            // A robot with nothing to do would try the same few tasks in each revision, unless these get out of its way.
-            let is_idle = |seat: &usize| {
-                self.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none()
-            };
-            let idle = open.iter().copied().filter(is_idle);
-            let declined: BTreeSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
-            let homeless = left.filter(|entry| {
-                declined.contains(&entry.one.task.id()) || !self.waits_for_room(entry, &fillings)
-            });
-            extension.homeless.extend(homeless.map(|entry| &entry.one));
+            extension.homeless.extend(self.homeless(left, &open, &fillings));
         }
         for (seat, filling) in self.seats.iter_mut().zip(fillings) {
             seat.room = seat.room.max(seat.schedule.not_begun());
@@ -106,6 +103,23 @@ impl Replanner {
                 .extend(task.map(|task| (seat.robot.id(), task)));
         }
         extension
+    }
+
+    /// Returns those of the tasks that are `left` for which no robot will have room later. The `open` robots have chosen.
+    fn homeless<'a>(
+        &self,
+        left: impl Iterator<Item = &'a Entry>,
+        open: &[usize],
+        fillings: &[Filling],
+    ) -> Vec<&'a TaskInPlan> {
+        // A robot with nothing to do would try the same few tasks in each revision, unless these get out of its way.
+        let is_idle =
+            |seat: &usize| self.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
+        let idle = open.iter().copied().filter(is_idle);
+        let declined: BTreeSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
+        left.filter(|entry| declined.contains(&entry.one.task.id()) || !self.waits_for_room(entry, fillings))
+            .map(|entry| &entry.one)
+            .collect()
     }
 
     /// Again and again takes the cheapest pair of a route's end and a task. Returns the robot of each task that it gave.
@@ -130,7 +144,7 @@ impl Replanner {
                     .and_then(|(_, end)| candidates.best(end, suits, travel));
                 // Robots at one depot all want the same task. If each chose again after each take, the work would grow
                 // with the square of the fleet. So one that has lost often goes first.
-                choices.extend(choice.map(|choice| Reverse((misses[seat] < TRIES, choice, seat))));
+                choices.extend(choice.map(|choice| Reverse((misses[seat] < MISSES, choice, seat))));
             }
             let Some(Reverse((_, choice, seat))) = choices.pop() else {
                 break;
@@ -225,7 +239,7 @@ impl Replanner {
         // A robot whose charge is used up by its route takes more after it has charged.
         let is_closed = tasks >= backlog.full.min(seat.room) || (tasks > 0 && filling.lacks_charge.is_some());
         filling.is_full = is_closed && tasks > 0;
-        !is_closed && filling.declined.len() < TRIES
+        !is_closed && filling.declined.len() < DECLINES
     }
 
     /// Puts a task into a route where it costs least, which is mostly the end. Returns `false` if the schedule declines.

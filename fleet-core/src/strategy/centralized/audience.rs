@@ -19,20 +19,25 @@ use crate::task::Task;
 use crate::time::Time;
 use crate::travel::way;
 
-/// The first size of an audience where bids decide.
+/// The first size of an audience where bids decide. From 6 to 16, routes differ by 5 %, and the bytes double.
 const BIDDERS: usize = 10;
-/// The first size of an audience where a plan decides. These robots stand in for the planned one.
+/// The first size of an audience where a plan decides. These robots stand in for the planned one. From 1 to 4, routes
+/// hardly differ.
 const SUBSTITUTES: usize = 2;
-/// Tasks that have an audience at a time, for each robot of the fleet. Further tasks wait.
+/// Tasks that have an audience at a time, for each robot of the fleet. Further tasks wait, so that shortlists stay short.
+/// From 8 to 18, routes differ by 4 %.
 const TASKS_PER_ROBOT: usize = 12;
-/// One of so many of these tasks is chosen because it has waited, however urgent others are.
+/// One of so many of these tasks is chosen because it has waited, so that none starves. From 2 to 8, routes hardly differ.
 const WAITED: usize = 4;
-/// An audience grows after so many times [`Config::commit`].
+/// An audience grows after so many times [`Config::commit`]: by then one of it would have claimed the task. From 1 to 4,
+/// routes hardly differ.
 const GROWTH: u32 = 2;
-/// After so many steps of growth, a task that no robot takes makes room for one that has waited.
+/// After so many steps of growth, a task that no robot takes makes room for one that has waited. From 2 to 8, routes
+/// hardly differ.
 const STEPS_PER_TURN: u32 = 4;
-/// The most audiences that one robot is in.
-const MOST_PER_ROBOT: usize = 192;
+/// The most audiences that one robot is in, which bounds its work. It must be well above the average, or near robots are
+/// full: just above it, routes are a quarter longer. From 1.6 to 3.2 times the average, they differ by 3 %.
+const MOST_PER_ROBOT: usize = BIDDERS * TASKS_PER_ROBOT * 8 / 5;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Audience {

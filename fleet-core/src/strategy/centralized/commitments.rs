@@ -16,6 +16,7 @@ use crate::task::Assurance;
 use crate::transport::{Class, Destination};
 
 /// People are told of a load that is stranded at so many heartbeats in a row. A robot that restarts is back sooner.
+/// This only delays the alert, and decides no award.
 const STRANDED: u32 = 5;
 
 impl Coordinator {

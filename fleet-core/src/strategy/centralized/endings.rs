@@ -67,8 +67,8 @@ impl Coordinator {
         }
     }
 
-    /// If its team can never begin, it will never be done; whoever leads decides so. A fellow that nobody has submitted by
-    /// the time that any submission can be late will not come.
+    /// If its team can never begin, it will never be done; the leading coordinator decides so. A fellow that nobody has
+    /// submitted by the time that any submission can be late will not come.
     pub(super) fn see_team(&mut self, task: TaskId, cx: &Context<'_>) {
         let facts = &self.facts;
         let Some(record) = facts

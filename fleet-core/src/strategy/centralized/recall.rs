@@ -12,6 +12,7 @@ use crate::ledger::TaskRecord;
 use crate::output::Event;
 
 /// A robot that was asked so often and has not told all does not know the question: it runs an earlier version.
+/// Any value does that is above the number of losses in a row. More only delays a recovery beside such robots.
 const ASKED: u32 = 20;
 
 /// What robots tell a coordinator that has lost its memory.

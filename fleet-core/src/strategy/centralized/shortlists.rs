@@ -21,6 +21,7 @@ use crate::time::Time;
 use crate::transport::Class;
 
 /// The most rivals of one robot. If robots that are no rivals claim the same task, the witnesses refuse one of them.
+/// From 32 to 64, routes hardly differ. With 16 they are 7 % longer.
 const MOST_RIVALS: usize = 32;
 
 /// What one node was sent last.
