@@ -15,11 +15,14 @@ To use it from a program of your own, import `Fleet`:
         fleet.submit([{"id": "t1", "stops": [{"x": 1.0, "y": 2.0}]}])
         for news in fleet.news():
             print(news)
+
+To write a robot, import `Robot`. It is in the package `fleet_robot`, beside this file.
 """
 
 from __future__ import annotations
 
 import argparse
+import importlib
 import json
 import os
 import queue
@@ -30,15 +33,27 @@ import time
 import uuid
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Any, Callable, Dict
 
+# A robot needs no Zenoh, and a client needs only this file.
 try:
     import zenoh
 except ImportError:
-    print("fleet.py: the package `zenoh` is missing: pip install eclipse-zenoh", file=sys.stderr)
-    sys.exit(4)
+    MISSING = "the package `zenoh` is missing: pip install eclipse-zenoh"
+else:
+    MISSING = ""
 
-Json = dict[str, Any]
+if TYPE_CHECKING:
+    from fleet_robot import *  # noqa: F403
+else:
+
+    def __getattr__(name):
+        if name not in ("Charge", "Command", "Drive", "Enter", "ProgramError", "Robot", "Settings", "Stopped", "Welcome", "Work"):
+            raise AttributeError(f"module 'fleet' has no attribute '{name}'")
+        return getattr(importlib.import_module("fleet_robot"), name)
+
+
+Json = Dict[str, Any]
 
 TASKS = 1_000  # of one question at most
 QUESTION = 1 << 20  # bytes of one question at most
@@ -112,6 +127,8 @@ class Fleet:
         within: float = 10.0,
         end: float | None = None,
     ) -> None:
+        if MISSING:
+            raise ImportError(MISSING)
         self.name, self.caller, self.certs, self.within, self.end = name, caller, certs, within, end
         self.session = zenoh.open(settings(connect, certs))
 
@@ -561,6 +578,9 @@ def without_sources(message: str) -> str:
 
 def main() -> int:
     """Does what was asked for; the exit code."""
+    if MISSING:
+        print(f"fleet.py: {MISSING}", file=sys.stderr)
+        return 4
     given = arguments()
     end = None if given.timeout is None else time.monotonic() + given.timeout
     within = 10.0 if given.timeout is None else given.timeout

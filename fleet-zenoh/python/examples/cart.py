@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""A simulated cart that joins a fleet: python cart.py --id cart-1 --config robot.toml
+
+To make it your robot, replace `Base` with calls to your vendor's SDK.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import math
+import threading
+import time
+
+import fleet
+
+
+class Base:
+    """Stands for a motor controller: it keeps a velocity for as long as it was told to, also while this program is frozen."""
+
+    def __init__(self) -> None:
+        self.lock = threading.RLock()
+        self.x, self.y, self.heading = math.nan, math.nan, 0.0
+        self.speed = self.since = self.until = 0.0
+        self.battery = 1.0
+
+    def pose(self) -> tuple[float, float, float]:
+        with self.lock:
+            now = time.monotonic()
+            metres = self.speed * max(min(now, self.until) - self.since, 0.0)
+            self.x += metres * math.cos(self.heading)
+            self.y += metres * math.sin(self.heading)
+            self.battery = max(self.battery - metres / 5_000, 0.0)
+            self.since = now
+            return self.x, self.y, self.heading
+
+    def move(self, speed: float, heading: float, seconds: float = 0.0, expires: float = 0.0) -> None:
+        with self.lock:
+            self.pose()
+            self.speed, self.heading, self.until = speed, heading, min(self.since + seconds, expires)
+
+
+parser = argparse.ArgumentParser(description="A simulated cart that joins a fleet.")
+parser.add_argument("--id", help="the robot's name; by default that of the settings")
+parser.add_argument("--config", help="the settings file")
+given, more = parser.parse_known_args()
+
+robot = fleet.Robot(given.id, config=given.config, arguments=more)
+base = Base()
+top_speed, speed_limit, carried = 0.0, math.inf, 0
+
+
+@robot.welcome
+def welcome(settings: fleet.Welcome) -> None:
+    global top_speed
+    top_speed = settings.speed
+    if math.isnan(base.x):  # the cart stays where it is when `robot` starts again
+        base.x, base.y, base.heading = settings.at
+
+
+@robot.configure
+def configure(settings: fleet.Settings) -> None:
+    global speed_limit
+    speed_limit = math.inf if settings.speed_limit is None else settings.speed_limit
+
+
+@robot.halt
+def halt() -> None:
+    base.move(0.0, base.heading)
+
+
+@robot.drive
+async def drive(to: fleet.Drive) -> None:
+    while True:
+        x, y, heading = base.pose()
+        distance, speed = math.hypot(to.x - x, to.y - y), min(top_speed, speed_limit)
+        if distance < 1e-3:
+            base.move(0.0, heading if to.heading is None else to.heading)
+            return
+        seconds = distance / speed if speed else math.inf
+        # The velocity never lasts longer than the command.
+        base.move(speed, math.atan2(to.y - y, to.x - x), seconds, expires=time.monotonic() + to.left)
+        await asyncio.sleep(min(seconds, 0.05))
+
+
+async def grip(job: fleet.Work, change: int, word: str) -> None:
+    global carried
+    print("reaching", job.name, flush=True)
+    await asyncio.sleep(job.service)
+    job.permit()  # the last moment at which nothing has happened
+    carried += change
+    print(word, job.name, flush=True)
+
+
+@robot.work("pick")
+async def pick(job: fleet.Work) -> None:
+    await grip(job, +1, "picked")
+
+
+@robot.work("drop")
+async def drop(job: fleet.Work) -> None:
+    await grip(job, -1, "dropped")
+
+
+@robot.charge
+async def charge(order: fleet.Charge) -> None:
+    while base.battery < order.to:
+        await asyncio.sleep(0.05)
+        base.battery = min(base.battery + 0.01, 1.0)
+
+
+robot.run(pose=base.pose, battery=lambda: base.battery, load=lambda: carried)

@@ -1,0 +1,171 @@
+"""What handlers get: commands that expire, and the settings."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+import time
+from typing import Any, Dict, Generator
+
+Json = Dict[str, Any]
+
+CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+TICK = 0.05  # the longest wait without a look at the clock: timeouts do not run while the machine sleeps
+
+
+def now() -> float:
+    """Seconds on a monotonic clock that also runs while the machine sleeps."""
+    return time.clock_gettime(CLOCK)
+
+
+class Stopped(asyncio.CancelledError):
+    """The command was halted, or has expired. `except Exception` does not catch this. Let it end the handler."""
+
+
+class Permit:
+    """What `permit` returns. To await it is allowed, and does nothing."""
+
+    def __await__(self) -> Generator[None, None, None]:
+        yield from ()
+
+
+class Validity:
+    """Until when a command is valid, and what its handler knows of that. All threads share it."""
+
+    def __init__(self, deadline: float) -> None:
+        self.changed = threading.Condition()
+        self.deadline = deadline
+        self.end: str | None = None  # `stopped` or `expired`, for good
+        self.seen = False  # the handler has learnt of the end
+        self.raised = False  # by an exception, so it is cleaning up
+        self.finished = False  # the handler has called `finish`
+        self.result: object = None
+
+    def left(self) -> float:
+        """The seconds left, by the clock at this moment."""
+        with self.changed:
+            left = self.deadline - now()
+            if left <= 0:
+                self.stop("expired")
+            return 0.0 if self.end else left
+
+    def extend(self, deadline: float) -> None:
+        """Gives more time, unless the time is over."""
+        with self.changed:
+            if self.left():
+                self.deadline = max(self.deadline, deadline)
+
+    def stop(self, end: str) -> None:
+        """Ends the command. The first cause counts."""
+        with self.changed:
+            self.end = self.end or end
+            self.changed.notify_all()
+
+
+class Command:
+    """Something to do, for a limited time. `robot` extends that time while the body may go on."""
+
+    def __init__(self, line: Json, validity: Validity) -> None:
+        self._validity = validity
+
+    def __repr__(self) -> str:
+        fields = (f"{name}={value!r}" for name, value in vars(self).items() if name not in ("_validity", "task"))
+        return f"{type(self).__name__}({', '.join(fields)})"
+
+    @property
+    def left(self) -> float:
+        """The seconds for which the body may act from now on; 0 after a halt. No command to the motors may last longer."""
+        left = self._validity.left()
+        if not left:
+            self._validity.seen = True
+        return left
+
+    @property
+    def stopped(self) -> bool:
+        """Whether the command was halted or has expired, by the clock at this moment."""
+        return not self.left
+
+    def permit(self) -> Permit:
+        """Raises `Stopped` if the body may not act at this moment. Call it just before each step that cannot be undone."""
+        if self.stopped:
+            self._validity.raised = True
+            raise Stopped("the command was halted" if self._validity.end == "stopped" else "the command has expired")
+        return Permit()
+
+    def sleep(self, seconds: float) -> None:
+        """Blocks for so long, and raises `Stopped` as soon as the command ends. `async` handlers use `asyncio.sleep`."""
+        end = now() + seconds
+        with self._validity.changed:
+            while self._validity.left() and end > now():
+                self._validity.changed.wait(min(end - now(), TICK))
+        self.permit()
+
+
+class Drive(Command):
+    """Drive to `x`, `y`, in metres. `heading`, in radians, and the name `site` are there if the map has them."""
+
+    def __init__(self, line: Json, validity: Validity) -> None:
+        super().__init__(line, validity)
+        self.x = float(line["x"])
+        self.y = float(line["y"])
+        self.heading = None if line.get("heading") is None else float(line["heading"])
+        self.site: str | None = line.get("site")
+
+
+class Work(Command):
+    """Do the work at stop number `stop`, from 0, of the task `name`. A `load` below 0 is put down."""
+
+    def __init__(self, line: Json, validity: Validity) -> None:
+        super().__init__(line, validity)
+        self.name = str(line["name"])
+        self.stop = int(line["stop"])
+        self.epoch = int(line["epoch"])
+        self.service = float(line.get("service") or 0)
+        self.load = [float(amount) for amount in line.get("load") or ()]
+        self.action: str | None = line.get("action")
+        self.parameters: dict[str, str] = dict(line.get("parameters") or {})
+        self.task: Json = line.get("task") or {}
+
+    def finish(self, result: object = None) -> None:
+        """Says that the work is done, however the handler ends: a halt while the arm goes back then undoes nothing."""
+        self._validity.result, self._validity.finished = result, True
+
+
+class Enter(Command):
+    """Get the door or lift `resource` ready for the next drive. Equipment checks `slot` and `epoch`."""
+
+    def __init__(self, line: Json, validity: Validity) -> None:
+        super().__init__(line, validity)
+        self.resource = str(line["resource"])
+        self.slot = int(line["slot"])
+        self.epoch = int(line["epoch"])
+
+
+class Charge(Command):
+    """Charge to the level `to`, from 0 to 1."""
+
+    def __init__(self, line: Json, validity: Validity) -> None:
+        super().__init__(line, validity)
+        self.to = float(line["to"])
+
+
+KINDS = {"drive": Drive, "work": Work, "enter": Enter, "dock": Command, "charge": Charge, "undock": Command}
+
+
+class Welcome:
+    """The name of the `robot`, and the seconds for `stopping`. `speed` and `at` are for a body that is simulated."""
+
+    def __init__(self, line: Json) -> None:
+        self.robot = str(line["robot"])
+        self.stopping = float(line["stopping"])
+        self.speed = float(line["speed"])
+        x, y, heading = map(float, line["at"])
+        self.at = (x, y, heading)
+
+
+class Settings:
+    """The settings of the fleet: `speed_limit` in metres a second, if there is one, and the `parameters` of the site."""
+
+    def __init__(self, line: Json) -> None:
+        self.speed_limit = None if line.get("speed_limit") is None else float(line["speed_limit"])
+        self.parameters: Json = dict(line.get("parameters") or {})

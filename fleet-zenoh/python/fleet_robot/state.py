@@ -1,0 +1,83 @@
+"""Reads the user's sensors into a state line that `robot` accepts."""
+
+from __future__ import annotations
+
+import json
+import math
+from typing import Any, Callable
+
+from .commands import Json
+from .handlers import Handlers
+
+TEXT = 1_000  # characters of a text at most
+HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
+
+
+def text(value: object) -> str:
+    """Any value as a text that fits into a line."""
+    return str(value)[:TEXT]
+
+
+def pose(value: Any) -> list[float] | None:
+    numbers = [float(number) for number in value]
+    if len(numbers) != 3:
+        raise ValueError(f"give x, y and heading, not {len(numbers)} numbers")
+    return numbers if all(map(math.isfinite, numbers)) else None
+
+
+def battery(value: Any) -> float:
+    # A gauge may be a little beyond its range.
+    if not -0.05 <= float(value) <= 1.05:
+        raise ValueError(f"give a level from 0 to 1, not {value}")
+    return min(max(float(value), 0.0), 1.0)
+
+
+def load(value: Any) -> float:
+    if not math.isfinite(float(value)):
+        raise ValueError(f"give a number, not {value}")
+    return float(value)
+
+
+def health(value: Any) -> list[Json]:
+    checks = [{"name": text(one["name"]), "level": one["level"], "message": text(one.get("message", ""))} for one in value]
+    for check in checks:
+        if check["level"] not in ("ok", "warn", "error"):
+            raise ValueError(f"{check['name']}: the level is ok, warn or error, not {check['level']!r}")
+    if len(json.dumps(checks)) > HEALTH:
+        raise ValueError(f"the checks have more than {HEALTH} bytes")
+    return checks
+
+
+def unavailable(value: Any) -> str | None:
+    return text(value) if value else None
+
+
+FIELDS: dict[str, Callable[[Any], object]] = {
+    "pose": pose,
+    "battery": battery,
+    "load": load,
+    "health": health,
+    "unavailable": unavailable,
+}
+
+
+def read(handlers: Handlers, before: Json) -> Json:
+    """The state now. What a function cannot tell is unknown, and a function that fails makes the body unavailable."""
+    state: Json = {"pose": None}
+    for name, convert in FIELDS.items():
+        if name not in handlers.functions:
+            continue
+        try:
+            value = handlers.call(handlers.functions[name])
+            if value is not None and (value := convert(value)) is not None:
+                state[name] = value
+            handlers.troubles.pop(name, None)
+        except BaseException as error:
+            handlers.fails(name, error)
+            # To leave the checks out would say that all is in order.
+            if name == "health" and name in before:
+                state[name] = before[name]
+    reasons = [*filter(None, [state.get("unavailable")]), *handlers.troubles.copy().values()]
+    if reasons:
+        state["unavailable"] = text("; ".join(reasons))
+    return state
