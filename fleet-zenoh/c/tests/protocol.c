@@ -314,6 +314,7 @@ static void a_robot_that_reads_nothing_blocks_nothing(void) {
         NEXT(FLEET_NOTHING);
     }
     CHECK(lines > 1 && lines < 2000);
+    report();
     for (int i = 0; i < 2000 && fleet_body_fd(body) >= 0 && !body->broken; i++) {
         say("{'do':'dock','id':1,'seq':0,'for':1}");
         NEXT(FLEET_NOTHING);
