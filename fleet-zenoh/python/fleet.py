@@ -3,15 +3,15 @@
 
     pip install -r requirements.txt
     ./fleet.py --fleet demo --connect tcp/127.0.0.1:7447 submit tasks.json
-    ./fleet.py --fleet demo --connect tcp/127.0.0.1:7447 watch --until-done
+    ./fleet.py --config fleet.toml watch --until-done
 
 A question is a Zenoh query on `fleet/<fleet>/ask/<verb>/<caller>` with a JSON object. Every orchestrator answers with a JSON
 object, or with `{"error": {"field", "message", "again"}}`. News are put on `fleet/<fleet>/news/<task|robot>/<node>/*` by the
 orchestrator that leads; they may be lost, and how things stand is what `list` and `status` say.
 
-To use it from a program of your own, import `Fleet`:
+To use it from a program of your own, import `Client`:
 
-    with Fleet("demo", ["tcp/127.0.0.1:7447"]) as fleet:
+    with Client("fleet.toml") as fleet:
         fleet.submit([{"id": "t1", "stops": [{"x": 1.0, "y": 2.0}]}])
         for news in fleet.news():
             print(news)
@@ -22,6 +22,7 @@ To write a robot, import `Robot`. It is in the package `fleet_robot`, beside thi
 from __future__ import annotations
 
 import argparse
+import base64
 import importlib
 import json
 import os
@@ -33,7 +34,7 @@ import time
 import uuid
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Callable, Dict
+from typing import TYPE_CHECKING, Any, Callable, Dict, TypeVar
 
 # A robot needs no Zenoh, and a client needs only this file.
 try:
@@ -54,6 +55,7 @@ else:
 
 
 Json = Dict[str, Any]
+AnyFleet = TypeVar("AnyFleet", bound="Fleet")
 
 TASKS = 1_000  # of one question at most
 QUESTION = 1 << 20  # bytes of one question at most
@@ -63,6 +65,7 @@ TOO_SHORT = 0.3  # with less time left, what cannot be done yet is not asked for
 SILENT = 2.0  # a robot that was silent for so many seconds is not waited for
 OPEN = ("submitted", "open", "held", "running")
 LOOKS = ("list", "status", "explain")  # what an observer may ask
+USERS = ("note", "stops", "results", "values", "names")  # below these keys, no id is replaced by its name
 
 
 class Refused(Exception):
@@ -110,12 +113,23 @@ def long_names(answers: Iterable[Json]) -> Json:
     return {"names": names} if names else {}
 
 
+def in_names(value: Any, names: Json) -> Any:
+    """An answer with names in the place of ids: the `names` given, and those that the answer has."""
+    if isinstance(value, list):
+        return [in_names(item, names) for item in value]
+    if not isinstance(value, dict):
+        return names.get(value, value) if isinstance(value, str) else value
+    own = {own_id(value): value["name"]} if value.get("name") and isinstance(own_id(value), str) else {}
+    names = {**names, **value.get("names", {}), **own} if own or "names" in value else names
+    return {names.get(key, key): item if key in USERS else in_names(item, names) for key, item in value.items()}
+
+
 class Fleet:
-    """A fleet, as people see it.
+    """A fleet, as people see it. Its answers have ids; `Client` has names, and reads the settings file.
 
     `connect` has the endpoints of its orchestrators, `certs` the folder of a certificate for fleets that have them, and
     `caller` the name that the audit knows; with a certificate it is the one in there. An answer is waited for `within` seconds.
-    If `end` is given, a moment of `time.monotonic`, nothing takes longer.
+    If `end` is given, a moment of `time.monotonic`, nothing takes longer. `lease` is the setting `link.lease`.
     """
 
     def __init__(
@@ -126,13 +140,14 @@ class Fleet:
         certs: str | Path | None = None,
         within: float = 10.0,
         end: float | None = None,
+        lease: float = 1.0,
     ) -> None:
         if MISSING:
             raise ImportError(MISSING)
         self.name, self.caller, self.certs, self.within, self.end = name, caller, certs, within, end
-        self.session = zenoh.open(settings(connect, certs))
+        self.session = zenoh.open(settings(connect, certs, lease))
 
-    def __enter__(self) -> Fleet:
+    def __enter__(self: AnyFleet) -> AnyFleet:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -189,12 +204,12 @@ class Fleet:
         wanted = "free" if verb == "resume" else "halted"
         end = self.until()
         while True:
-            robots = {robot["robot"]: robot for robot in self.status()["robots"]} if answer["robots"] else {}
+            robots = {robot["robot"]: robot for robot in self.best("status", {})["robots"]} if answer["robots"] else {}
             unsure = [name for name in answer["robots"] if robots.get(name, {}).get("halt") != wanted]
             awaited = [name for name in unsure if robots.get(name, {}).get("heard", SILENT) < SILENT]
             if not awaited or time.monotonic() + TOO_SHORT >= end:
                 answer["unconfirmed"] = unsure
-                return answer
+                return self._shown(answer)
             time.sleep(PAUSE)
 
     def tasks(self) -> list[Json]:
@@ -204,15 +219,15 @@ class Fleet:
             page = self.best("list", {"after": tasks[-1]["id"]} if tasks else {})
             tasks += page["tasks"]
             if not page["more"]:
-                return tasks
+                return [self._shown(task) for task in tasks]
 
     def status(self) -> Json:
         """How the fleet is, as the orchestrator that leads says; if none does, any."""
-        return self.best("status", {})
+        return self._shown(self.best("status", {}))
 
     def explain(self, task: str) -> Json:
         """Why a robot has a task, or why it waits."""
-        return self.best("explain", {"id": task}, knows_why)
+        return self._shown(self.best("explain", {"id": task}, knows_why))
 
     def is_done(self) -> bool:
         """Whether no task is left to do. False while the orchestrator that answers is without its memory."""
@@ -221,7 +236,10 @@ class Fleet:
 
     def ask(self, verb: str, question: Json) -> Json:
         """The first good answer to a question."""
-        return next(self.answers(verb, question))
+        return self._shown(next(self.answers(verb, question)))
+
+    def _shown(self, answer: Json) -> Json:
+        return answer
 
     def best(self, verb: str, question: Json, is_best: Callable[[Json], Any] = lambda answer: answer.get("leads")) -> Json:
         """The first answer that is best, by default that of the orchestrator that leads; if there is none, any."""
@@ -329,13 +347,82 @@ class Fleet:
         try:
             while True:
                 try:
-                    yield json.loads(heard.get(timeout=quiet))
+                    yield self._shown(json.loads(heard.get(timeout=quiet)))
                 except queue.Empty:
                     yield None
                 except ValueError:
                     continue
         finally:
             subscriber.undeclare()  # type: ignore[no-untyped-call]
+
+
+class Client(Fleet):
+    """A fleet, found as `fleetctl` finds it. Answers and news have the names of tasks and robots in the place of their ids.
+
+    Arguments override FLEET_CONFIG, FLEET_ID, FLEET_CONNECT, FLEET_CERTS and FLEET_CALLER, which override the file `config`.
+    """
+
+    def __init__(
+        self,
+        config: str | Path | None = None,
+        *,
+        fleet: str | None = None,
+        connect: Iterable[str] | None = None,
+        certs: str | Path | None = None,
+        caller: str | None = None,
+        within: float = 10.0,
+    ) -> None:
+        super().__init__(**site(config, fleet, connect, certs, caller), within=within)
+
+    def _shown(self, answer: Json) -> Json:
+        return dict(in_names(answer, {}))
+
+
+def site(config: Any, fleet: str | None, connect: Iterable[str] | None, certs: Any, caller: str | None) -> Json:
+    """The arguments of `Fleet`. What is not given comes from the environment, the settings file or the certificate."""
+    variable, file = os.environ.get, {}
+    if config := config or variable("FLEET_CONFIG"):
+        data = Path(config).read_bytes()
+        toml = importlib.import_module("tomllib" if sys.version_info >= (3, 11) else "tomli")
+        try:
+            file = toml.loads(data.decode(json.detect_encoding(data), errors="replace"))
+        except ValueError as error:
+            raise ValueError(f"{config}: {error}") from error
+
+    def setting(key: str, *kinds: type) -> Any:
+        value: Any = file
+        for part in key.split("."):
+            value = value.get(part) if isinstance(value, dict) else value
+        if value is not None and not isinstance(value, kinds):
+            raise ValueError(f"{config}: {key}: must be of the type {kinds[0].__name__}, but is {value!r}")
+        return value
+
+    def endpoints(key: str) -> list[str]:
+        listed = variable(f"FLEET_{key.upper()}")
+        return listed.split(",") if listed else [str(endpoint) for endpoint in setting(f"link.{key}", list) or ()]
+
+    # The file may be an orchestrator's.
+    here = [own.replace("/0.0.0.0:", "/127.0.0.1:").replace("/[::]:", "/[::1]:") for own in endpoints("listen")]
+    connect = list([connect] if isinstance(connect, str) else connect or endpoints("connect") or here)
+    if not connect:
+        raise ValueError("name an orchestrator: --connect tcp/HOST:PORT, FLEET_CONNECT, or link.connect in a settings file")
+    fleet, caller = fleet or variable("FLEET_ID") or setting("fleet", str), caller or variable("FLEET_CALLER")
+    if certs := certs or variable("FLEET_CERTS") or setting("tls.folder", str):
+        fleet = fleet or json.loads(Path(certs, "access.json").read_bytes()).get("fleet")
+        caller = holder(Path(certs, "node.pem"), caller)
+    lease = setting("link.lease", float, int) or 1.0
+    return {"name": fleet or "fleet", "connect": connect, "caller": caller or "python", "certs": certs, "lease": lease}
+
+
+def holder(certificate: Path, caller: str | None) -> str:
+    """The person whom a certificate names. Its common name is `<role>.<name>.<serial>`."""
+    encoded = base64.b64decode(certificate.read_bytes().partition(b"CERTIFICATE-----")[2].partition(b"-----")[0])
+    found = re.search(rb"(?s)\x06\x03\x55\x04\x03..(?:operator|observer)\.([\w-]+)\.\d", encoded)
+    if not found:
+        raise ValueError(f"{certificate} is no certificate of an operator or an observer: fleetctl certs issue operator NAME")
+    if caller not in (None, found[1].decode()):
+        raise ValueError(f"the caller is '{caller}', but the certificate is of '{found[1].decode()}': leave the name out")
+    return found[1].decode()
 
 
 def knows_why(answer: Json) -> bool:
@@ -354,7 +441,7 @@ def merged(answers: list[Json]) -> Json:
     )
 
 
-def settings(connect: Iterable[str], certs: str | Path | None = None) -> zenoh.Config:
+def settings(connect: Iterable[str], certs: str | Path | None = None, lease: float = 1.0) -> zenoh.Config:
     """The settings of a session that connects to orchestrators and looks for nobody else."""
     connect = list(connect)
     for endpoint in connect:
@@ -369,7 +456,7 @@ def settings(connect: Iterable[str], certs: str | Path | None = None) -> zenoh.C
         "listen/endpoints": [],
         "scouting/multicast/enabled": False,
         "scouting/gossip/enabled": False,
-        "transport/link/tx/lease": 1_000,
+        "transport/link/tx/lease": round(lease * 1_000),
     }
     if certs is not None:
         folder = Path(certs)
@@ -496,11 +583,11 @@ def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
         epilog="exit codes: 0 done, 1 refused, 2 wrong arguments or input, 3 nobody answered, "
         "4 not done in time, or a package is missing",
     )
-    environment = os.environ.get
-    parser.add_argument("--fleet", default=environment("FLEET_ID"), help="its name; or FLEET_ID")
+    parser.add_argument("--config", metavar="FILE", help="the settings file, as for fleetctl; or FLEET_CONFIG")
+    parser.add_argument("--fleet", help="its name; or FLEET_ID")
     parser.add_argument("--connect", action="append", metavar="ENDPOINT", help="of an orchestrator; several times")
-    parser.add_argument("--certs", default=environment("FLEET_CERTS"), metavar="FOLDER", help="of a certificate; or FLEET_CERTS")
-    parser.add_argument("--name", default="python", help="who asks, as the audit and the certificate know it (%(default)s)")
+    parser.add_argument("--certs", metavar="FOLDER", help="of a certificate; or FLEET_CERTS")
+    parser.add_argument("--name", help="who asks, for the audit; by default the name in the certificate, or python")
     parser.add_argument("--timeout", type=float, metavar="SECONDS", help="of the whole command; by default 10 for each answer")
     commands = parser.add_subparsers(dest="command", required=True)
     submit = commands.add_parser("submit", help="tasks of a JSON file, or of - for the standard input")
@@ -532,12 +619,7 @@ def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
     commands.add_parser("status", help="how the fleet is")
     until = commands.add_parser("watch", help="what happens")
     until.add_argument("--until-done", action="store_true", help="until no task is left to do")
-    found = parser.parse_args(given)
-    if not found.fleet:
-        parser.error("name the fleet: --fleet, FLEET_ID")
-    if not found.connect:
-        parser.error("name an orchestrator: --connect tcp/HOST:PORT")
-    return found
+    return parser.parse_args(given)
 
 
 def perform(fleet: Fleet, given: argparse.Namespace) -> int:
@@ -585,7 +667,7 @@ def main() -> int:
     end = None if given.timeout is None else time.monotonic() + given.timeout
     within = 10.0 if given.timeout is None else given.timeout
     try:
-        with Fleet(given.fleet, given.connect, given.name, given.certs, within, end) as fleet:
+        with Fleet(**site(given.config, given.fleet, given.connect, given.certs, given.name), within=within, end=end) as fleet:
             return perform(fleet, given)
     except Refused as error:
         code = 1
@@ -593,6 +675,9 @@ def main() -> int:
     except Silence as error:
         code = 4 if isinstance(error, NotYet) else 3
         print(f"fleet.py: {error}", file=sys.stderr)
+    except ImportError as error:
+        code = 4
+        print(f"fleet.py: {error}: pip install {error.name}", file=sys.stderr)
     except (OSError, ValueError, zenoh.ZError) as error:
         code = 2
         print(f"fleet.py: {without_sources(str(error))}", file=sys.stderr)
