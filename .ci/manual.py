@@ -2,16 +2,21 @@
 """Holds the manual to the project: runs its commands as written, and looks for flags and files that do not exist.
 
 Run this after `cargo test --workspace --no-run`, as .ci/run does. It also lists, as
-warnings, long sentences, long pages, and flags that the manual does not mention.
+warnings, long sentences and flags that the manual does not mention.
+With the names of pages, such as `live.md`, it only follows their whole examples.
 """
 
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from functools import cache
 from pathlib import Path
 
@@ -19,23 +24,28 @@ ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
 EXAMPLES = ["simulate", "compare", "soak", "solve"]
 PROGRAMS = ["orchestrator", "robot", "router", "scheduler", "fleetctl", "demo", "offload"]
+ENVIRONMENT = {**os.environ, "PATH": f"{TARGET / 'debug/examples'}:{TARGET / 'debug'}:{os.environ['PATH']}"}
 
 SECONDS = 8  # a command that takes longer is ended as by Ctrl-C: it has begun, so its arguments were right
-# Budgets, in words as `words` counts them.
-MANUAL_BUDGET = 25_000
-PAGE_BUDGET = 1_000
-LONGER_PAGES = {
-    "client.md": 1_400,
-    "embedding.md": 1_500,
-    "guarantees.md": 2_000,
-    "operations.md": 1_600,
-    "performance.md": 2_500,
-    "scenario-file.md": 1_500,
-    "security.md": 1_300,
-    "settings.md": 1_600,
-    "simulator.md": 1_200,
-}
 LONG_SENTENCE = 35  # words
+
+# Pages whose named files and `console` blocks are one whole example. The commands must print what the page shows.
+WHOLE = [
+    "encryption.md",
+    "events.md",
+    "fleet-settings.md",
+    "live.md",
+    "maps.md",
+    "monitoring.md",
+    "placement.md",
+    "resources.md",
+    "rounds.md",
+    "spool.md",
+    "updates.md",
+]
+PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
+# What differs from run to run: dates, times of day, measurements, keys and hashes.
+VARIES = r"\d{4}-\d\d-\d\d|\d{8}T\d{6}Z|[\d:]+:\d\d|\d+\.\d{3,}|[\d.]+(?= (?:s|ms|%|events)\b| %)|[0-9a-f]{16,}"
 
 # Why a command is not run here.
 ELSEWHERE = {
@@ -110,11 +120,10 @@ def run(command: str, scratch: Path) -> str | None:
     command = command.replace("cargo build -p fleet-deploy && ", "").replace("target/debug", str(TARGET / "debug"))
     of_root = re.match(r"cargo |examples/|fleet-(core|zenoh)/", command)
     command = re.sub(r"cargo run (?:--release )?--example (\w+)(?: --(?= ))?", rf"{TARGET}/debug/examples/\1", command)
-    path = f"{TARGET / 'debug/examples'}:{TARGET / 'debug'}:{os.environ['PATH']}"
     process = subprocess.Popen(
         ["bash", "-ec", command],
         cwd=ROOT if of_root else scratch,
-        env={**os.environ, "PATH": path},
+        env=ENVIRONMENT,
         stdout=subprocess.DEVNULL,
         stderr=subprocess.PIPE,
         text=True,
@@ -127,6 +136,74 @@ def run(command: str, scratch: Path) -> str | None:
         process.communicate(timeout=60)
         return None
     return None if process.returncode == 0 else f"exit code {process.returncode}\n{said[-2000:]}"
+
+
+def free_port() -> int:
+    """A port of this machine on which nobody listens."""
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
+def shows(printed: str, shown: str) -> bool:
+    """Whether the lines that a page shows were printed, in their order. `...` stands for any text."""
+
+    def lines(text: str) -> Iterator[str]:
+        return (" ".join(line.split()) for line in re.sub(VARIES, "N", text).splitlines() if line.strip())
+
+    rest = lines(printed)
+    patterns = (".*".join(map(re.escape, line.split("..."))) for line in lines(shown))
+    return all(any(re.fullmatch(pattern, line) for line in rest) for pattern in patterns)
+
+
+def wait_for(command: str, shown: str, folder: str) -> str | None:
+    """Repeats a command until it prints what the page shows, as a reader would. Returns what it printed if it never does."""
+    end = time.monotonic() + PATIENCE
+    while True:
+        ran = subprocess.run(
+            ["timeout", str(PATIENCE), "bash", "-ec", command],
+            cwd=folder,
+            env=ENVIRONMENT,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        if (ran.returncode != 0) == ("error: " in shown) and shows(ran.stdout, shown):
+            return None
+        if time.monotonic() > end:
+            return f"exit code {ran.returncode}\n{ran.stdout[-2000:]}"
+        time.sleep(0.5)
+
+
+def follow(page: str) -> str | None:
+    """Follows the whole example of a page in an empty folder and on free ports, and returns what went wrong."""
+    text = (ROOT / "docs/src" / page).read_text(encoding="utf-8").replace("../fleet-core/", f"{ROOT}/")
+    text = text.replace(":7447", f":{free_port()}").replace("--http 8080", f"--http {free_port()}")
+    consoles = "".join(re.findall(r"^```console\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
+    steps = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", consoles, re.MULTILINE)
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as programs:
+        for name, content in re.findall(r"^```\w+\n# ([\w./-]+\.\w+)\n(.*?)^```", text, re.MULTILINE | re.DOTALL):
+            Path(folder, name).parent.mkdir(exist_ok=True)
+            Path(folder, name).write_text(content, encoding="utf-8")
+        exports = ""
+        for command, shown in steps:
+            if command.startswith("export "):
+                exports += f"{command}\n"
+            elif command.endswith(" &"):
+                script = f"{exports}exec {command.removesuffix(' &')} >/dev/null 2>&1"
+                program = subprocess.Popen(["bash", "-ec", script], cwd=folder, env=ENVIRONMENT)
+                programs.enter_context(program)
+                programs.callback(program.kill)
+            elif problem := wait_for(exports + command, shown, folder):
+                return f"docs/src/{page}: {command}: {problem}"
+    return None if steps else f"docs/src/{page} has no whole example"
+
+
+def follow_all(names: list[str]) -> list[str]:
+    """Follows the whole examples of these pages side by side, since they mostly wait. Returns what went wrong."""
+    with ThreadPoolExecutor(4) as pool:
+        return [problem for problem in pool.map(follow, names) if problem]
 
 
 def flags(text: str) -> set[str]:
@@ -143,7 +220,7 @@ def help_of(*command: str) -> str:
 def verbs_of(*command: str) -> set[str]:
     """The commands of a program, or those below one of its commands."""
     listed = help_of(*command).partition("Commands:")[2].partition("Options:")[0]
-    return set(re.findall(r"^  ([a-z]+)(?:  |$)", listed, re.MULTILINE)) - {"help"}
+    return set(re.findall(r"^  ([a-z][a-z-]*)(?:  |$)", listed, re.MULTILINE)) - {"help"}
 
 
 def flags_of(*command: str) -> set[str]:
@@ -163,7 +240,7 @@ def code(text: str) -> list[str]:
 def misuse(line: str, programs: dict[str, str]) -> Iterator[str]:
     """If a line calls one of the programs, names the commands and flags in it that this program does not have."""
     called = re.sub(r"^cargo run .*--example (\w+).* -- ", r"\1 ", line).removeprefix("target/debug/")
-    name, *arguments = called.partition(" |")[0].split()
+    name, *arguments = re.split(r" \|| -- ", called)[0].split()
     if name not in programs:
         return
     command = [programs[name]]
@@ -191,23 +268,8 @@ def sentences(text: str) -> Iterator[str]:
         yield from re.split(r"(?<=[.:!?])\s+", " ".join(paragraph.split()))
 
 
-def words(text: str) -> int:
-    """The number of words, with those in code. Table bars and other marks without a letter or digit do not count."""
-    return sum(any(character.isalnum() for character in word) for word in text.split())
-
-
-def over_budget(texts: dict[Path, str]) -> Iterator[str]:
-    """Names the pages that are too long, and the manual if it is."""
-    for page, text in texts.items():
-        if words(text) > (budget := LONGER_PAGES.get(page.name, PAGE_BUDGET)):
-            yield f"{page} has {words(text)} words, and a budget of {budget}"
-    total = sum(words(text) for page, text in texts.items() if page.is_relative_to("docs"))
-    if total > MANUAL_BUDGET:
-        yield f"the manual has {total} words, and a budget of {MANUAL_BUDGET}"
-
-
-def main() -> int:
-    """Prints what is wrong, and what reads badly. The exit code is 1 if anything is wrong."""
+def check_pages() -> list[str]:
+    """Checks the names and runs the `sh` blocks of all pages. Prints what reads badly, and returns what is wrong."""
     texts = {page.relative_to(ROOT): page.read_text(encoding="utf-8") for page in pages()}
     programs = {name: str(TARGET / "debug/examples" / name) for name in EXAMPLES}
     programs |= {name: str(TARGET / "debug" / name) for name in PROGRAMS}
@@ -221,8 +283,6 @@ def main() -> int:
         for sentence in sentences(text):
             if len(sentence.split()) > LONG_SENTENCE:
                 print(f"warning: {page}: a sentence of {len(sentence.split())} words: {sentence[:80]}...")
-    for warning in over_budget(texts):
-        print(f"warning: {warning}")
     unmentioned = known - set().union(*map(flags, texts.values()))
     print(f"warning: not in the manual: {' '.join(sorted(unmentioned))}")
     with tempfile.TemporaryDirectory() as scratch:
@@ -232,6 +292,12 @@ def main() -> int:
                 print(f"{page}: {command.splitlines()[0]}{f': {reason}' if reason else ''}", flush=True)
                 if reason is None and (problem := run(command, Path(scratch))):
                     wrong.append(f"{page}: {command}: {problem}")
+    return wrong
+
+
+def main() -> int:
+    """Prints what is wrong. The exit code is 1 if anything is."""
+    wrong = follow_all(sys.argv[1:]) if sys.argv[1:] else check_pages() + follow_all(WHOLE)
     print("\n".join(f"error: {problem}" for problem in wrong))
     return 1 if wrong else 0
 
