@@ -52,7 +52,7 @@ impl Site {
             folder: folder(name),
             ports: [(); 3].map(|()| free_port()),
         };
-        for (file, text) in ["robot.toml", "site.toml"].iter().zip(&blocks("toml")[1..]) {
+        for (file, text) in ["robot.toml", "fleet.toml"].iter().zip(&blocks("toml")[1..]) {
             fs::write(site.folder.join(file), site.with_ports(text)).unwrap();
         }
         site.run(&blocks("sh")[0]);
@@ -87,7 +87,7 @@ impl Site {
     }
 
     fn ask(&self, question: &str) -> Value {
-        let line = format!("fleetctl --config site.toml --certs certs/anna --json {question}");
+        let line = format!("fleetctl --config fleet.toml --certs certs/anna --json {question}");
         serde_json::from_str(&self.run(&line)).unwrap()
     }
 
