@@ -1,6 +1,7 @@
 //! What the parts of a node are lent for one call: the moment, the settings, the ways, and where to put what they
 //! want done.
 
+use crate::allocate::custom::CustomAllocator;
 use crate::config::Config;
 use crate::output::Outbox;
 use crate::standing::Standing;
@@ -78,6 +79,7 @@ pub(crate) struct Context<'a> {
     pub(crate) now: Moment,
     pub(crate) config: &'a Config,
     pub(crate) scheme: &'a dyn PriorityScheme,
+    pub(crate) allocator: Option<&'a dyn CustomAllocator>,
     pub(crate) travel: &'a mut dyn Travel,
     pub(crate) out: &'a mut Outbox,
 }

@@ -4,6 +4,7 @@
 //! `FLEET_SEEDS=5000` as many as it says; with `FLEET_TRACE=1` everything that happens is printed. The program `soak`
 //! does the same with a summary of what happened, and makes a storm that fails smaller.
 
+mod allocator;
 mod determinism;
 mod large;
 pub(crate) mod one_frame;

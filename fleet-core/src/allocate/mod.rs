@@ -6,6 +6,7 @@
 mod assignment;
 mod auction;
 pub mod consensus;
+pub mod custom;
 mod improve;
 mod problem;
 mod replan;

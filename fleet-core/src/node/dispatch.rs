@@ -28,6 +28,7 @@ impl Node {
             now,
             config: self.live_config.as_deref().unwrap_or(&self.config),
             scheme,
+            allocator: self.allocator.as_ref().map(|custom| &*custom.0),
             travel,
             out: &mut self.out,
         };

@@ -420,6 +420,7 @@ impl Node {
                 now: self.calendar.at(now),
                 config: &self.config,
                 scheme: &self.config.scheme,
+                allocator: None,
                 travel,
                 out: &mut self.out,
             };

@@ -11,6 +11,7 @@
 //!
 //! The other methods only return what the node knows.
 
+mod allocator;
 mod calendar;
 mod change;
 mod clocks;
@@ -62,6 +63,7 @@ pub use replay::{Replay, ReplayError};
 use robot::RobotRole;
 pub use robot::{Report, ReportError};
 
+use crate::allocate::custom::CustomAllocator;
 use crate::bandwidth::Limiter;
 use crate::config::Config;
 use crate::context::Calendar;
@@ -147,7 +149,9 @@ pub struct Node {
     limiter: Limiter,
     drops: DropCounts,
     /// Instead of the scheme in the settings.
-    scheme: Option<CustomScheme>,
+    scheme: Option<Custom<dyn PriorityScheme + Send + Sync>>,
+    /// Instead of the coordinator's plan.
+    allocator: Option<Custom<dyn CustomAllocator>>,
     /// Whether this process may take part, and who else is there.
     gate: Gate,
     /// Whether it began with the memory of a former start.
@@ -286,6 +290,7 @@ impl Node {
             limiter: Limiter::default(),
             drops: DropCounts::default(),
             scheme: None,
+            allocator: None,
             gate: Gate::open(),
             remembers: false,
             recounted: false,
@@ -301,7 +306,7 @@ impl Node {
     /// urgency of each task.
     #[must_use]
     pub fn with_scheme(mut self, scheme: Arc<dyn PriorityScheme + Send + Sync>) -> Self {
-        self.scheme = Some(CustomScheme(scheme));
+        self.scheme = Some(Custom(scheme));
         self
     }
 
@@ -537,19 +542,25 @@ impl Node {
     }
 }
 
-/// A scheme of the application: equal to itself only.
-#[derive(Clone, Debug)]
-struct CustomScheme(Arc<dyn PriorityScheme + Send + Sync>);
+/// Code of the application: equal to itself only.
+#[derive(Debug)]
+struct Custom<T: ?Sized>(Arc<T>);
 
-impl PartialEq for CustomScheme {
+impl<T: ?Sized> Clone for Custom<T> {
+    fn clone(&self) -> Self {
+        Custom(Arc::clone(&self.0))
+    }
+}
+
+impl<T: ?Sized> PartialEq for Custom<T> {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Eq for CustomScheme {}
+impl<T: ?Sized> Eq for Custom<T> {}
 
-impl Hash for CustomScheme {
+impl<T: ?Sized> Hash for Custom<T> {
     fn hash<H: Hasher>(&self, _state: &mut H) {}
 }
 

@@ -89,7 +89,7 @@ pub struct Invariants {
     process: u32,
     /// The present moment, and how much has happened in it.
     moment: (Time, u32),
-    violation: Option<Violation>,
+    violations: Vec<Violation>,
 }
 
 struct Body {
@@ -206,7 +206,7 @@ impl Invariants {
             alone: Some(config.witnesses[0]).filter(|_| config.witnesses.len() == 1),
             process: 0,
             moment: (Time::ZERO, 0),
-            violation: None,
+            violations: Vec::new(),
         }
     }
 
@@ -219,11 +219,18 @@ impl Invariants {
 
     /// Returns the first violation that was found, or `None`.
     pub fn violation(&self) -> Option<&Violation> {
-        self.violation.as_ref()
+        self.violations.first()
+    }
+
+    /// Returns the first violation of each promise, in the order in which they were found.
+    pub fn violations(&self) -> &[Violation] {
+        &self.violations
     }
 
     fn fail(&mut self, at: Time, promise: &'static str, what: String) {
-        self.violation.get_or_insert(Violation { promise, at, what });
+        if self.violations.iter().all(|known| known.promise != promise) {
+            self.violations.push(Violation { promise, at, what });
+        }
     }
 
     /// Checks the promises about the present moment. Call this after each [`Sim::step`], but only if all ways are

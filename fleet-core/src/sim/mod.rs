@@ -13,6 +13,7 @@
 
 mod actions;
 mod agenda;
+mod allocator;
 mod astray;
 mod body;
 mod client;

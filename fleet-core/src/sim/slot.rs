@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::clock::Clock;
 use super::mishap::DiskFault;
 use super::piloted::Piloted;
+use crate::allocate::custom::CustomAllocator;
 use crate::config::Config;
 use crate::ids::{NodeId, scramble};
 use crate::invalid::Invalid;
@@ -27,6 +28,7 @@ pub(super) struct Program {
     pub(super) settings: Option<Config>,
     /// Where the numbers of its processes come from.
     pub(super) numbers: u64,
+    pub(super) allocator: Option<Arc<dyn CustomAllocator>>,
 }
 
 #[derive(Debug)]
@@ -154,7 +156,10 @@ impl Slot {
 
     /// The node of the next start, with what its journal kept, if it has one.
     pub(super) fn next_start(&mut self, config: &Config, memory: bool) -> Result<Node, Invalid> {
-        let node = self.restored(config, memory)?;
+        let mut node = self.restored(config, memory)?;
+        if let Some(allocator) = &self.program.allocator {
+            node.set_allocator(Arc::clone(allocator))?;
+        }
         self.starts += 1;
         // A process that ended before the others had answered leaves that to the next one.
         let copied = core::mem::take(&mut self.copied) || (memory && self.node.is_copy());

@@ -1,6 +1,7 @@
 //! Runs storms, checks the promises of the library, and shrinks storms that break one.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::astray::Astray;
 use super::happening::{Happening, Observer};
@@ -10,6 +11,7 @@ use super::network::{Direction, Faults, Topology};
 use super::setup::SetupError;
 use super::storm::Storm;
 use super::world::Sim;
+use crate::allocate::custom::CustomAllocator;
 use crate::ledger::Phase;
 use crate::message::Forfeit;
 use crate::output::{Event, Outside, Reopened, StopReason};
@@ -132,6 +134,17 @@ pub fn run_storm_with(storm: &Storm, observer: &mut dyn Observer) -> Verdict {
         &|| Sim::new(storm.setup()),
         observer,
     )
+}
+
+/// Runs a storm as [`run_storm_with`] does, with a [custom allocator](Sim::with_allocator) on its witnesses. The promises
+/// L3, L5 and L7 then depend on what that proposes. The others do not.
+pub fn run_storm_with_allocator(
+    storm: &Storm,
+    allocator: Arc<dyn CustomAllocator>,
+    observer: &mut dyn Observer,
+) -> Verdict {
+    let sim = || Sim::new(storm.setup())?.with_allocator(Arc::clone(&allocator));
+    run(storm, Invariants::new(storm), &sim, observer)
 }
 
 #[doc(hidden)]

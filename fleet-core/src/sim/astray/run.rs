@@ -33,6 +33,7 @@ impl Sim {
                 asks: !astray.first_version.contains(&id),
                 settings: settings.filter(|settings| settings.check().is_ok()),
                 numbers: scramble(astray.storm.seed ^ scramble(k as u64)),
+                allocator: None,
             };
             place.boot = 0;
             place.node = place.next_start(&sim.config, true)?;

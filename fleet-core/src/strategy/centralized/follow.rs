@@ -43,7 +43,10 @@ impl Coordinator {
                     row.since = Since { start, ask };
                 }
             }
-            News::Declined(robot) => self.horizon.see_decline(robot, &self.facts, cx),
+            News::Declined(task, robot, why) => {
+                self.horizon.see_decline(robot, &self.facts, cx);
+                self.proposals.see_decline(task, robot, why, cx);
+            }
             News::Unsold(task, mut declined) => {
                 self.ranges.explain(task, &mut declined, &self.facts, cx);
                 self.market.note_reasons(task, &declined);
@@ -234,6 +237,7 @@ impl Coordinator {
         }
         self.market.forget(task, facts, cx);
         self.ranges.forget(task);
+        self.proposals.ask_soon(cx);
         self.horizon.see_gone(task, facts, cx);
         if let Some((owner, _)) = facts.tasks.remove(task).and_then(|row| row.owner()) {
             facts.members.lost(owner, task);

@@ -15,6 +15,7 @@
 //! | `market`, its queue | a task that may be open | that it is for sale |
 //! | `horizon` | what has changed of tasks and robots | a plan, with each robot's next tasks |
 //! | `delivery` | the plan | awards, lots, and tasks to call back; it sends the advice |
+//! | `proposals`, in place of these two | what a custom allocator proposes | awards, and the lots of teams |
 //! | `market` | awards and lots, and the robots' answers | what was accepted, declined, unsold or unanswered |
 //! | `shortlists`, with `audience` | the advice | nothing: it tells the robots of a large fleet of the tasks near them |
 //! | `ranges` | unsold tasks | whether no charge allows them |
@@ -45,6 +46,7 @@ mod market;
 mod orders;
 mod pipeline;
 mod post;
+mod proposals;
 mod ranges;
 mod recall;
 mod services;
@@ -64,6 +66,7 @@ use horizon::Horizon;
 pub use intake::SubmitError;
 use market::Market;
 use post::Posts;
+use proposals::Proposals;
 use ranges::Ranges;
 use recall::Recall;
 use services::Services;
@@ -92,6 +95,7 @@ pub(crate) struct Coordinator {
     facts: Facts,
     horizon: Horizon,
     delivery: Delivery,
+    proposals: Proposals,
     market: Market,
     shortlists: Shortlists,
     ranges: Ranges,
@@ -114,6 +118,7 @@ impl Coordinator {
             facts,
             horizon: Horizon::default(),
             delivery: Delivery::default(),
+            proposals: Proposals::default(),
             market: Market::new(boot, config.rule),
             shortlists: Shortlists::default(),
             ranges: Ranges::default(),
@@ -300,6 +305,7 @@ impl Coordinator {
             self.timers.next(),
             self.horizon.next_timeout(),
             self.delivery.next_timeout(),
+            self.proposals.next_timeout(),
             self.market.next_timeout(),
             self.shortlists.next_timeout(),
         ];
@@ -319,6 +325,8 @@ impl Coordinator {
                 self.market.ring(&self.facts, cx);
             } else if is_due(self.horizon.next_timeout()) || is_due(self.delivery.next_timeout()) {
                 self.plan_and_deliver(cx);
+            } else if is_due(self.proposals.next_timeout()) {
+                self.ask_allocator(cx);
             } else if is_due(self.shortlists.next_timeout()) {
                 let ready = !self.is_recalling();
                 self.shortlists.tick(ready, &self.delivery, &self.facts, cx);

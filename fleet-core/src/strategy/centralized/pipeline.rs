@@ -23,6 +23,7 @@ impl Coordinator {
     }
 
     pub(super) fn plan_for(&mut self, task: TaskId, cx: &Context<'_>) {
+        self.proposals.ask_soon(cx);
         if self.horizon.see_open(task, &self.facts, cx) {
             self.delivery.dispatch_by(cx.now.time + cx.config.gather);
         }
@@ -79,12 +80,23 @@ impl Coordinator {
             self.delivery.begin(plan, facts, &self.market, cx);
             self.shortlists.note_change();
         }
+        let dispatch = self.delivery.step(&self.horizon, facts, &self.market, cx);
+        self.sell(dispatch, cx);
+    }
+
+    pub(super) fn ask_allocator(&mut self, cx: &mut Context<'_>) {
+        let dispatch = self.proposals.step(&self.facts, &self.market, cx);
+        self.sell(dispatch, cx);
+    }
+
+    fn sell(&mut self, dispatch: Dispatch, cx: &mut Context<'_>) {
+        let facts = &self.facts;
         let Dispatch {
             awards,
             lots,
             bidders,
             returns,
-        } = self.delivery.step(&self.horizon, facts, &self.market, cx);
+        } = dispatch;
         for order in &awards {
             self.market.give(order, facts, cx);
         }

@@ -206,7 +206,7 @@ impl Horizon {
         if self.due.take_if(|due| *due <= now).is_none() {
             return false;
         }
-        if !facts.plans_for_any(now) {
+        if !facts.plans_for_any(now) || (cx.allocator.is_some() && facts.sells()) {
             (self.plan, self.held) = Default::default();
             self.search.stop();
             return true;

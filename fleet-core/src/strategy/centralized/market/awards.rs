@@ -233,7 +233,7 @@ impl Market {
             .is_some_and(|sale| sale.planned == Some(robot));
         // These two say nothing of what the robot can do.
         if is_planned && !matches!(reason, Decline::Dearer | Decline::NotGranted) {
-            self.news.push_back(News::Declined(robot));
+            self.news.push_back(News::Declined(task, robot, reason.clone()));
         }
     }
 

@@ -35,7 +35,7 @@ pub(super) enum News {
     /// The robot has accepted the task, and names it in its heartbeats from the one with this number on.
     Accepted(TaskId, RobotId, u32),
     /// This robot has declined a task that was planned for it.
-    Declined(RobotId),
+    Declined(TaskId, RobotId, Decline),
     /// Nobody took the task, for these reasons. It rests.
     Unsold(TaskId, Vec<(RobotId, Decline)>),
     /// The award of the task came to nothing, and no lease of it can run. With the robot, if that had accepted it.
