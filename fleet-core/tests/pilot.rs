@@ -155,6 +155,40 @@ fn a_robot_that_lost_its_lease_stands_before_another_one_begins() {
     assert!(matches!(site.cart(0).stopped()[..], [Some(StopReason::Lost(_))]));
 }
 
+/// Cuts the robot off, and checks that each `renew` names the moment at which the robot then halts its body.
+fn assert_renewals_end_at_the_halt(site: &mut Site, is_active: impl Fn(&Cart) -> bool) {
+    site.robots[0].is_cut.set(true);
+    site.tick();
+    let mut ends = Vec::new();
+    while is_active(site.cart(0)) {
+        let left = site.cart_mut(0).renewed.take().expect("each step renews");
+        assert!(left < config().lease.length());
+        ends.push(site.now + left);
+        site.tick();
+    }
+    assert_eq!(site.cart(0).renewed, None);
+    assert!(ends.len() > 20);
+    assert!(ends.iter().all(|end| *end <= site.now && site.now <= *end + TICK));
+}
+
+#[test]
+fn a_body_is_told_how_long_the_lease_of_its_task_lasts() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.submit(task(1, &[1.0]));
+    site.until("it works", |site| site.cart(0).works());
+    assert_renewals_end_at_the_halt(&mut site, Cart::works);
+}
+
+#[test]
+fn a_body_without_a_task_is_told_how_long_it_holds_its_door() {
+    let mut config = config();
+    config.resources = vec![door()];
+    let mut site = Site::with_charger(config, 20.0, 0.2);
+    site.cart_mut(0).speed = 0.1;
+    site.until("it is in the door", |site| site.cart(0).x > 5.0);
+    assert_renewals_end_at_the_halt(&mut site, |cart| cart.target.get().is_some());
+}
+
 #[test]
 fn a_machine_that_sleeps_in_a_step_does_not_act_after_its_lease() {
     let mut site = Site::new(config(), [Cart::at(0.0)]);

@@ -21,6 +21,7 @@ use crate::time::Time;
 /// only starts something, and [`look`](Self::look) tells how it goes.
 ///
 /// **The body needs a watchdog of its own.** If the program hangs or dies, nobody calls [`halt`](Self::halt).
+/// [`renew`](Self::renew) tells the watchdog how long to wait.
 pub trait Body {
     /// Starts to drive to `to`.
     fn drive(&mut self, to: Place);
@@ -37,6 +38,13 @@ pub trait Body {
 
     /// Returns where the body is. Return coordinates that are NaN if it does not know: it is then halted.
     fn pose(&self) -> Pose;
+
+    /// The body may follow its present command, or the next one, for `left`, counted from the start of this step. If no
+    /// later call gives it more time, it must then begin to stop. `left` is [`Duration::MAX`] if no lease limits it.
+    ///
+    /// Each step that lets a command start or go on calls this first. Pass the time on to motors whose commands expire.
+    /// The body then stops within its leases, also if the program hangs or dies.
+    fn renew(&mut self, _left: Duration) {}
 
     /// Returns the result of the work that has just finished, such as a reading. The witnesses
     /// [keep](crate::Node::results) its first 512 bytes with the task.
@@ -159,6 +167,10 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn pose(&self) -> Pose {
         (**self).pose()
+    }
+
+    fn renew(&mut self, left: Duration) {
+        (**self).renew(left);
     }
 
     fn result(&mut self) -> Option<String> {

@@ -380,7 +380,23 @@ impl<B: Body> Executor<B> {
         if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
             job.permitted = now;
         }
+        if reply.doubt.is_none() && !self.has_lost_resource(&reply) && !self.has_lost_charger(&reply) {
+            self.body.renew(reply.left);
+        }
         Some((reply, result))
+    }
+
+    fn has_lost_resource(&self, reply: &Reply) -> bool {
+        match self.stage {
+            Stage::Drive { grant, .. } => reply.lacks_resource || (grant.is_some() && grant != self.grant),
+            Stage::Work => reply.lacks_resource,
+            _ => false,
+        }
+    }
+
+    /// Whether the node has given up the charger, so that another robot may get it.
+    const fn has_lost_charger(&self, reply: &Reply) -> bool {
+        matches!(self.goal, Goal::Charger(_)) && !reply.may_charge && !self.is_charging()
     }
 
     fn set_doubt(&mut self, doubt: Option<Standstill>) {
@@ -409,16 +425,10 @@ impl<B: Body> Executor<B> {
         let Some((reply, _)) = self.exchange(now, node, |_| ()) else {
             return;
         };
-        let has_lost_resource = match self.stage {
-            Stage::Drive { grant, .. } => reply.lacks_resource || (grant.is_some() && grant != self.grant),
-            Stage::Work => reply.lacks_resource,
-            _ => false,
-        };
-        if has_lost_resource {
+        if self.has_lost_resource(&reply) {
             self.halt();
         }
-        // The node has given up the charger, and another robot may get it.
-        if matches!(self.goal, Goal::Charger(_)) && !reply.may_charge && !self.is_charging() {
+        if self.has_lost_charger(&reply) {
             self.goal = Goal::Idle;
             self.halt();
         }

@@ -107,6 +107,8 @@ pub(super) struct Reply {
     pub(super) may_charge: bool,
     pub(super) charge_to: f64,
     pub(super) utc: UtcTime,
+    /// How long the body may go on, unless the leases of its task and its resources are renewed.
+    pub(super) left: Duration,
 }
 
 impl Query {
@@ -178,6 +180,7 @@ impl Query {
             may_charge: node.may_charge(now),
             charge_to: node.charge_to(),
             utc: node.calendar_time(now),
+            left: node.time_to_act(self.task.map(|(task, ..)| task), now),
         }
     }
 }

@@ -527,6 +527,14 @@ impl Node {
             .filter(|_| !self.lacks_resource(task, now))
     }
 
+    /// How long from `now` until the robot must begin to stop, for the lease on `task` or on one of its resources.
+    pub(crate) fn time_to_act(&self, task: Option<TaskId>, now: Time) -> Duration {
+        let lease = self.robot.as_ref().zip(task);
+        let lease = lease.and_then(|(robot, task)| robot.lease_end(task));
+        let end = lease.into_iter().chain(self.resource_lease_ends()).min();
+        end.map_or(Duration::MAX, |end| end.since(now + self.config.stopping))
+    }
+
     /// Makes the robot on this node take new tasks (`true`, as at the start), or none (`false`). It keeps the tasks
     /// that it owns.
     pub fn take_tasks(&mut self, take: bool) {

@@ -68,6 +68,8 @@ pub(super) struct Cart {
     pub(super) worked_at: Vec<f64>,
     pub(super) grants: Vec<Grant>,
     pub(super) notices: Vec<Notice>,
+    /// The time left of the latest `renew`.
+    pub(super) renewed: Option<Duration>,
     work: Duration,
     braking: Duration,
 }
@@ -138,6 +140,10 @@ impl Body for Cart {
 
     fn battery(&self) -> Option<f64> {
         self.level
+    }
+
+    fn renew(&mut self, left: Duration) {
+        self.renewed = Some(left);
     }
 
     fn charge(&mut self, level: f64) {

@@ -50,6 +50,12 @@ impl Node {
         self.extensions.resources.requests.get(purpose)?.permit(now)
     }
 
+    /// When the leases for the robot's way and for its charger end.
+    pub(in crate::node) fn resource_lease_ends(&self) -> impl Iterator<Item = Time> {
+        let end = |purpose| self.extensions.resources.requests.get(&purpose)?.lease_end();
+        [Purpose::Way, Purpose::Charging].map(end).into_iter().flatten()
+    }
+
     /// Returns whether [`permit`](Self::permit) refuses `task` only for lack of a resource. Either the lease for the robot's
     /// way has ended, or the robot is in a resource of its next stop without holding it.
     pub fn lacks_resource(&self, task: TaskId, now: Time) -> bool {

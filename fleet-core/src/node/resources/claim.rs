@@ -101,6 +101,11 @@ impl Claim {
         self.grant().filter(|_| now < self.until)
     }
 
+    /// When the lease ends, once it has begun.
+    pub(super) fn lease_end(&self) -> Option<Time> {
+        matches!(self.stage, Stage::Holding(_)).then_some(self.until)
+    }
+
     /// Waits again under a new ticket, at the same place in the queue.
     pub(super) fn retry(&mut self, ticket: Ticket) {
         (self.ticket, self.stage) = (ticket, Stage::Waiting(self.need.clone()));

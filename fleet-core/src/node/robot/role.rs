@@ -140,6 +140,12 @@ impl RobotRole {
         self.work.tasks().owned(task, now).filter(|_| !self.must_stand())
     }
 
+    /// When the lease on `task` ends, if the task needs one.
+    pub(crate) fn lease_end(&self, task: TaskId) -> Option<Time> {
+        let mut ends = self.work.tasks().lease_ends();
+        ends.find_map(|(other, end)| (other == task).then_some(end))
+    }
+
     pub(crate) fn condition(&self) -> Condition {
         Condition {
             is_at_rest: self.is_clear() && !self.work.charging().is_on() && !self.is_halted(),

@@ -342,7 +342,7 @@ impl Tasks {
     }
 
     /// When the granted leases of exclusive tasks end.
-    fn lease_ends(&self) -> impl Iterator<Item = (TaskId, Time)> {
+    pub(super) fn lease_ends(&self) -> impl Iterator<Item = (TaskId, Time)> {
         let exclusive = self
             .iter()
             .filter(|held| held.is_exclusive() && !planted::is(Bug::NoFencing));
