@@ -1,5 +1,6 @@
 //! From the settings to a running robot.
 
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::channel;
 use std::thread;
@@ -169,6 +170,8 @@ impl Joiner {
         let driver = Driver::with_journal(self.node, transport, self.journal);
         // The node has only a few events for each of its tasks, which are few.
         let (tell, events) = channel();
+        let tell = Arc::new(tell);
+        let wake = Arc::downgrade(&tell);
         let measured = neighbours.clone();
         let on_event = move |event: Event, turn: &mut Turn<'_>| {
             given_names.follow(&event, turn.node);
@@ -186,7 +189,7 @@ impl Joiner {
                 // A newcomer has only now learned who the orchestrators are.
                 measured.name(&turn.node.config().witnesses);
             }
-            drop(tell.send(event));
+            drop(tell.send(Some(event)));
         };
         let planner = Planner::of_robot(map.clone());
         let runner = Runner::spawn_observed(driver, planner, self.clock, on_event, self.on_step);
@@ -195,6 +198,7 @@ impl Joiner {
         let network = Network {
             runner,
             events,
+            wake,
             neighbours,
             session,
         };

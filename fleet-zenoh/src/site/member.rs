@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
+use std::sync::{Arc, Weak};
+use std::task::{Wake, Waker};
 use std::time::Duration;
 
 use fleet_core::drive::{Executor, NodeAccess, Standstill};
@@ -23,9 +25,22 @@ const NOTED: Duration = Duration::from_secs(5);
 /// The node's thread, and the session that it uses.
 pub(super) struct Network {
     pub(super) runner: Running,
-    pub(super) events: Receiver<Event>,
+    /// `None` only ends the wait for events.
+    pub(super) events: Receiver<Option<Event>>,
+    /// Weak, because the end of the node's thread must close the channel.
+    pub(super) wake: Weak<Sender<Option<Event>>>,
     pub(super) neighbours: Neighbours,
     pub(super) session: Session,
+}
+
+struct Alarm(Weak<Sender<Option<Event>>>);
+
+impl Wake for Alarm {
+    fn wake(self: Arc<Self>) {
+        if let Some(events) = self.0.upgrade() {
+            drop(events.send(None));
+        }
+    }
 }
 
 /// A robot that takes part in a site. [`Joiner`](super::Joiner) makes one, and shows the loop.
@@ -79,7 +94,7 @@ impl<B: Body> Member<B> {
         let (pause, told) = (self.executor.wake().since(self.now()), &self.network.events);
         let events: Vec<Event> = match told.recv_timeout(pause) {
             Err(RecvTimeoutError::Disconnected) => return None,
-            first => first.into_iter().chain(told.try_iter()).collect(),
+            first => first.into_iter().chain(told.try_iter()).flatten().collect(),
         };
         for event in &events {
             self.executor.handle_event(self.now(), event);
@@ -198,6 +213,12 @@ impl<B: Body> Member<B> {
     /// Returns the body, to feed it with readings. Leave its commands to this type.
     pub const fn body_mut(&mut self) -> &mut B {
         &mut self.executor.body_mut().body
+    }
+
+    /// Returns a waker that ends the wait of [`step`](Self::step). Wake it from any thread when the body has finished a
+    /// command, so that the next one follows at once.
+    pub fn waker(&self) -> Waker {
+        Arc::new(Alarm(self.network.wake.clone())).into()
     }
 
     /// Returns a handle that gives commands to the robot's node.

@@ -30,6 +30,8 @@ pub enum BodyKind {
     Simulated,
     /// A robot of ROS 2, by its action NavigateToPose
     Ros2,
+    /// A program of your own that speaks the body protocol on a Unix socket
+    Socket,
 }
 
 /// Who decides which robot does what.

@@ -179,6 +179,10 @@ impl SettingsFile {
             ("update", self.update.is_some()),
             ("reports", self.reports.is_some()),
             ("robot.body", self.robot.body.is_some()),
+            ("robot.socket", self.robot.socket.is_some()),
+            ("robot.silence", self.robot.silence.is_some()),
+            ("robot.origin", self.robot.origin.is_some()),
+            ("robot.goal_tolerance", self.robot.goal_tolerance.is_some()),
             ("robot.log", self.robot.log.is_some()),
         ];
         Vec::from_iter(keys.into_iter().filter_map(|(key, is_set)| is_set.then_some(key)))

@@ -18,6 +18,14 @@ pub struct RobotTable {
     pub id: Option<String>,
     /// What moves; by default nothing does, and the body is simulated.
     pub body: Option<BodyKind>,
+    /// Where a `socket` body connects. By default `body.sock` in the data folder.
+    pub socket: Option<PathBuf>,
+    /// Seconds without a state line after which a `socket` body counts as gone. No command is valid for longer.
+    pub silence: Option<f64>,
+    /// Where the origin of a `socket` body's own map is in the fleet's map: x and y in metres, and the heading.
+    pub origin: Option<[f64; 3]>,
+    /// How far from its goal a `socket` body may end a drive, in metres.
+    pub goal_tolerance: Option<f64>,
     /// The robot's speed for planning, in metres a second.
     pub speed: Option<f64>,
     /// Where the robot starts: x and y in metres.

@@ -1,10 +1,10 @@
-//! `robot`: a robot's node, with a simulated body or a robot of ROS 2.
+//! `robot`: a robot's node, with a simulated body, a robot of ROS 2, or a program of your own.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
-use fleet_deploy::body::Simulated;
+use clap::{Parser, Subcommand, ValueEnum};
+use fleet_deploy::body::{Simulated, socket};
 use fleet_deploy::cli::{self, ServiceArgs};
 use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
@@ -12,7 +12,7 @@ use fleet_deploy::realtime::{RealTime, doctor};
 use fleet_deploy::setup::{BodyKind, Ros2Args, TracesArgs};
 use fleet_deploy::{exit, robot};
 
-/// A robot's node, with a simulated body or a robot of ROS 2
+/// A robot's node, with a simulated body, a robot of ROS 2, or a program of your own
 #[derive(Parser)]
 #[command(version)]
 struct Args {
@@ -34,9 +34,9 @@ struct Args {
     /// The named place of the map where the robot starts
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
-    /// What moves: nothing, or a robot of ROS 2
-    #[arg(long, value_enum)]
-    body: Option<BodyKind>,
+    /// What moves: `simulated`, `ros2`, or `socket:PATH` for a program that speaks the body protocol
+    #[arg(long, value_parser = body)]
+    body: Option<(BodyKind, Option<PathBuf>)>,
     /// The namespace of the robot in ROS 2
     #[arg(long, value_name = "NAMESPACE", env = "ROBOT_NAMESPACE")]
     namespace: Option<String>,
@@ -69,6 +69,22 @@ enum Command {
     ///
     /// Run the doctor as the robot's user. Exit codes: 0 nothing to mend; 1 something to mend; 2 wrong input.
     Doctor(doctor::Args),
+    /// Try a program that speaks the body protocol, without a fleet; THIS MOVES THE BODY
+    ///
+    /// The body drives to and fro on a line ahead of it, and is halted in each way that a fleet may halt it. Keep that line
+    /// and its surroundings free, and stay at the emergency stop. Exit codes: 0 passed; 1 failed; 2 wrong input.
+    CheckBody(socket::check::Args),
+    /// Print the JSON Schema of the body protocol
+    BodySchema,
+}
+
+fn body(text: &str) -> Result<(BodyKind, Option<PathBuf>), String> {
+    match text.strip_prefix("socket:") {
+        Some(path) if !path.is_empty() => Ok((BodyKind::Socket, Some(path.into()))),
+        _ => BodyKind::from_str(text, false)
+            .map(|kind| (kind, None))
+            .map_err(|_| "possible values: simulated, ros2, socket, socket:PATH".to_owned()),
+    }
 }
 
 fn place(text: &str) -> Result<[f64; 2], String> {
@@ -83,6 +99,8 @@ fn main() -> ExitCode {
     args.service.choose_log();
     match &args.command {
         Some(Command::Doctor(options)) => doctor::run(options, &args.realtime),
+        Some(Command::CheckBody(options)) => socket::check::run(options),
+        Some(Command::BodySchema) => socket::print_schema(),
         None => exit(args.realtime.apply().and_then(|()| run(&args))),
     }
 }
@@ -110,7 +128,10 @@ fn run(args: &Args) -> Result<(), String> {
         let names = actions.iter().map(|name| name.trim().to_owned());
         table.actions = names.filter(|name| !name.is_empty()).collect();
     }
-    table.body = args.body.or(table.body);
+    if let Some((kind, socket)) = &args.body {
+        table.body = Some(*kind);
+        table.socket = socket.clone().or(table.socket.take());
+    }
     if table.body == Some(BodyKind::Ros2) {
         settings.ros2.get_or_insert_default();
     }
@@ -126,6 +147,7 @@ fn run(args: &Args) -> Result<(), String> {
             robot::serve(&settings, &map, body, None, &stop)
         }
         BodyKind::Ros2 => robot::serve_ros2(&settings, &map, None, &stop),
+        BodyKind::Socket => robot::serve_socket(&settings, &map, None, &stop),
         other => Err(format!("robot.body: this program has no body {other:?}")),
     }
 }

@@ -101,6 +101,11 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn notice(&mut self, notice: &Notice) {
         self.log(Logged::Notice(notice.clone()));
+        self.body.notice(notice);
+    }
+
+    fn renew(&mut self, left: Duration) {
+        self.body.renew(left);
     }
 
     fn time_left(&self) -> Option<Duration> {

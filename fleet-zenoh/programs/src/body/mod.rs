@@ -1,20 +1,24 @@
-//! What a robot's node moves: [`Simulated`] needs no robot, and [`Ros2`] drives one of ROS 2. Other robots need a [`Body`] of
-//! their own.
+//! What a robot's node moves: [`Simulated`] needs no robot, [`Ros2`] drives one of ROS 2, and [`Socket`] commands a program
+//! in any language. A robot in Rust can have a [`Body`] of its own.
 
 mod adapter;
 mod ros2;
 mod simulated;
+pub mod socket;
 mod way;
 
+use std::task::Waker;
 use std::time::{Duration, Instant};
 
+use fleet_core::drive::Notice;
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Pose, Stop, Task};
+use fleet_core::{Action, Place, Pose, Stop, Task, TaskId};
 
 pub(crate) use adapter::{Adapter, Logged};
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
+pub use socket::Socket;
 
 /// A robot's body for [`robot::serve`](crate::robot::serve). It does one thing at a time, and no call may take long.
 ///
@@ -44,6 +48,15 @@ pub trait Body: Send {
     fn halt(&mut self, now: Instant);
     /// Returns the body's progress with its latest command. The robot's program calls this often.
     fn look(&mut self, now: Instant) -> Doing;
+    /// Tells how long the present or the next command may go on. See [`fleet_core::Body::renew`].
+    fn renew(&mut self, _left: Duration) {}
+    /// Gives the body a waker, before its first command. Wake it when a command has ended, and the program looks at once.
+    fn set_waker(&mut self, _waker: Waker) {}
+    /// Tells the body what has become of its task.
+    fn notice(&mut self, _notice: &Notice) {}
+    /// The robot takes up `task`, and the fleet knows what it carries for it. Forget all earlier work for that task. If the
+    /// robot takes up a task without this call, it goes on with work that was halted while it changed the load.
+    fn start_afresh(&mut self, _task: TaskId) {}
     /// Returns how long the latest command will still take, counted from the last `look`. The robot's program then
     /// looks at that moment. By default the body does not know, and the program notices the end up to 50 ms late.
     fn time_left(&self) -> Option<Duration> {

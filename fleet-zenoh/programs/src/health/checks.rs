@@ -10,7 +10,7 @@ use tracing::warn;
 
 use super::threads::lock;
 use crate::Wrong;
-use crate::setup::{BATTERY_READING, HealthTable, NAVIGATION, POSE, Source};
+use crate::setup::{AVAILABILITY, BATTERY_READING, BODY_LINK, HealthTable, NAVIGATION, POSE, Source};
 
 /// A [`Monitor`] with a clock. Clones share the monitor.
 #[derive(Clone)]
@@ -91,7 +91,8 @@ impl Checks {
 
     fn observe_body(&self, readings: Vec<Status>) {
         for status in readings {
-            let is_built_in = [POSE, BATTERY_READING, NAVIGATION].contains(&status.name.as_str());
+            let is_built_in =
+                [POSE, BATTERY_READING, NAVIGATION, AVAILABILITY, BODY_LINK].contains(&status.name.as_str());
             if !is_built_in || matches!(self.sources.get(&status.name), None | Some(Source::Body)) {
                 self.observe(status);
             }

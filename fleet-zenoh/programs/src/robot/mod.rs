@@ -8,12 +8,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::channel;
 use std::time::Instant;
 
+use fleet_core::drive::NodeAccess;
 use fleet_core::resource::{Change, Purpose};
-use fleet_core::{Event, NodeId, Turn};
+use fleet_core::{Event, Load, NodeId, RobotId, TaskId, Turn};
+use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body, Ros2};
+use crate::body::{Adapter, Body, Ros2, Socket};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -64,6 +66,20 @@ pub fn serve_ros2(
         let body = Ros2::open(&table, &settings.as_robot()?, stop)?;
         Ok(body.map(|body| body.with_places(move |place| places.target(place))))
     };
+    serve_opened(settings, map, open, installer, stop)
+}
+
+/// Like [`serve`], with the [`Socket`] body of the settings. The robot joins its fleet when the body has told its pose.
+///
+/// # Errors
+/// As [`serve`] and [`Socket::open`].
+pub fn serve_socket(
+    settings: &Settings,
+    map: &RobotMap,
+    installer: Option<Box<dyn Installer>>,
+    stop: &AtomicBool,
+) -> Result<(), String> {
+    let open = || Ok(Some(Socket::open(settings, map)?));
     serve_opened(settings, map, open, installer, stop)
 }
 
@@ -135,6 +151,8 @@ fn take_part<B: Body>(
         joiner
     };
     let mut robot = joiner.start(|| body, stop)?;
+    let waker = robot.waker();
+    robot.body_mut().body.set_waker(waker);
     let (session, node) = (robot.session().clone(), robot.node());
     let _placement = placement
         .map(|prepared| prepared.start(settings, &session))
@@ -171,6 +189,9 @@ fn take_part<B: Body>(
                 Event::Joined { boot, .. } if !is_ready && !is_alone => {
                     is_ready = true;
                     say::milestone(format_args!("{name}: ready, start {boot}"));
+                }
+                Event::Start { task, .. } if knows_load(node.clone(), id, task.id()) => {
+                    robot.body_mut().body.start_afresh(task.id());
                 }
                 Event::Parameters(parameters) => {
                     crate::fleet_settings::export(&parameters, &settings.data, &name)
@@ -213,6 +234,18 @@ fn take_part<B: Body>(
     ended?;
     say::milestone(format_args!("{name}: drained and stopped"));
     Ok(())
+}
+
+/// Whether the node is sure what `robot` carries for `task`: no work that changes the load is open, or a person has cleared it.
+fn knows_load(mut node: Handle, robot: RobotId, task: TaskId) -> bool {
+    let known = node.with_turn(move |turn| {
+        let commitments = turn.node.commitments();
+        let mut own = commitments
+            .iter()
+            .filter(|c| c.robot() == robot && c.task() == Some(task));
+        own.all(|commitment| commitment.is_certain() || commitment.load() == Load::ZERO)
+    });
+    known == Some(true)
 }
 
 /// Reports of the execution log, if there are to be any. They wait while the links to the orchestrators are bad.

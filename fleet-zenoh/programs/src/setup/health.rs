@@ -22,6 +22,9 @@ const CELL: usize = 64;
 pub(crate) const POSE: &str = "pose";
 pub(crate) const BATTERY_READING: &str = "battery-reading";
 pub(crate) const NAVIGATION: &str = "navigation";
+/// A body behind a socket reports the first two of those, and these: whether it answers, and whether it can take tasks.
+pub(crate) const BODY_LINK: &str = "body-link";
+pub(crate) const AVAILABILITY: &str = "availability";
 
 /// The flags for health and metrics.
 #[derive(Args, Clone, Debug, Default)]
@@ -155,6 +158,8 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         (POSE, of_body()),
         (BATTERY_READING, of_body()),
         (NAVIGATION, of_body()),
+        (AVAILABILITY, of_body()),
+        (BODY_LINK, with(Effect::Abort, of_body())),
         ("safety", with(Effect::Abort, plain())),
     ])
 }

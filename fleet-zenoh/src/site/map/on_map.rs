@@ -95,6 +95,8 @@ impl<B: Body> Body for OnMap<B> {
 
     fn look(&mut self, now: Time) -> Progress {
         let progress = self.body.look(now);
+        // A body that is a program of its own can be replaced.
+        self.map.set_rides_lifts(self.body.rides_lifts());
         if now >= *self.checked.get_or_insert(now) + CHECK {
             self.checked = Some(now);
             self.check_position();
@@ -104,6 +106,10 @@ impl<B: Body> Body for OnMap<B> {
         } else {
             progress
         }
+    }
+
+    fn renew(&mut self, left: Duration) {
+        self.body.renew(left);
     }
 
     fn time_left(&self) -> Option<Duration> {

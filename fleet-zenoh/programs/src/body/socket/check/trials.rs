@@ -1,0 +1,341 @@
+//! What `check-body` asks of a body. Each trial begins with a body that stands, and returns what it has found.
+
+use std::time::Instant;
+
+use serde_json::json;
+
+use super::super::protocol::{Act, Command, Control, End, Term, Work, shortened};
+use super::super::{SILENCE, TOLERANCE};
+use super::rig::Rig;
+
+/// For how many seconds a body is watched that must stand still.
+const WATCHED: f64 = 1.0;
+/// So many seconds of a command outlast each trial.
+const LONG: f64 = 60.0;
+
+type Found = Result<String, String>;
+
+pub(super) struct Trial {
+    pub(super) name: &'static str,
+    /// Why the trial matters.
+    pub(super) why: &'static str,
+    /// Whether only a body that stops by itself can pass.
+    pub(super) needs_watchdog: bool,
+    pub(super) run: fn(&mut Rig<'_>) -> Found,
+}
+
+pub(super) const TRIALS: [Trial; 10] = [
+    Trial {
+        name: "hello",
+        why: "A robot joins its fleet only when its body has said `hello`, stands still, and knows where it is.",
+        needs_watchdog: false,
+        run: hello,
+    },
+    Trial {
+        name: "drive",
+        why: "The work at a stop begins when the drive is `done`.",
+        needs_watchdog: false,
+        run: drive,
+    },
+    Trial {
+        name: "halt",
+        why: "The robot halts its body `stopping` seconds before its lease ends. After that, another robot may have its task or its door.",
+        needs_watchdog: false,
+        run: halt,
+    },
+    Trial {
+        name: "expiry",
+        why: "If `robot` hangs, no halt comes. Only the expiry of the command stops the body before another robot gets its task.",
+        needs_watchdog: true,
+        run: expiry,
+    },
+    Trial {
+        name: "old line",
+        why: "A line can wait in a buffer while a program is frozen. Count `for` from the moment at which you sent the state line `seq`.",
+        needs_watchdog: true,
+        run: old_line,
+    },
+    Trial {
+        name: "work",
+        why: "Work that goes on after a halt or an expiry can pick a load that the fleet has given to another robot.",
+        needs_watchdog: false,
+        run: work,
+    },
+    Trial {
+        name: "closed socket",
+        why: "The socket closes when `robot` dies. Nobody can halt the body then, not even an operator.",
+        needs_watchdog: true,
+        run: closed_socket,
+    },
+    Trial {
+        name: "restart",
+        why: "`robot` restarts after a crash or an update. The body must connect again, and forget its old command and its ids.",
+        needs_watchdog: false,
+        run: restart,
+    },
+    Trial {
+        name: "newer robot",
+        why: "A later `robot` may send more fields and commands. A command without an answer blocks the robot.",
+        needs_watchdog: false,
+        run: newer_robot,
+    },
+    Trial {
+        name: "lines",
+        why: "`robot` drops wrong lines. It hands over its tasks when state lines stop for `robot.silence`, by default 1 s.",
+        needs_watchdog: false,
+        run: lines,
+    },
+];
+
+fn hello(rig: &mut Rig<'_>) -> Found {
+    rig.connect()?;
+    let [x, y, heading] = rig.pose.unwrap_or_default();
+    let (sin, cos) = heading.sin_cos();
+    rig.line = Some([[x, y], [x + cos * rig.args.distance, y + sin * rig.args.distance]]);
+    stands(rig, "without a command")?;
+    Ok(format!("the body stands at ({x:.2}, {y:.2})"))
+}
+
+fn drive(rig: &mut Rig<'_>) -> Found {
+    let (goal, began) = (far_end(rig)?, Instant::now());
+    rig.command(drive_to(goal));
+    answers(rig, End::Done, rig.args.timeout, "the drive")?;
+    let (off, seconds) = (distance(position(rig)?, goal), began.elapsed().as_secs_f64());
+    if off > TOLERANCE {
+        return Err(format!(
+            "it answered `done` {off:.2} m from the goal; send a state line before each answer"
+        ));
+    }
+    stands(rig, "after `done`")?;
+    Ok(format!(
+        "it arrived after {seconds:.1} s, {off:.2} m from the goal"
+    ))
+}
+
+fn halt(rig: &mut Rig<'_>) -> Found {
+    set_out(rig)?;
+    // The command stays valid, so that only the halt can end it.
+    rig.send(&Control::Continue(rig.term(LONG)));
+    rig.halt();
+    let seconds = answers(rig, End::Stopped, rig.args.stopping, "the halt")?;
+    stands(rig, "after `stopped`")?;
+    Ok(format!("it stood after {seconds:.2} s"))
+}
+
+fn expiry(rig: &mut Rig<'_>) -> Found {
+    set_out(rig)?;
+    lets_expire(rig)?;
+    rig.send(&Control::Continue(rig.term(LONG)));
+    stands(rig, "after `expired` and a late `continue`")?;
+    Ok("it stopped in time, and a late `continue` did not revive the drive".to_owned())
+}
+
+fn old_line(rig: &mut Rig<'_>) -> Found {
+    let (old, act) = (rig.seq, drive_to(far_end(rig)?));
+    stands(rig, "without a command")?;
+    let from = position(rig)?;
+    let term = Term {
+        seq: old,
+        seconds: WATCHED * 0.9,
+        ..rig.begin()
+    };
+    rig.renewal = None;
+    rig.send(&Command { act, term });
+    answers(
+        rig,
+        End::Expired,
+        rig.args.stopping,
+        "a drive that had expired on its way",
+    )?;
+    stays_at(rig, from, "on a drive that had expired on its way")?;
+    Ok("it refused a drive that had expired on its way".to_owned())
+}
+
+fn work(rig: &mut Rig<'_>) -> Found {
+    let work = Act::Work(Work {
+        name: "check-body".to_owned(),
+        stop: 0,
+        epoch: 1,
+        action: rig.args.action.clone(),
+        parameters: rig.args.action.as_ref().map(|_| json!({})),
+        service: LONG,
+        load: Vec::new(),
+        task: json!({"id": "check-body"}),
+    });
+    let begin = |rig: &mut Rig<'_>| {
+        rig.command(work.clone());
+        match rig.wait(WATCHED / 4.0, |rig| rig.answer.is_some())? {
+            true => Err(format!(
+                "{} at once, so the work cannot be halted: name a longer --action",
+                said(rig)
+            )),
+            false => Ok(()),
+        }
+    };
+    begin(rig)?;
+    rig.send(&Control::Continue(rig.term(LONG)));
+    rig.halt();
+    let seconds = answers(rig, End::Stopped, rig.args.stopping, "the halt")?;
+    if rig.stops_itself() {
+        begin(rig)?;
+        lets_expire(rig)?;
+    }
+    Ok(format!("it ended its work {seconds:.2} s after a halt"))
+}
+
+fn closed_socket(rig: &mut Rig<'_>) -> Found {
+    let goal = set_out(rig)?;
+    // The command stays valid, so that only the closed socket can end it.
+    rig.renewal = Some(LONG);
+    let seq = rig.seq;
+    rig.wait(SILENCE, |rig| rig.seq > seq + 1)?;
+    let from = position(rig)?;
+    // The last pose is a moment old, and the body may take all of `stopping`.
+    let allowed = rig.args.speed * (rig.args.stopping + 0.2) + rig.args.noise;
+    if distance(from, goal) < 1.5 * allowed {
+        return Err("the line is too short to tell: give a longer --distance, or a lower --speed".to_owned());
+    }
+    rig.die(2.0 * rig.args.stopping + 1.5);
+    rig.connect()
+        .map_err(|why| format!("after the socket had closed, {why}"))?;
+    match distance(position(rig)?, from) {
+        moved if moved > allowed => Err(format!(
+            "it drove {moved:.2} m more, and {allowed:.2} m would do to stop"
+        )),
+        moved => Ok(format!("it stood after {moved:.2} m")),
+    }
+}
+
+fn restart(rig: &mut Rig<'_>) -> Found {
+    if rig.stops_itself() {
+        set_out(rig)?;
+    }
+    rig.die(rig.args.stopping);
+    rig.connect().map_err(|why| format!("after the restart, {why}"))?;
+    stands(rig, "after its new `hello`")?;
+    let home = rig.line.unwrap_or_default()[0];
+    rig.command(drive_to(home));
+    answers(
+        rig,
+        End::Done,
+        rig.args.timeout,
+        "the first drive after the restart",
+    )?;
+    Ok("it connected again, stood, and drove back to its start".to_owned())
+}
+
+fn newer_robot(rig: &mut Rig<'_>) -> Found {
+    rig.send(&json!({"weather": {"do": "rain", "id": 1}}));
+    let Term { id, seq, seconds } = rig.begin();
+    rig.send(&json!({"do": "juggle", "id": id, "seq": seq, "for": seconds}));
+    answers(rig, End::Failed, rig.args.timeout, "an unknown command")?;
+    let (Term { id, seq, seconds }, [x, y]) = (rig.begin(), position(rig)?);
+    rig.send(&json!({"style": {"x": [], "do": "halt"}, "do": "drive", "id": id, "seq": seq, "for": seconds, "x": x, "y": y}));
+    answers(rig, End::Done, rig.args.timeout, "a drive with an unknown field")?;
+    Ok("it refused an unknown command, and ignored unknown fields".to_owned())
+}
+
+fn lines(rig: &mut Rig<'_>) -> Found {
+    match (&rig.bad, rig.longest_gap.as_secs_f64()) {
+        (Some((first, count)), _) => Err(format!(
+            "{count} lines were wrong, the first because of this: {first}"
+        )),
+        (None, gap) if gap > SILENCE => Err(format!("once no state line came for {gap:.2} s")),
+        (None, gap) => Ok(format!(
+            "all were valid, with at most {gap:.2} s between two state lines"
+        )),
+    }
+}
+
+const fn drive_to([x, y]: [f64; 2]) -> Act {
+    Act::Drive {
+        x,
+        y,
+        heading: None,
+        site: None,
+    }
+}
+
+fn distance(a: [f64; 2], b: [f64; 2]) -> f64 {
+    (a[0] - b[0]).hypot(a[1] - b[1])
+}
+
+fn position(rig: &Rig<'_>) -> Result<[f64; 2], String> {
+    let [x, y, _] = rig.pose.ok_or("the body has lost its pose")?;
+    Ok([x, y])
+}
+
+fn far_end(rig: &Rig<'_>) -> Result<[f64; 2], String> {
+    let ([start, end], at) = (rig.line.unwrap_or_default(), position(rig)?);
+    Ok(if distance(at, start) > distance(at, end) {
+        start
+    } else {
+        end
+    })
+}
+
+fn has_left(rig: &Rig<'_>, from: [f64; 2]) -> bool {
+    position(rig).is_ok_and(|at| distance(at, from) > rig.args.noise)
+}
+
+/// Starts a drive, and returns its goal when the body is under way.
+fn set_out(rig: &mut Rig<'_>) -> Result<[f64; 2], String> {
+    let (from, goal) = (position(rig)?, far_end(rig)?);
+    rig.command(drive_to(goal));
+    match rig.wait(rig.args.timeout, |rig| {
+        rig.answer.is_some() || has_left(rig, from)
+    })? {
+        false => Err("the body does not set out".to_owned()),
+        true if rig.answer.is_some() => Err(format!("{} before the check could begin", said(rig))),
+        true => Ok(goal),
+    }
+}
+
+/// Renews the open command no more, and expects `expired` in time.
+fn lets_expire(rig: &mut Rig<'_>) -> Result<f64, String> {
+    rig.renewal = None;
+    let left = SILENCE - rig.heard.elapsed().as_secs_f64();
+    answers(
+        rig,
+        End::Expired,
+        left + rig.args.stopping,
+        "the last `continue`, which was for 1 s",
+    )
+}
+
+/// Returns after how many seconds the body has given the `expected` answer.
+fn answers(rig: &mut Rig<'_>, expected: End, seconds: f64, after: &str) -> Result<f64, String> {
+    let began = Instant::now();
+    rig.wait(seconds, |rig| rig.answer.is_some())?;
+    match rig.answer.as_ref().map(|answer| answer.is) {
+        None => Err(format!(
+            "it had not answered `{expected}` {seconds:.2} s after {after}"
+        )),
+        Some(end) if end == expected => Ok(began.elapsed().as_secs_f64()),
+        Some(End::Done) if expected != End::Failed => Err(format!(
+            "it answered `done`, and not `{expected}`, after {after}. If it was too near its end, give a longer --distance or --action"
+        )),
+        Some(_) => Err(format!("{}, and not `{expected}`, after {after}", said(rig))),
+    }
+}
+
+fn said(rig: &Rig<'_>) -> String {
+    match rig.answer.as_ref().map(|answer| (answer.is, &answer.why)) {
+        Some((end, Some(why))) => format!("it answered `{end}` ({})", shortened(why)),
+        Some((end, None)) => format!("it answered `{end}`"),
+        None => "it has not answered".to_owned(),
+    }
+}
+
+fn stands(rig: &mut Rig<'_>, when: &str) -> Result<(), String> {
+    stays_at(rig, position(rig)?, when)
+}
+
+fn stays_at(rig: &mut Rig<'_>, at: [f64; 2], when: &str) -> Result<(), String> {
+    let seq = rig.seq;
+    match rig.wait(WATCHED, |rig| has_left(rig, at))? {
+        true => Err(format!("it moved by more than {} m {when}", rig.args.noise)),
+        false if rig.seq == seq => Err(format!("it sent no state line for {WATCHED} s {when}")),
+        false => Ok(()),
+    }
+}

@@ -1,0 +1,248 @@
+//! The Unix socket to which bodies connect, and the threads that read their lines.
+
+use std::fs::{self, Permissions};
+use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
+use std::net::Shutdown;
+use std::os::unix::fs::{FileTypeExt, PermissionsExt};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::{Arc, OnceLock};
+use std::task::Waker;
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use serde::Serialize;
+
+use super::protocol::{Answer, BadLine, FromBody, Hello, LONGEST, State};
+
+/// The most lines that wait for the robot's loop. A body that writes more must wait.
+const WAITING: usize = 256;
+/// The most connections at a time: the body's, and those that have not said `hello` yet.
+const CONNECTIONS: usize = 8;
+/// How long a new connection may take to say `hello`.
+const GREETING: Duration = Duration::from_secs(10);
+/// How long a line may wait for room in the socket. A body that reads nothing must not hold up the robot's loop.
+const WRITING: Duration = Duration::from_millis(50);
+
+/// What has come over a connection.
+#[derive(Debug)]
+pub(super) enum Heard {
+    Hello(Connection, Hello),
+    /// The first line was no good `hello`, and the connection is closed.
+    Refused(BadLine),
+    State(State),
+    Answer(Answer),
+    Bad(BadLine),
+    Closed,
+}
+
+#[derive(Debug)]
+pub(super) struct Arrival {
+    /// The number of the connection.
+    pub(super) from: u64,
+    pub(super) at: Instant,
+    pub(super) heard: Heard,
+}
+
+/// The way to a body. Dropping it closes the connection.
+#[derive(Debug)]
+pub(super) struct Connection(UnixStream);
+
+impl Connection {
+    /// Closes the connection if the line does not get through whole. Its reader then tells of that.
+    pub(super) fn send(&mut self, line: &impl Serialize) {
+        let mut bytes = serde_json::to_vec(line).expect("the keys of its maps are strings");
+        bytes.push(b'\n');
+        if self.0.write_all(&bytes).is_err() {
+            let _ = self.0.shutdown(Shutdown::Both);
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        let _ = self.0.shutdown(Shutdown::Both);
+    }
+}
+
+#[derive(Debug, Default)]
+struct Shared {
+    waker: OnceLock<Waker>,
+    connections: AtomicUsize,
+    is_closed: AtomicBool,
+}
+
+/// A socket that only this user may open. Dropping it removes the socket.
+#[derive(Debug)]
+pub(super) struct Listener {
+    path: PathBuf,
+    arrivals: Receiver<Arrival>,
+    shared: Arc<Shared>,
+    accepting: Option<JoinHandle<()>>,
+}
+
+impl Listener {
+    /// Replaces a socket that a killed process has left behind, and nothing else.
+    pub(super) fn open(path: &Path) -> Result<Self, String> {
+        let wrong = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
+        if let Ok(found) = fs::symlink_metadata(path) {
+            if !found.file_type().is_socket() {
+                return Err(wrong(&"exists, and is no socket: give another path"));
+            }
+            match UnixStream::connect(path) {
+                Ok(_) => {
+                    return Err(wrong(
+                        &"another program listens there: give each robot its own socket",
+                    ));
+                }
+                Err(error) if error.kind() != ErrorKind::ConnectionRefused => return Err(wrong(&error)),
+                Err(_) => fs::remove_file(path).map_err(|error| wrong(&error))?,
+            }
+        }
+        let socket = bind(path).map_err(|error| match error.kind() {
+            ErrorKind::InvalidInput => wrong(&"is too long for a socket: give a path of at most 100 bytes"),
+            ErrorKind::NotFound => wrong(&"its folder does not exist"),
+            _ => wrong(&error),
+        })?;
+        let ((tell, arrivals), shared) = (sync_channel(WAITING), Arc::new(Shared::default()));
+        let seen = shared.clone();
+        let accepting = thread::Builder::new().name("body socket".into());
+        let accepting = accepting.spawn(move || accept(&socket, &tell, &seen));
+        Ok(Listener {
+            path: path.to_owned(),
+            arrivals,
+            shared,
+            accepting: Some(accepting.map_err(|error| wrong(&error))?),
+        })
+    }
+
+    pub(super) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// `waker` is woken by all but state lines.
+    pub(super) fn set_waker(&self, waker: Waker) {
+        let _ = self.shared.waker.set(waker);
+    }
+
+    /// What has come so far.
+    pub(super) fn arrivals(&self) -> Vec<Arrival> {
+        self.arrivals.try_iter().take(WAITING).collect()
+    }
+
+    pub(super) fn wait(&self, timeout: Duration) -> Option<Arrival> {
+        self.arrivals.recv_timeout(timeout).ok()
+    }
+}
+
+impl Drop for Listener {
+    fn drop(&mut self) {
+        self.shared.is_closed.store(true, Ordering::Relaxed);
+        // Only a connection ends the wait for one.
+        let woken = UnixStream::connect(&self.path);
+        let _ = fs::remove_file(&self.path);
+        if let (Ok(_), Some(accepting)) = (woken, self.accepting.take()) {
+            let _ = accepting.join();
+        }
+    }
+}
+
+fn bind(path: &Path) -> io::Result<UnixListener> {
+    let socket = UnixListener::bind(path)?;
+    fs::set_permissions(path, Permissions::from_mode(0o600))?;
+    // Whoever has connected before the permissions were set may be another user. A body connects again.
+    socket.set_nonblocking(true)?;
+    while socket.accept().is_ok() {}
+    socket.set_nonblocking(false)?;
+    Ok(socket)
+}
+
+fn accept(socket: &UnixListener, tell: &SyncSender<Arrival>, shared: &Arc<Shared>) {
+    for (from, stream) in (1..).zip(socket.incoming()) {
+        if shared.is_closed.load(Ordering::Relaxed) {
+            return;
+        }
+        let Ok(stream) = stream else {
+            // The process is out of files, which does not pass at once.
+            thread::sleep(WRITING);
+            continue;
+        };
+        if shared.connections.load(Ordering::Relaxed) >= CONNECTIONS {
+            continue;
+        }
+        shared.connections.fetch_add(1, Ordering::Relaxed);
+        let (tell, seen) = (tell.clone(), shared.clone());
+        let reading = thread::Builder::new().name("body".into()).spawn(move || {
+            let pass_on = |heard: Heard| {
+                let (at, is_urgent) = (Instant::now(), !matches!(heard, Heard::State(_)));
+                tell.send(Arrival { from, at, heard }).ok()?;
+                seen.waker
+                    .get()
+                    .filter(|_| is_urgent)
+                    .inspect(|waker| waker.wake_by_ref());
+                Some(())
+            };
+            read(&stream, pass_on);
+            pass_on(Heard::Closed);
+            seen.connections.fetch_sub(1, Ordering::Relaxed);
+        });
+        if reading.is_err() {
+            shared.connections.fetch_sub(1, Ordering::Relaxed);
+        }
+    }
+}
+
+/// Returns when the connection or the listener is closed.
+fn read(stream: &UnixStream, pass_on: impl Fn(Heard) -> Option<()>) -> Option<()> {
+    stream.set_write_timeout(Some(WRITING)).ok()?;
+    stream.set_read_timeout(Some(GREETING)).ok()?;
+    let (mut connection, mut lines) = (Connection(stream.try_clone().ok()?), BufReader::new(stream));
+    let first = next_line(&mut lines)?.and_then(|line| match line {
+        FromBody::Hello(hello) => Ok(hello),
+        _ => Err(BadLine::new("hello", "must be the first line of a connection")),
+    });
+    match first {
+        Ok(hello) => pass_on(Heard::Hello(connection, hello))?,
+        Err(bad) => {
+            connection.send(&bad);
+            return pass_on(Heard::Refused(bad));
+        }
+    }
+    stream.set_read_timeout(None).ok()?;
+    let mut seq = None;
+    loop {
+        pass_on(match next_line(&mut lines)? {
+            Ok(FromBody::Hello(_)) => Heard::Bad(BadLine::new("hello", "comes only once in a connection")),
+            // Two lines with one number would make the time of a command ambiguous.
+            Ok(FromBody::State(state)) if Some(state.seq) <= seq => {
+                Heard::Bad(BadLine::new("seq", "must grow with each state line"))
+            }
+            Ok(FromBody::State(state)) => {
+                seq = Some(state.seq);
+                Heard::State(state)
+            }
+            Ok(FromBody::Answer(answer)) => Heard::Answer(answer),
+            Err(bad) => Heard::Bad(bad),
+        })?;
+    }
+}
+
+/// `None` at the end of the connection. An unfinished last line counts for nothing.
+fn next_line(lines: &mut impl BufRead) -> Option<Result<FromBody, BadLine>> {
+    let mut line = Vec::new();
+    while line.trim_ascii().is_empty() {
+        line.clear();
+        lines.take(LONGEST as u64 + 1).read_until(b'\n', &mut line).ok()?;
+        if !line.ends_with(b"\n") {
+            (line.len() > LONGEST).then_some(())?;
+            lines.skip_until(b'\n').ok()?;
+            return Some(Err(BadLine::new(
+                "",
+                format_args!("the line has more than {LONGEST} bytes"),
+            )));
+        }
+    }
+    Some(FromBody::parse(&line))
+}

@@ -1,0 +1,378 @@
+//! The lines of the body protocol. Their comments are the descriptions in its schema.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Display};
+
+use schemars::{JsonSchema, SchemaGenerator};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+pub(super) const VERSION: u64 = 1;
+/// The most bytes of a line from a body.
+pub(super) const LONGEST: usize = 64 << 10;
+/// The most health checks in a state line.
+const CHECKS: usize = 64;
+/// The most characters of a body's text that go into a log or to the fleet.
+const TEXT: usize = 256;
+
+/// A line from the body.
+#[derive(Debug, JsonSchema)]
+#[serde(untagged)]
+pub(super) enum FromBody {
+    Hello(Hello),
+    State(State),
+    Answer(Answer),
+}
+
+/// The first line of each connection. The body stands still, and has forgotten all earlier commands.
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+pub(super) struct Hello {
+    /// The version of the protocol.
+    #[schemars(range(min = 1, max = 1))]
+    #[expect(
+        dead_code,
+        reason = "it is checked before the other fields, which another version may lack"
+    )]
+    hello: u64,
+    /// Whether the body stops when a command expires or the socket closes.
+    pub(super) stops_itself: bool,
+    /// Whether the body can change levels. Its coordinates are then those of the fleet's plane.
+    #[serde(default)]
+    pub(super) rides_lifts: bool,
+}
+
+/// The whole state of the body, ten times a second and before each answer.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+pub(super) struct State {
+    /// Grows with each state line of a connection.
+    pub(super) seq: u64,
+    /// x and y in metres, and the heading in radians. Null if the body does not know where it is.
+    pub(super) pose: Option<[f64; 3]>,
+    /// The level of the battery.
+    #[schemars(range(min = 0, max = 1))]
+    pub(super) battery: Option<f64>,
+    /// How much the body carries, in any unit. It changes exactly when the body picks up or puts down.
+    pub(super) load: Option<f64>,
+    /// Why the body can take no task now.
+    pub(super) unavailable: Option<String>,
+    /// The readings of the body's own checks.
+    #[schemars(length(max = 64))]
+    pub(super) health: Option<Vec<Reading>>,
+}
+
+/// The result of one check of the body.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+pub(super) struct Reading {
+    /// The name of the check in the settings.
+    pub(super) name: String,
+    pub(super) level: Level,
+    /// A few words for people.
+    pub(super) message: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Level {
+    Ok,
+    Warn,
+    Error,
+}
+
+/// The end of a command. The body stands still.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+pub(super) struct Answer {
+    /// That of the command.
+    pub(super) id: u64,
+    pub(super) is: End,
+    /// Why the command has failed.
+    pub(super) why: Option<String>,
+    /// What the work has found, such as a reading.
+    pub(super) result: Option<String>,
+    /// As in a state line, at this moment.
+    pub(super) load: Option<f64>,
+}
+
+/// How a command has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum End {
+    Done,
+    Failed,
+    Stopped,
+    Expired,
+}
+
+/// A line to the body.
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+#[serde(untagged)]
+pub(super) enum ToBody {
+    Welcome(Welcome),
+    Command(Command),
+    Control(Control),
+    Error(BadLine),
+}
+
+/// The answer to `hello`.
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+pub(super) struct Welcome {
+    /// The version of the protocol.
+    pub(super) welcome: u64,
+    /// The name of the robot.
+    pub(super) robot: String,
+    /// The seconds in which the body must come to a stand.
+    pub(super) stopping: f64,
+    /// The speed in the settings, in metres a second.
+    pub(super) speed: f64,
+    /// Where the settings let the robot start: x, y and heading.
+    pub(super) at: [f64; 3],
+}
+
+/// A command. The body has one at a time, and answers each once.
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+pub(super) struct Command {
+    #[serde(flatten)]
+    pub(super) act: Act,
+    #[serde(flatten)]
+    pub(super) term: Term,
+}
+
+/// Until when a command is valid.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, JsonSchema)]
+pub(super) struct Term {
+    /// The number of the command.
+    pub(super) id: u64,
+    /// A state line of the body.
+    pub(super) seq: u64,
+    /// The seconds for which the command is valid, from the moment at which the body sent the line `seq`.
+    #[serde(rename = "for")]
+    pub(super) seconds: f64,
+}
+
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+#[serde(tag = "do", rename_all = "lowercase")]
+pub(super) enum Act {
+    /// Drive to this place.
+    Drive {
+        x: f64,
+        y: f64,
+        /// How to stand there, if the map tells.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        heading: Option<f64>,
+        /// The name of the place, if it has one.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        site: Option<String>,
+    },
+    /// Do the work at a stop.
+    Work(Work),
+    /// Get this door or lift ready for the next drive.
+    Enter { resource: String, slot: u32, epoch: u64 },
+    /// Connect to the charger.
+    Dock,
+    /// Charge to this level.
+    Charge { to: f64 },
+    /// Leave the charger, if the body is docked.
+    Undock,
+}
+
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+pub(super) struct Work {
+    /// The name of the task.
+    pub(super) name: String,
+    /// The number of the stop, from 0.
+    pub(super) stop: usize,
+    /// Each new owner of the task has a higher one.
+    pub(super) epoch: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) action: Option<String>,
+    /// The parameters of the action.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<BTreeMap<String, Value>>")]
+    pub(super) parameters: Option<Value>,
+    /// How long the work is planned to take, in seconds.
+    pub(super) service: f64,
+    /// What the body picks up, in each dimension. Negative to put down.
+    pub(super) load: Vec<f64>,
+    /// The whole task, as clients see it.
+    pub(super) task: Value,
+}
+
+/// These lines get no answer of their own.
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+#[serde(tag = "do", rename_all = "lowercase")]
+pub(super) enum Control {
+    /// The command is valid until this later time, unless it has expired.
+    Continue(Term),
+    /// End this command.
+    Halt { id: u64 },
+    /// Use these settings of the fleet from now on.
+    Configure {
+        /// In metres a second.
+        speed_limit: Option<f64>,
+        parameters: Value,
+    },
+}
+
+/// `robot` has dropped a line of the body.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, JsonSchema)]
+pub(super) struct BadLine {
+    /// What is wrong.
+    error: String,
+    /// The field that is wrong. Empty if the whole line is.
+    field: String,
+}
+
+impl BadLine {
+    pub(super) fn new(field: &str, problem: impl Display) -> Self {
+        let error = match field {
+            "" => problem.to_string(),
+            _ => format!("{field}: {problem}"),
+        };
+        BadLine {
+            error: shortened(&error),
+            field: shortened(field),
+        }
+    }
+}
+
+impl Display for BadLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.error)
+    }
+}
+
+impl Display for End {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&format!("{self:?}").to_lowercase())
+    }
+}
+
+impl FromBody {
+    pub(super) fn parse(line: &[u8]) -> Result<Self, BadLine> {
+        let value: Value = serde_json::from_slice(line).map_err(|error| no_json(line, &error))?;
+        let has = |key| value.get(key).is_some();
+        if has("hello") {
+            if value["hello"] != VERSION {
+                let problem = format_args!(
+                    "this `robot` speaks version {VERSION}, and not {}",
+                    value["hello"]
+                );
+                return Err(BadLine::new("hello", problem));
+            }
+            typed(&value).map(FromBody::Hello)
+        } else if has("id") || has("is") {
+            typed(&value).map(FromBody::Answer)
+        } else if value.is_object() {
+            typed(&value).and_then(State::checked).map(FromBody::State)
+        } else {
+            Err(BadLine::new("", "the line is no JSON object"))
+        }
+    }
+}
+
+impl State {
+    fn checked(self) -> Result<Self, BadLine> {
+        if let Some(level) = self.battery.filter(|level| !(0.0..=1.0).contains(level)) {
+            return Err(BadLine::new(
+                "battery",
+                format_args!("must be from 0 to 1, but is {level}"),
+            ));
+        }
+        if self.health.as_ref().is_some_and(|health| health.len() > CHECKS) {
+            return Err(BadLine::new(
+                "health",
+                format_args!("has more than {CHECKS} checks"),
+            ));
+        }
+        Ok(self)
+    }
+}
+
+/// Names the last key before the mistake: Python writes `NaN` and C `nan`, which are no JSON.
+fn no_json(line: &[u8], error: &serde_json::Error) -> BadLine {
+    let before = String::from_utf8_lossy(&line[..error.column().min(line.len())]);
+    let key = before
+        .rsplit_once("\":")
+        .and_then(|(key, _)| key.rsplit_once('"'));
+    BadLine::new(
+        key.map_or("", |(_, key)| key),
+        format_args!("is no JSON: {error}"),
+    )
+}
+
+fn typed<T: DeserializeOwned>(value: &Value) -> Result<T, BadLine> {
+    serde_path_to_error::deserialize(value).map_err(|error| {
+        let (path, problem) = (error.path().to_string(), error.inner().to_string());
+        let missing = problem
+            .strip_prefix("missing field `")
+            .map(|field| field.trim_end_matches('`'));
+        match (missing, path.as_str()) {
+            (Some(field), ".") => BadLine::new(field, "is missing"),
+            (Some(field), _) => BadLine::new(&format!("{path}.{field}"), "is missing"),
+            (None, _) => BadLine::new(&path, problem),
+        }
+    })
+}
+
+/// The beginning of a text that a body has sent.
+pub(super) fn shortened(text: &str) -> String {
+    text.chars().take(TEXT).collect()
+}
+
+/// The JSON Schema of all lines.
+pub(super) fn schema() -> Value {
+    let mut generator = SchemaGenerator::default();
+    let lines = [
+        generator.subschema_for::<FromBody>(),
+        generator.subschema_for::<ToBody>(),
+    ];
+    json!({
+        "$schema": "https://json-schema.org/draft/2020-12/schema",
+        "title": format!("The body protocol, version {VERSION}"),
+        "anyOf": lines,
+        "$defs": generator.take_definitions(true),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bad_line_names_its_field() {
+        for (line, field) in [
+            (r#"{"hello":2,"stops_itself":true}"#, "hello"),
+            (r#"{"hello":1}"#, "stops_itself"),
+            (r#"{"pose":[1,2,0]}"#, "seq"),
+            (r#"{"seq":-1}"#, "seq"),
+            (r#"{"seq":1,"pose":[1,2]}"#, "pose"),
+            (r#"{"seq":1,"pose":[1,"2",0]}"#, "pose[1]"),
+            (r#"{"seq": 1, "pose": [NaN, 2, 0]}"#, "pose"),
+            (r#"{"seq":1,"battery":80}"#, "battery"),
+            (r#"{"seq":1,"health":[{"name":"arm"}]}"#, "health[0].level"),
+            (r#"{"id":1,"is":"finished"}"#, "is"),
+            (r#"{"is":"done"}"#, "id"),
+            ("[1]", ""),
+            ("ok", ""),
+        ] {
+            assert_eq!(
+                FromBody::parse(line.as_bytes()).unwrap_err().field,
+                field,
+                "{line}"
+            );
+        }
+    }
+
+    #[test]
+    fn unknown_fields_are_ignored() {
+        let line = FromBody::parse(br#"{"seq":3,"pose":null,"mood":{"id":1}}"#);
+        assert!(matches!(
+            line,
+            Ok(FromBody::State(State {
+                seq: 3,
+                pose: None,
+                ..
+            }))
+        ));
+    }
+}
