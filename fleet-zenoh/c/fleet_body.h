@@ -95,7 +95,7 @@ static inline double fleet_body_time_left(const fleet_body *b);
 static inline bool fleet_body_done(fleet_body *b, const fleet_state *state, const char *result);
 static inline bool fleet_body_failed(fleet_body *b, const fleet_state *state, const char *why);
 static inline bool fleet_body_stopped(fleet_body *b, const fleet_state *state);
-/* A parameter of the command's action, or NULL. */
+/* A parameter of the command's action, or NULL. What is no text comes as JSON, such as 2.5. */
 static inline const char *fleet_body_parameter(const fleet_body *b, const char *name);
 /* A parameter of the fleet, or NULL. It stays valid until the next FLEET_CONFIGURE. What is no text comes as JSON. */
 static inline const char *fleet_body_setting(const fleet_body *b, const char *name);
@@ -561,6 +561,7 @@ static inline fleet_event fb_on_line(fleet_body *b, const char *line, const char
         char error[768], field[128] = "";
         fb_copy(error, sizeof error, f[FB_ERROR]);
         if (f[FB_FIELD]) fb_copy(field, sizeof field, f[FB_FIELD]);
+        if (!strncmp(error, field, strlen(field))) *field = 0;
         snprintf(b->error, sizeof b->error, "`robot` refused a line: %s%s%s", field, *field ? ": " : "", error);
         return FLEET_ERROR;
     }

@@ -134,7 +134,7 @@ static void each_command_has_its_fields(void) {
     fleet_body_failed(body, &state, "blocked");
     ANSWER("{'id':18446744073709551615,'is':'failed','why':'blocked'}");
     say("{'do':'work','id':2,'seq':%u,'for':1,'name':'pallet-9','stop':1,'epoch':9007199254740993,'action':'pick',"
-        "'parameters':{'shelf':'B2','n':''},'service':2.5,'load':[5.0, -0.5],'task':{'a':[1]}}", seq);
+        "'parameters':{'shelf':'B2','n':'','force':2.5},'service':2.5,'load':[5.0, -0.5],'task':{'a':[1]}}", seq);
     NEXT(FLEET_COMMAND);
     CHECK(COMMAND->kind == FLEET_WORK && COMMAND->stop == 1 && COMMAND->epoch == 9007199254740993u && COMMAND->service == 2.5);
     CHECK(COMMAND->load_count == 2 && COMMAND->load[0] == 5 && COMMAND->load[1] == -0.5);
@@ -145,6 +145,7 @@ static void each_command_has_its_fields(void) {
     SAME(COMMAND->task, quoted("{'a':[1]}"));
     SAME(fleet_body_parameter(body, "shelf"), "B2");
     SAME(fleet_body_parameter(body, "n"), "");
+    SAME(fleet_body_parameter(body, "force"), "2.5");
     CHECK(!fleet_body_parameter(body, "B2") && !fleet_body_parameter(body, "pallet-9"));
     state.has_load = true, state.load = 1.5;
     fleet_body_done(body, &state, "weighed");
@@ -286,6 +287,8 @@ static void a_second_command_stops_the_first_and_does_not_start(void) {
 }
 static void writing_to_a_closed_socket_stops_the_body_and_keeps_the_reason(void) {
     drive(1);
+    say("{'error':'battery: is above 1','field':'battery'}");
+    ERROR_WITH("a line: battery: is above 1");
     say("{'error':'another body is connected','field':'hello'}");
     hang_up();
     clock_now += 0.125;
