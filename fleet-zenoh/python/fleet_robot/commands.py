@@ -58,7 +58,7 @@ class Validity:
     def stop(self, end: str) -> None:
         """Ends the command. The first cause counts."""
         with self.changed:
-            self.end = self.end or end
+            self.end = self.end or (end if now() < self.deadline else "expired")
             self.changed.notify_all()
 
 

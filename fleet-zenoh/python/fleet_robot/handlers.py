@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
+import queue
 import threading
 import time
 import types
@@ -25,9 +26,30 @@ def start(name: str, function: Callable[..., object], *arguments: object) -> thr
     return thread
 
 
+class Worker:
+    """A thread that calls one function after the other. To start a thread for each would delay the commands."""
+
+    def __init__(self, name: str) -> None:
+        self.calls: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        start(name, self.run)
+
+    def run(self) -> None:
+        while call := self.calls.get():
+            call()
+
+    def submit(self, call: Callable[[], None]) -> None:
+        self.calls.put(call)
+
+    def close(self) -> None:
+        self.calls.put(None)
+
+
 def describe(error: BaseException) -> str:
     """An exception in one line."""
-    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
+    try:
+        return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
+    except Exception:
+        return type(error).__name__
 
 
 class Handlers:
@@ -101,10 +123,10 @@ class Run:
         self.returned = False  # by itself: without an exception, and without having learnt of a stop
         self.undisturbed = False  # and neither the `halt` function nor the end of its time can be the cause
 
-    def watch(self, stopping: float) -> None:
+    def watch(self, worker: Worker, stopping: float) -> None:
         """Starts the handler, stops it when the command ends, and returns when the body stands still."""
         validity = self.validity
-        start("handler", self.run)
+        worker.submit(self.run)
         with validity.changed:
             while not self.ended and (left := validity.left()):
                 validity.changed.wait(min(left, TICK))

@@ -1,6 +1,6 @@
 """The body's side of the body protocol.
 
-One thread reads, one sends the state, and one watches each command. None of them is the thread of the event loop, and the
+One thread reads, one sends the state, and one watches the command. None of them is the thread of the event loop, and the
 reader calls no function of the user. So whatever blocks, a command ends in time.
 """
 
@@ -15,7 +15,7 @@ from typing import Any, Callable
 
 from . import state
 from .commands import KINDS, Command, Json, Settings, Validity, Welcome, Work, now
-from .handlers import Handlers, Run, describe, log, start
+from .handlers import Handlers, Run, Worker, describe, log, start
 
 VERSION = 1
 PERIOD = 0.1  # seconds between state lines
@@ -33,6 +33,7 @@ class Link:
         self.connection: Connection | None = None
         self.welcomed = -math.inf  # when that last happened
         self.said = ""
+        self.watchdog, self.worker = Worker("watchdog"), Worker("handler")
         self.thread = start("link", self.run)
 
     def run(self) -> None:
@@ -52,6 +53,8 @@ class Link:
                     self.connection = Connection(self, stream)
                     self.connection.serve()
             self.closing.wait(PAUSE)
+        self.watchdog.close()
+        self.worker.close()
 
     def warn(self, message: str) -> None:
         """Logs a message, unless it is the same as the last."""
@@ -81,7 +84,7 @@ class Connection:
         self.state: Json = {}
         self.stopping = 0.0
         self.current: tuple[object, Validity] | None = None  # the id of the command that has no answer yet
-        self.watchdog: threading.Thread | None = None
+        self.answered: threading.Event | None = None  # of the latest command
         self.reporter: threading.Thread | None = None
 
     def serve(self) -> None:
@@ -127,7 +130,9 @@ class Connection:
                 raise ValueError(f"command {line.get('id')} came before the answer to command {current[0]}")
             validity = Validity(self.deadline(line))
             self.current = (line["id"], validity)
-            self.watchdog = start("watchdog", self.perform, line, validity)
+            self.answered = answered = threading.Event()
+            self.link.watchdog.submit(lambda: self.perform(line, validity))
+            self.link.watchdog.submit(answered.set)
         elif "welcome" in line and self.reporter is None:
             if line["welcome"] != VERSION:
                 raise ValueError(f"it speaks version {line['welcome']} of the body protocol, not {VERSION}")
@@ -152,13 +157,13 @@ class Connection:
             validity.stop("expired")
         try:
             handler, command = self.handler_for(line, validity)
-        except (LookupError, TypeError, ValueError) as error:
+        except Exception as error:
             answer: Json = {"is": "failed", "why": f"the body cannot do `{line['do']}`: {describe(error)}"}
             log.error("%s", answer["why"])
         else:
             if validity.left():
                 run = Run(self.handlers, handler, command, validity)
-                run.watch(self.stopping)
+                run.watch(self.link.worker, self.stopping)
             answer = {"is": validity.end}
         if self.closed.is_set():
             return
@@ -209,8 +214,8 @@ class Connection:
         """Lets the command expire now, and waits until it has ended."""
         if current := self.current:
             current[1].stop("expired")
-        if watchdog := self.watchdog:
-            watchdog.join(within)
+        if answered := self.answered:
+            answered.wait(within)
 
     def disconnect(self) -> None:
         self.closed.set()

@@ -15,7 +15,10 @@ HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
 
 def text(value: object) -> str:
     """Any value as a text that fits into a line."""
-    return str(value)[:TEXT]
+    try:
+        return str(value)[:TEXT]
+    except Exception:
+        return type(value).__name__
 
 
 def pose(value: Any) -> list[float] | None:

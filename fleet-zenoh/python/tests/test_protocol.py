@@ -100,6 +100,19 @@ class Lines(Case):
         self.send(*({"do": "configure", "speed_limit": limit, "parameters": {}} for limit in (1, 2, None)))
         self.happens((None, {}))
 
+    def test_what_has_no_text_is_answered_all_the_same(self):
+        class Mute(Exception):
+            __str__ = None
+
+        def fail(to):
+            raise Mute
+
+        self.robot.drive(fail)
+        self.robot.work(lambda job: Mute())
+        self.start()
+        self.assertEqual(self.ask("work"), {"is": "done", "result": "Mute"})
+        self.assertEqual(self.ask("drive"), {"is": "failed", "why": "Mute"})
+
     def test_long_texts_fit_into_a_line(self):
         self.robot.work(lambda job: "\0\udc80" * 100_000)
         self.start(unavailable=lambda: "\0" * 100_000)
