@@ -8,9 +8,8 @@ import subprocess
 from pathlib import Path
 from unittest import mock, skipIf, skipUnless
 
-from mock_robot import HERE, WITHIN, Case, environment, until
-
 import fleet
+from mock_robot import HERE, WITHIN, Case, environment, until
 
 PROGRAMS = os.environ.get("FLEET_PROGRAMS")
 TASK, ROBOT = "WMS-2026-12-26-000417", "humanoid-line-a-07"

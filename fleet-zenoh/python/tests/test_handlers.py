@@ -4,9 +4,8 @@ import asyncio
 import signal
 import time
 
-from mock_robot import HERE, Case, until
-
 import fleet
+from mock_robot import HERE, Case, until
 
 
 class Async(Case):

@@ -7,10 +7,9 @@ import signal
 import sys
 from unittest import mock
 
-from mock_robot import WELCOME, WITHIN, Case, until
-
 import fleet
 from fleet_robot import program
+from mock_robot import WELCOME, WITHIN, Case, until
 
 # After the first SIGTERM it has one more piece of work done, as a robot that drains.
 ROBOT = f"""#!{sys.executable}

@@ -6,9 +6,8 @@ import time
 from fractions import Fraction
 from unittest import skipUnless
 
-from mock_robot import GOAL, WELCOME, WITHIN, Case, until
-
 import fleet
+from mock_robot import GOAL, WELCOME, WITHIN, Case, until
 
 try:
     import numpy
