@@ -71,14 +71,27 @@ pub(super) fn check_on(instance: &Instance, lengths: &Lengths, solution: &Soluti
     }
 }
 
-/// What one route comes to, or all of them.
-#[derive(Clone, Copy, Default)]
-struct Walked {
-    metres: f64,
-    /// When it is over; zero if there is nothing in it.
-    end: f64,
-    /// What counts as late.
-    late: f64,
+/// What one route comes to.
+#[derive(Clone, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct Walked {
+    /// The length of the route.
+    pub metres: f64,
+    /// When it is over, in seconds; zero if there is nothing in it.
+    pub end: f64,
+    /// Seconds that its tasks are late, each times the weight of its task.
+    pub late: f64,
+    /// For each stop: when the robot arrives, when its work begins, and when that ends.
+    pub times: Vec<[f64; 3]>,
+}
+
+/// Follows the route of each robot.
+pub(super) fn walk_all(instance: &Instance, lengths: &Lengths, solution: &Solution) -> Vec<Walked> {
+    let (mut visits, mut wrong) = (vec![0; instance.tasks.len()], Vec::new());
+    let routes = solution.routes.iter().enumerate().take(instance.robots.len());
+    routes
+        .map(|(robot, route)| walk(instance, lengths, robot, route, &mut visits, &mut wrong))
+        .collect()
 }
 
 fn walk(
@@ -94,6 +107,7 @@ fn walk(
     let (mut place, mut time, mut metres, mut late) = (spec.start, spec.shift.0, 0.0, 0.0);
     let mut aboard = fleet_core::Load::ZERO;
     let mut begun: Vec<u32> = Vec::new();
+    let mut timetable = Vec::with_capacity(route.len());
     for (task, which) in route {
         let known = instance.tasks.get(*task as usize);
         let Some((whole, stop)) = known.and_then(|task| Some((task, task.stops.get(*which as usize)?)))
@@ -104,6 +118,7 @@ fn walk(
         let id = instance.ids[*task as usize];
         let leg = far(place, stop.place.0);
         time += leg / spec.speed;
+        let arrival = time;
         let next = stop.windows.iter().find(|window| time <= window.1 + TOLERANCE);
         match (next, stop.windows.last()) {
             (Some(window), _) => time = time.max(window.0),
@@ -113,7 +128,9 @@ fn walk(
             )),
             (None, None) => {}
         }
+        let begin = time;
         time += stop.service.get(spec.pace).unwrap_or(&stop.service[0]) + stop.metres / spec.speed;
+        timetable.push([arrival, begin, time]);
         if time > stop.finish + TOLERANCE {
             wrong.push(format!(
                 "robot {robot}: task {id} ends at {time}, after {}",
@@ -156,5 +173,10 @@ fn walk(
         ));
     }
     let end = if route.is_empty() { 0.0 } else { time };
-    Walked { metres, end, late }
+    Walked {
+        metres,
+        end,
+        late,
+        times: timetable,
+    }
 }

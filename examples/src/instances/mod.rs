@@ -22,7 +22,7 @@ use fleet_core::Invalid;
 use fleet_core::allocate::search::{Reason, Robot, Solution, Task};
 
 pub use assign::Table;
-pub use check::{Checked, check};
+pub use check::{Checked, Walked, check};
 pub use goal::Goal;
 pub use lengths::Rounding;
 pub use method::{Method, show_choice};

@@ -3,8 +3,8 @@
 use fleet_core::Invalid;
 use fleet_core::allocate::search::{Model, Partwise, Reason, Search, Solution};
 
-use super::check::{Checked, check_on};
-use super::lengths::Lengths;
+use super::check::{Checked, Walked, check_on, walk_all};
+use super::lengths::{Lengths, Metric};
 use super::text::Wrong;
 use super::{Goal, Instance};
 
@@ -40,6 +40,21 @@ impl From<Instance> for Problem {
 }
 
 impl Problem {
+    /// Creates a problem whose ways come from a table: `lengths[a * places + b]` is the way from place `a` to place `b`,
+    /// or infinite if there is none. The points of `instance` tell only how many places there are.
+    ///
+    /// # Errors
+    /// If the number of lengths is not that of the places squared.
+    pub fn with_table(instance: Instance, lengths: Vec<f64>) -> Result<Self, Invalid> {
+        if instance.points.len().checked_pow(2) != Some(lengths.len()) {
+            let problem = fleet_core::Problem::Other("must be as many as places squared");
+            return Err(Invalid::new("lengths", problem));
+        }
+        let mut problem = Problem::from(instance);
+        problem.lengths.metric = Metric::Table(lengths);
+        Ok(problem)
+    }
+
     /// Returns the places, robots and tasks. Its own methods take all ways for straight: use those of the problem.
     pub fn instance(&self) -> &Instance {
         &self.instance
@@ -58,6 +73,11 @@ impl Problem {
     /// Follows all routes of `solution`, measures them and checks them against the problem.
     pub fn check(&self, solution: &Solution) -> Checked {
         check_on(&self.instance, &self.lengths, solution)
+    }
+
+    /// Returns the length and the times of each robot's route in `solution`.
+    pub fn walk(&self, solution: &Solution) -> Vec<Walked> {
+        walk_all(&self.instance, &self.lengths, solution)
     }
 
     /// Searches [part by part](Partwise), on so many threads, until `spent`, which tells from the number of rounds so far what
@@ -162,7 +182,8 @@ impl Problem {
 
     fn longest_way(&self) -> f64 {
         if !self.lengths.are_straight() {
-            return self.lengths.all(&self.instance.points).fold(0.0, f64::max);
+            let ways = self.lengths.all(&self.instance.points);
+            return ways.filter(|way| way.is_finite()).fold(0.0, f64::max);
         }
         let [low, high] = self.instance.corners();
         (high.0 - low.0).hypot(high.1 - low.1)

@@ -303,7 +303,7 @@ impl Choices {
         config
     }
 
-    fn travel(&self, floor: &Floor) -> Box<dyn Travel> {
+    pub(crate) fn travel(&self, floor: &Floor) -> Box<dyn Travel + Send> {
         match floor.map() {
             Some(map) => {
                 let travel = GridTravel::new(map.clone());

@@ -35,6 +35,10 @@ impl Site {
 
     /// The ways between the points of the scenario, with a cache of so many bytes or of the usual size.
     pub fn travel(&self, cache_bytes: Option<usize>) -> Box<dyn Travel> {
+        self.ways(cache_bytes)
+    }
+
+    pub(crate) fn ways(&self, cache_bytes: Option<usize>) -> Box<dyn Travel + Send> {
         let bytes = cache_bytes.unwrap_or(fleet_core::travel::DEFAULT_CACHE_BYTES);
         Box::new(
             self.map

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use fleet_core::Point;
 use fleet_core::sim::Setup;
+use fleet_core::{Point, Travel};
 
 use super::args::Args;
 use super::bundled::Choice;
@@ -67,6 +67,13 @@ impl Input {
             },
             operations,
         ))
+    }
+
+    pub(super) fn travel(&self, choices: &Choices) -> Box<dyn Travel + Send> {
+        match &self.site {
+            Some(site) => site.ways(choices.cache_bytes),
+            None => choices.travel(&self.scenario.floor),
+        }
     }
 
     pub(super) fn setup(&self, choices: &Choices) -> Setup {

@@ -19,6 +19,29 @@ pub(crate) fn print(
     resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
 ) -> io::Result<()> {
+    let mut out = io::stdout().lock();
+    let printed = if args.json {
+        json(summary, results, resources, rollout)
+            .map_err(io::Error::from)
+            .and_then(|json| writeln!(out, "{}", printable(&json)))
+    } else if args.quiet {
+        Ok(())
+    } else {
+        write!(out, "{}", printable(&text(summary, results, resources, rollout)))
+    };
+    match printed {
+        // Whoever reads our output may stop reading.
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        other => other,
+    }
+}
+
+pub(super) fn json(
+    summary: &Summary,
+    results: &Results,
+    resources: &[ResourceFigures],
+    rollout: Option<&RolloutSummary>,
+) -> serde_json::Result<String> {
     #[derive(serde::Serialize)]
     struct Json<'a> {
         #[serde(flatten)]
@@ -31,27 +54,13 @@ pub(crate) fn print(
         rollout: Option<&'a RolloutSummary>,
     }
 
-    let mut out = io::stdout().lock();
-    let printed = if args.json {
-        serde_json::to_string_pretty(&Json {
-            summary,
-            ran_empty: results.ran_empty.unwrap_or(0),
-            out_of_range: results.out_of_range,
-            resources,
-            rollout,
-        })
-        .map_err(io::Error::from)
-        .and_then(|json| writeln!(out, "{}", printable(&json)))
-    } else if args.quiet {
-        Ok(())
-    } else {
-        write!(out, "{}", printable(&text(summary, results, resources, rollout)))
-    };
-    match printed {
-        // Whoever reads our output may stop reading.
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        other => other,
-    }
+    serde_json::to_string_pretty(&Json {
+        summary,
+        ran_empty: results.ran_empty.unwrap_or(0),
+        out_of_range: results.out_of_range,
+        resources,
+        rollout,
+    })
 }
 
 fn text(

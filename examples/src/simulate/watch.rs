@@ -8,13 +8,15 @@ use std::time::{Duration, Instant};
 use crate::events::{Options, SimulatedLog};
 use crate::run::{Recorder, Trace, clock};
 use crate::scenario::{Reveal, Scenario, Site};
-use fleet_core::sim::{Happening, Observer, Sim};
+use fleet_core::sim::{Happening, Invariants, Observer, Sim};
 use fleet_core::{NodeId, Time};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 /// The recorder and, if asked for, a trace.
 pub(crate) struct Watcher {
     pub(crate) recorder: Recorder,
+    /// Checks after each step, beyond those of the recorder.
+    pub(crate) promises: Option<Invariants>,
     events: Option<SimulatedLog>,
     trace: Option<(Trace<BufWriter<File>>, PathBuf)>,
 }
@@ -28,6 +30,7 @@ impl Watcher {
         };
         Ok(Watcher {
             recorder,
+            promises: None,
             events: None,
             trace,
         })
@@ -53,6 +56,7 @@ impl Watcher {
     }
 
     pub(crate) fn after_step(&mut self, sim: &mut Sim) -> Result<(), String> {
+        self.promises.iter_mut().for_each(|promises| promises.look(sim));
         self.events
             .as_mut()
             .map_or(Ok(()), |log| log.update(sim))
@@ -87,6 +91,9 @@ fn unwritable(path: &Path, error: &io::Error) -> String {
 impl Observer for Watcher {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         self.recorder.observe(now, happening);
+        if let Some(promises) = &mut self.promises {
+            promises.observe(now, happening);
+        }
         if let Some(log) = &mut self.events {
             log.observe(now, happening);
         }

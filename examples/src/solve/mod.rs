@@ -2,6 +2,7 @@
 
 mod answer;
 mod args;
+mod search;
 
 use std::fs;
 use std::path::Path;
@@ -16,7 +17,7 @@ use args::Args;
 use clap::Parser;
 use fleet_core::Invalid;
 use fleet_core::allocate::assignment;
-use fleet_core::allocate::search::best_of;
+pub use search::Options;
 
 type Error = Box<dyn std::error::Error>;
 
@@ -107,25 +108,15 @@ fn route(problem: &Problem, args: &Args, stop: &AtomicBool) -> Result<Answer, In
         errln!("{}: {robots} robots, {tasks} tasks", instance.name);
     }
     let began = Instant::now();
-    let spent = |rounds| {
-        let spent = match args.rounds {
-            Some(most) if rounds >= most => 1.0,
-            Some(most) => rounds as f64 / most as f64,
-            None if args.seconds == 0.0 => 1.0,
-            None => began.elapsed().as_secs_f64() / args.seconds,
-        };
-        if stop.load(Ordering::Relaxed) { 1.0 } else { spent }
+    let options = Options {
+        goal,
+        method: args.allocator,
+        seconds: args.seconds,
+        rounds: args.rounds,
+        seed: args.seed,
+        threads: args.runs,
     };
-    let seeds = args.seed..args.seed.saturating_add(args.runs);
-    let threads = args.runs as usize;
-    let (solution, rounds) = if args.allocator.is_none() && instance.has_parts(goal, threads) {
-        problem.solve_in_parts(goal, args.seed, threads, spent)?
-    } else {
-        best_of(seeds, |seed| {
-            let found = problem.allocate(goal, args.allocator, seed, spent)?;
-            Ok((goal.rank(&found.0), found))
-        })?
-    };
+    let (solution, rounds) = options.search(problem, stop)?;
     let seconds = began.elapsed().as_secs_f64();
     let checked = problem.check(&solution);
     Answer::routed(problem, goal, &solution, checked, (seconds, rounds))

@@ -13,13 +13,14 @@ use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
 use crate::scenario::{Scenario, Wrong};
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Operations {
     changes: Vec<(Origin, Change)>,
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
 }
 
+#[derive(Clone)]
 struct Change {
     at: Time,
     values: Values,

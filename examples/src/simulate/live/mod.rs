@@ -15,9 +15,9 @@ use fleet_live::http::{self, Server};
 use fleet_live::{Backend, Credentials, Query, User};
 use serde_json::Value;
 
-use super::Failure;
 use super::args::Args;
 use super::input::Input;
+use super::run::Failure;
 use crate::program::errln;
 use crate::run::Choices;
 use crate::scenario::Operations;

@@ -12,8 +12,8 @@ use serde_json::Value;
 use super::new_tasks;
 use crate::run::Choices;
 use crate::scenario::Operations;
-use crate::simulate::Failure;
 use crate::simulate::input::Input;
+use crate::simulate::run::Failure;
 
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;

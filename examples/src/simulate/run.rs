@@ -1,0 +1,224 @@
+//! One run: from its start to its end, and its results.
+
+use std::io::{self, IsTerminal};
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use fleet_core::allocate::custom::CustomAllocator;
+use fleet_core::sim::updates::Updates;
+use fleet_core::sim::{Setup, Sim};
+use fleet_core::{Point, Time, UtcTime};
+use fleet_site::events::Map;
+
+use super::args::Args;
+use super::input::Input;
+use super::output;
+use super::rollout::RolloutSummary;
+use super::watch::{Progress, Watcher};
+use crate::program::errln;
+use crate::report::{self, Report};
+use crate::run::{self, Choices, Recorder, Summary};
+use crate::scenario::{Operations, Reveal, Scenario};
+
+pub(super) type Failure = Box<dyn std::error::Error>;
+
+/// How long a run of a pool of tasks lasts if nothing says otherwise, in seconds.
+const POOL_DURATION: u64 = 1000;
+
+/// After everything that the scenario still has in store, and after so long without any robot doing anything, a run
+/// without a duration has come to its end.
+const STANDSTILL: Duration = Duration::from_secs(3600);
+
+/// The last moment at which something happens because the scenario says so.
+fn last_planned(scenario: &Scenario) -> Duration {
+    let submitted = scenario.tasks.iter().map(|timed| timed.at);
+    let released = scenario.tasks.iter().filter_map(|timed| timed.task.release());
+    let healed = scenario.partitions.iter().map(|cut| cut.until);
+    let repaired = scenario
+        .breakdowns
+        .iter()
+        .map(|event| event.at.saturating_add(event.repair_after.unwrap_or_default()));
+    submitted
+        .chain(released.map(|time| time.since(UtcTime::from_micros(0))))
+        .chain(healed)
+        .chain(repaired)
+        .max()
+        .unwrap_or_default()
+}
+
+/// A run, before and after.
+pub(super) struct Run {
+    pub(super) sim: Sim,
+    pub(super) watcher: Watcher,
+    pub(super) until: Option<Duration>,
+    updates: Option<Updates>,
+    last_planned: Duration,
+    progress: Progress,
+    wall: Duration,
+    pub(super) interrupted: bool,
+}
+
+impl Run {
+    pub(super) fn new(
+        args: &Args,
+        input: &Input,
+        operations: Operations,
+        setup: Setup,
+        allocator: Option<Arc<dyn CustomAllocator>>,
+    ) -> Result<Self, Failure> {
+        let scenario = &input.scenario;
+        let pool =
+            matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
+        let until = args.duration.or(scenario.duration).or(pool);
+        let show = !args.quiet && !args.json && io::stderr().is_terminal();
+        let recorder = Recorder::new(scenario, !args.no_report);
+        let mut sim = Sim::new(setup)?;
+        if let Some(allocator) = allocator {
+            sim = sim.with_allocator(allocator)?;
+        }
+        let updates = operations.start(&mut sim)?;
+        let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
+        if let Some(folder) = &args.events {
+            watcher.log_events(folder, scenario, input.site.as_ref(), &mut sim)?;
+        }
+        Ok(Run {
+            sim,
+            watcher,
+            until,
+            last_planned: last_planned(scenario),
+            progress: Progress::new(show, scenario, until),
+            updates,
+            wall: Duration::ZERO,
+            interrupted: false,
+        })
+    }
+
+    pub(super) fn go(mut self, stop: &mut dyn FnMut() -> bool) -> Result<Self, Failure> {
+        let began = Instant::now();
+        let until = self
+            .until
+            .map_or(Time::from_micros(u64::MAX - 1), |until| Time::ZERO + until);
+        while self.step(until) {
+            self.watcher.after_step(&mut self.sim)?;
+            self.interrupted = stop();
+            if self.interrupted || self.stands_still() {
+                break;
+            }
+            self.progress.update(&self.sim, &self.watcher.recorder);
+        }
+        self.wall = began.elapsed();
+        self.progress.finish();
+        self.watcher.finish(&mut self.sim)?;
+        Ok(self)
+    }
+
+    /// Returns whether the run goes on.
+    fn step(&mut self, until: Time) -> bool {
+        if self.sim.is_over() && !self.is_updating() {
+            return false;
+        }
+        match &mut self.updates {
+            Some(updates) => updates.step(&mut self.sim, until, &mut self.watcher),
+            None => self.sim.step(until, &mut self.watcher),
+        }
+    }
+
+    fn is_updating(&self) -> bool {
+        self.updates
+            .as_ref()
+            .is_some_and(|updates| !updates.is_over(self.sim.now()))
+    }
+
+    /// Whether nothing can be expected to happen any more: messages alone go on for ever.
+    fn stands_still(&self) -> bool {
+        let now = self.sim.now().since(Time::ZERO);
+        self.until.is_none()
+            && now > self.last_planned.saturating_add(STANDSTILL)
+            && !self.is_updating()
+            && self
+                .watcher
+                .recorder
+                .still_since()
+                .is_some_and(|since| now > since + STANDSTILL)
+    }
+
+    pub(super) fn tell(&self, args: &Args, input: &Input, choices: &Choices) -> Result<ExitCode, Failure> {
+        let (summary, recorder) = (self.summary(input, choices), &self.watcher.recorder);
+        let rollout = self.updates.as_ref().map(RolloutSummary::new);
+        output::print(
+            args,
+            &summary,
+            &run::results(&summary, recorder, &self.sim),
+            &recorder.log.resource_figures(summary.duration),
+            rollout.as_ref(),
+        )?;
+        if self.interrupted {
+            let tasks = &summary.tasks;
+            errln!(
+                "interrupted after {:.0} simulated seconds: {} of {} tasks were done; no report was written",
+                summary.duration,
+                tasks.done,
+                tasks.submitted
+            );
+            return Ok(ExitCode::from(130));
+        }
+        if !args.no_report {
+            let written = self.page(input, &summary).write(&args.report);
+            written.map_err(|error| format!("--report {}: {error}", args.report.display()))?;
+            if !args.quiet {
+                errln!("report: {}", args.report.display());
+            }
+        }
+        if summary.complete || self.until.is_some() {
+            return Ok(ExitCode::SUCCESS);
+        }
+        errln!(
+            "error: {} of {} tasks were left when no robot had done anything for an hour; the report says why",
+            self.sim.open() + self.sim.coming(),
+            summary.tasks.total
+        );
+        Ok(ExitCode::from(3))
+    }
+
+    pub(super) fn summary(&self, input: &Input, choices: &Choices) -> Summary {
+        let wall = self.wall.as_secs_f64();
+        Summary::new(&input.scenario, choices, &self.watcher.recorder, &self.sim, wall)
+    }
+
+    pub(super) fn json(&self, summary: &Summary) -> serde_json::Result<String> {
+        let recorder = &self.watcher.recorder;
+        output::json(
+            summary,
+            &run::results(summary, recorder, &self.sim),
+            &recorder.log.resource_figures(summary.duration),
+            self.updates.as_ref().map(RolloutSummary::new).as_ref(),
+        )
+    }
+
+    pub(super) fn page(&self, input: &Input, summary: &Summary) -> Page {
+        let (recorder, site) = (&self.watcher.recorder, input.site.as_ref());
+        Page {
+            report: run::report(&input.scenario, recorder, &self.sim, summary),
+            resources: recorder.log.resource_story(),
+            corner: input.corner,
+            levels: site.map(|site| Map::levels(site.map())).unwrap_or_default(),
+        }
+    }
+}
+
+/// All that the report shows.
+#[derive(Clone)]
+pub(super) struct Page {
+    report: Report,
+    resources: Option<serde_json::Value>,
+    corner: Point,
+    levels: Vec<(String, f64, f64)>,
+}
+
+impl Page {
+    pub(super) fn write(self, path: &Path) -> io::Result<()> {
+        report::write_at(path, self.report, self.resources, self.corner, &self.levels)
+    }
+}

@@ -1,0 +1,151 @@
+//! The runs of `simulate` for another program, such as the Python package.
+
+use std::ffi::OsString;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::Parser;
+use clap::error::{ContextKind, ContextValue};
+use fleet_core::allocate::custom::CustomAllocator;
+use fleet_core::sim::{Invariants, Violation};
+use fleet_core::{Time, Travel};
+
+use super::args::Args;
+use super::input::Input;
+use super::run::{Page, Run};
+use crate::run::Choices;
+use crate::scenario::{Operations, Scenario};
+
+/// A scenario and the choices for it, ready to be run any number of times.
+pub struct Simulation {
+    args: Args,
+    input: Input,
+    operations: Operations,
+    choices: Choices,
+}
+
+/// What a run has come to.
+#[non_exhaustive]
+pub struct Outcome {
+    /// The summary, as `simulate --json` prints it.
+    pub json: String,
+    /// The first violation of each promise that was broken.
+    pub broken: Vec<Violation>,
+    page: Page,
+}
+
+impl Outcome {
+    /// Writes the report, an HTML file that needs nothing else.
+    ///
+    /// # Errors
+    /// If the file cannot be written.
+    pub fn write_report(&self, path: &Path) -> io::Result<()> {
+        self.page.clone().write(path)
+    }
+}
+
+impl Simulation {
+    /// Reads what these arguments of `simulate` name. Those for the live page and for printing have no effect.
+    ///
+    /// # Errors
+    /// Which argument is wrong, or where a file is.
+    pub fn read(arguments: impl IntoIterator<Item = OsString>) -> Result<Self, String> {
+        let arguments = [OsString::from("simulate"), "--quiet".into()]
+            .into_iter()
+            .chain(arguments);
+        let args = Args::try_parse_from(arguments).map_err(|error| refusal(&error))?;
+        let (input, operations) = Input::read(&args).map_err(|error| error.to_string())?;
+        let choices = args.choices().or_scenario(&input.scenario);
+        Ok(Simulation {
+            choices: choices.map_err(|error| error.to_string())?,
+            args,
+            input,
+            operations,
+        })
+    }
+
+    /// Returns the scenario.
+    pub const fn scenario(&self) -> &Scenario {
+        &self.input.scenario
+    }
+
+    /// Returns the ways between the places of the scenario.
+    pub fn travel(&self) -> Box<dyn Travel + Send> {
+        self.input.travel(&self.choices)
+    }
+
+    /// Runs the scenario, and checks the promises after each step. Returns `None` as soon as `stop` returns `true`.
+    ///
+    /// # Errors
+    /// If the scenario cannot start, as with an allocator under a strategy in which robots choose.
+    pub fn run(
+        &self,
+        allocator: Option<Arc<dyn CustomAllocator>>,
+        stop: &mut dyn FnMut() -> bool,
+    ) -> Result<Option<Outcome>, Box<dyn std::error::Error>> {
+        let (input, is_custom) = (&self.input, allocator.is_some());
+        let setup = input.setup(&self.choices);
+        let promises = Invariants::of(&setup.config, &setup.robots, calm(&input.scenario));
+        let mut run = Run::new(&self.args, input, self.operations.clone(), setup, allocator)?;
+        run.watcher.promises = Some(promises);
+        let mut run = run.go(stop)?;
+        if run.interrupted {
+            return Ok(None);
+        }
+        let mut summary = run.summary(input, &self.choices);
+        if is_custom {
+            (summary.settings.algorithm, summary.settings.allocator) = ("custom".into(), "custom".into());
+        }
+        Ok(Some(Outcome {
+            json: run.json(&summary)?,
+            broken: broken(&mut run),
+            page: run.page(input, &summary),
+        }))
+    }
+}
+
+/// From when no robot is cut off or under repair any more.
+fn calm(scenario: &Scenario) -> Time {
+    let healed = scenario.partitions.iter().map(|cut| cut.until);
+    let breakdowns = scenario.breakdowns.iter();
+    let repaired = breakdowns.map(|event| event.at.saturating_add(event.repair_after.unwrap_or_default()));
+    Time::ZERO + healed.chain(repaired).max().unwrap_or(Duration::ZERO)
+}
+
+fn broken(run: &mut Run) -> Vec<Violation> {
+    let Some(mut promises) = run.watcher.promises.take() else {
+        return Vec::new();
+    };
+    promises.finish(&run.sim);
+    // The check of L1 knows neither maps nor ageing. And at the end of a given duration tasks may well be open.
+    let is_judged = |broken: &&Violation| match broken.promise {
+        "L1" => false,
+        "L3" => run.until.is_none(),
+        _ => true,
+    };
+    promises.violations().iter().filter(is_judged).cloned().collect()
+}
+
+/// Names the argument without its dashes, and says what is wrong with it.
+fn refusal(error: &clap::Error) -> String {
+    let Some(ContextValue::String(argument)) = error.get(ContextKind::InvalidArg) else {
+        return error.to_string();
+    };
+    let name = argument
+        .trim_start_matches('-')
+        .split(' ')
+        .next()
+        .unwrap_or_default();
+    let value = error.get(ContextKind::InvalidValue).map(ToString::to_string);
+    match (
+        std::error::Error::source(error),
+        error.get(ContextKind::ValidValue),
+        value,
+    ) {
+        (Some(why), ..) => format!("{name}: {why}"),
+        (None, Some(valid), Some(value)) => format!("{name}: there is no '{value}': choose from {valid}"),
+        _ => format!("{name}: {}", error.kind()),
+    }
+}
