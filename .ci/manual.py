@@ -30,6 +30,7 @@ SECONDS = 8  # a command that takes longer is ended as by Ctrl-C: it has begun, 
 LONG_SENTENCE = 35  # words
 
 # Pages whose named files and `console` blocks are one whole example. The commands must print what the page shows.
+# tutorial.py follows tutorial.md.
 WHOLE = [
     "encryption.md",
     "events.md",
