@@ -45,8 +45,11 @@ WHOLE = [
     "updates.md",
 ]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
-# What differs from run to run: dates, times of day, measurements, keys and hashes.
-VARIES = r"\d{4}-\d\d-\d\d|\d{8}T\d{6}Z|[\d:]+:\d\d|\d+\.\d{3,}|[\d.]+(?= (?:s|ms|%|events)\b| %)|[0-9a-f]{16,}"
+# What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
+VARIES = (
+    r"[0-9a-f]{16,}|\d{10}\.\d+|\d{4}-\d\d-\d\d|\d{8}T\d{6}Z|(?<!\d)\d\d(?::\d\d)+"
+    r"|[\d.]+(?= (?:s|ms|events)\b| %)"
+)
 
 # Why a command is not run here.
 ELSEWHERE = {
