@@ -213,7 +213,7 @@ pub struct Limits {
     /// How many rounds a coordinator searches for a better plan, for every 20 new tasks. Default: 500.
     ///
     /// Fewer new tasks count as 20. The search ends after ten rounds for each task of the plan. If tasks wait outside
-    /// the plan, it is shorter in proportion. A fleet that does more than 100 tasks a second gets fewer rounds too.
+    /// the plan, it is shorter in proportion. Over time, a coordinator searches at most 250 rounds a second.
     pub search: u64,
     /// The most tasks in one message. Default: 64.
     pub batch: usize,

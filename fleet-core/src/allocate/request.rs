@@ -55,7 +55,7 @@ impl PlanRequest {
         };
         let mut groups = 0;
         while let Some(middle) = unsearched.first().copied() {
-            for robot in plan.search_around(middle, effort, travel) {
+            for robot in plan.search_around(middle, effort, travel).0 {
                 unsearched.remove(&robot);
             }
             groups += 1;

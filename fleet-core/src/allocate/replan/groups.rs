@@ -45,15 +45,15 @@ impl Effort {
 
 impl Replanner {
     /// Searches the group around the robot `middle`, and no other. Returns the robots that need no further search,
-    /// which include `middle`.
+    /// which include `middle`, and the number of rounds.
     pub(crate) fn search_around<T: Travel + ?Sized>(
         &mut self,
         middle: RobotId,
         effort: Effort,
         travel: &mut T,
-    ) -> Vec<RobotId> {
+    ) -> (Vec<RobotId>, u64) {
         let Some(middle) = self.places.get(&middle) else {
-            return alloc::vec![middle];
+            return (alloc::vec![middle], 0);
         };
         let mut group = self.group_around(*middle, travel);
         let planned = group.iter().map(|robot| self.seats[*robot].schedule.not_begun());
@@ -67,7 +67,8 @@ impl Replanner {
             // Robots at the edge of the group have neighbours outside it, and get another turn.
             group.truncate((group.len() * 3 / 4).max(1));
         }
-        group.iter().map(|robot| self.seats[*robot].robot.id()).collect()
+        let searched = group.iter().map(|robot| self.seats[*robot].robot.id());
+        (searched.collect(), rounds)
     }
 
     /// Searches one group of robots after the other, those first that were changed.

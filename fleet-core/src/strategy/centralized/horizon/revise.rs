@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::plan::Plan;
+use super::search::ROUNDS_A_SECOND;
 use super::work::Work;
 use super::{Facts, Horizon, Market};
 use crate::allocate::search::Rounds;
@@ -14,10 +15,6 @@ use crate::ids::{RobotId, TaskId};
 /// The search takes ten tasks together for each new one, but at least and at most so many. With twice as many, routes
 /// hardly differ. The work of a step grows with the square.
 pub(super) const GROUP: (usize, usize) = (150, 500);
-
-/// The most rounds of search for each second of the fleet's work. A round takes some 50 µs, so the coordinator keeps up
-/// with its robots, however many they are and however short their tasks. From 250 to 4,000, routes hardly differ.
-const ROUNDS_A_SECOND: f64 = 1_000.0;
 
 /// What a revision has left to do.
 pub(super) struct Rest {

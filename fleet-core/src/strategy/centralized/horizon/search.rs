@@ -9,6 +9,13 @@ use crate::context::Context;
 use crate::ids::RobotId;
 use crate::time::Time;
 
+/// The most rounds of search for each second of the fleet's work. A round takes some 50 µs, so the coordinator keeps up
+/// with its robots, however many they are and however short their tasks. From 250 to 4,000, routes hardly differ.
+pub(super) const ROUNDS_A_SECOND: f64 = 250.0;
+
+/// The search may use the rounds of so much time in advance, for a burst of tasks.
+const ADVANCE: Duration = Duration::from_secs(120);
+
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Search {
     scheduler: Scheduler,
@@ -18,6 +25,8 @@ pub(super) struct Search {
     unsearched: BTreeSet<RobotId>,
     /// The robots that have yet to be searched before a mostly new plan is committed.
     draft: BTreeSet<RobotId>,
+    /// The time up to which the search has used its [`ROUNDS_A_SECOND`].
+    used_until: Time,
 }
 
 impl Search {
@@ -97,10 +106,17 @@ impl Search {
             times: 1,
         };
         if self.scheduler.patience.is_none() {
-            for robot in plan.search_around(middle, effort, cx.travel) {
+            // A draft cannot wait, because no robot gets its tasks before it is searched.
+            if !effort.is_draft && self.used_until > cx.now.time + ADVANCE {
+                return;
+            }
+            let (searched, rounds) = plan.search_around(middle, effort, cx.travel);
+            for robot in searched {
                 self.draft.remove(&robot);
                 self.unsearched.remove(&robot);
             }
+            let took = Duration::from_secs_f64(rounds as f64 / ROUNDS_A_SECOND);
+            self.used_until = self.used_until.max(cx.now.time) + took;
         } else if self.pending.is_none() {
             let unsearched = &core::mem::take(&mut self.unsearched) | &self.draft;
             self.pending =
