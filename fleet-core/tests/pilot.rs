@@ -10,7 +10,7 @@ use fleet_core::journal::MemoryStorage;
 use fleet_core::output::Outside;
 use fleet_core::resource::{Change, Kind};
 use fleet_core::{
-    Config, Driver, Euclidean, Event, Journal, MemoryNetwork, Node, Pilot, Place, RobotId, StartError,
+    Config, Driver, Euclidean, Event, Journal, Load, MemoryNetwork, Node, Pilot, Place, RobotId, StartError,
     StopReason, TaskId, Time, Turn,
 };
 use rig::{CHIEF, Cart, Site, TICK, config, door, robot, task, utc};
@@ -187,6 +187,26 @@ fn a_body_without_a_task_is_told_how_long_it_holds_its_door() {
     site.cart_mut(0).speed = 0.1;
     site.until("it is in the door", |site| site.cart(0).x > 5.0);
     assert_renewals_end_at_the_halt(&mut site, |cart| cart.target.get().is_some());
+}
+
+#[test]
+fn a_failed_drive_back_to_a_halted_pick_leaves_the_load_in_doubt() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    let mut delivery = task(1, &[1.0, 2.0]);
+    delivery.stops[0].load = Load::new(&[1.0]).unwrap();
+    delivery.stops[1].load = Load::new(&[-1.0]).unwrap();
+    site.submit(delivery);
+    site.until("it picks", |site| site.cart(0).works());
+    site.cart_mut(0).is_lost = true;
+    site.wait(1);
+    (site.cart_mut(0).is_lost, site.cart_mut(0).is_stuck) = (false, true);
+    site.wait(5);
+    assert!(site.cart(0).notices.contains(&Notice::Failed("stuck".into())));
+    let stranded = site.chief.node().stranded_loads();
+    assert!(
+        matches!(&stranded[..], [one] if !one.is_certain()),
+        "{stranded:?}"
+    );
 }
 
 #[test]

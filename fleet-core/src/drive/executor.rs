@@ -52,6 +52,8 @@ pub struct Executor<B: Body> {
     loaded: Option<(TaskId, Report)>,
     /// Whether the executor has moved on to the next stop for that report.
     has_left_stop: bool,
+    /// Whether the node waits for the end of work that changes the load.
+    is_load_open: bool,
     looked: Time,
     /// The hash of a new map, until the node has it.
     map: Option<u64>,
@@ -111,6 +113,7 @@ impl<B: Body> Executor<B> {
             unsent: None,
             loaded: None,
             has_left_stop: false,
+            is_load_open: false,
             looked: Time::ZERO,
             map: None,
             is_suspended: false,
@@ -375,7 +378,7 @@ impl<B: Body> Executor<B> {
         };
         (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
-        self.lacks_path = reply.lacks_path;
+        (self.lacks_path, self.is_load_open) = (reply.lacks_path, reply.is_load_open);
         self.set_doubt(reply.doubt);
         if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
             job.permitted = now;
@@ -569,7 +572,12 @@ impl<B: Body> Executor<B> {
     fn fail(&mut self, now: Time, reason: String, node: &mut impl NodeAccess) {
         match &self.goal {
             Goal::Task(job) => {
-                self.unsent = Some((job.task.id(), Report::Failed(reason.clone())));
+                // A failure says that the load is as before. The way back to halted work tells nothing of that.
+                let report = match self.is_load_open && self.stage != Stage::Work {
+                    true => Report::GiveBack,
+                    false => Report::Failed(reason.clone()),
+                };
+                self.unsent = Some((job.task.id(), report));
                 self.end(&Notice::Failed(reason));
                 self.send(node);
             }

@@ -101,6 +101,8 @@ pub(super) struct Reply {
     pub(super) is_suspended: bool,
     /// Whether the node has the task in hand too.
     pub(super) is_in_hand: bool,
+    /// Whether work that changes the load has begun for the task, and has not been reported as ended.
+    pub(super) is_load_open: bool,
     pub(super) lacks_resource: bool,
     pub(super) lacks_path: bool,
     pub(super) grant: Option<Grant>,
@@ -174,6 +176,7 @@ impl Query {
                 .find_map(|(holds, doubt)| holds.then_some(doubt)),
             is_suspended: self.is_suspended,
             is_in_hand: self.is_in_hand(turn),
+            is_load_open: self.task.is_some_and(|(task, ..)| node.is_load_open(task)),
             lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
             lacks_path: node.lacks_path(),
             grant: node.resource_permit(&Purpose::Way, now).cloned(),

@@ -26,6 +26,12 @@ impl Node {
         }
     }
 
+    /// Whether the robot on this node has begun to pick up or put down for `task`, and has not reported the end.
+    pub(crate) fn is_load_open(&self, task: TaskId) -> bool {
+        let mut own = self.robot.iter().flat_map(|robot| robot.commitments());
+        own.any(|one| one.task() == Some(task) && !one.is_certain() && !one.is_cleared)
+    }
+
     /// Returns the loads that no task moves on, as this witness knows them: the robot is lost, has left the task, or
     /// the task has ended undone.
     ///

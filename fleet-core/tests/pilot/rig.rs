@@ -42,6 +42,7 @@ pub(super) fn task(id: u128, stops: &[f64]) -> TaskSpec {
 
 pub(super) fn robot(id: u128, cart: &Cart) -> Robot {
     let mut spec = RobotSpec::new(RobotId::from_u128(id), Place::at(cart.x, 0.0));
+    spec.capacity = vec![1.0];
     // The node must learn the true level from the body.
     spec.battery = cart.level.map(|_| BatterySpec {
         capacity: 1e6,
