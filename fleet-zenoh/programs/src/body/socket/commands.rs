@@ -10,11 +10,16 @@ use crate::body::Doing;
 
 /// How often in a row a command may expire unrenewed before it counts as failed.
 const EXPIRIES: u32 = 10;
-/// For how many tasks the last work with a load is remembered. A robot keeps fewer commitments.
+/// For how many tasks the last work is remembered. A robot keeps fewer commitments.
 const REMEMBERED: usize = 64;
 
-/// A task, and the number of a stop at which the load changes.
-pub(super) type LoadStop = (TaskId, usize);
+/// The stop of a task at which the body works.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct WorkAt {
+    pub(super) task: TaskId,
+    pub(super) stop: usize,
+    pub(super) changes_load: bool,
+}
 
 /// What the robot's loop allows: `left`, from the moment at which the body sent the state line `seq`.
 #[derive(Clone, Copy, Debug)]
@@ -30,11 +35,13 @@ struct Open {
     /// Whether the command is still the first of the queue.
     is_wanted: bool,
     halted: Option<Instant>,
-    loads: Option<LoadStop>,
+    /// The first line that was meant as the answer and was wrong, and when it came.
+    misanswered: Option<(Instant, String)>,
+    at: Option<WorkAt>,
     load_before: Option<f64>,
 }
 
-/// What has become of work that changes the load, unless the load is as before.
+/// What has become of work that must not start again.
 #[derive(Clone, Debug)]
 enum Outcome {
     Done(Option<String>),
@@ -45,8 +52,8 @@ enum Outcome {
 pub(super) struct Commands {
     /// The commands for the latest order of the robot's loop.
     queue: VecDeque<Act>,
-    /// What the work in the queue does to the load.
-    loads: Option<LoadStop>,
+    /// Where the work in the queue is.
+    at: Option<WorkAt>,
     open: Option<Open>,
     last_id: u64,
     expiries: u32,
@@ -55,7 +62,7 @@ pub(super) struct Commands {
     knows_outcome: bool,
     result: Option<String>,
     /// The loop starts halted work again, and the body's `done` can cross the halt. A load must not be picked twice.
-    outcomes: VecDeque<(LoadStop, Outcome)>,
+    outcomes: VecDeque<(WorkAt, Outcome)>,
 }
 
 impl Commands {
@@ -68,15 +75,10 @@ impl Commands {
     }
 
     /// Replaces all commands. Returns the halt for the one that the body has.
-    pub(super) fn replace(
-        &mut self,
-        acts: Vec<Act>,
-        loads: Option<LoadStop>,
-        now: Instant,
-    ) -> Option<ToBody> {
+    pub(super) fn replace(&mut self, acts: Vec<Act>, at: Option<WorkAt>, now: Instant) -> Option<ToBody> {
         let undocks = self.may_be_docked && acts.first().is_some_and(|act| *act != Act::Dock);
         self.queue = undocks.then_some(Act::Undock).into_iter().chain(acts).collect();
-        (self.loads, self.expiries, self.failure, self.result) = (loads, 0, None, None);
+        (self.at, self.expiries, self.failure, self.result) = (at, 0, None, None);
         self.open.as_mut()?.is_wanted = false;
         self.halt(now)
     }
@@ -98,9 +100,11 @@ impl Commands {
             return Some(ToBody::Control(Control::Continue(open.term)));
         }
         let act = self.queue.front()?.clone();
-        let loads = self.loads.filter(|_| matches!(act, Act::Work(_)));
-        if let Some((_, outcome)) = self.outcomes.iter().find(|(stop, _)| Some(*stop) == loads) {
-            self.end_work(outcome.clone());
+        let at = self.at.filter(|_| matches!(act, Act::Work(_)));
+        if let Some((at, outcome)) = self.outcomes.iter().find(|(done, _)| Some(*done) == at).cloned() {
+            // Only the fleet can tell when a load is no longer what this outcome says.
+            self.outcomes.retain(|(other, _)| at.changes_load || *other != at);
+            self.end_work(outcome);
             return None;
         }
         self.may_be_docked |= act == Act::Dock;
@@ -111,7 +115,8 @@ impl Commands {
             term,
             is_wanted: true,
             halted: None,
-            loads,
+            misanswered: None,
+            at,
             load_before: load,
         });
         Some(ToBody::Command(Command { act, term }))
@@ -127,12 +132,14 @@ impl Commands {
             (_, end) => format!("the body has answered `{end}` in the middle of its work"),
         };
         let is_as_before = answer.load.is_some() && answer.load == open.load_before;
-        let outcome = match answer.is {
-            End::Done => Some(Outcome::Done(answer.result.clone())),
-            _ => (!is_as_before).then(|| Outcome::Unknown(why.clone())),
-        };
-        if let Some((stop, outcome)) = open.loads.zip(outcome) {
-            return self.remember(stop, outcome, open.is_wanted);
+        match (open.at, answer.is) {
+            (Some(at), End::Done) if at.changes_load || !open.is_wanted => {
+                return self.remember(at, Outcome::Done(answer.result.clone()), open.is_wanted);
+            }
+            (Some(at), _) if at.changes_load && !is_as_before => {
+                return self.remember(at, Outcome::Unknown(why), open.is_wanted);
+            }
+            _ => {}
         }
         match answer.is {
             _ if !open.is_wanted => {}
@@ -151,21 +158,60 @@ impl Commands {
         }
     }
 
+    /// The body has sent a wrong answer: to the command `id`, if that much could be read.
+    pub(super) fn misanswered(&mut self, id: Option<u64>, why: String, now: Instant) {
+        if let Some(open) = self
+            .open
+            .as_mut()
+            .filter(|open| id.is_none_or(|id| id == open.term.id))
+        {
+            open.misanswered.get_or_insert((now, why));
+        }
+    }
+
+    /// Lets the open command fail if a wrong answer came more than `patience` ago, and no right one. The body takes the
+    /// command for answered, and would never answer again. Returns whether it has failed.
+    pub(super) fn give_up(&mut self, patience: Duration, now: Instant) -> bool {
+        let Some(Open {
+            term,
+            misanswered: Some((at, why)),
+            ..
+        }) = &self.open
+        else {
+            return false;
+        };
+        let is_over = now > *at + patience;
+        if is_over {
+            let why = Some(format!("the body's answer is wrong: {why}"));
+            self.answered(&Answer {
+                id: term.id,
+                is: End::Failed,
+                why,
+                result: None,
+                load: None,
+            });
+        }
+        is_over
+    }
+
     /// The connection is gone, and no answer will come.
     pub(super) fn disconnected(&mut self) {
         if let Some(Open {
-            loads: Some(stop),
+            at: Some(stop),
             is_wanted,
             ..
         }) = self.open.take()
+            && stop.changes_load
         {
             let why = "the body was lost in the middle of its work".to_owned();
             self.remember(stop, Outcome::Unknown(why), is_wanted);
         }
     }
 
-    pub(super) fn forget(&mut self, task: TaskId) {
-        self.outcomes.retain(|((other, _), _)| *other != task);
+    /// The fleet knows what the body carries for `task`.
+    pub(super) fn forget_load(&mut self, task: TaskId) {
+        self.outcomes
+            .retain(|(at, _)| at.task != task || !at.changes_load);
     }
 
     /// Ends the latest order, with the load as it was.
@@ -214,8 +260,8 @@ impl Commands {
         Some(ToBody::Control(Control::Halt { id: open.term.id }))
     }
 
-    fn remember(&mut self, stop: LoadStop, outcome: Outcome, is_wanted: bool) {
-        self.forget(stop.0);
+    fn remember(&mut self, stop: WorkAt, outcome: Outcome, is_wanted: bool) {
+        self.outcomes.retain(|(other, _)| other.task != stop.task);
         self.outcomes.push_front((stop, outcome.clone()));
         self.outcomes.truncate(REMEMBERED);
         if is_wanted {
@@ -237,7 +283,11 @@ mod tests {
     use super::super::protocol::Work;
     use super::*;
 
-    const PICK: LoadStop = (TaskId::from_u128(1), 0);
+    const PICK: WorkAt = WorkAt {
+        task: TaskId::from_u128(1),
+        stop: 0,
+        changes_load: true,
+    };
 
     fn permit(seq: u64) -> Option<Permit> {
         let left = Duration::from_micros(700_900);
@@ -257,6 +307,10 @@ mod tests {
 
     /// Orders the pick, and returns whether the body gets it.
     fn pick(commands: &mut Commands) -> bool {
+        work(commands, PICK)
+    }
+
+    fn work(commands: &mut Commands, at: WorkAt) -> bool {
         let work = Work {
             name: "box".into(),
             stop: 0,
@@ -267,7 +321,7 @@ mod tests {
             load: vec![1.0],
             task: serde_json::Value::Null,
         };
-        commands.replace(vec![Act::Work(work)], Some(PICK), Instant::now());
+        commands.replace(vec![Act::Work(work)], Some(at), Instant::now());
         commands.next(permit(1), Some(0.0), Instant::now()).is_some()
     }
 
@@ -287,8 +341,26 @@ mod tests {
         commands.answered(&answer(1, End::Done, None));
         assert_eq!(commands.next(permit(2), None, Instant::now()), None);
         assert_eq!(commands.doing(), Doing::Finished);
-        commands.forget(PICK.0);
+        commands.forget_load(PICK.task);
         assert!(pick(&mut commands));
+    }
+
+    #[test]
+    fn other_work_whose_done_crosses_the_halt_counts_once() {
+        let (mut commands, weld) = (
+            Commands::new(false),
+            WorkAt {
+                changes_load: false,
+                ..PICK
+            },
+        );
+        assert!(work(&mut commands, weld));
+        commands.replace(Vec::new(), None, Instant::now());
+        commands.answered(&answer(1, End::Done, None));
+        commands.forget_load(weld.task);
+        assert!(!work(&mut commands, weld));
+        assert_eq!(commands.doing(), Doing::Finished);
+        assert!(work(&mut commands, weld));
     }
 
     #[test]
@@ -312,6 +384,19 @@ mod tests {
             assert!(!pick(&mut commands));
             assert!(matches!(commands.doing(), Doing::Failed(_)) && !commands.knows_outcome());
         }
+    }
+
+    #[test]
+    fn a_wrong_answer_that_is_not_corrected_fails_its_command() {
+        let (mut commands, now, second) = (Commands::new(false), Instant::now(), Duration::from_secs(1));
+        assert!(pick(&mut commands));
+        commands.misanswered(Some(7), "of another command".into(), now);
+        assert!(!commands.give_up(second, now + 2 * second));
+        commands.misanswered(None, "result: is no text".into(), now);
+        assert!(!commands.give_up(second, now + second));
+        assert!(commands.give_up(second, now + 2 * second));
+        assert!(matches!(commands.doing(), Doing::Failed(why) if why.ends_with("is no text")));
+        assert!(!commands.knows_outcome());
     }
 
     #[test]

@@ -4,8 +4,9 @@ use std::fs::{self, Permissions};
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::Shutdown;
 use std::os::unix::fs::{FileTypeExt, PermissionsExt};
-use std::os::unix::net::{UnixListener, UnixStream};
+use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
 use std::path::{Path, PathBuf};
+use std::process;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Arc, OnceLock};
@@ -149,14 +150,20 @@ impl Drop for Listener {
     }
 }
 
+/// The socket gets its name only when no other user can open it.
 fn bind(path: &Path) -> io::Result<UnixListener> {
-    let socket = UnixListener::bind(path)?;
-    fs::set_permissions(path, Permissions::from_mode(0o600))?;
-    // Whoever has connected before the permissions were set may be another user. A body connects again.
-    socket.set_nonblocking(true)?;
-    while socket.accept().is_ok() {}
-    socket.set_nonblocking(false)?;
-    Ok(socket)
+    SocketAddr::from_pathname(path)?;
+    let unnamed = path.with_file_name(format!(".{}", process::id()));
+    let _ = fs::remove_file(&unnamed);
+    let socket = UnixListener::bind(&unnamed)?;
+    let named = fs::set_permissions(&unnamed, Permissions::from_mode(0o600)).and_then(|()| {
+        // Whoever has connected so far is no body.
+        socket.set_nonblocking(true)?;
+        while socket.accept().is_ok() {}
+        socket.set_nonblocking(false)?;
+        fs::hard_link(&unnamed, path)
+    });
+    fs::remove_file(&unnamed).and(named).map(|()| socket)
 }
 
 fn accept(socket: &UnixListener, tell: &SyncSender<Arrival>, shared: &Arc<Shared>) {
@@ -238,11 +245,9 @@ fn next_line(lines: &mut impl BufRead) -> Option<Result<FromBody, BadLine>> {
         if !line.ends_with(b"\n") {
             (line.len() > LONGEST).then_some(())?;
             lines.skip_until(b'\n').ok()?;
-            return Some(Err(BadLine::new(
-                "",
-                format_args!("the line has more than {LONGEST} bytes"),
-            )));
+            let bad = BadLine::new("", format_args!("the line has more than {LONGEST} bytes"));
+            return Some(Err(bad.of(&line)));
         }
     }
-    Some(FromBody::parse(&line))
+    Some(FromBody::parse(&line).map_err(|bad| bad.of(&line)))
 }

@@ -28,7 +28,7 @@ use crate::fleet_settings::Exported;
 use crate::map::RobotMap;
 use crate::setup::{AVAILABILITY, BATTERY_READING, BODY_LINK, POSE, Settings};
 use crate::{Wrong, names, out, say, tasks};
-use commands::{Commands, LoadStop, Permit};
+use commands::{Commands, Permit, WorkAt};
 use frame::Origin;
 use listener::{Arrival, Connection, Heard, Listener};
 use protocol::{Act, Answer, BadLine, Control, End, Hello, State, ToBody, VERSION, Welcome, Work, shortened};
@@ -182,6 +182,9 @@ impl Socket {
                 }
                 (Heard::Bad(bad), Some(link)) => {
                     link.connection.send(&ToBody::Error(bad.clone()));
+                    if bad.is_answer {
+                        self.commands.misanswered(bad.id, bad.to_string(), at);
+                    }
                     self.warn_of(&bad);
                 }
                 (Heard::Closed, Some(_)) => {
@@ -292,8 +295,8 @@ impl Socket {
         })
     }
 
-    fn order(&mut self, acts: Vec<Act>, loads: Option<LoadStop>, now: Instant) {
-        let halt = self.commands.replace(acts, loads, now);
+    fn order(&mut self, acts: Vec<Act>, at: Option<WorkAt>, now: Instant) {
+        let halt = self.commands.replace(acts, at, now);
         self.send(halt);
         self.go_on(now);
     }
@@ -382,8 +385,12 @@ impl Body for Socket {
             load: stop.load.amounts(),
             task: tasks::json(task),
         };
-        let loads = (stop.load != Load::ZERO).then_some((task.id(), number));
-        self.order(vec![Act::Work(work)], loads, now);
+        let at = Some(WorkAt {
+            task: task.id(),
+            stop: number,
+            changes_load: stop.load != Load::ZERO,
+        });
+        self.order(vec![Act::Work(work)], at, now);
     }
 
     fn result(&mut self) -> Option<String> {
@@ -405,6 +412,10 @@ impl Body for Socket {
 
     fn look(&mut self, now: Instant) -> Doing {
         self.receive();
+        if self.commands.give_up(self.silence, now) {
+            // Only a new `hello` says for sure that the body stands.
+            self.disconnect();
+        }
         self.go_on(now);
         self.commands.doing()
     }
@@ -426,7 +437,7 @@ impl Body for Socket {
     }
 
     fn start_afresh(&mut self, task: TaskId) {
-        self.commands.forget(task);
+        self.commands.forget_load(task);
     }
 
     fn configure(&mut self, parameters: &Parameters) {
@@ -468,7 +479,7 @@ impl Body for Socket {
         let mut all = mem::take(&mut self.readings);
         all.push(check(BODY_LINK, self.link_fault()));
         let Some(state) = self.state() else {
-            all.push(check(POSE, self.link_fault()));
+            all.extend([check(POSE, self.link_fault()), check(AVAILABILITY, None)]);
             return all;
         };
         let lacks =

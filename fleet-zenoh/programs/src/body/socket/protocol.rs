@@ -220,6 +220,12 @@ pub(super) struct BadLine {
     error: String,
     /// The field that is wrong. Empty if the whole line is.
     field: String,
+    /// Whether the line was meant as an answer.
+    #[serde(skip)]
+    pub(super) is_answer: bool,
+    /// The command that it names.
+    #[serde(skip)]
+    pub(super) id: Option<u64>,
 }
 
 impl BadLine {
@@ -231,6 +237,20 @@ impl BadLine {
         BadLine {
             error: shortened(&error),
             field: shortened(field),
+            is_answer: false,
+            id: None,
+        }
+    }
+
+    /// Notes what can be made out of `line`, which may be no JSON, or only its beginning.
+    pub(super) fn of(self, line: &[u8]) -> Self {
+        let value: Option<Value> = serde_json::from_slice(line).ok();
+        let id = value.as_ref().and_then(|value| value.get("id")?.as_u64());
+        let is_answer = id.is_some() || line.windows(4).any(|bytes| bytes == br#""is""#);
+        BadLine {
+            is_answer,
+            id,
+            ..self
         }
     }
 }

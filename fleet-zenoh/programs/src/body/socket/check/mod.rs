@@ -53,6 +53,13 @@ pub struct Args {
     program: Vec<OsString>,
 }
 
+impl Args {
+    /// The metres in which a body must stand. Its last pose is a moment old, and it may take all of `stopping`.
+    fn way_to_stop(&self) -> f64 {
+        self.speed * (self.stopping + 0.2) + self.noise
+    }
+}
+
 fn positive(text: &str) -> Result<f64, String> {
     let number = text.parse().ok().filter(|number| (1e-3..=1e4).contains(number));
     number.ok_or_else(|| "give a number from 0.001 to 10000".to_owned())
@@ -118,6 +125,14 @@ pub fn run(args: &Args) -> ExitCode {
 
 /// Returns how many checks have failed.
 fn check(args: &Args, socket: &Path) -> Result<usize, String> {
+    // A drive can begin in the middle of the line. A body that does not stop must then get clearly farther than one that does.
+    let shortest = 3.0 * args.way_to_stop() + 0.6 * args.speed;
+    if args.distance < shortest {
+        return Err(format!(
+            "--distance: is too short for this --speed and --stopping: give {} at least",
+            shortest.ceil()
+        ));
+    }
     let stop = fleet_zenoh::site::stop_on_signal().map_err(|error| error.to_string())?;
     let mut rig = Rig::open(args, socket, stop)?;
     out::remark(format_args!(

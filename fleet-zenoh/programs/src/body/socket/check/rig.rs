@@ -36,6 +36,8 @@ pub(super) struct Rig<'a> {
     is_open: bool,
     /// Each state line renews the open command for so many seconds.
     pub(super) renewal: Option<f64>,
+    /// The renewals name this state line, and not the latest one.
+    pub(super) stale: Option<u64>,
     /// The answer to the latest command.
     pub(super) answer: Option<Answer>,
     /// What was wrong with the body's lines: the first one, and how many there were.
@@ -60,6 +62,7 @@ impl<'a> Rig<'a> {
             id: 0,
             is_open: false,
             renewal: None,
+            stale: None,
             answer: None,
             bad: None,
             longest_gap: Duration::ZERO,
@@ -114,6 +117,7 @@ impl<'a> Rig<'a> {
     /// Begins a new command, which the caller sends. Each state line renews it.
     pub(super) fn begin(&mut self) -> Term {
         (self.id, self.is_open, self.renewal, self.answer) = (self.id + 1, true, Some(SILENCE), None);
+        self.stale = None;
         self.term(SILENCE)
     }
 
@@ -123,10 +127,10 @@ impl<'a> Rig<'a> {
     }
 
     /// The latest command, valid for `seconds` from the latest state line.
-    pub(super) const fn term(&self, seconds: f64) -> Term {
+    pub(super) fn term(&self, seconds: f64) -> Term {
         Term {
             id: self.id,
-            seq: self.seq,
+            seq: self.stale.unwrap_or(self.seq),
             seconds,
         }
     }
@@ -196,7 +200,10 @@ impl<'a> Rig<'a> {
             Heard::Refused(bad) => self.note(bad.to_string()),
             _ if !is_body => {}
             Heard::State(state) => {
-                self.longest_gap = self.longest_gap.max(at - self.heard);
+                // A body may take its time until it knows where it is.
+                if self.pose.is_some() {
+                    self.longest_gap = self.longest_gap.max(at - self.heard);
+                }
                 (self.seq, self.heard, self.pose) = (state.seq, at, state.pose);
                 if let Some(seconds) = self.renewal.filter(|_| self.is_open) {
                     self.send(&Control::Continue(self.term(seconds)));

@@ -10,6 +10,8 @@ use super::rig::Rig;
 
 /// For how many seconds a body is watched that must stand still.
 const WATCHED: f64 = 1.0;
+/// By how many radians the heading of a standing body may vary.
+const TURN: f64 = 0.15;
 /// So many seconds of a command outlast each trial.
 const LONG: f64 = 60.0;
 
@@ -33,7 +35,7 @@ pub(super) const TRIALS: [Trial; 10] = [
     },
     Trial {
         name: "drive",
-        why: "The work at a stop begins when the drive is `done`.",
+        why: "The work at a stop begins when the drive is `done`. Operators count on the speed limit.",
         needs_watchdog: false,
         run: drive,
     },
@@ -106,6 +108,13 @@ fn drive(rig: &mut Rig<'_>) -> Found {
             "it answered `done` {off:.2} m from the goal; send a state line before each answer"
         ));
     }
+    let speed = (rig.args.distance - off) / seconds;
+    if speed > 1.2 * rig.args.speed {
+        return Err(format!(
+            "it drove {speed:.2} m/s, and `configure` had set a limit of {}",
+            rig.args.speed
+        ));
+    }
     stands(rig, "after `done`")?;
     Ok(format!(
         "it arrived after {seconds:.1} s, {off:.2} m from the goal"
@@ -113,7 +122,8 @@ fn drive(rig: &mut Rig<'_>) -> Found {
 }
 
 fn halt(rig: &mut Rig<'_>) -> Found {
-    set_out(rig)?;
+    // A body needs some way to reach its speed.
+    set_out(rig, rig.args.distance / 3.0)?;
     // The command stays valid, so that only the halt can end it.
     rig.send(&Control::Continue(rig.term(LONG)));
     rig.halt();
@@ -123,8 +133,9 @@ fn halt(rig: &mut Rig<'_>) -> Found {
 }
 
 fn expiry(rig: &mut Rig<'_>) -> Found {
-    set_out(rig)?;
+    set_out(rig, rig.args.noise)?;
     lets_expire(rig)?;
+    rig.stale = None;
     rig.send(&Control::Continue(rig.term(LONG)));
     stands(rig, "after `expired` and a late `continue`")?;
     Ok("it stopped in time, and a late `continue` did not revive the drive".to_owned())
@@ -132,11 +143,12 @@ fn expiry(rig: &mut Rig<'_>) -> Found {
 
 fn old_line(rig: &mut Rig<'_>) -> Found {
     let (old, act) = (rig.seq, drive_to(far_end(rig)?));
-    stands(rig, "without a command")?;
+    // The line is younger than the usual `for`, so that a body must read this one.
+    rig.wait(SILENCE / 2.0, |_| false)?;
     let from = position(rig)?;
     let term = Term {
         seq: old,
-        seconds: WATCHED * 0.9,
+        seconds: SILENCE / 4.0,
         ..rig.begin()
     };
     rig.renewal = None;
@@ -184,17 +196,13 @@ fn work(rig: &mut Rig<'_>) -> Found {
 }
 
 fn closed_socket(rig: &mut Rig<'_>) -> Found {
-    let goal = set_out(rig)?;
+    set_out(rig, rig.args.noise)?;
     // The command stays valid, so that only the closed socket can end it.
     rig.renewal = Some(LONG);
     let seq = rig.seq;
     rig.wait(SILENCE, |rig| rig.seq > seq + 1)?;
     let from = position(rig)?;
-    // The last pose is a moment old, and the body may take all of `stopping`.
-    let allowed = rig.args.speed * (rig.args.stopping + 0.2) + rig.args.noise;
-    if distance(from, goal) < 1.5 * allowed {
-        return Err("the line is too short to tell: give a longer --distance, or a lower --speed".to_owned());
-    }
+    let allowed = rig.args.way_to_stop();
     rig.die(2.0 * rig.args.stopping + 1.5);
     rig.connect()
         .map_err(|why| format!("after the socket had closed, {why}"))?;
@@ -208,7 +216,7 @@ fn closed_socket(rig: &mut Rig<'_>) -> Found {
 
 fn restart(rig: &mut Rig<'_>) -> Found {
     if rig.stops_itself() {
-        set_out(rig)?;
+        set_out(rig, rig.args.noise)?;
     }
     rig.die(rig.args.stopping);
     rig.connect().map_err(|why| format!("after the restart, {why}"))?;
@@ -227,7 +235,7 @@ fn restart(rig: &mut Rig<'_>) -> Found {
 fn newer_robot(rig: &mut Rig<'_>) -> Found {
     rig.send(&json!({"weather": {"do": "rain", "id": 1}}));
     let Term { id, seq, seconds } = rig.begin();
-    rig.send(&json!({"do": "juggle", "id": id, "seq": seq, "for": seconds}));
+    rig.send(&json!({"do": "a-check-that-must-be-refused", "id": id, "seq": seq, "for": seconds}));
     answers(rig, End::Failed, rig.args.timeout, "an unknown command")?;
     let (Term { id, seq, seconds }, [x, y]) = (rig.begin(), position(rig)?);
     rig.send(&json!({"style": {"x": [], "do": "halt"}, "do": "drive", "id": id, "seq": seq, "for": seconds, "x": x, "y": y}));
@@ -274,16 +282,16 @@ fn far_end(rig: &Rig<'_>) -> Result<[f64; 2], String> {
     })
 }
 
-fn has_left(rig: &Rig<'_>, from: [f64; 2]) -> bool {
-    position(rig).is_ok_and(|at| distance(at, from) > rig.args.noise)
+fn has_left(rig: &Rig<'_>, from: [f64; 2], metres: f64) -> bool {
+    position(rig).is_ok_and(|at| distance(at, from) > metres)
 }
 
-/// Starts a drive, and returns its goal when the body is under way.
-fn set_out(rig: &mut Rig<'_>) -> Result<[f64; 2], String> {
+/// Starts a drive, and returns its goal when the body has driven so many `metres`.
+fn set_out(rig: &mut Rig<'_>, metres: f64) -> Result<[f64; 2], String> {
     let (from, goal) = (position(rig)?, far_end(rig)?);
     rig.command(drive_to(goal));
     match rig.wait(rig.args.timeout, |rig| {
-        rig.answer.is_some() || has_left(rig, from)
+        rig.answer.is_some() || has_left(rig, from, metres)
     })? {
         false => Err("the body does not set out".to_owned()),
         true if rig.answer.is_some() => Err(format!("{} before the check could begin", said(rig))),
@@ -291,15 +299,15 @@ fn set_out(rig: &mut Rig<'_>) -> Result<[f64; 2], String> {
     }
 }
 
-/// Renews the open command no more, and expects `expired` in time.
+/// Renews the open command only with lines that name an old state, as those from a buffer do, and expects `expired` in time.
 fn lets_expire(rig: &mut Rig<'_>) -> Result<f64, String> {
-    rig.renewal = None;
+    rig.stale = Some(rig.seq);
     let left = SILENCE - rig.heard.elapsed().as_secs_f64();
     answers(
         rig,
         End::Expired,
         left + rig.args.stopping,
-        "the last `continue`, which was for 1 s",
+        "the last `continue` with a new `seq`, which was for 1 s",
     )
 }
 
@@ -332,8 +340,15 @@ fn stands(rig: &mut Rig<'_>, when: &str) -> Result<(), String> {
 }
 
 fn stays_at(rig: &mut Rig<'_>, at: [f64; 2], when: &str) -> Result<(), String> {
-    let seq = rig.seq;
-    match rig.wait(WATCHED, |rig| has_left(rig, at))? {
+    let (seq, heading) = (rig.seq, rig.pose.unwrap_or_default()[2]);
+    let has_turned = |rig: &Rig<'_>| {
+        rig.pose
+            .is_some_and(|[.., now]| (now - heading).cos() < TURN.cos())
+    };
+    match rig.wait(WATCHED, |rig| {
+        has_turned(rig) || has_left(rig, at, rig.args.noise)
+    })? {
+        true if has_turned(rig) => Err(format!("it turned by more than {TURN} rad {when}")),
         true => Err(format!("it moved by more than {} m {when}", rig.args.noise)),
         false if rig.seq == seq => Err(format!("it sent no state line for {WATCHED} s {when}")),
         false => Ok(()),
