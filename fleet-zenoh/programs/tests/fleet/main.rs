@@ -2,6 +2,7 @@
 
 mod actions;
 mod astray;
+mod bodies;
 mod canaries;
 mod chaos;
 mod clocks;
