@@ -407,7 +407,9 @@ static inline void fb_note_state(fleet_body *b, const fleet_state *s) {
         fb_put_number(line, ",", s->heading);
     }
     fb_put(line, has_pose ? "]" : ",\"pose\":null");
-    if (s->has_battery && fb_finite(s->battery)) fb_put_number(line, ",\"battery\":", s->battery);
+    /* A gauge may be a little beyond its range, and `robot` would drop the whole line. */
+    double level = s->battery > 1 && s->battery <= 1.05 ? 1 : s->battery < 0 && s->battery >= -0.05 ? 0 : s->battery;
+    if (s->has_battery && fb_finite(level)) fb_put_number(line, ",\"battery\":", level);
     b->has_load = s->has_load && fb_finite(s->load);
     if (b->has_load) fb_put_number(line, ",\"load\":", b->load = s->load);
     if (s->unavailable) fb_put_text(line, ",\"unavailable\":", s->unavailable, 512);

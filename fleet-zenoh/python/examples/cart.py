@@ -45,7 +45,7 @@ parser.add_argument("--id", help="the robot's name; by default that of the setti
 parser.add_argument("--config", help="the settings file")
 given, more = parser.parse_known_args()
 
-robot = fleet.Robot(given.id, config=given.config, arguments=more)
+robot = fleet.Robot(given.id, config=given.config, stops_itself=True, arguments=more)
 base = Base()
 top_speed, speed_limit, carried = 0.0, math.inf, 0
 

@@ -43,7 +43,7 @@ class Robot:
     of the end from its command. It returns when the body stands still. An exception fails the command.
 
     `name` and the settings file `config` go to the program `robot`, with further `arguments`. `program` and `socket` replace the
-    paths of that program and of its socket. Say `stops_itself=False` if the vehicle goes on while this program is frozen or
+    paths of that program and of its socket. Say `stops_itself=True` only if the vehicle stops when this program is frozen or
     dead, and `rides_lifts=True` if it can change levels.
     """
 
@@ -52,7 +52,7 @@ class Robot:
         name: str | None = None,
         config: str | os.PathLike[str] | None = None,
         *,
-        stops_itself: bool = True,
+        stops_itself: bool,
         rides_lifts: bool = False,
         arguments: Sequence[str] = (),
         program: str | os.PathLike[str] | None = None,

@@ -49,7 +49,7 @@ class Case(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
         self.path = str(self.folder / "body.sock")
-        self.robot = fleet.Robot("r")
+        self.robot = fleet.Robot("r", stops_itself=True)
         self.events, self.records, self.id, self.stream = [], [], 0, None
         handler = logging.Handler()
         handler.emit = self.records.append

@@ -210,12 +210,12 @@ class Plain(Case):
         with self.assertRaisesRegex(TypeError, "pose: give a function"):
             self.robot.run(pose=(0, 0, 0))
         with self.assertRaisesRegex(TypeError, "give a list"):
-            fleet.Robot("r", arguments="--speed 2")
+            fleet.Robot("r", stops_itself=True, arguments="--speed 2")
 
 
 FROZEN = """
 import asyncio, os, signal, sys, time, fleet
-robot = fleet.Robot("r")
+robot = fleet.Robot("r", stops_itself=True)
 robot.drive(print)
 sys.setswitchinterval(100)  # the thread that wakes first keeps the interpreter
 

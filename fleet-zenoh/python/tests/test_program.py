@@ -56,7 +56,7 @@ os._exit(130)
 
 BODY = """
 import asyncio, os, sys, fleet
-robot = fleet.Robot("g1-7", "robot.toml", program="./robot", socket="body.sock", arguments=sys.argv[1:])
+robot = fleet.Robot("g1-7", "robot.toml", stops_itself=True, program="./robot", socket="body.sock", arguments=sys.argv[1:])
 robot.drive(print)
 robot.work("drop")(print)
 
