@@ -19,7 +19,7 @@ const LIST: &str = ".written";
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Manifests")]
 pub struct Manifests {
-    /// A site file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
+    /// A placement file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
     site: PathBuf,
     /// The folder for the files
     #[arg(long, value_name = "FOLDER", default_value = "manifests")]
@@ -108,7 +108,7 @@ fn overrides(common: &Common) -> toml::Table {
 fn warn(site: &PlacedSite, common: &Common) {
     if common.config.is_some() || common.size.is_some() || common.map.is_some() {
         eprintln!(
-            "warning: --config, --size and --map do not apply: use `settings` and `machines` of the site file"
+            "warning: --config, --size and --map do not apply: use `settings` and `machines` of the placement file"
         );
     }
     let strategy = overrides(common)

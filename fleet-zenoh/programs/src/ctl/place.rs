@@ -16,7 +16,7 @@ use crate::placement::{PlacedSite, source};
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = "Placement")]
 pub struct Place {
-    /// A site file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
+    /// A placement file, or a pattern: single-robot, robot-edge, robot-cloud, fleet
     site: PathBuf,
     /// Show the fallback for the loss of this machine, or of the link between two machines
     #[arg(long, value_name = "MACHINE[,MACHINE]")]
@@ -26,7 +26,7 @@ pub struct Place {
     copy: Option<PathBuf>,
 }
 
-/// The site file that `--copy` wrote.
+/// The placement file that `--copy` wrote.
 #[derive(Serialize)]
 struct Copied {
     site: String,

@@ -14,7 +14,7 @@ use crate::{say, stop};
 #[derive(Parser)]
 #[command(version, mut_args = |flag| flag.global(true))]
 pub struct Args {
-    /// The component of the site file
+    /// The component of the placement file
     #[arg(long, value_name = "NAME", default_value = "vision")]
     component: String,
     /// The robot that asks or sends

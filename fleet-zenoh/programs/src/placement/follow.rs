@@ -21,7 +21,7 @@ use crate::{Wrong, names};
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct PlacementTable {
-    /// The site file, or the name of a pattern.
+    /// The placement file, or the name of a pattern.
     pub site: Option<PathBuf>,
     /// The name of this machine in the site. Default: the robot's name.
     pub machine: Option<String>,
@@ -32,7 +32,7 @@ pub struct PlacementTable {
 }
 
 impl PlacementTable {
-    /// Prefers a site file in the folder of the settings file.
+    /// Prefers a placement file in the folder of the settings file.
     pub(crate) fn look_beside(&mut self, settings: &Path) {
         let beside = self.site.as_ref().map(|site| settings.with_file_name(site));
         self.site = beside.filter(|site| site.is_file()).or(self.site.take());
@@ -43,10 +43,10 @@ impl PlacementTable {
 #[derive(clap::Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Placement")]
 pub struct PlacementArgs {
-    /// The site file that says where components run
+    /// The placement file that says where components run
     #[arg(long, value_name = "FILE", env = "FLEET_PLACEMENT")]
     placement: Option<PathBuf>,
-    /// The name of this machine in the site file; by default the robot's name
+    /// The name of this machine in the placement file; by default the robot's name
     #[arg(long, value_name = "NAME", env = "FLEET_MACHINE")]
     machine: Option<String>,
 }
