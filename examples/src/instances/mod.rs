@@ -9,6 +9,7 @@ mod lengths;
 mod mdvrp;
 mod method;
 mod pdptw;
+mod prizes;
 mod problem;
 mod read;
 mod taptc;

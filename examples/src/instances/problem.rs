@@ -1,7 +1,7 @@
 //! A problem with all that its file says, and the search for its solution.
 
 use fleet_core::Invalid;
-use fleet_core::allocate::search::{Model, Partwise, Reason, Search, Solution};
+use fleet_core::allocate::search::{Model, Partwise, Reason, Robot, Search, Solution, Task};
 
 use super::check::{Checked, Walked, check_on, walk_all};
 use super::lengths::{Lengths, Metric};
@@ -138,6 +138,18 @@ impl Problem {
             return Ok(Vec::new());
         }
         self.model(goal, None)?.reasons(solution)
+    }
+
+    /// Returns whether the ways exist that `robot` needs to do only `task`: to each stop, and on to its end.
+    pub fn has_ways(&self, robot: &Robot, task: &Task) -> bool {
+        let stops = task.stops.iter().map(|stop| stop.place);
+        let exits = std::iter::once(robot.start).chain(stops.clone().map(|place| place.1));
+        let entries = stops.map(|place| place.0).chain(robot.end);
+        let length = |(from, to): (u32, u32)| {
+            self.lengths
+                .between(&self.instance.points, from as usize, to as usize)
+        };
+        exits.zip(entries).map(length).all(f64::is_finite)
     }
 
     fn solve_with_fewest(

@@ -27,7 +27,7 @@ impl Problem {
         let mut problem =
             Problem::parse(text, format, team.as_ref(), rounding).map_err(|error| error.of(path))?;
         problem.instance.name = text::name(path);
-        Ok(problem)
+        Ok(problem.with_prizes_above_costs())
     }
 
     /// Reads a problem from `text`. The problem has no name. [`Format::Taptc`] needs `team`, as its robots

@@ -1,5 +1,6 @@
 //! The runs of `simulate` for another program, such as the Python package.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io;
 use std::path::Path;
@@ -33,6 +34,8 @@ pub struct Outcome {
     pub json: String,
     /// The first violation of each promise that was broken.
     pub broken: Vec<Violation>,
+    /// The promises of progress that the run could not check in full, each with the reasons. None of them is in `broken`.
+    pub unchecked: BTreeMap<&'static str, String>,
     page: Page,
 }
 
@@ -98,9 +101,13 @@ impl Simulation {
         if is_custom {
             (summary.settings.algorithm, summary.settings.allocator) = ("custom".into(), "custom".into());
         }
+        let (json, broken) = (run.json(&summary)?, broken(&mut run));
+        let mut unchecked = unchecked(&input.scenario, &run);
+        unchecked.retain(|promise, _| broken.iter().all(|one| one.promise != *promise));
         Ok(Some(Outcome {
-            json: run.json(&summary)?,
-            broken: broken(&mut run),
+            json,
+            broken,
+            unchecked,
             page: run.page(input, &summary),
         }))
     }
@@ -126,6 +133,43 @@ fn broken(run: &mut Run) -> Vec<Violation> {
         _ => true,
     };
     promises.violations().iter().filter(is_judged).cloned().collect()
+}
+
+/// What the checks of L3 and L5 have passed over in this run.
+fn unchecked(scenario: &Scenario, run: &Run) -> BTreeMap<&'static str, String> {
+    let mut unchecked = BTreeMap::new();
+    let left = run.sim.open() + run.sim.coming();
+    let cut = run.until.filter(|_| left > 0);
+    if let Some(until) = cut {
+        let seconds = until.as_secs_f64();
+        let why =
+            format!("the run ended at its duration of {seconds} s, and {left} of its tasks had not ended");
+        unchecked.insert("L3", why);
+    }
+    let (robots, tasks, calm) = (&scenario.robots, &scenario.tasks, calm(scenario));
+    let batteries = robots
+        .iter()
+        .filter(|named| named.robot.battery().is_some())
+        .count();
+    let deadlines = tasks
+        .iter()
+        .filter(|timed| timed.task.deadline().is_some())
+        .count();
+    // A run that is cut short may end before a wait that counts from the calm is too long.
+    let is_calm_late = calm > Time::ZERO && (cut.is_some() || run.sim.now() <= calm);
+    let (calm, end) = (calm.as_secs_f64(), run.sim.now().as_secs_f64());
+    let reasons = [
+        (batteries > 0).then(|| format!("robots with a battery are not checked: {batteries} of {}", robots.len())),
+        (deadlines > 0).then(|| format!("tasks with a deadline are not checked: {deadlines} of {}", tasks.len())),
+        is_calm_late.then(|| {
+            format!("waits count only after the last partition or repair, at {calm:.0} s, and the run ended at {end:.0} s")
+        }),
+    ];
+    let reasons: Vec<String> = reasons.into_iter().flatten().collect();
+    if !reasons.is_empty() {
+        unchecked.insert("L5", reasons.join("; "));
+    }
+    unchecked
 }
 
 /// Names the argument without its dashes, and says what is wrong with it.

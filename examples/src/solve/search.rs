@@ -39,7 +39,8 @@ impl Options {
         }
     }
 
-    /// Searches until the budget is spent or `stop` is set. Returns the best solution, and the rounds.
+    /// Searches until the budget is spent or `stop` is set. Returns the best solution, and the rounds. Of the
+    /// solutions of several threads, the best leaves out the least in prizes, and then is the best by the goal.
     ///
     /// # Errors
     /// If a number in the problem is out of range.
@@ -60,7 +61,9 @@ impl Options {
         }
         best_of(0..self.threads, |thread| {
             let found = problem.allocate(goal, self.method, self.seed.wrapping_add(thread), spent)?;
-            Ok((goal.rank(&found.0), found))
+            let (tasks, absent) = (&problem.instance().tasks, found.0.absent.iter());
+            let lost: f64 = absent.map(|task| tasks[*task as usize].prize).sum();
+            Ok(((lost, goal.rank(&found.0)), found))
         })
     }
 }
