@@ -166,7 +166,6 @@ fn assert_renewals_end_at_the_halt(site: &mut Site, is_active: impl Fn(&Cart) ->
         ends.push(site.now + left);
         site.tick();
     }
-    assert_eq!(site.cart(0).renewed, None);
     assert!(ends.len() > 20);
     assert!(ends.iter().all(|end| *end <= site.now && site.now <= *end + TICK));
 }

@@ -1,5 +1,6 @@
 """A body that keeps the body protocol, but for the one fault that its argument names. It uses no library of ours."""
 
+import contextlib
 import json
 import math
 import os
@@ -101,10 +102,8 @@ class Body:
                     continue
                 self.move()
                 self.goal = old_goal if FAULT == "resumes-after-restart" else None
-                try:
+                with contextlib.suppress(OSError):
                     self.serve()
-                except OSError:
-                    pass
             old_goal, self.command = self.goal, None
             if FAULT != "drives-on-when-closed":
                 self.goal = None
