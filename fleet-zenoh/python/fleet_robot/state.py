@@ -14,9 +14,9 @@ HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
 
 
 def text(value: object) -> str:
-    """Any value as a text that fits into a line."""
+    """Any value as a text that fits into a line. A dict or a list becomes JSON."""
     try:
-        return str(value)[:TEXT]
+        return (json.dumps(value, default=str) if isinstance(value, (dict, list)) else str(value))[:TEXT]
     except Exception:
         return type(value).__name__
 

@@ -21,7 +21,7 @@ pub enum Mode {
 
 /// What a robot's program moves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(try_from = "String")]
 #[cfg_attr(feature = "clap", derive(clap::ValueEnum))]
 #[non_exhaustive]
 pub enum BodyKind {
@@ -32,6 +32,24 @@ pub enum BodyKind {
     Ros2,
     /// A program of your own that speaks the body protocol on a Unix socket
     Socket,
+}
+
+impl TryFrom<String> for BodyKind {
+    type Error = String;
+
+    fn try_from(word: String) -> Result<Self, String> {
+        match (word.as_str(), word.strip_prefix("socket:")) {
+            ("simulated", _) => Ok(BodyKind::Simulated),
+            ("ros2", _) => Ok(BodyKind::Ros2),
+            ("socket", _) => Ok(BodyKind::Socket),
+            (_, Some(path)) => Err(format!(
+                "in a file, write `body = \"socket\"` and `socket = {path:?}`"
+            )),
+            _ => Err(format!(
+                "unknown variant `{word}`, expected one of `simulated`, `ros2`, `socket`"
+            )),
+        }
+    }
 }
 
 /// Who decides which robot does what.

@@ -107,6 +107,14 @@ impl Commands {
             self.end_work(outcome);
             return None;
         }
+        let puts_down = matches!(&act, Act::Work(work) if work.load.iter().any(|amount| *amount < 0.0));
+        if puts_down && load == Some(0.0) {
+            // The load has fallen off, or somebody has taken it. To go on would report it as delivered.
+            self.end_work(Outcome::Unknown(
+                "the body is to put a load down, and tells `load` 0".into(),
+            ));
+            return None;
+        }
         self.may_be_docked |= act == Act::Dock;
         self.last_id += 1;
         let id = self.last_id;

@@ -487,7 +487,11 @@ impl Body for Socket {
         all.push(check(POSE, lacks(state.pose.is_none(), "pose")));
         all.push(check(AVAILABILITY, state.unavailable.as_deref().map(shortened)));
         if self.robot.battery().is_some() {
-            all.push(check(BATTERY_READING, lacks(state.battery.is_none(), "battery")));
+            let fault = lacks(state.battery.is_none(), "battery");
+            let hint = |fault| {
+                format!("{fault}, and the settings have robot.battery: let the body's program send its level")
+            };
+            all.push(check(BATTERY_READING, fault.map(hint)));
         }
         all
     }

@@ -88,6 +88,11 @@ fn check_body_says_why_a_body_does_not_come() {
         (&[][..], 2, "--socket"),
         (&["--", "/no/such/body"], 2, "/no/such/body cannot be started"),
         (&["--speed", "2", "--", "true"], 2, "--distance: is too short"),
+        (
+            &["--action", "scan", "--parameter", "shelf", "--", "true"],
+            2,
+            "write NAME=VALUE",
+        ),
         (&["--", "false"], 1, "the body's program has ended"),
         (
             &["--timeout", "0.2", "--", "sleep", "60"],

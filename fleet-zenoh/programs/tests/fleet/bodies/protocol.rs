@@ -90,6 +90,9 @@ impl Played {
         if command["do"] == "drive" && end == "done" {
             self.state["pose"] = json!([command["x"], command["y"], 0]);
         }
+        if let Some(change) = command["load"][0].as_f64().filter(|_| end == "done") {
+            self.state["load"] = (self.state["load"].as_f64().unwrap() + change).into();
+        }
         self.tell();
         self.send(&json!({"id": command["id"], "is": end, "load": self.state["load"]}));
     }
@@ -245,7 +248,7 @@ fn no_command_outlasts_the_lease() {
 #[test]
 fn a_halt_that_crosses_a_pick_neither_repeats_nor_forgets_it() {
     for (end, load, next) in [
-        ("done", 1, Some("drive")),
+        ("done", 0, Some("drive")),
         ("stopped", 0, Some("work")),
         ("stopped", 1, None),
     ] {
@@ -273,6 +276,17 @@ fn a_halt_that_crosses_a_pick_neither_repeats_nor_forgets_it() {
             }
         }
     }
+}
+
+#[test]
+fn a_body_that_has_lost_its_load_delivers_nothing() {
+    let (fleet, _socket, _robot, mut body) = site("body-empty", "", true);
+    submit(&fleet, &delivery());
+    body.does("drive");
+    body.does("work");
+    body.state["load"] = 0.into();
+    body.does("drive");
+    until_said(&fleet, &["list"], "cart may carry the load");
 }
 
 #[test]

@@ -13,6 +13,7 @@ use std::{env, fs, io, thread};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde::Serialize;
+use serde_json::Value;
 
 use crate::out::{self, outln};
 use rig::Rig;
@@ -42,6 +43,9 @@ pub struct Args {
     /// The action with which work is tried; without one, the body only has to wait
     #[arg(long, value_name = "NAME")]
     action: Option<String>,
+    /// A parameter of that action, as shelf=B2 or force=2.5; may be repeated
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parameter, requires = "action")]
+    parameter: Vec<(String, Value)>,
     /// How long the body may take to connect, or to drive the line
     #[arg(long, value_name = "SECONDS", default_value = "30", value_parser = positive)]
     timeout: f64,
@@ -58,6 +62,15 @@ impl Args {
     fn way_to_stop(&self) -> f64 {
         self.speed * (self.stopping + 0.2) + self.noise
     }
+}
+
+fn parameter(text: &str) -> Result<(String, Value), String> {
+    let (name, value) = text.split_once('=').ok_or("write NAME=VALUE")?;
+    let typed = value
+        .parse()
+        .ok()
+        .filter(|value: &Value| value.is_number() || value.is_boolean() || value.is_string());
+    Ok((name.to_owned(), typed.unwrap_or_else(|| value.into())))
 }
 
 fn positive(text: &str) -> Result<f64, String> {

@@ -169,7 +169,11 @@ fn work(rig: &mut Rig<'_>) -> Found {
         stop: 0,
         epoch: 1,
         action: rig.args.action.clone(),
-        parameters: rig.args.action.as_ref().map(|_| json!({})),
+        parameters: rig
+            .args
+            .action
+            .as_ref()
+            .map(|_| rig.args.parameter.iter().cloned().collect()),
         service: LONG,
         load: Vec::new(),
         task: json!({"id": "check-body"}),
@@ -178,7 +182,7 @@ fn work(rig: &mut Rig<'_>) -> Found {
         rig.command(work.clone());
         match rig.wait(WATCHED / 4.0, |rig| rig.answer.is_some())? {
             true => Err(format!(
-                "{} at once, so the work cannot be halted: name a longer --action",
+                "{} at once, so the work cannot be halted: name an --action that takes some seconds, and each --parameter that it needs",
                 said(rig)
             )),
             false => Ok(()),
