@@ -42,7 +42,7 @@ class View:
         """The simulated seconds since the start."""
     @property
     def open(self) -> list[OpenTask]:
-        """The tasks that wait for a robot, the most urgent first. Never empty."""
+        """The tasks that wait for a robot, the most urgent first. Never empty, and cut after the first 4,096."""
     @property
     def robots(self) -> list[Candidate]:
         """The robots that answer and take tasks. Never empty."""
@@ -125,6 +125,8 @@ class Outcome:
     def json(self) -> str: ...
     @property
     def broken(self) -> list[tuple[str, float, str]]: ...
+    @property
+    def unchecked(self) -> dict[str, str]: ...
     @property
     def rejected(self) -> list[tuple[float, str, str, str]]: ...
     @property

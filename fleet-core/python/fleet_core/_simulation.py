@@ -48,7 +48,9 @@ class Result:
         self.summary: dict[str, Any] = json.loads(outcome.json)
         """What `simulate --json` prints."""
         self.broken: list[Broken] = [Broken(*one) for one in outcome.broken]
-        """The promises that were broken. L3, L5 and L7 depend on the allocator."""
+        """The promises that were broken. L3, L5 and L7 depend on the allocator. See also `unchecked`."""
+        self.unchecked: dict[str, str] = outcome.unchecked
+        """The promises of progress, L3 and L5, that this run could not check in full, each with the reasons."""
         self.rejected: list[Rejected] = [Rejected(*one) for one in outcome.rejected]
         """The first 1,000 proposals that came to nothing."""
         self.rejections: dict[str, int] = outcome.counts
@@ -69,7 +71,8 @@ class Result:
     def __repr__(self) -> str:
         tasks, broken = self.summary["tasks"], [one.promise for one in self.broken]
         rejected = sum(self.rejections.values())
-        return f"<Result: {tasks['done']} of {tasks['total']} tasks done, broken promises {broken}, {rejected} rejected>"
+        promises = f"broken promises {broken}, unchecked {list(self.unchecked)}"
+        return f"<Result: {tasks['done']} of {tasks['total']} tasks done, {promises}, {rejected} rejected>"
 
 
 class Simulation:

@@ -71,7 +71,8 @@ def solve(
     Args:
         robots: an array of shape (n, 2), or a list of points or of `Robot`. Or a whole problem from `read`.
         tasks: an array of shape (n, 2), or a list of points, `Stop` or `Task`.
-        travel: `travel[a, b]` is the metres from place a to place b, or inf if there is no way. The diagonal counts as 0.
+        travel: `travel[a, b]` is the metres of the shortest way from place a to place b, also if that leads through other
+            places, or inf if there is no way. The diagonal counts as 0.
             Places may then be integers that name its rows. If they are points, it has a row for each robot, then for
             each stop of each task, then for each `Robot.end`. Without it, ways are straight lines.
         seconds: how long to search. 1 by default.

@@ -8,7 +8,7 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Instant;
 
 use clap::ValueEnum;
-use fleet_core::allocate::search::{Robot, Stop, Task};
+use fleet_core::allocate::search::{Reason, Robot, Stop, Task};
 use fleet_core::urgency::class_weight;
 use fleet_core::{Load, Priority};
 use fleet_examples::instances::{self, Format, Goal, Instance, ReadError};
@@ -95,12 +95,14 @@ impl Problem {
             tasks: tasks.into_iter().map(task).collect::<PyResult<_>>()?,
             goal: Goal::Distance,
         };
-        let Some(travel) = travel else {
-            return Ok(Problem(instance.into()));
+        let problem = match travel {
+            Some(travel) => {
+                let lengths = travel.as_array().iter().copied().collect();
+                instances::Problem::with_table(instance, lengths).map_err(value_error)?
+            }
+            None => instance.into(),
         };
-        let lengths = travel.as_array().iter().copied().collect();
-        let problem = instances::Problem::with_table(instance, lengths);
-        problem.map(Problem).map_err(value_error)
+        Ok(Problem(problem.with_prizes_above_costs()))
     }
 
     #[getter]
@@ -162,6 +164,15 @@ impl Problem {
         PyArray1::from_vec(py, coordinates).reshape([rows, 2])
     }
 
+    /// To the search, a missing way is one that takes for ever.
+    fn why(&self, robot: usize, task: u32, reason: Reason) -> String {
+        let Instance { robots, tasks, .. } = self.0.instance();
+        if reason == Reason::Late && !self.0.has_ways(&robots[robot], &tasks[task as usize]) {
+            return "has no way to it or from it".into();
+        }
+        reason.to_string()
+    }
+
     fn plan(&self, options: &Options, stop: &AtomicBool) -> PyResult<Plan> {
         let (problem, began) = (&self.0, Instant::now());
         let (solution, rounds) = options.search(problem, stop).map_err(value_error)?;
@@ -177,7 +188,10 @@ impl Problem {
         for (task, reasons) in problem.reasons(options.goal, &solution).map_err(value_error)? {
             let robots = unserved.entry(task).or_default();
             for (robot, reason) in reasons.iter().enumerate() {
-                robots.entry(reason.to_string()).or_default().push(robot);
+                robots
+                    .entry(self.why(robot, task, *reason))
+                    .or_default()
+                    .push(robot);
             }
         }
         let tasks = |route: &Vec<(u32, u32)>| route.iter().map(|(task, _)| *task).collect();

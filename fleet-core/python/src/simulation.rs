@@ -109,6 +109,11 @@ impl Outcome {
         &self.outcome.json
     }
 
+    #[getter]
+    fn unchecked(&self) -> BTreeMap<&'static str, String> {
+        self.outcome.unchecked.clone()
+    }
+
     fn write_report(&self, py: Python<'_>, path: PathBuf) -> io::Result<()> {
         let written = py.detach(|| self.outcome.write_report(&path));
         written.map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))

@@ -173,6 +173,43 @@ class Allocators(unittest.TestCase):
         self.assertEqual((result.summary["complete"], result.summary["tasks"]["done"]), (False, 16))
         self.assertRegex(result.broken[0].what, r"lifter and crate-\d both wait")
 
+    def test_progress_that_is_not_checked_is_named(self) -> None:
+        floor = FLOOR.read_text()
+        whole = floor.partition("[[partition]]")[0]
+        battery = "battery = { capacity = 3.6e6, level = 1.0, reserve = 0.15, per_metre = 1.0, per_second = 1.0 }"
+        late = "last partition or repair"
+        cases = [
+            ("duration = 10.0\n" + whole, {"L3": "duration of 10 s, and 19 of its tasks"}),
+            ("pool = 4\n" + re.sub("arrivals.*", "", whole), {"L3": "duration of 1000 s, and 19 of its tasks"}),
+            (whole.replace("capacity = [", battery + "\ncapacity = ["), {"L5": "battery are not checked: 5 of 5"}),
+            (whole.replace("arrivals", "deadline = 200.0\narrivals"), {"L5": "deadline are not checked: 19 of 19"}),
+            ("duration = 200.0\n" + floor.replace("until = 50.0", "until = 900.0"), {"L3": "200 s", "L5": late}),
+            ("duration = 81.0\n" + floor, {"L3": "81 s", "L5": f"{late}, at 80 s"}),
+        ]
+        for text, expected in cases:
+            with self.subTest(expected), tempfile.TemporaryDirectory() as folder:
+                Path(folder, "idle.toml").write_text(text)
+                result = Simulation(Path(folder, "idle.toml")).run(lambda view: None)
+                self.assertIn(f"unchecked {list(expected)}", repr(result))
+                for promise, reason in expected.items():
+                    self.assertIn(reason, result.unchecked[promise])
+
+    def test_progress_that_is_kept_or_broken_is_not_unchecked(self) -> None:
+        for simulation in (Simulation(FLOOR), Simulation(FLOOR, duration=5000)):
+            result = simulation.run(nearest)
+            self.assertEqual((result.broken, result.unchecked), ([], {}))
+        result = Simulation(FLOOR, duration=400).run(lambda view: None)
+        self.assertEqual(([one.promise for one in result.broken], list(result.unchecked)), (["L5"], ["L3"]))
+
+    def test_the_view_holds_only_the_first_tasks(self) -> None:
+        sizes = []
+        with tempfile.TemporaryDirectory() as folder:
+            text = FLOOR.read_text().partition("[[partition]]")[0].replace("count = 16", "count = 4200")
+            Path(folder, "many.toml").write_text(re.sub("arrivals.*", "", text))
+            Simulation(Path(folder, "many.toml"), duration=15, loss=0).run(lambda view: sizes.append(len(view.open)))
+        self.assertEqual(max(sizes), 4096)
+        self.assertIn("at most 4,096", (HERE.parents[2] / "docs/src/python-solver.md").read_text())
+
     def test_an_exception_ends_the_run_and_keeps_its_traceback(self) -> None:
         times = []
 

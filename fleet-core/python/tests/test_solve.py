@@ -121,6 +121,50 @@ class Plans(unittest.TestCase):
         plan = solve([Robot((0, 0), capacity=1)], tasks, rounds=200)
         self.assertEqual((plan.routes, plan.unserved[0]), ([[1]], {"has too much else to do": [0]}))
 
+    def test_of_the_plans_of_threads_the_one_that_loses_the_least_priority_counts(self) -> None:
+        # The robot carries either the critical task, or both others.
+        tasks = [Task((9, 0), load=2, priority="critical"), Task((1, 0), load=1), Task((2, 0), load=1)]
+        robots = [Robot((0, 0), capacity=2)]
+        alone = [solve(robots, tasks, rounds=0, seed=seed).routes for seed in range(16)]
+        self.assertTrue([[0]] in alone and [[1, 2]] in alone, alone)
+        self.assertEqual(solve(robots, tasks, rounds=0, seed=0, threads=16).routes, [[0]])
+
+    def test_no_task_is_left_out_for_what_it_costs(self) -> None:
+        now = 1.7e9
+        cases: list[tuple[Any, Any, Any]] = [
+            ([(0, 0)], [Stop((1, 0), window=(now, math.inf))], None),
+            ([Robot((0, 0), shift=(now, math.inf))], [Task((1, 0), due=0, priority="low")], None),
+            ([(0, 0)], [Stop((1, 0), service=1e12)], None),
+            ([Robot((0, 0), speed=1e-6)], [(1e4, 0)], None),
+            ([Robot((-1e9, -1e9), returns=True)], [(1e9, 1e9)], None),
+            ([0], [1], [[0, 1e9], [1e9, 0]]),
+            ([Robot(0, returns=True)], [1], [[0, 1e12], [1e12, 0]]),
+        ]
+        for number, (robots, tasks, travel) in enumerate(cases):
+            for objective in ("distance", "robots", "served", "makespan", "tardiness"):
+                with self.subTest(number=number, objective=objective):
+                    plan = solve(robots, tasks, travel, rounds=100, objective=objective)
+                    self.assertEqual((plan.routes, plan.unserved), ([[0]], {}))
+
+    def test_priorities_count_for_more_than_great_costs(self) -> None:
+        tasks = [Task(1, load=1, priority="low"), Task(2, load=1)]
+        plan = solve([Robot(0, capacity=1)], tasks, [[0, 1, 9e8], [1, 0, 9e8], [9e8, 9e8, 0]], rounds=200)
+        self.assertEqual(plan.routes, [[1]])
+
+    def test_a_file_with_very_long_ways(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "far.tsp")
+            head = "NAME: far\nTYPE: TSP\nDIMENSION: 2\nEDGE_WEIGHT_TYPE: EUC_2D\n"
+            path.write_text(head + "NODE_COORD_SECTION\n1 0 0\n2 900000000 0\nEOF\n")
+            self.assertEqual(solve(read(path), rounds=100).cost, 1.8e9)
+
+    def test_a_missing_way_is_not_called_late(self) -> None:
+        ring = [[0, 1, math.inf], [math.inf, 0, 1], [1, math.inf, 0]]
+        no_way = {"has no way to it or from it": [0]}
+        self.assertEqual(solve([Robot(0, returns=True)], [1, 2], ring, rounds=1000).unserved, {0: no_way, 1: no_way})
+        plan = solve([0], [Task(1, to=0), Task(1, deadline=0.5)], ring, rounds=100)
+        self.assertEqual(plan.unserved, {0: no_way, 1: {"would be too late": [0]}})
+
     def test_objectives(self) -> None:
         robots, tasks = [(0, 0), (0, 0)], [Stop((10, 0), service=50), Stop((11, 0), service=50)]
         self.assertEqual(solve(robots, tasks, rounds=200).cost, 11)
