@@ -196,7 +196,8 @@ fn the_deprecated_types_lose_no_setting() {
     let nesting = ["fleet: \"hall\",", "site: Settings {"];
     // The frozen types cannot get these fields.
     let later = ["actions: [],", "names_zone: true,", "on_loss_with_load: Retry,"];
-    let mut expected = [&nesting[..], &later].concat();
+    let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
+    let mut expected = [&nesting[..], &later, &of_sockets].concat();
     expected.sort_unstable();
     assert_eq!(only_working, expected);
     assert_eq!(frozen.difference(&working).next(), None);

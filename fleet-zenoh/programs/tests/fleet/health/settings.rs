@@ -69,7 +69,7 @@ fn a_wrong_setting_is_named() {
     for (text, expected) in [
         (
             "health.checks.cpus.warn = 5",
-            "one of these names: bandwidth, battery, ",
+            "one of these names: availability, bandwidth, battery, ",
         ),
         (
             "health.checks.cpu = { warn = 90, error = 80 }",
