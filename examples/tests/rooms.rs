@@ -43,7 +43,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "allocate ledger",
             "config pattern agreement",
             "output context membership store settings",
-            "rollout placement",
+            "rollout placement movement",
             "strategy",
             "node",
             "drive recurring old_names",

@@ -71,6 +71,7 @@
 //! |---|---|
 //! | this page | [`Pilot`], [`Body`], [`Task`], [`Robot`], [`Config`], [`Driver`], [`Node`], [`Turn`], [`Event`] and their parts |
 //! | [`travel`] | maps, for the distance between two places: straight lines, matrix, road map, grid map |
+//! | [`movement`] | roadmaps: where robots can stand and drive without touching each other |
 //! | [`resource`] | doors, lifts, bays and chargers that robots take turns at |
 //! | [`pattern`] | ready-made settings: where the witnesses are, and timings that suit the links |
 //! | [`placement`] | where software runs: robot, edge or cloud, with fallbacks |
@@ -123,6 +124,7 @@ pub mod journal;
 pub mod ledger;
 pub mod membership;
 pub mod message;
+pub mod movement;
 pub mod node;
 mod old_names;
 pub mod output;

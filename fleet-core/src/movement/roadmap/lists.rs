@@ -1,0 +1,55 @@
+//! Many short lists in one allocation.
+
+use alloc::vec::Vec;
+
+pub(super) struct Lists<T> {
+    /// Where each list ends in `items`.
+    ends: Vec<usize>,
+    items: Vec<T>,
+}
+
+impl<T> Lists<T> {
+    pub(super) const fn new() -> Self {
+        Lists {
+            ends: Vec::new(),
+            items: Vec::new(),
+        }
+    }
+
+    pub(super) fn push(&mut self, list: impl IntoIterator<Item = T>) {
+        self.items.extend(list);
+        self.ends.push(self.items.len());
+    }
+
+    /// The list with this number. It is empty if there is none.
+    pub(super) fn get(&self, list: usize) -> &[T] {
+        let Some(&end) = self.ends.get(list) else {
+            return &[];
+        };
+        &self.items[list.checked_sub(1).map_or(0, |before| self.ends[before])..end]
+    }
+
+    /// The number of lists.
+    pub(super) fn count(&self) -> usize {
+        self.ends.len()
+    }
+
+    /// The number of items in all lists.
+    pub(super) fn total(&self) -> usize {
+        self.items.len()
+    }
+}
+
+impl Lists<u32> {
+    /// Makes `count` sorted lists from pairs of a list's number and an item.
+    pub(super) fn of(count: usize, pairs: impl Iterator<Item = (u32, u32)>) -> Self {
+        let mut pairs: Vec<_> = pairs.collect();
+        pairs.sort_unstable();
+        Lists {
+            ends: (0..count as u32)
+                .map(|list| pairs.partition_point(|pair| pair.0 <= list))
+                .collect(),
+            items: pairs.iter().map(|pair| pair.1).collect(),
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! Vertices, lanes and their conflicts.
+
+mod builder;
+mod capacity;
+mod lists;
+mod parts;
+mod sweep;
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::{fmt, iter};
+
+pub use builder::RoadmapBuilder;
+pub use capacity::{Capacity, Flaw};
+use lists::Lists;
+use parts::Role;
+
+use crate::invalid::{Invalid, at_most, in_range};
+use crate::place::Point;
+use crate::travel::{Cell, GridMap};
+
+/// The least and the greatest radius, in metres.
+const RADII: [f64; 2] = [0.01, 100.0];
+/// A point is at a vertex if it is within so many metres along both axes.
+const AT_VERTEX: f64 = 1e-6;
+
+/// A piece of floor that a robot can hold.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[non_exhaustive]
+pub enum Floor {
+    /// The disc of a robot that stands on the vertex with this number.
+    Vertex(u32),
+    /// All that the disc covers on the lane with this number, with both ends.
+    Lane(u32),
+}
+
+/// A way from one vertex to another, in one direction.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Lane {
+    /// The vertex where the lane begins.
+    pub from: u32,
+    /// The vertex where the lane ends.
+    pub to: u32,
+    /// The metres that the lane counts as.
+    pub length: f64,
+    /// Whether the lane is a ride in a lift, which takes up floor only at its ends.
+    pub by_lift: bool,
+}
+
+impl Lane {
+    const fn driven(from: u32, to: u32, length: f64) -> Self {
+        Lane {
+            from,
+            to,
+            length,
+            by_lift: false,
+        }
+    }
+}
+
+/// The floor as robots share it: vertices where a robot can stand and turn, and directed lanes between them.
+///
+/// Robots are discs of one radius. Two pieces of [`Floor`] *conflict* if discs on them can overlap. Discs that only
+/// touch do not overlap.
+///
+/// The *core* is the largest part in which a way leads from each vertex to each other, and that no single vertex cuts
+/// in two. It has at least three vertices, so a tree has none. The stops of lifts are never in it. What hangs off the
+/// core is a *dead end*.
+///
+/// Vertices and lanes are numbered from 0. Clones share their memory.
+///
+/// # Limits
+/// A roadmap has at most 250,000 vertices, a million lanes and 30 million conflicts.
+///
+/// # Example
+/// ```
+/// use fleet_core::movement::Roadmap;
+/// use fleet_core::travel::GridMap;
+///
+/// // Two rows of three cells, and one more cell below.
+/// let grid = GridMap::from_fn(3, 3, |cell| cell.row < 2 || cell.column == 0)?;
+/// let roadmap = Roadmap::of_grid(&grid, 0.4)?;
+/// assert_eq!((roadmap.vertex_count(), roadmap.lane_count()), (7, 16));
+/// assert_eq!(roadmap.dead_end(6), Some(3));
+/// assert_eq!(roadmap.capacity().robots, 5);
+/// # Ok::<(), fleet_core::Invalid>(())
+/// ```
+#[derive(Clone)]
+pub struct Roadmap(Arc<Content>);
+
+struct Content {
+    radius: f64,
+    points: Vec<Point>,
+    /// The points in their order, each with its vertex.
+    sorted: Vec<(Point, u32)>,
+    lanes: Vec<Lane>,
+    bends: Lists<Point>,
+    leaving: Lists<u32>,
+    arriving: Lists<u32>,
+    /// Those of all vertices, then those of all lanes.
+    conflicts: Lists<Floor>,
+    roles: Vec<Role>,
+    dead_ends: usize,
+}
+
+/// The straight lines of a way.
+fn lines(from: Point, bends: &[Point], to: Point) -> impl Iterator<Item = sweep::Line> {
+    let starts = iter::once(from).chain(bends.iter().copied());
+    starts.zip(bends.iter().copied().chain([to])).map(|(a, b)| [a, b])
+}
+
+impl Roadmap {
+    /// The most vertices of a roadmap.
+    pub const MAX_VERTICES: usize = 250_000;
+    const MAX_LANES: usize = 1_000_000;
+
+    fn new(radius: f64, points: Vec<Point>, lanes: Vec<Lane>, bends: Lists<Point>) -> Result<Self, Invalid> {
+        at_most("lanes", lanes.len(), Self::MAX_LANES)?;
+        let mut shapes = Lists::new();
+        points.iter().for_each(|point| shapes.push([[*point; 2]]));
+        for (k, lane) in lanes.iter().enumerate() {
+            let (from, to) = (points[lane.from as usize], points[lane.to as usize]);
+            match lane.by_lift {
+                true => shapes.push([[from; 2], [to; 2]]),
+                false => shapes.push(lines(from, bends.get(k), to)),
+            }
+        }
+        let count = points.len();
+        let conflicts = sweep::overlaps(&shapes, radius, |shape| {
+            shape
+                .checked_sub(count as u32)
+                .map_or(Floor::Vertex(shape), Floor::Lane)
+        })?;
+        let mut sorted: Vec<_> = points.iter().copied().zip(0..).collect();
+        sorted.sort_unstable();
+        let (roles, dead_ends) = parts::roles(count, &lanes);
+        Ok(Roadmap(Arc::new(Content {
+            leaving: Lists::of(count, lanes.iter().map(|lane| lane.from).zip(0..)),
+            arriving: Lists::of(count, lanes.iter().map(|lane| lane.to).zip(0..)),
+            radius,
+            points,
+            sorted,
+            lanes,
+            bends,
+            conflicts,
+            roles,
+            dead_ends,
+        })))
+    }
+
+    /// Makes the roadmap of a grid, for discs of `radius` metres. It has a vertex in each free cell, row by row from
+    /// the top, and lanes both ways between the four neighbours. A disc that is wider than a cell reaches into walls.
+    ///
+    /// # Errors
+    /// If the radius is not from 0.01 to 100, or the roadmap would be [too large](Roadmap#limits).
+    pub fn of_grid(grid: &GridMap, radius: f64) -> Result<Roadmap, Invalid> {
+        in_range("radius", radius, RADII[0], RADII[1])?;
+        at_most("vertices", grid.free_count(), Self::MAX_VERTICES)?;
+        let cells: Vec<_> = grid.free_cells().map(|cell| (cell.row, cell.column)).collect();
+        let mut lanes = Vec::new();
+        for (&(row, column), from) in cells.iter().zip(0..) {
+            let around = [
+                (row.wrapping_sub(1), column),
+                (row, column.wrapping_sub(1)),
+                (row, column + 1),
+                (row + 1, column),
+            ];
+            let free = around.iter().filter_map(|cell| cells.binary_search(cell).ok());
+            lanes.extend(free.map(|to| Lane::driven(from, to as u32, grid.cell_size())));
+        }
+        let points = cells
+            .iter()
+            .map(|&(row, column)| grid.centre(Cell { column, row }));
+        Self::new(radius, points.collect(), lanes, Lists::new())
+    }
+
+    /// Returns the radius of the robots, in metres.
+    pub fn radius(&self) -> f64 {
+        self.0.radius
+    }
+
+    /// Returns the number of vertices.
+    pub fn vertex_count(&self) -> usize {
+        self.0.points.len()
+    }
+
+    /// Returns the number of lanes. Each direction counts.
+    pub fn lane_count(&self) -> usize {
+        self.0.lanes.len()
+    }
+
+    /// Returns the position of a vertex.
+    ///
+    /// # Panics
+    /// If there is no such vertex.
+    pub fn point(&self, vertex: u32) -> Point {
+        self.0.points[vertex as usize]
+    }
+
+    /// Returns the vertex at `point`, to a micrometre. Of several, it is the nearest.
+    pub fn vertex_at(&self, point: Point) -> Option<u32> {
+        let sorted = &self.0.sorted;
+        let rest = &sorted[sorted.partition_point(|(other, _)| other.x() < point.x() - AT_VERTEX)..];
+        let column = rest
+            .iter()
+            .take_while(|(other, _)| other.x() <= point.x() + AT_VERTEX);
+        let near = column.filter(|(other, _)| (other.y() - point.y()).abs() <= AT_VERTEX);
+        near.min_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)))
+            .map(|(_, vertex)| *vertex)
+    }
+
+    /// Returns the lanes that begin at `vertex`, in order.
+    pub fn lanes_from(&self, vertex: u32) -> &[u32] {
+        self.0.leaving.get(vertex as usize)
+    }
+
+    /// Returns the lanes that end at `vertex`, in order.
+    pub fn lanes_to(&self, vertex: u32) -> &[u32] {
+        self.0.arriving.get(vertex as usize)
+    }
+
+    /// Returns the lane with this number.
+    ///
+    /// # Panics
+    /// If there is no such lane.
+    pub fn lane(&self, lane: u32) -> Lane {
+        self.0.lanes[lane as usize]
+    }
+
+    /// Returns the points that a lane passes between its ends. A straight lane has none.
+    pub fn bends(&self, lane: u32) -> &[Point] {
+        self.0.bends.get(lane as usize)
+    }
+
+    /// Returns all other floor that conflicts with `floor`, in order. So a lane conflicts with its own ends.
+    pub fn conflicts(&self, floor: Floor) -> &[Floor] {
+        let count = self.vertex_count();
+        match floor {
+            Floor::Vertex(vertex) if vertex as usize >= count => &[],
+            Floor::Vertex(vertex) => self.0.conflicts.get(vertex as usize),
+            Floor::Lane(lane) => self.0.conflicts.get(count.saturating_add(lane as usize)),
+        }
+    }
+
+    fn role(&self, vertex: u32) -> Role {
+        self.0.roles.get(vertex as usize).copied().unwrap_or(Role::CutOff)
+    }
+
+    /// Returns whether `vertex` is in the core.
+    pub fn is_core(&self, vertex: u32) -> bool {
+        self.role(vertex) == Role::Core
+    }
+
+    /// Returns whether a way leads from the core to `vertex`, and one back. Without a core, the largest connected part
+    /// stands in for it.
+    pub fn is_connected(&self, vertex: u32) -> bool {
+        self.role(vertex) != Role::CutOff
+    }
+
+    /// Returns the vertex of the core from which the dead end of `vertex` hangs, or `None` if it is in no dead end.
+    /// A level with several lifts hangs from several vertices: this is the one that is the fewest lanes away.
+    pub fn dead_end(&self, vertex: u32) -> Option<u32> {
+        match self.role(vertex) {
+            Role::DeadEnd(mouth) => Some(mouth),
+            _ => None,
+        }
+    }
+
+    /// Returns the number of dead ends. One that branches counts once.
+    pub fn dead_end_count(&self) -> usize {
+        self.0.dead_ends
+    }
+}
+
+impl fmt::Debug for Roadmap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Roadmap")
+            .field("radius", &self.radius())
+            .field("vertices", &self.vertex_count())
+            .field("lanes", &self.lane_count())
+            .finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,162 @@
+//! The core of a roadmap, and what hangs off it.
+
+use alloc::collections::VecDeque;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::Lane;
+use super::lists::Lists;
+
+const NONE: u32 = u32::MAX;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Core,
+    /// It hangs from this vertex of the core.
+    DeadEnd(u32),
+    /// It is in the largest connected part of a roadmap that has no core.
+    Connected,
+    CutOff,
+}
+
+/// The role of each vertex, and the number of dead ends.
+pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
+    let mut in_lift = vec![false; count];
+    for ride in lanes.iter().filter(|lane| lane.by_lift) {
+        (in_lift[ride.from as usize], in_lift[ride.to as usize]) = (true, true);
+    }
+    let all: Vec<_> = lanes.iter().map(|lane| (lane.from, lane.to)).collect();
+    let mut driven = all.clone();
+    driven.retain(|&(from, to)| !in_lift[from as usize] && !in_lift[to as usize]);
+    let core = largest_block(&neighbours(&strong_parts(count, &driven), &driven));
+
+    let part = strong_parts(count, &all);
+    let mut roles = vec![Role::CutOff; count];
+    if core.is_empty() {
+        let members = Lists::of(count, part.iter().copied().zip(0..));
+        let largest = (0..count)
+            .rev()
+            .map(|k| members.get(k))
+            .max_by_key(|part| part.len());
+        for &vertex in largest.unwrap_or_default() {
+            roles[vertex as usize] = Role::Connected;
+        }
+        return (roles, 0);
+    }
+    let near = neighbours(&part, &all);
+    core.iter()
+        .for_each(|&vertex| roles[vertex as usize] = Role::Core);
+    let mut open: VecDeque<_> = core.iter().map(|&vertex| (vertex, vertex)).collect();
+    while let Some((at, mouth)) = open.pop_front() {
+        for &next in near.get(at as usize) {
+            if roles[next as usize] == Role::CutOff {
+                roles[next as usize] = Role::DeadEnd(mouth);
+                open.push_back((next, mouth));
+            }
+        }
+    }
+    let mut marks: Vec<_> = roles
+        .iter()
+        .map(|role| if matches!(role, Role::DeadEnd(_)) { NONE } else { 0 })
+        .collect();
+    let dead_ends = (0..count as u32).filter(|&vertex| flood(&near, vertex, &mut marks));
+    (roles, dead_ends.count())
+}
+
+/// Marks with `start` all that it leads to and that has no mark. Returns whether `start` had none.
+fn flood(next: &Lists<u32>, start: u32, marks: &mut [u32]) -> bool {
+    if marks[start as usize] != NONE {
+        return false;
+    }
+    marks[start as usize] = start;
+    let mut open = vec![start];
+    while let Some(at) = open.pop() {
+        for &to in next.get(at as usize) {
+            if marks[to as usize] == NONE {
+                marks[to as usize] = start;
+                open.push(to);
+            }
+        }
+    }
+    true
+}
+
+/// For each vertex, one that stands for all to which there is a way and a way back (Kosaraju).
+fn strong_parts(count: usize, arcs: &[(u32, u32)]) -> Vec<u32> {
+    let forwards = Lists::of(count, arcs.iter().copied());
+    let (mut seen, mut finished, mut way) = (vec![false; count], Vec::new(), Vec::new());
+    for root in 0..count {
+        if !core::mem::replace(&mut seen[root], true) {
+            way.push((root, forwards.get(root).iter()));
+        }
+        while let Some((at, rest)) = way.last_mut() {
+            if let Some(&next) = rest.find(|next| !seen[**next as usize]) {
+                seen[next as usize] = true;
+                way.push((next as usize, forwards.get(next as usize).iter()));
+            } else {
+                finished.push(*at as u32);
+                way.pop();
+            }
+        }
+    }
+    let backwards = Lists::of(count, arcs.iter().map(|&(from, to)| (to, from)));
+    let mut part = vec![NONE; count];
+    for &vertex in finished.iter().rev() {
+        flood(&backwards, vertex, &mut part);
+    }
+    part
+}
+
+/// The neighbours of each vertex within its part, whatever the direction of the arcs.
+fn neighbours(part: &[u32], arcs: &[(u32, u32)]) -> Lists<u32> {
+    let within = arcs
+        .iter()
+        .filter(|(from, to)| part[*from as usize] == part[*to as usize]);
+    Lists::of(
+        part.len(),
+        within.flat_map(|&(from, to)| [(from, to), (to, from)]),
+    )
+}
+
+/// The largest set of three or more vertices that no single one cuts in two (Hopcroft and Tarjan), in order. Of
+/// several, the one with the lowest numbers.
+fn largest_block(near: &Lists<u32>) -> Vec<u32> {
+    let (mut depth, mut best) = (vec![NONE; near.count()], Vec::new());
+    for root in 0..near.count() {
+        if depth[root] != NONE {
+            continue;
+        }
+        depth[root] = 0;
+        // For each vertex of the way: the least depth that its subtree touches, and where that begins in `pending`.
+        let mut way = vec![(root, near.get(root).iter(), 0, 0)];
+        let mut pending = Vec::new();
+        while let Some((at, mut rest, low, first)) = way.pop() {
+            if let Some(&next) = rest.next() {
+                let known = depth[next as usize];
+                way.push((at, rest, low.min(known), first));
+                if known == NONE {
+                    let deeper = depth[at] + 1;
+                    depth[next as usize] = deeper;
+                    way.push((
+                        next as usize,
+                        near.get(next as usize).iter(),
+                        deeper,
+                        pending.len(),
+                    ));
+                    pending.push(next);
+                }
+            } else if let Some((parent, _, parents_low, _)) = way.last_mut() {
+                *parents_low = low.min(*parents_low);
+                if low >= depth[*parent] {
+                    let mut block = pending.split_off(first);
+                    block.push(*parent as u32);
+                    block.sort_unstable();
+                    if block.len() > best.len().max(2) || block.len() == best.len() && block < best {
+                        best = block;
+                    }
+                }
+            }
+        }
+    }
+    best
+}

@@ -1,0 +1,113 @@
+//! Which discs overlap when they move along lines.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::lists::Lists;
+use crate::invalid::{Invalid, Problem};
+use crate::place::Point;
+
+/// Discs that overlap by fewer metres only touch. Rounding errors must not decide.
+const TOUCH: f64 = 1e-6;
+/// The most pairs of lines that are compared, and the most overlaps that are kept.
+const COMPARED: usize = 500_000_000;
+const OVERLAPS: usize = 30_000_000;
+const CROWDED: &str = "is too large for lanes that lie so close: they have too many conflicts. Use a smaller radius, or fewer lanes";
+
+/// A straight line. Its ends may be equal.
+pub(super) type Line = [Point; 2];
+
+/// The point at this share of `line`.
+pub(super) fn along([from, to]: Line, share: f64) -> Point {
+    Point::new(
+        from.x() + (to.x() - from.x()) * share,
+        from.y() + (to.y() - from.y()) * share,
+    )
+}
+
+/// The square of the distance from `point` to a line.
+fn square_to(point: Point, [from, to]: Line) -> f64 {
+    let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
+    let (x, y) = (point.x() - from.x(), point.y() - from.y());
+    let share = ((x * dx + y * dy) / (dx * dx + dy * dy).max(1e-24)).clamp(0.0, 1.0);
+    let (x, y) = (x - share * dx, y - share * dy);
+    x * x + y * y
+}
+
+/// Whether the ends of the second line are on different sides of the first.
+fn parts([from, to]: Line, [a, b]: Line) -> bool {
+    let side = |p: Point| (to.x() - from.x()) * (p.y() - from.y()) - (to.y() - from.y()) * (p.x() - from.x());
+    side(a) * side(b) < 0.0
+}
+
+/// Whether two lines come nearer than `reach`. The order of the two does not matter.
+fn are_near(a: Line, b: Line, reach: f64) -> bool {
+    let is_beyond = |a: Line, b: Line| {
+        a[0].x().min(a[1].x()) - b[0].x().max(b[1].x()) >= reach
+            || a[0].y().min(a[1].y()) - b[0].y().max(b[1].y()) >= reach
+    };
+    let ends_near = |a: Line, b: Line| square_to(a[0], b).min(square_to(a[1], b)) < reach * reach;
+    !is_beyond(a, b) && !is_beyond(b, a) && (ends_near(a, b) || ends_near(b, a) || parts(a, b) && parts(b, a))
+}
+
+/// For each shape, the others that a disc of `radius` on it overlaps with, in order. `name` turns their numbers into
+/// items.
+///
+/// Lines are sorted into squares, and compared only with those of the nine squares around.
+pub(super) fn overlaps<T>(
+    shapes: &Lists<Line>,
+    radius: f64,
+    name: impl Fn(u32) -> T,
+) -> Result<Lists<T>, Invalid> {
+    let lines = || (0..shapes.count()).flat_map(|k| shapes.get(k).iter().map(move |line| (k as u32, *line)));
+    let metres: f64 = lines().map(|(_, [from, to])| from.distance(to)).sum();
+    // With pieces of the mean length, there are at most twice as many pieces as lines.
+    let longest = (2.0 * radius).max(1.5 * metres / shapes.total().max(1) as f64);
+    let side = longest + 2.0 * radius;
+    let squares = |line: Line| {
+        let pieces = (line[0].distance(line[1]) / longest) as u32 + 1;
+        (0..pieces).map(move |k| {
+            let middle = along(line, (f64::from(k) + 0.5) / f64::from(pieces));
+            [middle.x(), middle.y()].map(|metres| libm::floor(metres / side) as i64)
+        })
+    };
+    let mut index: Vec<([i64; 2], u32, Line)> = lines()
+        .flat_map(|(shape, line)| squares(line).map(move |square| (square, shape, line)))
+        .collect();
+    index.sort_unstable_by_key(|entry| entry.0);
+    let around = |[x, y]: [i64; 2]| {
+        [x - 1, x, x + 1].map(|x| {
+            let rest = &index[index.partition_point(|entry| entry.0 < [x, y - 1])..];
+            &rest[..rest.partition_point(|entry| entry.0 <= [x, y + 1])]
+        })
+    };
+    let crowded = || Invalid::new("radius", Problem::Other(CROWDED));
+    let compared = index.chunk_by(|a, b| a.0 == b.0).fold(0_usize, |sum, square| {
+        let others: usize = around(square[0].0).iter().map(|column| column.len()).sum();
+        sum.saturating_add(others.saturating_mul(square.len()))
+    });
+    if compared > COMPARED {
+        return Err(crowded());
+    }
+    let (mut all, mut found) = (Lists::new(), Vec::new());
+    let mut found_by = vec![usize::MAX; shapes.count()];
+    for shape in 0..shapes.count() {
+        found_by[shape] = shape;
+        for &line in shapes.get(shape) {
+            for column in squares(line).flat_map(around) {
+                for &(_, other, its) in column {
+                    if found_by[other as usize] != shape && are_near(line, its, 2.0 * radius - TOUCH) {
+                        found_by[other as usize] = shape;
+                        found.push(other);
+                    }
+                }
+            }
+        }
+        found.sort_unstable();
+        all.push(found.drain(..).map(&name));
+        if all.total() > OVERLAPS {
+            return Err(crowded());
+        }
+    }
+    Ok(all)
+}
