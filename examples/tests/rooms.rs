@@ -65,7 +65,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "layout",
             "formats plane",
             "map ways",
-            "survey",
+            "survey roadmap",
             "picture",
         ],
     ),

@@ -30,6 +30,7 @@ mod planted;
 mod precedence;
 mod replan;
 mod resources;
+mod roadmap;
 mod routes;
 mod schedule;
 mod search;

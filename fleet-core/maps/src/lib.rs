@@ -22,11 +22,13 @@ mod layout;
 mod map;
 mod picture;
 mod plane;
+mod roadmap;
 mod survey;
 mod ways;
 
 pub use error::MapError;
 pub use formats::{Files, Format};
 pub use map::{Location, SiteMap};
+pub use roadmap::{RoadmapFacts, SiteRoadmap};
 pub use survey::{LevelFacts, Part, Survey};
 pub use ways::{Leg, MapTravel};

@@ -3,19 +3,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::Point;
+use fleet_core::movement::{Flaw, Roadmap};
 
-use crate::Survey;
 use crate::grid::{Grid, Ground};
 use crate::plane::{along, bounds, outline};
+use crate::{SiteRoadmap, Survey};
 
 /// The most pixels along a side of a level.
 const SIDE: f64 = 1000.0;
 /// Pixels around a level, for its axes.
 const BORDER: f64 = 70.0;
+/// Pixels from one row of the legend to the next.
+const LEGEND_ROW: f64 = 22.0;
 const REACHED: &str = "#1f6fb2";
 const CUT_OFF: &str = "#e8890c";
 const LIFT: &str = "#8e44ad";
 const WAY: &str = "#0a9150";
+const CORE: &str = "#17a2a2";
+const DEAD_END: &str = "#8a5a2b";
+const IN_THE_WAY: &str = "#d61f1f";
 
 fn colour(ground: Ground) -> &'static str {
     match ground {
@@ -31,8 +37,18 @@ impl Survey {
     /// Returns the map as an SVG picture. Whatever is not in the part `reached` has a warning colour. The points of `way`,
     /// which may be none, are joined by a line.
     pub fn svg(&self, reached: usize, way: &[Point]) -> String {
+        self.svg_with(reached, way, None)
+    }
+
+    /// Like [`svg`](Self::svg), but also draws a `roadmap` of the same map: its core, its dead ends, and the vertices
+    /// where a robot is in the way.
+    pub fn svg_with(&self, reached: usize, way: &[Point], roadmap: Option<&SiteRoadmap>) -> String {
         let layout = &self.map.network().layout;
-        let (mut body, mut top) = (self.legend(), BORDER);
+        let roadmap = roadmap.map(|site| (site.roadmap(), site.roadmap().capacity().flaws));
+        let (mut body, mut top) = (self.legend(roadmap.is_some()), BORDER);
+        if roadmap.is_some() {
+            top += LEGEND_ROW;
+        }
         for (level, content) in layout.levels.iter().enumerate() {
             let [low, high] = bounds(outline(layout, level).chain(content.walls.iter().flatten().copied()));
             let scale = SIDE / (high.x() - low.x()).max(high.y() - low.y()).max(1.0);
@@ -51,7 +67,13 @@ impl Survey {
                 escape(&content.name)
             );
             body.extend(content.grid.as_ref().map(|grid| panel.cells(grid)));
-            body.extend([panel.axes(), panel.lanes(), panel.way(way), panel.places()]);
+            body.extend([panel.axes(), panel.lanes()]);
+            body.extend(
+                roadmap
+                    .as_ref()
+                    .map(|(roadmap, flaws)| panel.roadmap(roadmap, flaws)),
+            );
+            body.extend([panel.way(way), panel.places()]);
             top = panel.at(low).1 + BORDER;
         }
         let width = SIDE + 2.0 * BORDER;
@@ -62,7 +84,7 @@ impl Survey {
         )
     }
 
-    fn legend(&self) -> String {
+    fn legend(&self, has_roadmap: bool) -> String {
         let levels = &self.map.network().layout.levels;
         let has_cells = levels.iter().any(|level| level.grid.is_some());
         let entries = [
@@ -74,11 +96,19 @@ impl Survey {
             ("not reached", CUT_OFF, true),
             ("lift", LIFT, levels.len() > 1),
         ];
-        let shown = entries.iter().filter(|(.., shown)| *shown).zip(0..).map(|((name, colour, _), k)| {
-            let x = BORDER + 130.0 * f64::from(k);
-            format!(r#"<rect x="{x}" y="12" width="14" height="14" fill="{colour}"/><text x="{x}" dx="20" y="24">{name}</text>"#)
-        });
-        shown.collect()
+        let of_roadmap = [("core", CORE), ("dead end", DEAD_END), ("in the way", IN_THE_WAY)];
+        let row = |entries: &[(&str, &str, bool)], top: f64| -> String {
+            let shown = entries.iter().filter(|(.., shown)| *shown).zip(0..).map(|((name, colour, _), k)| {
+                let (x, y) = (BORDER + 130.0 * f64::from(k), top + 12.0);
+                format!(r#"<rect x="{x}" y="{top}" width="14" height="14" fill="{colour}"/><text x="{x}" dx="20" y="{y}">{name}</text>"#)
+            });
+            shown.collect()
+        };
+        row(&entries, 12.0)
+            + &row(
+                &of_roadmap.map(|(name, colour)| (name, colour, has_roadmap)),
+                12.0 + LEGEND_ROW,
+            )
     }
 }
 
@@ -211,6 +241,65 @@ impl Panel<'_> {
             }
         }
         svg
+    }
+
+    /// One path for the lanes of each colour and one for its vertices, and a ring for each robot that is in the way.
+    fn roadmap(&self, roadmap: &Roadmap, flaws: &[Flaw]) -> String {
+        let plane = &self.survey.map.network().plane;
+        let pixels = |point: Point| {
+            let spot = plane.spot(point);
+            (spot.level == self.level).then(|| self.at(spot.point))
+        };
+        let colour = |vertex: u32| match roadmap.is_connected(vertex) {
+            true if roadmap.is_core(vertex) => CORE,
+            true => DEAD_END,
+            false => CUT_OFF,
+        };
+        let mut paths = BTreeMap::<&str, [String; 2]>::new();
+        for from in 0..roadmap.vertex_count() as u32 {
+            let Some((x, y)) = pixels(roadmap.point(from)) else {
+                continue;
+            };
+            paths.entry(colour(from)).or_default()[1] += &format!("M{x:.1} {y:.1}h0");
+            for &k in roadmap.lanes_from(from) {
+                let lane = roadmap.lane(k);
+                let is_back = |other: &u32| {
+                    roadmap.lane(*other).to == from
+                        && roadmap.bends(*other).iter().eq(roadmap.bends(k).iter().rev())
+                };
+                if lane.by_lift || lane.to < from && roadmap.lanes_from(lane.to).iter().any(is_back) {
+                    continue;
+                }
+                let outer = if colour(from) == CORE || colour(lane.to) == CUT_OFF {
+                    lane.to
+                } else {
+                    from
+                };
+                let path = &mut paths.entry(colour(outer)).or_default()[0];
+                *path += &format!("M{x:.1} {y:.1}");
+                let rest = roadmap.bends(k).iter().copied().chain([roadmap.point(lane.to)]);
+                path.extend(rest.filter_map(pixels).map(|(x, y)| format!("L{x:.1} {y:.1}")));
+            }
+        }
+        let radius = roadmap.radius() * self.scale;
+        let dot = radius.clamp(1.0, 7.0);
+        let paths = paths.iter().map(|(colour, [lanes, dots])| {
+            format!(
+                "<g fill=\"none\" stroke=\"{colour}\" stroke-linecap=\"round\"><path stroke-width=\"{:.1}\" d=\"{lanes}\"/><path stroke-width=\"{dot:.1}\" d=\"{dots}\"/></g>\n",
+                dot / 3.0
+            )
+        });
+        let rings = flaws.iter().filter_map(|flaw| {
+            let Flaw::InTheWay(vertex, _) = *flaw else {
+                return None;
+            };
+            let (x, y) = pixels(roadmap.point(vertex))?;
+            Some(format!(
+                r#"<circle cx="{x:.1}" cy="{y:.1}" r="{:.1}" fill="none" stroke="{IN_THE_WAY}" stroke-width="1.5"/>"#,
+                radius.max(6.0)
+            ))
+        });
+        paths.chain(rings).collect()
     }
 
     fn arrow(&self, point: Point, heading: f64, colour: &str) -> String {

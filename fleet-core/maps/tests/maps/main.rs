@@ -7,6 +7,7 @@ mod plants;
 mod published;
 mod reference;
 mod refusals;
+mod roadmaps;
 
 use std::fs;
 use std::path::{Path, PathBuf};

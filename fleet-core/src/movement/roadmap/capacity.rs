@@ -9,7 +9,7 @@ use super::{Floor, Roadmap};
 /// About the most lanes that the searches behind one-way lanes follow, all together.
 const WORK: usize = 200_000_000;
 
-/// For how many robots there is always an order of moves that brings each to its goal.
+/// For how many robots the others can always move so that any one gets to its goal.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Capacity {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use fleet_core::{Point, Travel};
-use fleet_maps::{LevelFacts, Part, SiteMap, Survey};
+use fleet_maps::{LevelFacts, Part, RoadmapFacts, SiteMap, SiteRoadmap, Survey};
 use serde::Serialize;
 
 use super::{Failure, show};
@@ -41,6 +41,17 @@ pub struct Check {
     /// Measure and draw the shortest way to this place
     #[arg(long, value_name = "PLACE", allow_hyphen_values = true, requires = "from")]
     to: Option<String>,
+    /// Show the roadmap: where robots could stand and pass each other. A running fleet does not use it
+    #[arg(long)]
+    roadmap: bool,
+    /// The radius of the robots on the roadmap; by default that of the map, or else 0.22
+    #[arg(
+        long,
+        value_name = "METRES",
+        allow_negative_numbers = true,
+        requires = "roadmap"
+    )]
+    robot_radius: Option<f64>,
 }
 
 /// What was read from a map.
@@ -58,6 +69,8 @@ struct Facts<'a> {
     distance: Option<Option<f64>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    roadmap: Option<RoadmapFacts>,
 }
 
 #[derive(Serialize)]
@@ -111,9 +124,14 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
                 .map(|leg| leg.to),
         );
     }
+    let roadmap = check.roadmap.then(|| map.roadmap(check.robot_radius));
+    let roadmap = roadmap
+        .transpose()
+        .map_err(|error| Wrong::new("--roadmap", error))?;
+    facts.roadmap = roadmap.as_ref().map(SiteRoadmap::facts);
     if !check.no_picture {
         let name = check.picture.display();
-        fs::write(&check.picture, survey.svg(reached, &way))
+        fs::write(&check.picture, survey.svg_with(reached, &way, roadmap.as_ref()))
             .map_err(|error| Wrong::new("--picture", format_args!("{name}: {error}")))?;
         facts.picture = Some(name.to_string());
     }
@@ -169,6 +187,7 @@ fn facts<'a>(map: &'a SiteMap, survey: &'a Survey, reached: usize) -> Facts<'a> 
         remarks: map.remarks(),
         distance: None,
         picture: None,
+        roadmap: None,
     }
 }
 
@@ -196,6 +215,9 @@ fn print(facts: &Facts<'_>) {
         Some(Some(metres)) => outln!("shortest way: {metres:.2} m"),
         Some(None) => outln!("shortest way: there is none"),
         None => {}
+    }
+    if let Some(roadmap) = &facts.roadmap {
+        outln!("{roadmap}");
     }
     facts.remarks.iter().for_each(|remark| outln!("note: {remark}"));
     if let Some(picture) = &facts.picture {

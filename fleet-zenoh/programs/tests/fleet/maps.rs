@@ -329,6 +329,41 @@ fn map_check_counts_measures_and_draws() {
 }
 
 #[test]
+fn map_check_shows_the_roadmap_only_when_asked() {
+    let (map, picture) = (sample("floors.toml"), folder("map-roadmap").join("floors.svg"));
+    let flags = [
+        "--roadmap",
+        "--robot-radius=0.3",
+        "--picture",
+        picture.to_str().unwrap(),
+    ];
+    let facts = check(&map, &flags);
+    assert_eq!(facts["roadmap"]["core_vertices"], 62);
+    assert_eq!(facts["roadmap"]["robots"], 61);
+    assert_eq!(facts["roadmap"]["unreached"][0]["name"], "vault <1>");
+    assert!(fs::read_to_string(&picture).unwrap().contains(">dead end</text>"));
+    assert_eq!(check(&map, &["--no-picture"]).get("roadmap"), None);
+
+    let run = |radius: &str| {
+        let mut command = program("fleetctl");
+        command.args([
+            "map",
+            "check",
+            "--no-picture",
+            "--roadmap",
+            "--robot-radius",
+            radius,
+        ]);
+        command.arg(&map).output().unwrap()
+    };
+    let said = out(&run("0.3"));
+    assert!(said.contains("make way for each other: 61"), "{said}");
+    let refused = run("-1");
+    assert!(!refused.status.success());
+    assert!(err(&refused).contains("radius: must be from 0.01 to 100, but is -1"));
+}
+
+#[test]
 fn an_orchestrator_refuses_a_wrong_map_and_a_charger_in_a_wall() {
     let folder = folder("map-wrong");
     for (map, cause) in [

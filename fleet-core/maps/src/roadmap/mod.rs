@@ -1,0 +1,10 @@
+//! Roadmaps for maps of all formats.
+
+mod cells;
+mod clearance;
+mod facts;
+mod graph;
+mod site;
+
+pub use facts::RoadmapFacts;
+pub use site::SiteRoadmap;

@@ -1,0 +1,102 @@
+//! The roadmap of a whole map.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fleet_core::Invalid;
+use fleet_core::movement::{Roadmap, RoadmapBuilder};
+
+use super::cells;
+use super::graph::{self, Lanes};
+use crate::SiteMap;
+use crate::layout::Spot;
+
+/// The radius in metres where the map has none. Occupancy maps have the same by default.
+const RADIUS: f64 = 0.22;
+/// The most cells of all levels. Each takes about 50 bytes for a while.
+const CELLS: usize = 9_000_000;
+
+/// The [`Roadmap`] of a [`SiteMap`], in the fleet's plane, with the vertices of the named places.
+#[derive(Clone, Debug)]
+pub struct SiteRoadmap {
+    pub(crate) map: SiteMap,
+    roadmap: Roadmap,
+    pub(super) stops: BTreeMap<Spot, u32>,
+}
+
+impl SiteRoadmap {
+    /// Returns the vertices and lanes.
+    pub fn roadmap(&self) -> &Roadmap {
+        &self.roadmap
+    }
+
+    /// Returns the vertex of a [named place](SiteMap::place). There is none if the robot has no room there, or if the
+    /// place is more than 2 m from all lanes.
+    pub fn vertex_of(&self, name: &str) -> Option<u32> {
+        let point = self.map.place(name).ok()?;
+        let network = self.map.network();
+        let mut places = network.layout.places.iter();
+        match places.find(|place| network.plane.point(place.spot) == point) {
+            Some(place) => self.stops.get(&place.spot).copied(),
+            None => self.roadmap.vertex_at(point),
+        }
+    }
+}
+
+impl SiteMap {
+    /// Makes the roadmap for robots with this `radius` in metres. By default it is the map's own, or else 0.22.
+    ///
+    /// Lanes stay where the map has them. A level of cells gets a lattice on open floor and centre lines in passages,
+    /// which keep the radius from walls. Each named place becomes a vertex, on cells as a dead end where there is room.
+    ///
+    /// # Errors
+    /// If the radius is not from 0.01 to 100, the map has more than 9 million cells, or the roadmap would be
+    /// [too large](Roadmap#limits).
+    pub fn roadmap(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
+        let network = self.network();
+        let layout = &network.layout;
+        let grids = layout.levels.iter().enumerate();
+        let grids = grids.filter_map(|(level, content)| Some((level, content.grid.as_ref()?)));
+        let own = grids
+            .clone()
+            .map(|(_, grid)| grid.radius)
+            .find(|own| *own >= 0.01);
+        let radius = radius.or(own).unwrap_or(RADIUS);
+        let mut builder = RoadmapBuilder::new(radius).map_err(|invalid| invalid.to_string())?;
+        let count: usize = grids.clone().map(|(_, grid)| grid.ground.len()).sum();
+        if count > CELLS {
+            return Err(format!(
+                "the map has {count} cells, but a roadmap is derived from at most {CELLS}: crop it, or use larger cells"
+            ));
+        }
+
+        let refuse = |why: String| format!("the map gives no roadmap for a radius of {radius} m: {why}");
+        let invalid = |invalid: Invalid| refuse(invalid.to_string());
+        let rides = layout.lanes.iter().filter(|lane| layout.level_of(lane).is_none());
+        let rides = rides.map(|lane| ([lane.from, lane.to].map(|end| layout.vertices[end]), lane.metres));
+        let mut wanted: BTreeSet<Spot> = layout.places.iter().map(|place| place.spot).collect();
+        wanted.extend(rides.clone().flat_map(|(ends, _)| ends));
+        let mut stops = Lanes::of(network, &wanted)
+            .add(network, &mut builder)
+            .map_err(invalid)?;
+        for (level, grid) in grids {
+            let here = wanted.iter().filter(|spot| spot.level == level);
+            let here = here.map(|spot| spot.point).collect();
+            let derived = cells::derive(grid, radius, builder.spacing(), &here).map_err(refuse)?;
+            stops.extend(graph::add_cells(network, level, derived, &mut builder).map_err(invalid)?);
+        }
+        for ([from, to], metres) in rides {
+            if let Some((from, to)) = stops.get(&from).zip(stops.get(&to)) {
+                builder.ride(*from, *to, metres).map_err(invalid)?;
+            }
+        }
+        let roadmap = builder.build().map_err(invalid)?;
+        if roadmap.vertex_count() == 0 {
+            return Err(refuse("such a robot fits nowhere".to_owned()));
+        }
+        Ok(SiteRoadmap {
+            map: self.clone(),
+            roadmap,
+            stops,
+        })
+    }
+}
