@@ -3,6 +3,7 @@
 
 pub mod events;
 pub mod instances;
+pub mod lockstep;
 pub mod program;
 pub mod readers;
 pub mod run;

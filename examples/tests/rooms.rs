@@ -109,7 +109,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "instances warehouse",
             "readers scenario",
-            "events program run",
+            "events lockstep program run",
             "simulate solve",
         ],
     ),

@@ -3,6 +3,7 @@
 mod energy;
 mod events;
 mod live;
+mod lockstep;
 mod operations;
 mod options;
 mod patterns;

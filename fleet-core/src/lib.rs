@@ -196,4 +196,5 @@ pub use waiting::{Obstacle, Unfit, Waiting};
 #[cfg(doctest)]
 #[doc = include_str!("../../README.md")]
 #[doc = include_str!("../../docs/src/embedding.md")]
+#[doc = include_str!("../../docs/src/paths.md")]
 struct Manual;

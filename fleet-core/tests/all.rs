@@ -23,6 +23,7 @@ mod model;
 mod network;
 mod node;
 mod old_names;
+mod paths;
 mod pattern;
 mod pilot;
 mod placement;

@@ -10,6 +10,7 @@ use crate::readers::site::Additions;
 use crate::run::{Allocator, Choices, ObjectiveChoice, Strategy, UrgencyChoice};
 use crate::scenario::TaskKind;
 use clap::{Parser, ValueEnum};
+use fleet_core::movement::PlannerSettings;
 use fleet_core::sim::{Fading, Topology};
 
 const AFTER: &str = "\
@@ -21,6 +22,7 @@ Examples:
   simulate yard.toml --json --no-report              a scenario of your own, for a script
   simulate orchestrator.toml --tasks tasks.csv       the settings and a task list of a site
   simulate problem.json --duration 1000              a League of Robot Runners problem
+  simulate problem.json --lockstep                   the same by the league's rules: no collisions
   simulate maze.map --robots 30 --kind delivery      tasks drawn on a MovingAI map
   simulate tasks/r5a10i00.txt                        robots, and tasks with deadlines
 
@@ -30,6 +32,28 @@ Exit codes:
     2  the command line was not understood
     3  the run came to nothing more before all tasks had ended, and nobody had asked it to stop
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
+
+/// The options that a run in lockstep would ignore.
+const NOT_IN_LOCKSTEP: [&str; 18] = [
+    "scenario",
+    "strategy",
+    "allocator",
+    "urgency",
+    "objective",
+    "topology",
+    "fading",
+    "loss",
+    "duplicate",
+    "reorder",
+    "delay",
+    "robot",
+    "map",
+    "start",
+    "report",
+    "events",
+    "trace",
+    "live",
+];
 
 /// Simulates a fleet of robots that share a stream of tasks, and writes a report of what happened and why.
 ///
@@ -173,6 +197,26 @@ pub(crate) struct Args {
     /// Write everything that happens to this file, a line each: the same run writes the same bytes.
     #[arg(long, value_name = "FILE", help_heading = "Results")]
     pub(crate) trace: Option<PathBuf>,
+
+    /// Run only the planner of paths, by the rules of the League of Robot Runners 2023: robots avoid each other, and all
+    /// take their steps together. FILE is a problem of the league or a MovingAI map, and --duration counts steps.
+    #[arg(long, requires = "file", conflicts_with_all = NOT_IN_LOCKSTEP, help_heading = "Lockstep")]
+    pub(crate) lockstep: bool,
+
+    /// How long the planner searches in each step, from 0 to 10000. The time of the search grows in proportion.
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        default_value_t = PlannerSettings::DEFAULT_EFFORT,
+        value_parser = clap::value_parser!(u32).range(..=i64::from(PlannerSettings::MAX_EFFORT)),
+        requires = "lockstep",
+        help_heading = "Lockstep"
+    )]
+    pub(crate) effort: u32,
+
+    /// Write all moves and errands to this file, in the league's output format (JSON).
+    #[arg(long, value_name = "FILE", requires = "lockstep", help_heading = "Lockstep")]
+    pub(crate) solution: Option<PathBuf>,
 
     #[command(flatten)]
     pub(crate) page: super::live::LiveArgs,

@@ -4,6 +4,7 @@ mod args;
 mod bundled;
 mod input;
 mod live;
+mod lockstep;
 mod output;
 mod rollout;
 mod run;
@@ -39,6 +40,9 @@ pub fn main() -> ExitCode {
 
 fn simulate(args: &Args) -> Result<ExitCode, Failure> {
     let stop = stop_on_signal()?;
+    if let Some(file) = args.file.as_deref().filter(|_| args.lockstep) {
+        return lockstep::run(args, file, &stop);
+    }
     let (input, operations) = Input::read(args)?;
     let scenario = &input.scenario;
     let choices = args.choices().or_scenario(scenario)?;

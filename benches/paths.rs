@@ -1,0 +1,103 @@
+//! The planner of paths beside the records of the League of Robot Runners 2023, and the time of its steps.
+//!
+//! `FLEET_DATA=FOLDER cargo bench -p fleet-benches --bench paths -- [EFFORT]`. The folder has the league's problems in
+//! `lorr/main_round_2023`.
+
+use std::error::Error;
+use std::path::{Path, PathBuf};
+
+use fleet_core::movement::PlannerSettings;
+use fleet_examples::lockstep::{Figures, Problem, Run};
+use fleet_examples::readers::Options;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+
+/// Problem, steps, and the most errands in the league's archive.
+const RECORDS: [(&str, u32, u64); 3] = [
+    ("MR23-I-04", 500, 1741),
+    ("MR23-I-03", 500, 3042),
+    ("MR23-I-05", 1000, 7432),
+];
+const SEEDS: u64 = 5;
+
+fn run(problem: &Problem, settings: &PlannerSettings, steps: u32) -> Result<Figures, Box<dyn Error>> {
+    let mut run = Run::new(problem, settings)?;
+    (0..steps).try_for_each(|_| run.step())?;
+    Ok(run.figures())
+}
+
+fn records(folder: &Path, effort: u32) -> Result<(), Box<dyn Error>> {
+    println!(
+        "| problem | robots | steps | ghosts | record | no guidance, no search | effort {effort} | of the record | longest trip | ms a step |"
+    );
+    println!("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
+    for (name, steps, record) in RECORDS {
+        let path = folder.join(format!("lorr/main_round_2023/{name}.json"));
+        if !path.is_file() {
+            eprintln!("skipped {name}: there is no {}", path.display());
+            continue;
+        }
+        let problem = Problem::open(&path, &Options::default())?;
+        let seeds = |settings: PlannerSettings| -> Result<Vec<Figures>, Box<dyn Error>> {
+            (0..SEEDS)
+                .map(|seed| run(&problem, &settings.clone().with_seed(seed), steps))
+                .collect()
+        };
+        let mean = |runs: &[Figures]| runs.iter().map(|run| run.errands).sum::<u64>() as f64 / SEEDS as f64;
+        let plain = seeds(problem.settings().with_guidance(false).with_effort(0))?;
+        let full = seeds(problem.settings().with_effort(effort))?;
+        println!(
+            "| {name} | {} | {steps} | {} | {record} | {:.0} | {:.0} | {:.1} % | {} | {:.1} |",
+            problem.robots(),
+            full[0].ghosts,
+            mean(&plain),
+            mean(&full),
+            100.0 * mean(&full) / record as f64,
+            full.iter().map(|run| run.longest_trip).max().unwrap_or(0),
+            1e3 * full.iter().map(|run| run.mean_step().as_secs_f64()).sum::<f64>() / SEEDS as f64,
+        );
+    }
+    Ok(())
+}
+
+/// So many robots on a square map of which a tenth is blocked.
+fn drawn(side: usize, robots: usize) -> Result<Problem, Box<dyn Error>> {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(1);
+    let mut text = format!("type octile\nheight {side}\nwidth {side}\nmap\n");
+    for _ in 0..side {
+        text.extend((0..side).map(|_| if rng.random_bool(0.1) { '@' } else { '.' }));
+        text.push('\n');
+    }
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("paths-{side}.map"));
+    std::fs::write(&path, text)?;
+    let options = Options {
+        robots: Some(robots),
+        tasks: Some(10 * robots),
+        ..Options::default()
+    };
+    Ok(Problem::open(&path, &options)?)
+}
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let effort = std::env::args().skip(1).find_map(|word| word.parse().ok());
+    let effort = effort.unwrap_or(PlannerSettings::DEFAULT_EFFORT);
+    match std::env::var_os("FLEET_DATA").map(PathBuf::from) {
+        Some(folder) => records(&folder, effort)?,
+        None => eprintln!(
+            "skipped MR23-I-03, MR23-I-04 and MR23-I-05: FLEET_DATA names no folder with published problems"
+        ),
+    }
+    println!("\n| drawn map | robots | preparation, s | ms a step | slowest step, ms |");
+    println!("|---|--:|--:|--:|--:|");
+    for (side, robots) in [(64, 500), (200, 5000)] {
+        let problem = drawn(side, robots)?;
+        let figures = run(&problem, &problem.settings(), 200)?;
+        println!(
+            "| {side} x {side} | {robots} | {:.1} | {:.1} | {:.1} |",
+            figures.preparation.as_secs_f64(),
+            1e3 * figures.mean_step().as_secs_f64(),
+            1e3 * figures.slowest_step.as_secs_f64(),
+        );
+    }
+    Ok(())
+}

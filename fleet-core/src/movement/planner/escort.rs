@@ -1,0 +1,226 @@
+//! Brings one robot to its goal when pushing and searching have failed it.
+//!
+//! The escort finds the free vertex that is nearest to the robot's next one, and moves everybody between them up by
+//! one. Where there is none, the robot is blocked in a dead end. Then the escort leads all robots out of that dead end,
+//! and lets no other in.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::fields::{Field, Fields};
+use super::graph::{Graph, Link, Lists, NONE, STEP};
+use super::moves::{Aim, LONGEST, Mover};
+use super::settings::Spacing;
+use super::table::Table;
+
+/// The escort gives up after so many steps in which no robot on its way moves up.
+const PATIENCE: u32 = 12;
+
+#[derive(Clone, Debug)]
+pub(super) struct Escort {
+    pub(super) robot: u32,
+    goal: u32,
+    /// The mouth of the dead end that is closed to others, or `NONE`.
+    mouth: u32,
+    /// From the robot that is led, over those that move up, to a free vertex.
+    way: Vec<u32>,
+    /// The steps since the way last became shorter or was driven, and the steps that are left in all.
+    stalled: u32,
+    left: usize,
+}
+
+/// What the escort sees of a step.
+pub(super) struct Scene<'a> {
+    pub(super) graph: &'a Graph,
+    pub(super) fields: &'a Fields,
+    pub(super) robots: &'a [Mover],
+}
+
+impl Escort {
+    pub(super) fn new(graph: &Graph, robot: u32, goal: u32) -> Self {
+        Escort {
+            robot,
+            goal,
+            mouth: NONE,
+            way: Vec::new(),
+            stalled: 0,
+            left: 64 * graph.vertices(),
+        }
+    }
+
+    /// The vertices that are kept for the robots on the way.
+    pub(super) fn way(&self) -> &[u32] {
+        &self.way
+    }
+
+    /// Whether the move leads into the dead end that is closed to others.
+    #[inline]
+    pub(super) fn bars(&self, graph: &Graph, from: u32, to: u32) -> bool {
+        from == self.mouth && graph.mouths[to as usize] == from
+    }
+
+    /// Sets the windows of the robots on the way. Returns `false` if the escort has ended.
+    pub(super) fn lead(&mut self, scene: &Scene<'_>, table: &mut Table) -> bool {
+        let robot = scene.robots.get(self.robot as usize);
+        let Some(robot) =
+            robot.filter(|robot| robot.aim == Aim::Goal(self.goal) && robot.vertex != self.goal)
+        else {
+            return false;
+        };
+        self.stalled += 1;
+        self.left -= 1;
+        // A way is kept until it is driven: robots that turn for ever new ones would never move.
+        let free = self
+            .way
+            .iter()
+            .position(|vertex| table.standing_on(*vertex).is_none());
+        if free.is_some_and(|free| free + 1 < self.way.len()) {
+            self.stalled = 0;
+        }
+        self.way
+            .truncate(free.filter(|free| *free > 0).map_or(0, |free| free + 1));
+        if self.way.is_empty() || self.way.iter().any(|vertex| stands(scene, table, *vertex)) {
+            let Some(way) = self.find_way(scene, table, robot) else {
+                return false;
+            };
+            self.way = way;
+        }
+        if self.stalled > PATIENCE || self.left == 0 {
+            return false;
+        }
+        self.move_up(scene, table);
+        true
+    }
+
+    fn find_way(&mut self, scene: &Scene<'_>, table: &Table, robot: &Mover) -> Option<Vec<u32>> {
+        let graph = scene.graph;
+        if let Some((from, to)) = self.next_to_leave(scene, table) {
+            return self.way_through(scene, table, from, to);
+        }
+        let next = next_vertex(scene, scene.fields.of(self.robot as usize, robot.aim)?, robot)?;
+        let way = self.way_through(scene, table, robot.vertex, next);
+        let mouth = graph.mouths[next as usize];
+        if way.is_some() || mouth == NONE || self.mouth != NONE {
+            return way;
+        }
+        self.mouth = mouth;
+        let (from, to) = self.next_to_leave(scene, table)?;
+        self.way_through(scene, table, from, to)
+    }
+
+    /// The move towards the mouth of the robot that is nearest to it, while others are in the closed dead end.
+    fn next_to_leave(&self, scene: &Scene<'_>, table: &Table) -> Option<(u32, u32)> {
+        if self.mouth == NONE {
+            return None;
+        }
+        let graph = scene.graph;
+        let inside =
+            |vertex: u32| graph.mouths[vertex as usize] == self.mouth && !stands(scene, table, vertex);
+        let taken = |vertex: u32| vertex != self.mouth && table.standing_on(vertex).is_some();
+        let other = |vertex: u32| taken(vertex) && table.standing_on(vertex) != Some(self.robot);
+        nearest(&graph.into, self.mouth, |link| inside(link.vertex), other)?;
+        let way = nearest(&graph.into, self.mouth, |link| inside(link.vertex), taken)?;
+        Some((way[way.len() - 1], way[way.len() - 2]))
+    }
+
+    /// `from`, `to`, and the vertices up to the nearest free one.
+    fn way_through(&self, scene: &Scene<'_>, table: &Table, from: u32, to: u32) -> Option<Vec<u32>> {
+        let graph = scene.graph;
+        let open = |link: &Link| {
+            let closed = self.mouth != NONE && graph.mouths[link.vertex as usize] == self.mouth;
+            link.vertex != from && !closed && !stands(scene, table, link.vertex)
+        };
+        if stands(scene, table, to) {
+            return None;
+        }
+        let mut way = nearest(&graph.out, to, open, |vertex| table.standing_on(vertex).is_none())?;
+        way.insert(0, from);
+        Some(way)
+    }
+
+    fn move_up(&self, scene: &Scene<'_>, table: &mut Table) {
+        let graph = scene.graph;
+        for &vertex in &self.way {
+            table.visitors(vertex).for_each(|robot| table.stop(graph, robot));
+        }
+        if self.mouth != NONE {
+            for robot in table.visitors(self.mouth) {
+                let path = table.paths[robot as usize];
+                if path.windows(2).any(|pair| self.bars(graph, pair[0], pair[1])) {
+                    table.stop(graph, robot);
+                }
+            }
+        }
+        let mut earliest = 0;
+        for pair in self.way.windows(2).rev() {
+            let (Some(robot), Some(link)) = (table.standing_on(pair[0]), graph.link(pair[0], pair[1])) else {
+                return;
+            };
+            let leaves =
+                earliest.max(graph.turns(scene.robots[robot as usize].heading as u8, link.heading) as usize);
+            if leaves >= graph.steps {
+                return;
+            }
+            let mut path = [pair[0]; LONGEST + 1];
+            path[leaves + 1..].fill(pair[1]);
+            table.lift(robot);
+            if !table.fits(graph, &path) {
+                // On tight maps a robot beside the way can block it, or following can be too close.
+                table.stop(graph, robot);
+                return;
+            }
+            table.put(robot, &path);
+            earliest = leaves + usize::from(graph.spacing == Spacing::Gaps);
+        }
+    }
+}
+
+fn stands(scene: &Scene<'_>, table: &Table, vertex: u32) -> bool {
+    table
+        .standing_on(vertex)
+        .is_some_and(|robot| scene.robots[robot as usize].aim == Aim::Stand)
+}
+
+/// The next vertex on the robot's cheapest way.
+fn next_vertex(scene: &Scene<'_>, field: &Field, robot: &Mover) -> Option<u32> {
+    let graph = scene.graph;
+    let links = graph
+        .out
+        .of(robot.vertex)
+        .iter()
+        .filter(|link| !scene.fields.closed[link.lane as usize]);
+    let costs = links.filter_map(|link| {
+        let rest = field.at(graph, link.vertex)?[usize::from(link.heading)];
+        let price = graph.prices[link.lane as usize] + STEP * graph.turns(robot.heading as u8, link.heading);
+        Some((rest.checked_add(price)?, link.vertex))
+    });
+    costs.min().map(|(_, vertex)| vertex)
+}
+
+/// The vertices from `start` to the nearest one that is `wanted`, over links that are `open`.
+fn nearest(
+    links: &Lists<Link>,
+    start: u32,
+    open: impl Fn(&Link) -> bool,
+    wanted: impl Fn(u32) -> bool,
+) -> Option<Vec<u32>> {
+    let (mut before, mut queue) = (BTreeMap::from([(start, NONE)]), VecDeque::from([start]));
+    while let Some(vertex) = queue.pop_front() {
+        if wanted(vertex) {
+            let mut way = vec![vertex];
+            while way[way.len() - 1] != start {
+                way.push(before[&way[way.len() - 1]]);
+            }
+            way.reverse();
+            return Some(way);
+        }
+        for link in links.of(vertex).iter().filter(|link| open(link)) {
+            before.entry(link.vertex).or_insert_with(|| {
+                queue.push_back(link.vertex);
+                vertex
+            });
+        }
+    }
+    None
+}

@@ -1,0 +1,177 @@
+//! The roadmap as the planner needs it: lanes with headings and prices, and conflicts as pairs of vertices.
+
+use alloc::vec::Vec;
+
+use super::settings::{PlannerSettings, Spacing};
+use crate::movement::{Floor, Roadmap};
+
+/// No robot, vertex or cost.
+pub(super) const NONE: u32 = u32::MAX;
+/// The price of a step of waiting, turning, or driving on an empty lane.
+pub(super) const STEP: u32 = 16;
+/// No lane costs more.
+pub(super) const DEAREST: u32 = 255;
+
+/// A lane, seen from one of its ends.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Link {
+    /// The other end.
+    pub(super) vertex: u32,
+    pub(super) lane: u32,
+    /// The heading that a robot needs for it; 0 if turns are free.
+    pub(super) heading: u8,
+}
+
+/// A list for each number from 0, all in one allocation.
+#[derive(Clone, Debug)]
+pub(super) struct Lists<T> {
+    starts: Vec<usize>,
+    items: Vec<T>,
+}
+
+impl<T> Lists<T> {
+    fn new<I: Iterator<Item = T>>(count: usize, mut list: impl FnMut(u32) -> I) -> Self {
+        let (mut starts, mut items) = (alloc::vec![0], Vec::new());
+        for k in 0..count as u32 {
+            items.extend(list(k));
+            starts.push(items.len());
+        }
+        Lists { starts, items }
+    }
+
+    #[inline]
+    pub(super) fn of(&self, k: u32) -> &[T] {
+        &self.items[self.starts[k as usize]..self.starts[k as usize + 1]]
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Graph {
+    pub(super) roadmap: Roadmap,
+    pub(super) spacing: Spacing,
+    /// 4, or 1 if turns are free. A state is `vertex * headings + heading`.
+    pub(super) headings: usize,
+    /// The steps of a window.
+    pub(super) steps: usize,
+    pub(super) out: Lists<Link>,
+    pub(super) into: Lists<Link>,
+    /// By lane.
+    pub(super) prices: Vec<u32>,
+    /// By vertex: where its dead end hangs from the core, or `NONE`.
+    pub(super) mouths: Vec<u32>,
+    /// For each vertex, then each lane: the moves in conflict with it that common ends do not reveal.
+    near: Lists<(u32, u32)>,
+}
+
+impl Graph {
+    pub(super) fn new(roadmap: &Roadmap, settings: &PlannerSettings) -> Self {
+        let vertices = roadmap.vertex_count();
+        let link = |lane: u32, vertex: u32| Link {
+            vertex,
+            lane,
+            heading: if settings.turns { heading(roadmap, lane) } else { 0 },
+        };
+        let used = |lane: &&u32| is_used(roadmap, Floor::Lane(**lane));
+        let near = Lists::new(vertices + roadmap.lane_count(), |k| {
+            let floor = k
+                .checked_sub(vertices as u32)
+                .map_or(Floor::Vertex(k), Floor::Lane);
+            let others = roadmap.conflicts(floor).iter();
+            let others =
+                others.filter(move |other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
+            others.map(|other| ends(roadmap, *other))
+        });
+        Graph {
+            roadmap: roadmap.clone(),
+            spacing: settings.spacing,
+            headings: if settings.turns { 4 } else { 1 },
+            // Either gives about 130 windows on an open grid.
+            steps: if settings.turns { super::moves::LONGEST } else { 3 },
+            out: Lists::new(vertices, |vertex| {
+                let lanes = roadmap.lanes_from(vertex).iter().filter(used);
+                lanes.map(|&lane| link(lane, roadmap.lane(lane).to))
+            }),
+            into: Lists::new(vertices, |vertex| {
+                let lanes = roadmap.lanes_to(vertex).iter().filter(used);
+                lanes.map(|&lane| link(lane, roadmap.lane(lane).from))
+            }),
+            prices: alloc::vec![STEP; roadmap.lane_count()],
+            mouths: (0..vertices as u32)
+                .map(|vertex| roadmap.dead_end(vertex).unwrap_or(NONE))
+                .collect(),
+            near,
+        }
+    }
+
+    pub(super) fn vertices(&self) -> usize {
+        self.mouths.len()
+    }
+
+    pub(super) fn link(&self, from: u32, to: u32) -> Option<&Link> {
+        self.out.of(from).iter().find(|link| link.vertex == to)
+    }
+
+    /// Whether any conflict needs [`Self::near`]. None does on a grid with small robots.
+    #[inline]
+    pub(super) fn is_tight(&self) -> bool {
+        !self.near.items.is_empty()
+    }
+
+    /// The moves in conflict with this one that common ends do not reveal. A wait has the same vertex twice.
+    pub(super) fn near(&self, from: u32, to: u32) -> &[(u32, u32)] {
+        let link = self.link(from, to);
+        self.near
+            .of(link.map_or(from, |link| self.vertices() as u32 + link.lane))
+    }
+
+    /// The steps that a robot needs to turn.
+    #[inline]
+    pub(super) fn turns(&self, from: u8, to: u8) -> u32 {
+        if self.headings == 1 {
+            return 0;
+        }
+        [0, 1, 2, 1][usize::from(to.wrapping_sub(from) % 4)]
+    }
+}
+
+/// The heading that is nearest to the direction of `lane`, in quarter turns from east.
+pub(super) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
+    let lane = roadmap.lane(lane);
+    let (from, to) = (roadmap.point(lane.from), roadmap.point(lane.to));
+    let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
+    if dx * dx >= dy * dy {
+        if dx < 0.0 { 2 } else { 0 }
+    } else if dy < 0.0 {
+        3
+    } else {
+        1
+    }
+}
+
+fn ends(roadmap: &Roadmap, floor: Floor) -> (u32, u32) {
+    match floor {
+        Floor::Vertex(vertex) => (vertex, vertex),
+        Floor::Lane(lane) => (roadmap.lane(lane).from, roadmap.lane(lane).to),
+    }
+}
+
+/// A window names only vertices, so of the lanes from one vertex to another only the first is used.
+fn is_used(roadmap: &Roadmap, floor: Floor) -> bool {
+    let Floor::Lane(lane) = floor else { return true };
+    let (from, to) = ends(roadmap, floor);
+    let mut lanes = roadmap.lanes_from(from).iter();
+    from != to && lanes.find(|other| roadmap.lane(**other).to == to) == Some(&lane)
+}
+
+/// Whether two conflicting pieces of floor exclude each other for more than a common end.
+fn is_near(roadmap: &Roadmap, one: Floor, other: Floor) -> bool {
+    let ((a, b), (c, d)) = (ends(roadmap, one), ends(roadmap, other));
+    let touches = |vertex: u32, floor: Floor| roadmap.conflicts(Floor::Vertex(vertex)).contains(&floor);
+    match (b == c, d == a) {
+        _ if a == c || b == d => false,
+        (true, true) => false,
+        (true, false) => touches(a, other) || touches(d, one),
+        (false, true) => touches(c, one) || touches(b, other),
+        (false, false) => true,
+    }
+}

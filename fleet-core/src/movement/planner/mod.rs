@@ -1,0 +1,365 @@
+//! Plans the moves of all robots on a roadmap, one step at a time.
+
+mod distances;
+mod escort;
+mod fields;
+mod graph;
+mod guidance;
+mod moves;
+mod random;
+mod search;
+mod settings;
+mod table;
+mod windows;
+
+use alloc::format;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use self::escort::{Escort, Scene};
+use self::fields::{Field, Fields};
+use self::graph::{Graph, NONE};
+pub use self::moves::{Aim, Heading, Move, Mover};
+use self::moves::{LONGEST, Path};
+use self::random::Random;
+use self::search::Search;
+pub use self::settings::{PlannerSettings, Spacing};
+use self::table::Table;
+use self::windows::{Traveller, Windows};
+use crate::invalid::{Invalid, Problem};
+use crate::movement::{Floor, Roadmap};
+
+/// Ways lead around a robot that has stood for so many steps. Others wait for it before that.
+const LONG_STAND: u32 = 10;
+/// A robot gets the escort when it has come no nearer for so many steps. In a crowd an earlier escort costs errands.
+const STUCK: u32 = 80;
+
+/// Plans the moves of robots that all take their steps together, so that no two moves conflict.
+///
+/// In a step a robot drives along one lane, turns by a quarter, or waits. The planner has no clock: the same roadmap,
+/// settings and calls give the same moves.
+///
+/// ```
+/// use fleet_core::movement::{Aim, Heading, Mover, Planner, PlannerSettings, Roadmap};
+/// use fleet_core::travel::GridMap;
+///
+/// let roadmap = Roadmap::of_grid(&GridMap::from_fn(4, 2, |_| true)?, 0.4)?;
+/// let mut planner = Planner::new(&roadmap, &PlannerSettings::new(2))?;
+/// let mut robots = [Mover::new(0, Heading::East, Aim::Goal(3)), Mover::new(3, Heading::West, Aim::Goal(0))];
+/// for _ in 0..20 {
+///     let moves = planner.step(&robots)?;
+///     robots.iter_mut().zip(&moves).for_each(|(robot, step)| robot.advance(step));
+/// }
+/// assert_eq!(robots.map(|robot| robot.vertex), [3, 0]);
+/// # Ok::<(), fleet_core::Invalid>(())
+/// ```
+#[derive(Clone, Debug)]
+pub struct Planner {
+    graph: Graph,
+    effort: u32,
+    random: Random,
+    fields: Fields,
+    table: Table,
+    windows: Windows,
+    progress: Vec<Progress>,
+    escort: Option<Escort>,
+    /// By vertex: whether it is on the escort's way. All `false` between steps.
+    kept: Vec<bool>,
+}
+
+/// How a robot has fared with its aim.
+#[derive(Clone, Copy, Debug)]
+struct Progress {
+    aim: Aim,
+    /// The steps with this aim.
+    age: u32,
+    /// The least cost to the goal so far, and the steps since then.
+    nearest: u32,
+    stuck: u32,
+}
+
+impl Progress {
+    fn new(aim: Aim) -> Self {
+        Progress {
+            aim,
+            age: 0,
+            nearest: NONE,
+            stuck: 0,
+        }
+    }
+}
+
+impl Planner {
+    /// Creates a planner, and works out its guidance: as much work as up to 1,000 searches of the whole roadmap.
+    ///
+    /// # Errors
+    /// If the effort is above [`PlannerSettings::MAX_EFFORT`].
+    pub fn new(roadmap: &Roadmap, settings: &PlannerSettings) -> Result<Self, Invalid> {
+        if settings.effort > PlannerSettings::MAX_EFFORT {
+            return Err(out_of_range(
+                "effort",
+                settings.effort,
+                PlannerSettings::MAX_EFFORT.into(),
+            ));
+        }
+        let (mut graph, mut random) = (Graph::new(roadmap, settings), Random::new(settings.seed));
+        if settings.guidance {
+            guidance::set_prices(&mut graph, settings.robots, &mut random);
+        }
+        Ok(Planner {
+            effort: settings.effort,
+            random,
+            fields: Fields::new(&graph, settings.cache_bytes),
+            table: Table::new(&graph),
+            windows: Windows::default(),
+            progress: Vec::new(),
+            escort: None,
+            kept: vec![false; graph.vertices()],
+            graph,
+        })
+    }
+
+    /// Returns the next move of each robot, in the order of `robots`.
+    ///
+    /// Keep that order from call to call: the planner remembers each robot's window and how long it has waited. The
+    /// moves keep the rules also if robots come, go, or are not where the last moves led.
+    ///
+    /// # Errors
+    /// If a vertex or goal is not on the roadmap, or two robots stand on the same or on conflicting vertices. The planner
+    /// is then as before.
+    pub fn step(&mut self, robots: &[Mover]) -> Result<Vec<Move>, Invalid> {
+        self.check(robots)?;
+        let kept: Vec<Path> = robots
+            .iter()
+            .enumerate()
+            .map(|(k, robot)| self.kept_window(k, robot))
+            .collect();
+        self.table.restart(&self.graph, &kept);
+        self.note_progress(robots);
+        self.escort(robots);
+        self.list_windows(robots);
+        let (order, weights) = self.priorities(robots);
+        let mut search = Search::new(&self.graph, &self.windows, &mut self.table, &weights);
+        search.by_priority(&order);
+        search.improve(
+            100 * u64::from(self.effort) * robots.len() as u64,
+            &mut self.random,
+        );
+        Ok(robots
+            .iter()
+            .enumerate()
+            .map(|(k, robot)| self.first_move(k, robot))
+            .collect())
+    }
+
+    fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
+        let vertices = self.graph.vertices();
+        let mut taken = vec![false; vertices];
+        for (k, robot) in robots.iter().enumerate() {
+            let field = |name: &str| format!("robots[{k}].{name}");
+            let last = vertices as f64 - 1.0;
+            if robot.vertex as usize >= vertices {
+                return Err(out_of_range(&field("vertex"), robot.vertex, last));
+            }
+            if let Aim::Goal(goal) = robot.aim
+                && goal as usize >= vertices
+            {
+                return Err(out_of_range(&field("aim"), goal, last));
+            }
+            let mut around = self.graph.roadmap.conflicts(Floor::Vertex(robot.vertex)).iter();
+            let problem = if taken[robot.vertex as usize] {
+                "is the vertex of an earlier robot: give each robot its own"
+            } else if around.any(|floor| matches!(floor, Floor::Vertex(other) if taken[*other as usize])) {
+                "is so near to an earlier robot that they overlap: move one of them"
+            } else {
+                taken[robot.vertex as usize] = true;
+                continue;
+            };
+            return Err(Invalid::new(field("vertex"), Problem::Other(problem)));
+        }
+        Ok(())
+    }
+
+    /// The rest of the robot's last window if it can still drive that, else a wait.
+    fn kept_window(&self, k: usize, robot: &Mover) -> Path {
+        let wait = [robot.vertex; LONGEST + 1];
+        let Some(last) = self
+            .table
+            .paths
+            .get(k)
+            .filter(|last| last[1] == robot.vertex && robot.aim != Aim::Stand)
+        else {
+            return wait;
+        };
+        let path: Path = core::array::from_fn(|step| last[LONGEST.min(step + 1)]);
+        match self.departure(&path) {
+            Some((step, link)) if self.graph.turns(robot.heading as u8, link.heading) as usize <= step => {
+                path
+            }
+            _ => wait,
+        }
+    }
+
+    /// The step in which a window first leaves its vertex, and the lane.
+    fn departure(&self, path: &Path) -> Option<(usize, &graph::Link)> {
+        let step = path[1..].iter().position(|vertex| *vertex != path[0])?;
+        Some((step, self.graph.link(path[0], path[step + 1])?))
+    }
+
+    fn note_progress(&mut self, robots: &[Mover]) {
+        self.progress.resize(robots.len(), Progress::new(Aim::Idle));
+        let mut obstacles = Vec::new();
+        for (progress, robot) in self.progress.iter_mut().zip(robots) {
+            if progress.aim != robot.aim {
+                *progress = Progress::new(robot.aim);
+            }
+            progress.age = progress.age.saturating_add(1);
+            if robot.aim == Aim::Stand && progress.age > LONG_STAND {
+                obstacles.push(robot.vertex);
+            }
+        }
+        self.fields.avoid(&self.graph, obstacles);
+        self.fields.serve(&self.graph, robots);
+        for (k, (progress, robot)) in self.progress.iter_mut().zip(robots).enumerate() {
+            let cost = way(&self.graph, &self.fields, k, robot)
+                .map_or(NONE, |(_, field)| field.least(&self.graph, robot.vertex));
+            if cost < progress.nearest || cost == NONE || cost == 0 {
+                // A robot that is pushed off its goal begins a new trip.
+                (progress.nearest, progress.stuck) = (if cost == 0 { NONE } else { cost }, 0);
+            } else {
+                progress.stuck = progress.stuck.saturating_add(1);
+            }
+        }
+    }
+
+    /// Goes on with the escort, or begins one for the robot that has been stuck longest.
+    fn escort(&mut self, robots: &[Mover]) {
+        if self.escort.is_none() {
+            let longest = self
+                .progress
+                .iter()
+                .enumerate()
+                .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
+            if let Some((k, progress)) = longest
+                && progress.stuck >= STUCK
+                && let Aim::Goal(goal) = progress.aim
+            {
+                self.escort = Some(Escort::new(&self.graph, k as u32, goal));
+            }
+        }
+        let scene = Scene {
+            graph: &self.graph,
+            fields: &self.fields,
+            robots,
+        };
+        if let Some(ended) = self
+            .escort
+            .take_if(|escort| !escort.lead(&scene, &mut self.table))
+            && let Some(progress) = self.progress.get_mut(ended.robot as usize)
+        {
+            // If the escort has failed, the others get their turn first.
+            (progress.nearest, progress.stuck) = (NONE, 0);
+        }
+    }
+
+    fn list_windows(&mut self, robots: &[Mover]) {
+        let (graph, escort) = (&self.graph, self.escort.as_ref());
+        let escorted = escort.map_or(&[][..], Escort::way);
+        escorted
+            .iter()
+            .for_each(|vertex| self.kept[*vertex as usize] = true);
+        self.windows.clear();
+        for (k, robot) in robots.iter().enumerate() {
+            if robot.aim == Aim::Stand || self.kept[robot.vertex as usize] {
+                self.windows.add_none();
+                continue;
+            }
+            let traveller = Traveller {
+                vertex: robot.vertex,
+                heading: robot.heading as u8,
+                goal: way(graph, &self.fields, k, robot),
+            };
+            let open = |from, to| {
+                escort.is_none_or(|escort| !self.kept[to as usize] && !escort.bars(graph, from, to))
+            };
+            self.windows
+                .add(graph, &traveller, open, self.random.below(1 << 30) as u32);
+        }
+        escorted
+            .iter()
+            .for_each(|vertex| self.kept[*vertex as usize] = false);
+    }
+
+    /// The robots in the order in which they choose, and how much each counts in the search.
+    ///
+    /// Those that leave a dead end come first, and those with nowhere to go last. Otherwise the oldest goal comes first:
+    /// an order that seldom changes keeps two robots from pushing each other back and forth.
+    fn priorities(&self, robots: &[Mover]) -> (Vec<u32>, Vec<i64>) {
+        let mouth = |vertex: u32| self.graph.mouths[vertex as usize];
+        let rank = |(k, robot): (usize, &Mover)| {
+            let way = way(&self.graph, &self.fields, k, robot).filter(|(goal, _)| *goal != robot.vertex);
+            let leaves = way.map(|(goal, _)| ![NONE, mouth(goal)].contains(&mouth(robot.vertex)));
+            (Reverse(leaves), Reverse(self.progress[k].age), k as u32)
+        };
+        let mut ranks: Vec<_> = robots.iter().enumerate().map(rank).collect();
+        ranks.sort_unstable();
+        let mut weights = vec![1; robots.len()];
+        for (place, &(Reverse(leaves), _, k)) in ranks.iter().enumerate() {
+            if let Some(leaves) = leaves {
+                let weight = 24 - (16 * place / robots.len()) as i64;
+                weights[k as usize] = if leaves { 2 * weight } else { weight };
+            }
+        }
+        (ranks.into_iter().map(|(_, _, k)| k).collect(), weights)
+    }
+
+    fn first_move(&self, k: usize, robot: &Mover) -> Move {
+        let (graph, path) = (&self.graph, self.table.paths[k]);
+        let field = self.fields.of(k, robot.aim);
+        let costs = field.and_then(|field| field.at(graph, robot.vertex));
+        let now = robot.heading as u8;
+        let (lane, heading) = match self.departure(&path) {
+            Some((0, link)) => (
+                Some(link.lane),
+                Heading::of(graph::heading(&graph.roadmap, link.lane)),
+            ),
+            _ if graph.headings == 1 => (None, robot.heading),
+            departure => {
+                let cost = |heading: u8| costs.map_or(0, |costs| costs[usize::from(heading)]);
+                let best = || (0..4).min_by_key(|heading| (cost(*heading), graph.turns(now, *heading)));
+                let wanted = departure
+                    .map(|(_, link)| link.heading)
+                    .or_else(best)
+                    .unwrap_or(now);
+                let (left, right) = (robot.heading.left(), robot.heading.right());
+                let heading = match wanted.wrapping_sub(now) % 4 {
+                    0 => robot.heading,
+                    1 => left,
+                    2 if cost(left as u8) <= cost(right as u8) => left,
+                    _ => right,
+                };
+                (None, heading)
+            }
+        };
+        Move {
+            path,
+            steps: graph.steps,
+            lane,
+            heading,
+            cut_off: costs.is_some_and(|costs| costs[0] == NONE),
+        }
+    }
+}
+
+/// The robot's goal and its field, if a way leads there.
+fn way<'a>(graph: &Graph, fields: &'a Fields, k: usize, robot: &Mover) -> Option<(u32, &'a Field)> {
+    let Aim::Goal(goal) = robot.aim else { return None };
+    let field = fields.of(k, robot.aim)?;
+    (field.least(graph, robot.vertex) != NONE).then_some((goal, field))
+}
+
+fn out_of_range(field: &str, value: u32, max: f64) -> Invalid {
+    let value = f64::from(value);
+    Invalid::new(field, Problem::OutOfRange { value, min: 0.0, max })
+}
