@@ -34,7 +34,7 @@ Exit codes:
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
 
 /// The options that a run in lockstep would ignore.
-const NOT_IN_LOCKSTEP: [&str; 18] = [
+const NOT_IN_LOCKSTEP: [&str; 21] = [
     "scenario",
     "strategy",
     "allocator",
@@ -53,6 +53,9 @@ const NOT_IN_LOCKSTEP: [&str; 18] = [
     "events",
     "trace",
     "live",
+    "http",
+    "speed",
+    "no_open",
 ];
 
 /// Simulates a fleet of robots that share a stream of tasks, and writes a report of what happened and why.
@@ -210,12 +213,13 @@ pub(crate) struct Args {
         default_value_t = PlannerSettings::DEFAULT_EFFORT,
         value_parser = clap::value_parser!(u32).range(..=i64::from(PlannerSettings::MAX_EFFORT)),
         requires = "lockstep",
+        conflicts_with_all = NOT_IN_LOCKSTEP,
         help_heading = "Lockstep"
     )]
     pub(crate) effort: u32,
 
     /// Write all moves and errands to this file, in the league's output format (JSON).
-    #[arg(long, value_name = "FILE", requires = "lockstep", help_heading = "Lockstep")]
+    #[arg(long, value_name = "FILE", requires = "lockstep", conflicts_with_all = NOT_IN_LOCKSTEP, help_heading = "Lockstep")]
     pub(crate) solution: Option<PathBuf>,
 
     #[command(flatten)]

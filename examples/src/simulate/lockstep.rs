@@ -17,7 +17,7 @@ use crate::program::{check_writable, errln, outln};
 /// The steps of a run without `--duration`.
 const STEPS: u32 = 1000;
 /// The most moves of a solution, which is kept in memory.
-const MOVES: u64 = 100_000_000;
+const MOVES: u64 = 20_000_000;
 
 pub(super) fn run(args: &Args, file: &Path, stop: &AtomicBool) -> Result<ExitCode, Failure> {
     let steps = args.duration.map_or(Ok(STEPS), steps)?;

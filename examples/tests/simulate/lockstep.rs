@@ -157,6 +157,8 @@ fn what_cannot_be_run_in_lockstep_is_refused() {
         ("p.json --lockstep --loss 0.1", 2, "--loss"),
         ("p.json --lockstep --effort 10001", 2, "--effort"),
         ("p.json --solution s.json", 2, "--lockstep"),
+        ("p.json --solution s.json --loss 0.1", 2, "--loss"),
+        ("p.json --lockstep --http 8080", 2, "--http"),
         ("--lockstep", 2, "FILE"),
     ] {
         let ended = run("simulate", &folder, &arguments.split(' ').collect::<Vec<_>>());
@@ -173,7 +175,7 @@ fn an_interrupt_ends_it_with_the_figures_so_far() {
         "p.json",
         "--lockstep",
         "--duration",
-        "10000000",
+        "2000000",
         "--solution",
         "s.json",
     ];

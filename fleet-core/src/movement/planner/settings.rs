@@ -83,7 +83,7 @@ impl PlannerSettings {
     }
 
     /// Sets the memory for distances to goals, 256 MiB in new settings. If that is too little for the whole map, each
-    /// robot keeps only the distances near its way, which is slower. Each robot gets at least 5 KiB.
+    /// robot keeps only the distances near its way, which is slower and gives other moves. Each robot gets at least 5 KiB.
     #[must_use]
     pub fn with_cache_bytes(mut self, bytes: usize) -> Self {
         self.cache_bytes = bytes;

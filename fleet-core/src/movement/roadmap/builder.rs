@@ -18,7 +18,8 @@ const SKIPPED: usize = 5;
 
 /// Makes a [`Roadmap`] from roads that may bend, and from rides in lifts.
 ///
-/// Roads are cut evenly into lanes of one to two [spacings](Self::spacing). Where a road crosses or joins another, up
+/// Roads are cut evenly into lanes of one to two [spacings](Self::spacing); shorter ones stay whole.
+/// Where a road crosses or joins another, up
 /// to five cuts are left out, so that no robot waits there. The two directions of a road share their vertices.
 #[derive(Clone, Debug)]
 pub struct RoadmapBuilder {
