@@ -477,8 +477,9 @@ impl Node {
     /// # Errors
     /// If this node has no robot, or the level is not from 0 to 1.
     pub fn charged(&mut self, now: Time, level: f64, travel: &mut dyn Travel) -> Result<(), Invalid> {
+        let takes_part = self.takes_part();
         self.with(now, travel, |parts, cx| match &mut parts.robot {
-            Some(robot) => robot.charged(level, cx),
+            Some(robot) => robot.charged(level, takes_part, cx),
             None => Err(not_a_robot("battery.level")),
         })
     }

@@ -327,10 +327,18 @@ impl RobotRole {
         self.work.set_pose(pose)
     }
 
-    pub(crate) fn charged(&mut self, level: f64, cx: &mut Context<'_>) -> Result<(), Invalid> {
+    pub(crate) fn charged(
+        &mut self,
+        level: f64,
+        takes_part: bool,
+        cx: &mut Context<'_>,
+    ) -> Result<(), Invalid> {
         self.work.set_charge(level, cx.config)?;
-        energy::watch(&mut self.work, &self.service, cx);
-        self.work.steer(&self.service, cx);
+        // A robot begins anew when it joins. An earlier order to charge would come twice, and halt the body in between.
+        if takes_part {
+            energy::watch(&mut self.work, &self.service, cx);
+            self.work.steer(&self.service, cx);
+        }
         Ok(())
     }
 

@@ -157,7 +157,7 @@ fn bind(path: &Path) -> io::Result<UnixListener> {
     let _ = fs::remove_file(&unnamed);
     let socket = UnixListener::bind(&unnamed)?;
     let named = fs::set_permissions(&unnamed, Permissions::from_mode(0o600)).and_then(|()| {
-        // Whoever has connected so far is no body.
+        // Until now the permissions let other users connect, so those connections are dropped.
         socket.set_nonblocking(true)?;
         while socket.accept().is_ok() {}
         socket.set_nonblocking(false)?;
