@@ -168,6 +168,17 @@ pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Diff
 /// How the keys of the application's settings begin, so that they never meet a field of [`Config`].
 const OF_APPLICATION: &str = "application.";
 
+/// The key under which witnesses with traffic control agree on their rules.
+pub(crate) const TRAFFIC: &str = "traffic";
+
+/// Whether the witness that tells `theirs` controls the traffic.
+pub(crate) fn controls_traffic(theirs: &[Setting]) -> bool {
+    let mut keys = theirs
+        .iter()
+        .map(|setting| setting.key.strip_prefix(OF_APPLICATION));
+    keys.any(|key| key == Some(TRAFFIC))
+}
+
 /// The settings of the application that witnesses must share.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Agreed(Vec<Setting>);

@@ -3,6 +3,7 @@
 
 mod body;
 mod executor;
+mod lines;
 mod pilot;
 mod query;
 #[cfg(feature = "std")]

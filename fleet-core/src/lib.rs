@@ -149,7 +149,7 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
-use domain::{action, details, stop_result};
+use domain::{action, details, random, stop_result};
 use domain::{
     bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
     time, waiting,
@@ -158,7 +158,7 @@ use domain::{
 pub use ability::{Abilities, Ability};
 pub use action::{Action, Parameter};
 pub use bid::{Bid, Decline};
-pub use condition::{Awaited, Condition, Occupant};
+pub use condition::{Awaited, Blockage, Condition, Occupant};
 pub use config::{Config, Limits, Scheduling};
 #[cfg(feature = "std")]
 pub use drive::StartError;

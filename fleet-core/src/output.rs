@@ -262,6 +262,12 @@ pub enum Event {
     /// A robot may carry a load that no task moves on. The leader reports this once, and
     /// [`stranded_loads`](crate::Node::stranded_loads) lists the load until it is cleared.
     Stranded(Box<crate::ledger::Commitment>),
+    /// Under [traffic control](crate::movement), the floor that this robot may drive on has changed. This comes about
+    /// once for each lane, and an [`Executor`](crate::drive::Executor) acts on it.
+    Way,
+    /// This witness ignores a robot, because it does not keep to the grants of [traffic control](crate::movement). It
+    /// runs an earlier build, or a loop without an [`Executor`](crate::drive::Executor). Take it off the floor.
+    RobotRefused(RobotId),
 }
 
 /// Why a node is kept out of the fleet.

@@ -80,6 +80,20 @@ pub enum Bug {
     ForgetLoad,
     /// A robot works at a stop before a majority of the witnesses has stored its commitment.
     ActBeforeCommit,
+    /// The leader tells a robot of floor before a majority of the witnesses has stored the grant.
+    GrantBeforeStoring,
+    /// The leader frees the floor of a robot that is silent.
+    ExpiringGrants,
+    /// A new leader begins with an empty table of grants.
+    ForgetTable,
+    /// The table overlooks conflicts between lanes that have no vertex in common.
+    MissingConflict,
+    /// A robot drives on floor that it has given back.
+    ObeyOldGrant,
+    /// The planner orders a ring of moves, which no robot can begin.
+    RingOfMoves,
+    /// No escort helps a robot that the planner fails.
+    NoEscort,
 }
 
 impl Bug {
@@ -127,6 +141,17 @@ impl Bug {
 
     /// The bugs that only a fleet with loads can have.
     pub const OF_LOADS: [Bug; 2] = [Bug::ForgetLoad, Bug::ActBeforeCommit];
+
+    /// The known bugs that storms with traffic control find.
+    pub const OF_MOVEMENT: [Bug; 7] = [
+        Bug::GrantBeforeStoring,
+        Bug::ExpiringGrants,
+        Bug::ForgetTable,
+        Bug::MissingConflict,
+        Bug::ObeyOldGrant,
+        Bug::RingOfMoves,
+        Bug::NoEscort,
+    ];
 
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
@@ -176,6 +201,13 @@ impl Bug {
             Bug::WaitForAbsent => "wait-for-absent",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
+            Bug::GrantBeforeStoring => "grant-before-storing",
+            Bug::ExpiringGrants => "expiring-grants",
+            Bug::ForgetTable => "forget-table",
+            Bug::MissingConflict => "missing-conflict",
+            Bug::ObeyOldGrant => "obey-old-grant",
+            Bug::RingOfMoves => "ring-of-moves",
+            Bug::NoEscort => "no-escort",
         }
     }
 }

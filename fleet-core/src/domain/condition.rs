@@ -52,6 +52,39 @@ pub enum Condition {
     Drained,
     /// The robot does nothing, and takes tasks.
     Idle,
+    /// Under [traffic control](crate::movement), the robot has come no nearer to its goal for 30 s. This comes before
+    /// `GoingToCharger` and `Travelling`.
+    Blocked(Blockage),
+}
+
+/// What keeps a robot from its goal under [traffic control](crate::movement).
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Blockage {
+    /// This robot holds floor on the way.
+    Robot(RobotId),
+    /// People have closed the area of this name.
+    Closure(String),
+    /// The table of grants is new, and some robots on the floor may not have reported yet.
+    NotStarted,
+    /// The robot stands too far from the roadmap, or does not tell where it stands.
+    OffRoadmap,
+    /// No lanes lead to the goal.
+    NoWay,
+}
+
+impl Blockage {
+    /// Returns words that continue a sentence about the robot, such as `waits for r2, which is in its way`. `name` gives
+    /// the name for the id of a robot.
+    pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
+        match self {
+            Blockage::Robot(robot) => format!("waits for {}, which is in its way", name(robot.uuid())),
+            Blockage::Closure(closure) => format!("waits until people open {closure}"),
+            Blockage::NotStarted => "waits until all robots on the floor have reported".to_string(),
+            Blockage::OffRoadmap => "stands off the roadmap: move it onto a lane".to_string(),
+            Blockage::NoWay => "has no lanes that lead to its goal".to_string(),
+        }
+    }
 }
 
 /// A resource that a robot waits for.
@@ -93,6 +126,7 @@ impl Condition {
             Condition::Unhealthy => "in bad health",
             Condition::Drained => "out of service",
             Condition::Idle => "idle",
+            Condition::Blocked(_) => "blocked",
         }
     }
 
@@ -114,6 +148,7 @@ impl Condition {
             }
             Condition::WaitingForCharger(awaited) => format!("waits for {}", awaited.describe(name)),
             Condition::WaitingToBegin(task) => format!("waits to begin {}", task_name(task.uuid())),
+            Condition::Blocked(blockage) => blockage.describe(name),
             _ => return None,
         })
     }
@@ -128,6 +163,7 @@ impl Condition {
                 | Condition::Empty
                 | Condition::NoPath
                 | Condition::Unhealthy
+                | Condition::Blocked(_)
         )
     }
 }

@@ -19,6 +19,7 @@ pub(crate) mod objective;
 pub(crate) mod place;
 pub mod precedence;
 pub(crate) mod quorum;
+pub(crate) mod random;
 pub(crate) mod record;
 pub(crate) mod regime;
 pub(crate) mod robot;

@@ -9,7 +9,7 @@ use crate::epoch::Epoch;
 use crate::health::Status;
 use crate::ids::TaskId;
 use crate::output::StopReason;
-use crate::place::{Place, Pose};
+use crate::place::{Place, Point, Pose};
 use crate::resource::Grant;
 use crate::settings::Parameters;
 use crate::task::Task;
@@ -25,6 +25,20 @@ use crate::time::Time;
 pub trait Body {
     /// Starts to drive to `to`.
     fn drive(&mut self, to: Place);
+
+    /// Starts to drive in a straight line to `to`. Under [traffic control](crate::movement) this takes the place of
+    /// [`drive`](Self::drive), and the body must keep within the fleet's tolerance of the line, also at its end.
+    fn follow(&mut self, to: Point) {
+        self.drive(to.into());
+    }
+
+    /// Adds a straight line to `to` after those that the body [follows](Self::follow), so that it need not stop at their
+    /// end. If it has just stopped there, it sets out again. It must always be able to stop at the end of the last line.
+    ///
+    /// Return `false` if the body cannot do this. It then gets each line when it has stopped at the end of the one before.
+    fn extend(&mut self, _to: Point) -> bool {
+        false
+    }
 
     /// Starts the work at `task.stops()[stop]`, with [`task.action(stop)`](Task::action) if there is one. The body is
     /// there already. After a halt the same work can start again.
@@ -151,6 +165,14 @@ pub enum Notice {
 impl<B: Body + ?Sized> Body for Box<B> {
     fn drive(&mut self, to: Place) {
         (**self).drive(to);
+    }
+
+    fn follow(&mut self, to: Point) {
+        (**self).follow(to);
+    }
+
+    fn extend(&mut self, to: Point) -> bool {
+        (**self).extend(to)
     }
 
     fn work(&mut self, task: &Task, stop: usize) {

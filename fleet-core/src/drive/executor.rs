@@ -6,11 +6,13 @@ use alloc::sync::Arc;
 use core::time::Duration;
 
 use super::body::{Body, Notice, Progress};
+use super::lines::Lines;
 use super::query::{NodeAccess, Query, Reply, Standstill};
 use crate::epoch::Epoch;
 use crate::health::Level;
 use crate::ids::TaskId;
 use crate::load::Load;
+use crate::movement::{Intent, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
@@ -27,6 +29,7 @@ const SHORTEST_LOOK: Duration = Duration::from_millis(1);
 const TELL: Duration = Duration::from_millis(250);
 /// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
+const NO_VERTEX: &str = "the stop is not at a vertex of the roadmap";
 /// The component of a body's health that decides whether the body may move.
 const SAFETY: &str = "safety";
 
@@ -37,7 +40,7 @@ const SAFETY: &str = "safety";
 /// at the time that [`wake`](Self::wake) returns. `now` is the time of any monotonic clock.
 ///
 /// The executor reports pose, battery and the progress of tasks. It asks for the permit in each step, and for resources
-/// before each drive. When in doubt it halts the body and [says why](Self::standstill). It also halts the body when it is
+/// before each drive. Under [traffic control](crate::movement) it keeps the body on granted floor. When in doubt it halts the body and [says why](Self::standstill). It also halts the body when it is
 /// created and when it is dropped.
 #[derive(Debug)]
 pub struct Executor<B: Body> {
@@ -63,6 +66,13 @@ pub struct Executor<B: Body> {
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
     lacks_path: bool,
+    /// What traffic control allowed last. `None` in a fleet without it.
+    way: Option<Way>,
+    /// Whether that may have changed since.
+    is_way_stale: bool,
+    lines: Lines,
+    /// Whether the body has not been seen standing since its last drive.
+    may_roll: bool,
     is_busy: bool,
     stepped: Time,
     next_tell: Time,
@@ -93,6 +103,8 @@ enum Stage {
     Wait(Time),
     /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
     Drive { is_last: bool, grant: Option<u64> },
+    /// The body follows the lines of its granted way.
+    Follow,
     /// The body is at its stop and may not begin, for this reason, until about this time.
     AtStop(Standstill, Time),
     /// The body works or charges.
@@ -120,6 +132,10 @@ impl<B: Body> Executor<B> {
             is_unsafe: false,
             grant: None,
             lacks_path: false,
+            way: None,
+            is_way_stale: false,
+            lines: Lines::default(),
+            may_roll: true,
             is_busy: false,
             stepped: Time::ZERO,
             next_tell: Time::ZERO,
@@ -158,6 +174,12 @@ impl<B: Body> Executor<B> {
             Event::Committed(_) if matches!(self.stage, Stage::AtStop(Standstill::Commitment, _)) => {
                 self.stage = Stage::AtStop(Standstill::Commitment, now);
             }
+            Event::Way => {
+                (self.is_way_stale, self.next_tell) = (true, now);
+                if matches!(self.stage, Stage::Wait(_)) {
+                    self.stage = Stage::Ask;
+                }
+            }
             Event::Parameters(parameters) => self.body.configure(parameters),
             _ => {}
         }
@@ -165,7 +187,7 @@ impl<B: Body> Executor<B> {
 
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
-        self.stepped = now;
+        (self.stepped, self.is_way_stale) = (now, false);
         self.read_safety(now);
         // The check comes first, because a body may act while it is looked at.
         if !matches!(self.stage, Stage::Rest | Stage::Wait(_)) || now >= self.next_tell {
@@ -175,6 +197,7 @@ impl<B: Body> Executor<B> {
         let progress = self.body.look(now);
         self.looked = now;
         self.is_busy = progress == Progress::Busy;
+        self.may_roll &= self.is_busy;
         if self.is_held_back() {
             return;
         }
@@ -184,10 +207,17 @@ impl<B: Body> Executor<B> {
             // To ask may release a resource, into which a braking body could still roll.
             (Stage::Ask | Stage::Wait(_), Progress::Busy) if self.grant.is_some() => {}
             (Stage::Ask | Stage::Wait(_), _) => self.ask_way(now, node),
+            (Stage::Follow, Progress::Busy) => {
+                self.way
+                    .iter()
+                    .for_each(|way| self.lines.extend(way, &mut self.body));
+            }
             (_, Progress::Busy) => {}
             (Stage::AtStop(..), _) => self.begin(now, node),
             (_, Progress::Failed(reason)) => self.fail(now, reason, node),
-            (Stage::Drive { is_last: false, .. }, Progress::Finished) => self.ask_way(now, node),
+            (Stage::Drive { is_last: false, .. } | Stage::Follow, Progress::Finished) => {
+                self.ask_way(now, node)
+            }
             (Stage::Drive { .. }, Progress::Finished) => self.begin(now, node),
             (Stage::Work, Progress::Finished) => self.finish(now, node),
         }
@@ -203,7 +233,7 @@ impl<B: Body> Executor<B> {
     /// way is asked for again. The next step tells the node the pose and the [`hash`](crate::Node::set_map).
     pub fn set_map(&mut self, now: Time, hash: u64) {
         (self.map, self.next_tell) = (Some(hash), now);
-        if matches!(self.stage, Stage::Drive { .. } | Stage::Rest) {
+        if matches!(self.stage, Stage::Drive { .. } | Stage::Follow | Stage::Rest) {
             self.halt();
         }
     }
@@ -234,6 +264,8 @@ impl<B: Body> Executor<B> {
     /// Returns why the body must stand still. `None` if nothing keeps it.
     pub fn standstill(&self) -> Option<Standstill> {
         self.doubt.or(match self.stage {
+            Stage::Wait(_) if self.way == Some(Way::Strayed) => Some(Standstill::OffWay),
+            Stage::Wait(_) if self.way.is_some() => Some(Standstill::Traffic),
             Stage::Wait(_) if self.lacks_path => Some(Standstill::Path),
             Stage::Wait(_) => Some(Standstill::Resource),
             Stage::AtStop(why, _) => Some(why),
@@ -269,7 +301,10 @@ impl<B: Body> Executor<B> {
     /// When a step is due although the body has not finished and no event has come.
     pub(crate) fn due(&self) -> Time {
         match self.stage {
-            Stage::Drive { .. } | Stage::Work | Stage::Rest => Time::NEVER,
+            _ if self.is_way_stale => self.stepped,
+            // A robot that may move again must say that it can make way.
+            Stage::Rest if self.way.is_some() => self.stepped + ASK_AGAIN,
+            Stage::Drive { .. } | Stage::Follow | Stage::Work | Stage::Rest => Time::NEVER,
             _ if self.is_held_back() || (self.is_busy && self.grant.is_some()) => self.stepped + ASK_AGAIN,
             Stage::Ask => self.stepped,
             Stage::AtStop(..) if self.is_busy => self.stepped + ASK_AGAIN,
@@ -281,6 +316,14 @@ impl<B: Body> Executor<B> {
         match &self.goal {
             Goal::Task(job) => Some(job),
             _ => None,
+        }
+    }
+
+    fn place(&self) -> Option<Place> {
+        match &self.goal {
+            Goal::Idle => None,
+            Goal::Task(job) => Some(job.task.stops()[job.stop].place),
+            Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
         }
     }
 
@@ -369,8 +412,13 @@ impl<B: Body> Executor<B> {
             map: self.map,
             is_suspended: self.is_suspended,
             task: self.job().map(task),
+            intent: match (self.stage, self.place()) {
+                (Stage::AtStop(..) | Stage::Work, _) => Intent::Stand,
+                (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
+            },
+            is_still: !self.may_roll,
         };
-        let Some((reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
+        let Some((mut reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
             // The query may still run, and suspend the robot.
             self.is_suspended |= query.pose.check().is_err();
             self.set_doubt(Some(Standstill::Node));
@@ -380,6 +428,7 @@ impl<B: Body> Executor<B> {
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
         (self.lacks_path, self.is_load_open) = (reply.lacks_path, reply.is_load_open);
         self.set_doubt(reply.doubt);
+        self.set_way(reply.way.take());
         if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
             job.permitted = now;
         }
@@ -387,6 +436,17 @@ impl<B: Body> Executor<B> {
             self.body.renew(reply.left);
         }
         Some((reply, result))
+    }
+
+    fn set_way(&mut self, way: Option<Way>) {
+        match self.stage {
+            // A robot can set out before it has learned that its fleet has traffic control.
+            Stage::Drive { .. } if way.is_some() => self.halt(),
+            Stage::Follow if !self.lines.are_part_of(way.as_ref()) => self.halt(),
+            Stage::Rest if matches!(way, Some(Way::Drive { .. })) => self.stage = Stage::Ask,
+            _ => {}
+        }
+        self.way = way;
     }
 
     fn has_lost_resource(&self, reply: &Reply) -> bool {
@@ -413,7 +473,10 @@ impl<B: Body> Executor<B> {
         }
         self.doubt = doubt;
         // A body on its charger stands already, and should not run flat there.
-        let is_active = matches!(self.stage, Stage::Drive { .. } | Stage::AtStop(..) | Stage::Work);
+        let is_active = matches!(
+            self.stage,
+            Stage::Drive { .. } | Stage::Follow | Stage::AtStop(..) | Stage::Work
+        );
         if doubt.is_some() && is_active && !self.is_charging() {
             self.halt();
         }
@@ -473,15 +536,14 @@ impl<B: Body> Executor<B> {
     }
 
     fn ask_way(&mut self, now: Time, node: &mut impl NodeAccess) {
-        let goal = match &self.goal {
-            Goal::Idle => None,
-            Goal::Task(job) => Some(job.task.stops()[job.stop].place),
-            Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
-        };
+        let goal = self.place();
         self.stage = Stage::Ask;
         let Some((reply, Some(answer))) = self.exchange(now, node, move |turn| turn.next_move(goal)) else {
             return;
         };
+        if let Some(way) = self.way.clone() {
+            return self.take_way(now, &way, node);
+        }
         let (to, is_last) = match (answer, goal) {
             // A body that still brakes may roll into a resource, which it must then leave.
             (Move::Direct, None) if self.is_busy => return self.stage = Stage::Wait(now + LOOK),
@@ -499,7 +561,23 @@ impl<B: Body> Executor<B> {
         }
         self.body.drive(to);
         let grant = self.grant;
-        self.stage = Stage::Drive { is_last, grant };
+        (self.stage, self.may_roll) = (Stage::Drive { is_last, grant }, true);
+    }
+
+    /// The body has no command, and traffic control allows `way`.
+    fn take_way(&mut self, now: Time, way: &Way, node: &mut impl NodeAccess) {
+        match (way, self.place()) {
+            // Where it comes to stand decides where it can go on from.
+            _ if self.may_roll => self.stage = Stage::Wait(now + LOOK),
+            (Way::NoVertex, _) | (_, Some(Place::Site(_))) => self.fail(now, NO_VERTEX.into(), node),
+            (Way::Drive { .. }, _) => {
+                self.lines.begin(way, &mut self.body);
+                (self.stage, self.may_roll) = (Stage::Follow, true);
+            }
+            (Way::Arrived, _) => self.begin(now, node),
+            (_, None) => self.stage = Stage::Rest,
+            _ => self.stage = Stage::Wait(now + ASK_AGAIN),
+        }
     }
 
     /// The body is at its goal.

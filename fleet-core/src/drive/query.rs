@@ -5,6 +5,7 @@ use core::time::Duration;
 
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
+use crate::movement::{Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::place::{Place, Pose};
 use crate::resource::{Grant, Purpose};
@@ -58,6 +59,10 @@ pub enum Standstill {
     /// The robot is at its stop, and no majority of the witnesses has stored its
     /// [commitment](crate::ledger::Commitment) yet.
     Commitment,
+    /// Under [traffic control](crate::movement), the robot waits for floor. Short waits are normal.
+    Traffic,
+    /// The body has left the floor that it was granted. When it stands, it gets a way from where it is.
+    OffWay,
 }
 
 impl fmt::Display for Standstill {
@@ -72,6 +77,8 @@ impl fmt::Display for Standstill {
             Standstill::Release => "the robot waits for the release of its task",
             Standstill::Path => "the map has no path from the robot's pose to its goal",
             Standstill::Commitment => "the robot waits until the witnesses have stored its commitment",
+            Standstill::Traffic => "the robot waits for floor",
+            Standstill::OffWay => "the body has left its granted floor",
             Standstill::Team => "the robot waits for its team",
             Standstill::Safety => "a safety check fails",
         })
@@ -91,6 +98,9 @@ pub(super) struct Query {
     pub(super) is_suspended: bool,
     /// The task in hand, and the place of its next stop.
     pub(super) task: Option<(TaskId, Epoch, Place)>,
+    /// What the robot wants of the floor if nothing is in doubt, and whether the body neither drives nor brakes.
+    pub(super) intent: Intent,
+    pub(super) is_still: bool,
 }
 
 /// What the node allows at present.
@@ -111,6 +121,8 @@ pub(super) struct Reply {
     pub(super) utc: UtcTime,
     /// How long the body may go on, unless the leases of its task and its resources are renewed.
     pub(super) left: Duration,
+    /// `None` without traffic control.
+    pub(super) way: Option<Way>,
 }
 
 impl Query {
@@ -123,7 +135,14 @@ impl Query {
         let has_pose = self.tell(turn);
         let may_call = has_pose && self.is_permitted(turn);
         let result = may_call.then(|| call(turn));
-        (self.reply(turn, has_pose), result)
+        let mut reply = self.reply(turn, has_pose);
+        let posture = Posture {
+            intent: reply.doubt.map_or(self.intent, |_| Intent::Stand),
+            here: self.pose.place.point().filter(|_| has_pose),
+            is_still: self.is_still,
+        };
+        reply.way = turn.node.way(turn.now, posture, turn.travel);
+        (reply, result)
     }
 
     /// Returns whether the pose is valid.
@@ -184,6 +203,7 @@ impl Query {
             charge_to: node.charge_to(),
             utc: node.calendar_time(now),
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
+            way: None,
         }
     }
 }

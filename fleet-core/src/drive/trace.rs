@@ -160,6 +160,10 @@ impl<'a> Line<'a> {
             Event::Drained(robot) => {
                 Line::info("the robot is out of service and has no task left").robot(*robot)
             }
+            Event::Way => Line::debug("the robot's granted floor has changed"),
+            Event::RobotRefused(robot) => {
+                Line::error("the robot does not keep to traffic control, and gets no tasks").robot(*robot)
+            }
             Event::RobotJoined(robot) => Line::info("the robot has joined").robot(*robot),
             Event::RobotLost(robot) => Line::warn("the robot is lost").robot(*robot),
             Event::Awarded(awarded) => {

@@ -1,12 +1,42 @@
-//! Where robots can stand and drive without touching each other.
+//! Traffic control: where robots can stand and drive without touching each other, and which robot may.
 //!
 //! A [`Roadmap`] divides the floor into vertices and lanes, and knows which of them two robots cannot use at once.
-//! A [`Planner`] moves robots on it in lockstep, so that no two moves conflict.
+//! A [`Planner`] moves robots on it in lockstep, so that no two moves conflict. Both can be used by themselves.
 //!
-//! Nodes do not use this module: the robots of a running fleet do not avoid each other.
+//! In a running fleet, who should go where is not who may. Give each witness the same [`Rules`], with
+//! [`Node::control_movement`](crate::Node::control_movement):
+//!
+//! - The leader keeps a *table* with the floor that each robot holds, its *base*. It grants a planned move only if no
+//!   other robot holds conflicting floor, so a mistake of the planner costs only time.
+//! - A majority of the witnesses stores each grant before the robot hears of it. A new leader goes on with that table.
+//! - Grants never expire. Floor is free again when its robot reports that it has left, or a person
+//!   [removes](FloorOrder::Remove) the robot.
+//!
+//! Robots need neither rules nor roadmap. They get their way as points, and an [`Executor`](crate::drive::Executor)
+//! [leads the body](crate::Body::follow) along it.
+//!
+//! **This is no safety function of a machine.** It knows nothing of people, and trusts the poses that bodies report.
 
+mod follower;
+mod leader;
+mod message;
+mod order;
 mod planner;
 mod roadmap;
+mod rules;
+mod table;
+mod view;
 
+pub(crate) use follower::{Follower, Posture, Way};
+pub(crate) use leader::Leader;
+pub(crate) use message::{Intent, KIND, Message};
+pub use order::{Closure, FloorError, FloorOrder};
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
+#[cfg(feature = "sim")]
+pub(crate) use roadmap::discs_overlap;
+pub(crate) use roadmap::is_on;
 pub use roadmap::{Capacity, Flaw, Floor, Lane, Roadmap, RoadmapBuilder};
+#[cfg(feature = "sim")]
+pub(crate) use rules::Defect;
+pub use rules::Rules;
+pub use view::{FloorView, Holder};

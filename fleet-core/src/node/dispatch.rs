@@ -3,7 +3,7 @@
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::NodeId;
-use crate::message::{Compare, Message};
+use crate::message::{Compare, Heartbeat, Message};
 use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -104,6 +104,8 @@ impl Parts<'_> {
                     robot.handle_message(from, message, cx);
                 }
             }
+            Message::Hello { boot, .. } | Message::Heartbeat(Heartbeat { boot, .. })
+                if !self.extensions.movement.admits(from.robot(), boot, cx) => {}
             Message::Hello { .. }
             | Message::Heartbeat(_)
             | Message::Bids(_)

@@ -44,7 +44,7 @@ impl Node {
     pub fn joining(mut self, process: u64) -> Self {
         self.note(|| Input::Joining(process));
         self.gate = Gate::closed(process, false);
-        self.extensions.resources.set_process(process);
+        self.extensions.set_process(process);
         self
     }
 
@@ -55,7 +55,7 @@ impl Node {
     #[must_use]
     pub fn newcomer(mut self, process: u64) -> Self {
         self.gate = Gate::closed(process, true);
-        self.extensions.resources.set_process(process);
+        self.extensions.set_process(process);
         self
     }
 
@@ -231,6 +231,9 @@ impl Node {
         let is_witness = self.config.is_witness(from) || agreement::names(&other.settings, from);
         if !is_witness && !self.config.is_witness(self.id) {
             return; // robots have no say among themselves
+        }
+        if is_witness && agreement::controls_traffic(&other.settings) {
+            self.extensions.movement.follower.is_on = self.robot.is_some();
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
         // Of two processes of one name, only the one that works has a vote.

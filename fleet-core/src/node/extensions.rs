@@ -19,6 +19,7 @@ use crate::wire::{self, FrameError};
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Extensions {
     pub(super) resources: super::resources::Resources,
+    pub(super) movement: super::movement::Movement,
     pub(super) store: Store,
     /// Why the leader could not store its last decision, for each document.
     pub(super) not_stored: BTreeMap<&'static str, String>,
@@ -33,6 +34,11 @@ impl Extensions {
         self.resources.recover(entries);
     }
 
+    pub(super) const fn set_process(&mut self, process: u64) {
+        self.resources.set_process(process);
+        self.movement.follower.process = process;
+    }
+
     pub(super) fn memory(&self) -> Vec<Entry> {
         self.store.memory().chain(self.resources.memory()).collect()
     }
@@ -43,6 +49,7 @@ impl Extensions {
             .into_iter()
             .chain(self.resources.next_timeout())
             .chain(self.updates.next_timeout())
+            .chain(self.movement.next_timeout())
             .min()
     }
 }
@@ -75,6 +82,9 @@ impl Parts<'_> {
             Some(crate::rollout::KIND) => {
                 self.handle_update(from, wire::decode_extension(frame, limit)?, cx)?
             }
+            Some(crate::movement::KIND) => {
+                self.handle_movement(from, wire::decode_extension(frame, limit)?, cx)
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -95,6 +105,7 @@ impl Parts<'_> {
             robot.step_commitments(cx);
         }
         self.step_store(cx);
+        self.step_movement(cx);
         self.step_settings(cx);
         self.step_trial(self.extensions.updates.is_healthy(), cx);
         self.step_updates(cx);

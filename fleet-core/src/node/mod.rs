@@ -28,6 +28,7 @@ mod halt;
 mod health;
 mod hearing;
 mod mode;
+mod movement;
 mod orders;
 mod readiness;
 mod recording;

@@ -50,6 +50,8 @@ pub(super) enum Input<'a> {
     Agree(&'a str, &'a str),
     Free(Time, RobotId, #[serde(borrow)] Option<&'a str>),
     ClearLoad(Time, RobotId, Option<TaskId>),
+    Movement,
+    Floor(Time, crate::movement::FloorOrder),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::Node;
 use super::recording::{Decisions, Input, Recording};
 use crate::config::Config;
+use crate::movement::Rules;
 use crate::output::{Event, Output};
 use crate::travel::Travel;
 
@@ -33,6 +34,7 @@ pub struct Replay {
     node: Option<Node>,
     inputs: u64,
     decisions: Decisions,
+    rules: Option<Rules>,
 }
 
 /// Why a replay cannot continue.
@@ -55,6 +57,14 @@ pub enum ReplayError {
 }
 
 impl Replay {
+    /// Gives the replay the rules of a coordinator that [controlled the traffic](Node::control_movement). They are not
+    /// in its recording.
+    #[must_use]
+    pub fn with_movement(mut self, rules: Rules) -> Self {
+        self.rules = Some(rules);
+        self
+    }
+
     /// Plays the next recording, and returns the events of the replayed node.
     ///
     /// # Errors
@@ -138,6 +148,8 @@ impl Replay {
             }
             Input::Link(link) => _ = node.as_mut()?.follow_link(&link),
             Input::Scheduler(patience) => node.as_mut()?.use_scheduler(patience),
+            Input::Movement => node.as_mut()?.control_movement(self.rules.clone()?).ok()?,
+            Input::Floor(now, order) => _ = node.as_mut()?.order_floor(now, order, travel),
             Input::Plan(reply) => node.as_mut()?.handle_plan(*reply),
             Input::Hold(now, robot, resource, span) => {
                 _ = node.as_mut()?.hold_for(now, robot, resource, span, travel)

@@ -23,10 +23,22 @@ impl Node {
     /// does not know it. Ask the witness that leads, which knows most.
     pub fn why_waiting(&self, now: Time, task: TaskId) -> Option<Waiting> {
         let (queue, moment) = (self.extensions.resources.queue(), self.calendar.at(now));
-        let mut why = self
+        let why = self
             .coordinator
             .as_ref()?
-            .why_waiting(task, queue, moment, &self.config)?;
+            .why_waiting(task, queue, moment, &self.config);
+        let goes_on = matches!(
+            why,
+            None | Some(Waiting::Planned { .. } | Waiting::RobotCharging(_))
+        );
+        let state = self.state(task).filter(|state| goes_on && state.phase.is_owned());
+        if let Some(robot) = state.and_then(|state| state.robot)
+            && let Some(blockage) = self.blockage(robot, now)
+        {
+            let condition = Condition::Blocked(blockage);
+            return Some(Waiting::RobotHindered { robot, condition });
+        }
+        let mut why = why?;
         if let Waiting::RobotHindered { robot, condition } = &mut why {
             self.add_holders(*robot, condition, now);
         }
@@ -36,6 +48,11 @@ impl Node {
     /// Returns what `robot` does, or why it stands. `None` if this node is no witness, or the robot has not reported to it.
     pub fn condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
         let mut condition = self.bare_condition(now, robot)?;
+        if matches!(condition, Condition::Travelling | Condition::GoingToCharger)
+            && let Some(blockage) = self.blockage(robot, now)
+        {
+            return Some(Condition::Blocked(blockage));
+        }
         self.add_holders(robot, &mut condition, now);
         Some(condition)
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::happening::Doing;
+use super::stalls::Stalls;
 use crate::action::Action;
 use crate::drive::{self, Progress};
 use crate::health::{Level, Status};
@@ -46,6 +47,11 @@ pub(super) struct Body {
     stop: (usize, Load, bool),
     safety: Safety,
     is_empty: bool,
+    /// Whether its route is of lines that it was told to follow.
+    is_led: bool,
+    /// Counts its commands.
+    pub(super) commands: u64,
+    pub(super) stalls: Option<Stalls>,
 }
 
 /// The body's safety check, and what the body has done under it.
@@ -91,6 +97,9 @@ impl Body {
             stop: (0, Load::ZERO, false),
             safety: Safety::default(),
             is_empty: false,
+            is_led: false,
+            commands: 0,
+            stalls: None,
         }
     }
 
@@ -192,6 +201,11 @@ impl Body {
         &self.route
     }
 
+    /// Its route, unless it is frozen.
+    pub(super) fn moves_along(&self) -> &[(Time, Point)] {
+        if self.frozen.is_some() { &[] } else { &self.route }
+    }
+
     pub(super) fn pose(&self) -> Pose {
         Pose::new(self.place, self.heading)
     }
@@ -214,7 +228,10 @@ impl Body {
 
     /// When to call [`advance`](Self::advance): at the end of what it does, or when its charge runs out.
     pub(super) fn end(&self) -> Time {
-        self.until.min(self.flat_at())
+        // A body that is led must be seen at each point, so that the floor behind it is freed.
+        let points = self.moves_along().iter().take_while(|_| self.is_led);
+        let point = points.map(|(at, _)| *at).find(|at| *at > self.settled);
+        self.until.min(self.flat_at()).min(point.unwrap_or(Time::NEVER))
     }
 
     /// Brings place and charge up to `now`.
@@ -318,12 +335,13 @@ impl Body {
             Command::Charge => self.battery = self.battery.map(|battery| battery.at_level(1.0)),
             _ => {}
         }
-        self.follow(Command::Stand, Duration::MAX);
+        self.obey(Command::Stand, Duration::MAX);
         true
     }
 
-    fn follow(&mut self, command: Command, lasts: Duration) {
+    fn obey(&mut self, command: Command, lasts: Duration) {
         self.route.clear();
+        (self.is_led, self.commands) = (false, self.commands + 1);
         (self.command, self.until) = (command, self.settled + lasts);
     }
 }
@@ -332,13 +350,34 @@ impl Body {
 impl drive::Body for Body {
     fn drive(&mut self, to: Place) {
         self.safety.is_violated |= self.safety.fails;
-        self.follow(Command::SetOut(to), Duration::MAX);
+        self.obey(Command::SetOut(to), Duration::MAX);
+    }
+
+    fn follow(&mut self, to: Point) {
+        self.obey(Command::Stand, Duration::MAX);
+        self.extend(to);
+    }
+
+    fn extend(&mut self, to: Point) -> bool {
+        self.safety.is_violated |= self.safety.fails;
+        let (now, here) = (self.settled, self.place.point().unwrap_or(to));
+        self.route.retain(|(at, _)| *at > now);
+        self.route.insert(0, (now, here));
+        let (mut at, from) = self.route[self.route.len() - 1];
+        if let Some(stall) = self.stalls.as_mut().and_then(Stalls::draw) {
+            at = at + stall;
+            self.route.push((at, from));
+        }
+        self.until = at + seconds(from.distance(to) / self.speed);
+        self.route.push((self.until, to));
+        (self.command, self.is_led, self.commands) = (Command::Drive(to.into()), true, self.commands + 1);
+        true
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
         self.action = (stop, task.action(stop).cloned());
         self.stop = (stop, task.stops()[stop].load, stop + 1 == task.stops().len());
-        self.follow(Command::Work(task.id()), task.stops()[stop].service);
+        self.obey(Command::Work(task.id()), task.stops()[stop].service);
     }
 
     fn result(&mut self) -> Option<String> {
@@ -348,12 +387,12 @@ impl drive::Body for Body {
     /// It charges until it is full, or gets a task.
     fn charge(&mut self, _level: f64) {
         let missing = 1.0 - self.level().unwrap_or(1.0);
-        self.follow(Command::Charge, seconds(missing * self.charging_time));
+        self.obey(Command::Charge, seconds(missing * self.charging_time));
     }
 
     fn halt(&mut self) {
         (self.frozen, self.halts) = (None, self.halts + 1);
-        self.follow(Command::Stand, Duration::MAX);
+        self.obey(Command::Stand, Duration::MAX);
     }
 
     fn configure(&mut self, parameters: &Parameters) {

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
 use crate::wire::{self, FrameError};
-use crate::{resource, rollout, store};
+use crate::{movement, resource, rollout, store};
 
 /// Returns what `frame` holds, or why it cannot be read. The text is for people, and may change with any version.
 pub fn describe_frame(frame: &[u8]) -> String {
@@ -16,6 +16,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(resource::KIND) => extension::<(u32, resource::Message)>(frame),
         Some(resource::PRESENCE_KIND) => extension::<resource::PresenceMessage>(frame),
         Some(commitment::KIND) => extension::<CommitmentMessage>(frame),
+        Some(movement::KIND) => extension::<movement::Message>(frame),
         Some(rollout::KIND) => extension::<rollout::Message>(frame),
         _ => wire::decode(frame, usize::MAX).map(message),
     };

@@ -9,7 +9,7 @@
 //! All random choices come from the seed of the [`Setup`], so you can repeat a run message by message. Two
 //! runs are the same if their [`Fingerprint`]s are equal.
 //!
-//! Robots pass through each other: their own navigation or a traffic manager keeps them apart, not this library.
+//! Robots pass through each other, unless the fleet has [traffic control](Sim::with_movement).
 
 mod actions;
 mod agenda;
@@ -26,6 +26,7 @@ mod happening;
 mod invariants;
 mod loads;
 mod mishap;
+pub mod movement;
 mod network;
 mod operator;
 mod parts;
@@ -38,6 +39,7 @@ mod send;
 pub mod settings;
 mod setup;
 mod slot;
+mod stalls;
 mod step;
 mod storm;
 mod submissions;
@@ -54,6 +56,7 @@ pub use frames::describe_frame;
 pub use happening::{Doing, Fingerprint, Happening, Observer};
 pub use invariants::{Invariants, Violation};
 pub use mishap::{Command, DiskFault, Mishap, Trouble, Wish};
+pub use movement::overlaps::Overlaps;
 pub use network::{Direction, Fading, Faults, Network, Partition, Sites, Spike, Topology};
 pub use setup::{Arrivals, Breakdown, Setup, SetupError};
 pub use storm::{Scale, Storm};

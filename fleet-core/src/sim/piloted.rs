@@ -17,7 +17,9 @@ use crate::time::Time;
 #[derive(Debug)]
 pub(super) struct Piloted {
     executor: Executor<Body>,
-    has_resources: bool,
+    /// Whether the robot must ask for resources or for floor before it drives.
+    asks_for_way: bool,
+    pub(super) is_under_control: bool,
     /// Counts its entries on the agenda. Only the last one holds.
     pub(super) turn: u64,
 }
@@ -40,9 +42,14 @@ impl Piloted {
     pub(super) fn new(robot: &Robot, charging_time: Duration, config: &Config) -> Self {
         Piloted {
             executor: Executor::new(Body::new(robot, charging_time)),
-            has_resources: !config.resources.is_empty(),
+            asks_for_way: !config.resources.is_empty(),
+            is_under_control: false,
             turn: 0,
         }
+    }
+
+    pub(super) const fn put_under_control(&mut self) {
+        (self.asks_for_way, self.is_under_control) = (true, true);
     }
 
     /// A new process takes over the body, which is in order again.
@@ -73,7 +80,7 @@ impl Piloted {
 
     /// Whether the body has a new goal, and needs nothing of other nodes to drive there.
     pub(super) fn can_set_out(&self, now: Time) -> bool {
-        !self.has_resources && self.due() <= now
+        !self.asks_for_way && self.due() <= now
     }
 
     pub(super) fn task(&self) -> Option<crate::ids::TaskId> {
@@ -90,9 +97,9 @@ impl Piloted {
     }
 
     fn due(&self) -> Time {
-        // Without resources an idle robot is in nobody's way.
+        // Without resources and traffic control an idle robot is in nobody's way.
         let has_business =
-            self.has_resources || self.executor.has_goal() || self.executor.has_load_to_report();
+            self.asks_for_way || self.executor.has_goal() || self.executor.has_load_to_report();
         match self.is_running() && has_business {
             true => self.executor.due(),
             false => Time::NEVER,
@@ -102,7 +109,14 @@ impl Piloted {
     /// What the body really does comes first, so that the checks would see a body that the executor forgot to halt.
     fn describe(&mut self) {
         let (task, standstill) = (self.executor.task(), self.executor.standstill());
-        let goes = self.is_driving() || (standstill.is_none() && self.executor.has_goal());
+        let goes = match self.is_under_control {
+            // A robot that only makes way is still idle, and one that waits for floor is still on its way.
+            true => {
+                self.executor.has_goal()
+                    && matches!(standstill, None | Some(Standstill::Traffic | Standstill::OffWay))
+            }
+            false => self.is_driving() || (standstill.is_none() && self.executor.has_goal()),
+        };
         let waits = matches!(
             standstill,
             Some(

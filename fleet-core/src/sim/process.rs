@@ -200,7 +200,9 @@ impl Sim {
         let Some(body) = self.slots[slot].body.as_mut().filter(|body| body.turn == turn) else {
             return;
         };
+        let commands = body.is_under_control.then_some(body.commands);
         if !body.advance(self.now) {
+            self.floor.lose(slot, self.now);
             return self.go_down(slot, observer);
         }
         let before = (body.is_blocked(), body.doing());
@@ -218,6 +220,12 @@ impl Sim {
             // The body was shown already, or an event has given it another order.
             Some((latest, ..)) if latest != turn => {}
             Some((_, true, doing)) if before == (true, doing) => self.plan_milestone(slot),
+            Some((.., doing))
+                if doing == before.1
+                    && commands == self.slots[slot].body.as_ref().map(|body| body.commands) =>
+            {
+                self.plan_milestone(slot);
+            }
             _ => {
                 self.set_out(slot);
                 self.show(slot, observer);
@@ -241,9 +249,11 @@ impl Sim {
         memory: bool,
         observer: &mut dyn Observer,
     ) {
-        if let Some(after) = restart {
-            self.agenda
-                .enter(self.now + after, SimEvent::Restart { slot, memory });
+        match restart {
+            Some(after) => self
+                .agenda
+                .enter(self.now + after, SimEvent::Restart { slot, memory }),
+            None => self.floor.lose(slot, self.now),
         }
         self.slots[slot].asleep = None;
         if let Some(body) = &mut self.slots[slot].body {

@@ -12,6 +12,7 @@ use crate::ids::{NodeId, scramble};
 use crate::invalid::Invalid;
 use crate::journal::{Journal, MemoryStorage};
 use crate::ledger;
+use crate::movement::Rules;
 use crate::node::Node;
 use crate::robot::Robot;
 use crate::time::Time;
@@ -29,6 +30,19 @@ pub(super) struct Program {
     /// Where the numbers of its processes come from.
     pub(super) numbers: u64,
     pub(super) allocator: Option<Arc<dyn CustomAllocator>>,
+    pub(super) rules: Option<Rules>,
+}
+
+impl Program {
+    /// Tells a node of traffic control, if the fleet has it.
+    pub(super) fn control_movement(&self, node: &mut Node) -> Result<(), Invalid> {
+        match &self.rules {
+            Some(rules) if node.config().is_witness(node.id()) => node.control_movement(rules.clone())?,
+            Some(_) => node.expect_movement_control(),
+            None => {}
+        }
+        Ok(())
+    }
 }
 
 #[derive(Debug)]
@@ -163,11 +177,12 @@ impl Slot {
         self.starts += 1;
         // A process that ended before the others had answered leaves that to the next one.
         let copied = core::mem::take(&mut self.copied) || (memory && self.node.is_copy());
-        if !self.program.asks {
-            return Ok(node);
+        if self.program.asks {
+            node = node.joining(scramble(self.program.numbers ^ self.starts));
+            node = if copied { node.copied() } else { node };
         }
-        let node = node.joining(scramble(self.program.numbers ^ self.starts));
-        Ok(if copied { node.copied() } else { node })
+        self.program.control_movement(&mut node)?;
+        Ok(node)
     }
 
     fn restored(&mut self, config: &Config, memory: bool) -> Result<Node, Invalid> {

@@ -53,6 +53,8 @@ pub(super) enum SimEvent {
     Halt(RobotId, bool),
     /// A person comes by, and again after this time.
     Visit(std::time::Duration),
+    /// A person looks for robots that are down for so long, and takes them off the floor.
+    ClearFloor(std::time::Duration),
     /// The safety check of a body begins to fail, or passes again.
     Safety { robot: usize, fails: bool },
     /// Something happens to a node.
@@ -126,6 +128,7 @@ pub struct Sim {
     /// Tasks submitted and not ended.
     pub(super) live: BTreeSet<TaskId>,
     pub(super) plight: Plight,
+    pub(super) floor: super::movement::Bodies,
 }
 
 impl Sim {
@@ -176,6 +179,7 @@ impl Sim {
             pool: false,
             live: BTreeSet::new(),
             plight: Plight::default(),
+            floor: super::movement::Bodies::new(seed),
         };
         let bodies: BTreeSet<NodeId> = robots.iter().map(|robot| robot.id().node()).collect();
         for witness in sim.config.witnesses.clone() {
@@ -364,6 +368,7 @@ impl Sim {
         let Some(body) = &mut self.slots[robot].body else {
             return;
         };
+        self.floor.see(robot, self.now, body);
         body.turn += 1;
         let (at, turn) = (body.next().max(self.now), body.turn);
         if at < Time::NEVER {

@@ -2,7 +2,7 @@
 
 use super::register::{Marks, Register};
 use super::send::{send, send_copy};
-use super::{Document, MAX_NAME, ROOM, RoundId, SHARED, Store, StoreMessage};
+use super::{Document, FLOOR, MAX_NAME, ROOM, RoundId, SHARED, Store, StoreMessage};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
@@ -40,7 +40,7 @@ impl Store {
     }
 
     pub(super) fn announce(&self, name: &str, cx: &mut Context<'_>) {
-        if let Some(version) = self.get(name).map(Document::version) {
+        if let Some(version) = self.get(name).map(Document::version).filter(|_| name != FLOOR) {
             cx.out.event(Event::Document {
                 name: name.into(),
                 version,

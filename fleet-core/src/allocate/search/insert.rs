@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use super::gaps::{Gap, Guest};
 use super::model::{Model, NONE, Terms};
 use super::near::{Near, nearest_places, nearest_stops};
-use super::random::Random;
 use super::route::View;
 use super::state::State;
 use super::ways::{Lines, Row};
+use crate::random::Random;
 
 /// How often a gap is not looked at.
 const BLINK: f64 = 0.01;

@@ -70,7 +70,6 @@ mod near;
 mod parallel;
 mod part;
 mod partwise;
-mod random;
 mod reasons;
 mod recreate;
 mod reorder;
@@ -101,9 +100,9 @@ use alloc::vec::Vec;
 
 use crate::invalid::Invalid;
 
+use crate::random::Random;
 use insert::Orders;
 use lenience::Lenience;
-use random::Random;
 use recreate::recreate;
 use reorder::Reorder;
 use ruin::ruin;

@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use super::parallel::each;
 use super::part::Part;
-use super::random::Random;
 use super::state::State;
 use super::{COLD, HOT, Model, Search, Solution, Temperatures, whole_budget};
+use crate::random::Random;
 
 /// Stops of a part. Larger parts have fewer borders; the ways of smaller ones fit into the processor's caches.
 const SIZE: usize = 500;

@@ -4,9 +4,9 @@
 
 use super::insert::{Blink, Orders, best, price};
 use super::model::{Model, NONE};
-use super::random::Random;
 use super::state::State;
 use super::team::place_team;
+use crate::random::Random;
 
 /// Of the tasks that were absent before a round, it tries to put back this many.
 const SOME: usize = 15;

@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 
 use super::model::{Model, NONE};
 use super::near::Near;
-use super::random::Random;
 use super::state::State;
 use super::tails::{self, Hole};
 use crate::load::Load;
+use crate::random::Random;
 
 /// Stops that are taken out on average.
 const REMOVED: f64 = 10.0;

@@ -5,8 +5,8 @@
 //! time and room there.
 
 use super::model::{Model, NONE};
-use super::random::Random;
 use super::state::State;
+use crate::random::Random;
 
 /// A gap of a route. The stops behind it are the tail.
 #[derive(Clone, Copy, Debug, Default)]

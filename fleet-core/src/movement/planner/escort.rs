@@ -80,7 +80,9 @@ impl Escort {
         }
         self.way
             .truncate(free.filter(|free| *free > 0).map_or(0, |free| free + 1));
-        if self.way.is_empty() || self.way.iter().any(|vertex| stands(scene, table, *vertex)) {
+        let is_cut = self.way.iter().any(|vertex| stands(scene, table, *vertex))
+            || self.way.windows(2).any(|pair| is_barred(scene, pair[0], pair[1]));
+        if self.way.is_empty() || is_cut {
             let Some(way) = self.find_way(scene, table, robot) else {
                 return false;
             };
@@ -129,9 +131,10 @@ impl Escort {
         let graph = scene.graph;
         let open = |link: &Link| {
             let closed = self.mouth != NONE && graph.mouths[link.vertex as usize] == self.mouth;
-            link.vertex != from && !closed && !stands(scene, table, link.vertex)
+            let is_barred = scene.fields.is_barred(link.lane);
+            link.vertex != from && !closed && !is_barred && !stands(scene, table, link.vertex)
         };
-        if stands(scene, table, to) {
+        if stands(scene, table, to) || is_barred(scene, from, to) {
             return None;
         }
         let mut way = nearest(&graph.out, to, open, |vertex| table.standing_on(vertex).is_none())?;
@@ -180,6 +183,11 @@ fn stands(scene: &Scene<'_>, table: &Table, vertex: u32) -> bool {
     table
         .standing_on(vertex)
         .is_some_and(|robot| scene.robots[robot as usize].aim == Aim::Stand)
+}
+
+fn is_barred(scene: &Scene<'_>, from: u32, to: u32) -> bool {
+    let link = scene.graph.link(from, to);
+    link.is_some_and(|link| scene.fields.is_barred(link.lane))
 }
 
 /// The next vertex on the robot's cheapest way.

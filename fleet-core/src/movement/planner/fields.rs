@@ -61,6 +61,9 @@ pub(super) struct Fields {
     /// The vertices of robots that ways lead around, and the lanes that they close.
     obstacles: Vec<u32>,
     pub(super) closed: Vec<bool>,
+    /// The lanes that no robot may take, in order, and whether `closed` lacks a change of them.
+    barred: Vec<u32>,
+    is_stale: bool,
     revision: u64,
     /// The robot that is served first in the next step.
     first: usize,
@@ -75,6 +78,8 @@ impl Fields {
             strips: Vec::new(),
             obstacles: Vec::new(),
             closed: vec![false; graph.prices.len()],
+            barred: Vec::new(),
+            is_stale: false,
             revision: 0,
             first: 0,
             distances: Distances::new(),
@@ -90,12 +95,27 @@ impl Fields {
         }
     }
 
+    /// Bars these lanes, which are in order, and no others.
+    pub(super) fn close(&mut self, lanes: &[u32]) {
+        if lanes != self.barred {
+            (self.barred, self.is_stale) = (lanes.to_vec(), true);
+        }
+    }
+
+    #[inline]
+    pub(super) fn is_barred(&self, lane: u32) -> bool {
+        !self.barred.is_empty() && self.barred.binary_search(&lane).is_ok()
+    }
+
     /// Lets ways lead around these vertices, and no others. Old fields serve until they are found again.
     pub(super) fn avoid(&mut self, graph: &Graph, obstacles: Vec<u32>) {
-        if obstacles == self.obstacles {
+        if !core::mem::take(&mut self.is_stale) && obstacles == self.obstacles {
             return;
         }
         self.closed.fill(false);
+        for &lane in &self.barred {
+            self.closed[lane as usize] = true;
+        }
         for &vertex in &obstacles {
             for floor in graph.roadmap.conflicts(Floor::Vertex(vertex)) {
                 if let Floor::Lane(lane) = *floor {

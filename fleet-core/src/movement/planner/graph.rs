@@ -10,7 +10,7 @@ pub(super) const NONE: u32 = u32::MAX;
 /// The price of a step of waiting, turning, or driving on an empty lane.
 pub(super) const STEP: u32 = 16;
 /// No lane costs more.
-pub(super) const DEAREST: u32 = 255;
+pub(in crate::movement) const DEAREST: u32 = 255;
 
 /// A lane, seen from one of its ends.
 #[derive(Clone, Copy, Debug)]

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::distances::Distances;
 use super::graph::{DEAREST, Graph, STEP};
-use super::random::Random;
+use crate::random::Random;
 
 /// The rounds search so many states in all, unless that gives too few or too many rounds.
 const STATES: usize = 20_000_000;

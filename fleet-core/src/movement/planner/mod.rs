@@ -6,7 +6,6 @@ mod fields;
 mod graph;
 mod guidance;
 mod moves;
-mod random;
 mod search;
 mod settings;
 mod table;
@@ -19,16 +18,18 @@ use core::cmp::Reverse;
 
 use self::escort::{Escort, Scene};
 use self::fields::{Field, Fields};
-use self::graph::{Graph, NONE};
+pub(super) use self::graph::DEAREST;
+use self::graph::{Graph, Link, NONE};
 pub use self::moves::{Aim, Heading, Move, Mover};
 use self::moves::{LONGEST, Path};
-use self::random::Random;
 use self::search::Search;
 pub use self::settings::{PlannerSettings, Spacing};
 use self::table::Table;
 use self::windows::{Traveller, Windows};
 use crate::invalid::{Invalid, Problem};
 use crate::movement::{Floor, Roadmap};
+use crate::planted::{self, Bug};
+use crate::random::Random;
 
 /// Ways lead around a robot that has stood for so many steps. Others wait for it before that.
 const LONG_STAND: u32 = 10;
@@ -58,6 +59,8 @@ const STUCK: u32 = 80;
 pub struct Planner {
     graph: Graph,
     effort: u32,
+    /// Whether only the escort moves robots.
+    is_lame: bool,
     random: Random,
     fields: Fields,
     table: Table,
@@ -109,6 +112,7 @@ impl Planner {
         }
         Ok(Planner {
             effort: settings.effort,
+            is_lame: settings.is_lame,
             random,
             fields: Fields::new(&graph, settings.cache_bytes),
             table: Table::new(&graph),
@@ -153,6 +157,11 @@ impl Planner {
             .collect())
     }
 
+    /// Lets no robot take these lanes, and opens all others.
+    pub(super) fn close(&mut self, lanes: &[u32]) {
+        self.fields.close(lanes);
+    }
+
     fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
         let vertices = self.graph.vertices();
         let mut taken = vec![false; vertices];
@@ -193,16 +202,22 @@ impl Planner {
             return wait;
         };
         let path: Path = core::array::from_fn(|step| last[LONGEST.min(step + 1)]);
+        let is_open = |pair: &[u32]| {
+            let link = self.graph.link(pair[0], pair[1]);
+            link.is_none_or(|link| !self.fields.is_barred(link.lane))
+        };
+        let earliest = |link: &Link| {
+            let turns = self.graph.turns(robot.heading as u8, link.heading);
+            turns.max(robot.is_late.into()) as usize
+        };
         match self.departure(&path) {
-            Some((step, link)) if self.graph.turns(robot.heading as u8, link.heading) as usize <= step => {
-                path
-            }
+            Some((step, link)) if earliest(link) <= step && path.windows(2).all(is_open) => path,
             _ => wait,
         }
     }
 
     /// The step in which a window first leaves its vertex, and the lane.
-    fn departure(&self, path: &Path) -> Option<(usize, &graph::Link)> {
+    fn departure(&self, path: &Path) -> Option<(usize, &Link)> {
         let step = path[1..].iter().position(|vertex| *vertex != path[0])?;
         Some((step, self.graph.link(path[0], path[step + 1])?))
     }
@@ -235,7 +250,7 @@ impl Planner {
 
     /// Goes on with the escort, or begins one for the robot that has been stuck longest.
     fn escort(&mut self, robots: &[Mover]) {
-        if self.escort.is_none() {
+        if self.escort.is_none() && !planted::is(Bug::NoEscort) {
             let longest = self
                 .progress
                 .iter()
@@ -271,17 +286,19 @@ impl Planner {
             .for_each(|vertex| self.kept[*vertex as usize] = true);
         self.windows.clear();
         for (k, robot) in robots.iter().enumerate() {
-            if robot.aim == Aim::Stand || self.kept[robot.vertex as usize] {
+            if robot.aim == Aim::Stand || self.kept[robot.vertex as usize] || self.is_lame {
                 self.windows.add_none();
                 continue;
             }
             let traveller = Traveller {
                 vertex: robot.vertex,
                 heading: robot.heading as u8,
+                is_late: robot.is_late,
                 goal: way(graph, &self.fields, k, robot),
             };
-            let open = |from, to| {
-                escort.is_none_or(|escort| !self.kept[to as usize] && !escort.bars(graph, from, to))
+            let open = |from, &Link { vertex: to, lane, .. }: &Link| {
+                !self.fields.is_barred(lane)
+                    && escort.is_none_or(|escort| !self.kept[to as usize] && !escort.bars(graph, from, to))
             };
             self.windows
                 .add(graph, &traveller, open, self.random.below(1 << 30) as u32);
@@ -348,6 +365,7 @@ impl Planner {
             lane,
             heading,
             cut_off: costs.is_some_and(|costs| costs[0] == NONE),
+            to_go: way(graph, &self.fields, k, robot).map(|(_, field)| field.least(graph, robot.vertex)),
         }
     }
 }

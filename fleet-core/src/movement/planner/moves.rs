@@ -1,4 +1,4 @@
-//! What the planner is told of each robot, and what it answers.
+//! The input and the output of a step: robots with their aims, and their moves.
 
 /// The most steps of a window.
 pub(super) const LONGEST: usize = 5;
@@ -7,7 +7,7 @@ pub(super) const LONGEST: usize = 5;
 pub(super) type Path = [u32; LONGEST + 1];
 
 /// Where a robot faces. A lane counts to the heading that is nearest to its direction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Heading {
     /// Towards greater x.
@@ -60,12 +60,19 @@ pub struct Mover {
     pub heading: Heading,
     /// What it wants.
     pub aim: Aim,
+    /// Whether it must wait in this step, because its body is behind the plan. The escort may still move it.
+    pub(in crate::movement) is_late: bool,
 }
 
 impl Mover {
     /// Creates a robot that stands on `vertex`.
     pub const fn new(vertex: u32, heading: Heading, aim: Aim) -> Self {
-        Mover { vertex, heading, aim }
+        Mover {
+            vertex,
+            heading,
+            aim,
+            is_late: false,
+        }
     }
 
     /// Puts the robot where `step` ends.
@@ -82,6 +89,8 @@ pub struct Move {
     pub(super) lane: Option<u32>,
     pub(super) heading: Heading,
     pub(super) cut_off: bool,
+    /// The price of the way to the goal before the step, if one is known.
+    pub(in crate::movement) to_go: Option<u32>,
 }
 
 impl Move {

@@ -8,9 +8,9 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::graph::Graph;
-use super::random::Random;
 use super::table::Table;
 use super::windows::{LOST_STEP, Windows};
+use crate::random::Random;
 
 /// The most robots in one chain.
 const DEEPEST: usize = 32;

@@ -24,6 +24,8 @@ pub struct PlannerSettings {
     pub(super) guidance: bool,
     pub(super) seed: u64,
     pub(super) cache_bytes: usize,
+    /// For storms: only the escort moves robots.
+    pub(in crate::movement) is_lame: bool,
 }
 
 impl PlannerSettings {
@@ -43,6 +45,7 @@ impl PlannerSettings {
             guidance: true,
             seed: 0,
             cache_bytes: 256 << 20,
+            is_lame: false,
         }
     }
 

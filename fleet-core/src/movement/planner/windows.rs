@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::fields::Field;
-use super::graph::{Graph, NONE, STEP};
+use super::graph::{Graph, Link, NONE, STEP};
 use super::moves::{LONGEST, Path};
 
 /// A window costs this much for each unit of price. Less than that breaks ties.
@@ -55,6 +55,8 @@ impl Window {
 pub(super) struct Traveller<'a> {
     pub(super) vertex: u32,
     pub(super) heading: u8,
+    /// Whether it must wait in the first step.
+    pub(super) is_late: bool,
     /// Its goal and the way there, unless it is idle.
     pub(super) goal: Option<(u32, &'a Field)>,
 }
@@ -95,7 +97,7 @@ impl Windows {
         &mut self,
         graph: &Graph,
         robot: &Traveller<'_>,
-        open: impl Fn(u32, u32) -> bool,
+        open: impl Fn(u32, &Link) -> bool,
         salt: u32,
     ) {
         let goal = robot.goal.map_or(NONE, |(goal, _)| goal);
@@ -124,8 +126,11 @@ impl Windows {
                     arrived: window.arrived || from == goal,
                     ..*window
                 });
+                if step == 0 && robot.is_late {
+                    continue;
+                }
                 for link in graph.out.of(from) {
-                    if window.headings & (1 << link.heading) == 0 || !open(from, link.vertex) {
+                    if window.headings & (1 << link.heading) == 0 || !open(from, link) {
                         continue;
                     }
                     let toll = i64::from(graph.prices[link.lane as usize] - STEP);

@@ -14,6 +14,8 @@ pub use builder::RoadmapBuilder;
 pub use capacity::{Capacity, Flaw};
 use lists::Lists;
 use parts::Role;
+pub(super) use sweep::Line;
+pub(crate) use sweep::{discs_overlap, is_on};
 
 use crate::invalid::{Invalid, at_most, in_range};
 use crate::place::Point;
@@ -21,8 +23,8 @@ use crate::travel::{Cell, GridMap};
 
 /// The least and the greatest radius, in metres.
 const RADII: [f64; 2] = [0.01, 100.0];
-/// A point is at a vertex if it is within so many metres along both axes.
-const AT_VERTEX: f64 = 1e-6;
+/// A point is at a vertex if it is within so many metres.
+const AT_VERTEX: f64 = 1.5e-6;
 
 /// A piece of floor that a robot can hold.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -105,7 +107,7 @@ struct Content {
 }
 
 /// The straight lines of a way.
-fn lines(from: Point, bends: &[Point], to: Point) -> impl Iterator<Item = sweep::Line> {
+fn lines(from: Point, bends: &[Point], to: Point) -> impl Iterator<Item = Line> {
     let starts = iter::once(from).chain(bends.iter().copied());
     starts.zip(bends.iter().copied().chain([to])).map(|(a, b)| [a, b])
 }
@@ -200,14 +202,36 @@ impl Roadmap {
 
     /// Returns the vertex at `point`, to a micrometre. Of several, it is the nearest.
     pub fn vertex_at(&self, point: Point) -> Option<u32> {
+        self.vertices_near(point, AT_VERTEX).first().copied()
+    }
+
+    /// The vertices within so many `metres` of `point`, the nearest first.
+    pub(super) fn vertices_near(&self, point: Point, metres: f64) -> Vec<u32> {
         let sorted = &self.0.sorted;
-        let rest = &sorted[sorted.partition_point(|(other, _)| other.x() < point.x() - AT_VERTEX)..];
+        let rest = &sorted[sorted.partition_point(|(other, _)| other.x() < point.x() - metres)..];
         let column = rest
             .iter()
-            .take_while(|(other, _)| other.x() <= point.x() + AT_VERTEX);
-        let near = column.filter(|(other, _)| (other.y() - point.y()).abs() <= AT_VERTEX);
-        near.min_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)))
-            .map(|(_, vertex)| *vertex)
+            .take_while(|(other, _)| other.x() <= point.x() + metres);
+        let mut near: Vec<_> = column
+            .filter(|(other, _)| other.distance(point) <= metres)
+            .collect();
+        near.sort_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)));
+        near.into_iter().map(|(_, vertex)| *vertex).collect()
+    }
+
+    /// The straight lines on which the centre of a robot on `floor` can be.
+    pub(super) fn lines(&self, floor: Floor) -> impl Iterator<Item = Line> {
+        let (from, bends, to) = match floor {
+            Floor::Vertex(vertex) => (vertex, &[][..], vertex),
+            Floor::Lane(lane) => (self.lane(lane).from, self.bends(lane), self.lane(lane).to),
+        };
+        lines(self.point(from), bends, self.point(to))
+    }
+
+    /// Whether a robot on `line` can overlap one on `floor`.
+    pub(super) fn touches(&self, line: Line, floor: Floor) -> bool {
+        self.lines(floor)
+            .any(|its| discs_overlap(line, its, self.radius()))
     }
 
     /// Returns the lanes that begin at `vertex`, in order.

@@ -15,7 +15,7 @@ const OVERLAPS: usize = 30_000_000;
 const CROWDED: &str = "is too large for lanes that lie so close: they have too many conflicts. Use a smaller radius, or fewer lanes";
 
 /// A straight line. Its ends may be equal.
-pub(super) type Line = [Point; 2];
+pub(in crate::movement) type Line = [Point; 2];
 
 /// The point at this share of `line`.
 pub(super) fn along([from, to]: Line, share: f64) -> Point {
@@ -32,6 +32,16 @@ fn square_to(point: Point, [from, to]: Line) -> f64 {
     let share = ((x * dx + y * dy) / (dx * dx + dy * dy).max(1e-24)).clamp(0.0, 1.0);
     let (x, y) = (x - share * dx, y - share * dy);
     x * x + y * y
+}
+
+/// Whether `point` is at most so many `metres` from `line`.
+pub(crate) fn is_on(point: Point, line: Line, metres: f64) -> bool {
+    square_to(point, line) <= metres * metres
+}
+
+/// Whether discs of `radius` on two lines can overlap.
+pub(crate) fn discs_overlap(a: Line, b: Line, radius: f64) -> bool {
+    are_near(a, b, 2.0 * radius - TOUCH)
 }
 
 /// Whether the ends of the second line are on different sides of the first.
@@ -96,7 +106,7 @@ pub(super) fn overlaps<T>(
         for &line in shapes.get(shape) {
             for column in squares(line).flat_map(around) {
                 for &(_, other, its) in column {
-                    if found_by[other as usize] != shape && are_near(line, its, 2.0 * radius - TOUCH) {
+                    if found_by[other as usize] != shape && discs_overlap(line, its, radius) {
                         found_by[other as usize] = shape;
                         found.push(other);
                     }

@@ -30,6 +30,7 @@ impl Sim {
             let settings = astray.odd.get(&id).map(|odd| odd.settings(&sim.config));
             let place = &mut sim.slots[k];
             place.program = Program {
+                rules: None,
                 asks: !astray.first_version.contains(&id),
                 settings: settings.filter(|settings| settings.check().is_ok()),
                 numbers: scramble(astray.storm.seed ^ scramble(k as u64)),

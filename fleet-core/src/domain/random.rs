@@ -4,27 +4,33 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::{Rng, SeedableRng};
 
 #[derive(Clone, Debug)]
-pub(super) struct Random(Xoshiro256PlusPlus);
+pub(crate) struct Random(Xoshiro256PlusPlus);
 
 impl Random {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Random(Xoshiro256PlusPlus::seed_from_u64(seed))
     }
 
     /// From 0 to 1, without 1.
     #[inline]
-    pub(super) fn unit(&mut self) -> f64 {
+    pub(crate) fn unit(&mut self) -> f64 {
         (self.0.next_u64() >> 11) as f64 * (1.0 / (1_u64 << 53) as f64)
     }
 
     /// From 0 to `count`, without `count`, which is not zero.
     #[inline]
-    pub(super) fn below(&mut self, count: usize) -> usize {
+    pub(crate) fn below(&mut self, count: usize) -> usize {
         ((u128::from(self.0.next_u64()) * count as u128) >> 64) as usize
     }
 
+    /// A number of mean 1.5 times `scale`. Each further `scale` is half as likely.
+    pub(crate) fn falling(&mut self, scale: i64) -> i64 {
+        let bits = self.0.next_u64();
+        i64::from((bits as u32).trailing_zeros()) * scale + (((bits >> 48) as i64 * scale) >> 16)
+    }
+
     /// Puts them in any order.
-    pub(super) fn shuffle<T>(&mut self, all: &mut [T]) {
+    pub(crate) fn shuffle<T>(&mut self, all: &mut [T]) {
         for k in (1..all.len()).rev() {
             all.swap(k, self.below(k + 1));
         }
@@ -32,7 +38,7 @@ impl Random {
 
     /// Exponentially distributed, of mean 1: by comparisons alone (von Neumann 1951, "Various techniques used in
     /// connection with random digits").
-    pub(super) fn exponential(&mut self) -> f64 {
+    pub(crate) fn exponential(&mut self) -> f64 {
         let mut whole = 0.0;
         loop {
             let first = self.unit();

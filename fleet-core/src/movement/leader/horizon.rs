@@ -1,0 +1,286 @@
+//! Plans the moves after the bases, with a planner that works in lockstep.
+//!
+//! The planner sees each robot at the end of its horizon. Real robots are not in step, but conflicting moves are granted
+//! in the order of the planner's steps, so delays cannot make them wait in a circle (Hönig et al. 2019, "Persistent and
+//! robust execution of MAPF schedules in warehouses").
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::parking;
+use super::robots::{Robots, Tracked};
+use crate::context::Context;
+use crate::ids::RobotId;
+use crate::invalid::Invalid;
+use crate::movement::message::Intent;
+use crate::movement::order::Closure;
+use crate::movement::planner::{Aim, Mover, Planner, PlannerSettings, Spacing};
+use crate::movement::roadmap::{Floor, Line, Roadmap};
+use crate::movement::rules::{Defect, Rules};
+use crate::movement::table::{Base, Table};
+use crate::planted::{self, Bug};
+use crate::random::Random;
+use crate::time::Time;
+
+/// The planner takes a step in this share of the time in which the fastest robot drives the usual lane. So it gets ahead
+/// of the robots, and waits for them.
+const PACE: f64 = 0.8;
+/// The planner pauses while the escort has led a robot so many times as far ahead as the rules want.
+const FURTHEST: usize = 3;
+
+#[derive(Clone, Debug)]
+pub(super) struct Horizon {
+    planner: Planner,
+    /// The steps that the planner has taken.
+    steps: u64,
+    /// The lanes that the horizons were planned around, in order.
+    closed: Vec<u32>,
+    /// The lanes that closures and robots beside the roadmap bar. To find them takes a look at all lanes.
+    closures: (Vec<Closure>, Vec<u32>),
+    beside: BTreeMap<Line, Vec<u32>>,
+    /// For each vertex, how long robots with a goal have waited there.
+    pub(super) lost: BTreeMap<u32, Duration>,
+}
+
+/// A robot as the planner sees it.
+struct Seen<'a> {
+    base: &'a Base,
+    tracked: &'a mut Tracked,
+    is_fixed: bool,
+}
+
+impl Seen<'_> {
+    fn end(&self, roadmap: &Roadmap) -> Option<u32> {
+        let planned = self
+            .tracked
+            .horizon
+            .back()
+            .map(|(_, lane)| roadmap.lane(*lane).to);
+        planned.or(self.base.end(roadmap))
+    }
+
+    fn steps_ahead(&self) -> usize {
+        self.base.steps_left() + self.tracked.horizon.len()
+    }
+}
+
+/// Bases never conflict, so "all stop at the end of their base" is always a plan to begin again from.
+pub(super) fn drop_all(robots: &mut Robots) {
+    robots.values_mut().for_each(|robot| robot.horizon.clear());
+}
+
+impl Horizon {
+    pub(super) fn new(rules: &Rules) -> Result<Self, Invalid> {
+        let spacing = match planted::is(Bug::RingOfMoves) {
+            true => Spacing::Rings,
+            false => Spacing::Following,
+        };
+        let robots = rules.robots.unwrap_or(rules.roadmap.vertex_count() / 20);
+        let mut settings = PlannerSettings::new(robots)
+            .with_turns(false)
+            .with_spacing(spacing);
+        settings.is_lame = rules.defect == Some(Defect::Lame);
+        Ok(Horizon {
+            planner: Planner::new(&rules.roadmap, &settings)?,
+            steps: 0,
+            closed: Vec::new(),
+            closures: Default::default(),
+            beside: BTreeMap::new(),
+            lost: BTreeMap::new(),
+        })
+    }
+
+    /// The time until the planner's next step.
+    pub(super) fn period(robots: &Robots, rules: &Rules) -> Duration {
+        let fastest = robots.values().map(Tracked::speed).fold(0.01, f64::max);
+        Duration::from_secs_f64((PACE * rules.usual_lane / fastest).clamp(0.1, 2.0))
+    }
+
+    /// Adds one step to the horizons. Returns whether any robot wants to go anywhere.
+    pub(super) fn step(
+        &mut self,
+        table: &Table,
+        robots: &mut Robots,
+        rules: &Rules,
+        cx: &Context<'_>,
+    ) -> bool {
+        let (roadmap, now, period) = (&rules.roadmap, cx.now.time, Self::period(robots, rules));
+        let see = |(robot, tracked): (&RobotId, _)| {
+            let (base, tracked): (_, &mut Tracked) = (table.bases.get(robot)?, tracked);
+            let is_fixed = base.vertex.is_none() || tracked.is_fixed(base, rules, now, cx.config);
+            base.holds_floor().then_some(Seen {
+                base,
+                tracked,
+                is_fixed,
+            })
+        };
+        let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
+        let apart = keep_apart(&mut all, roadmap);
+        let closed = self.closed_lanes(table, &all, &apart, roadmap);
+        let is_spoilt = all
+            .iter()
+            .any(|seen| seen.is_fixed && !seen.tracked.horizon.is_empty());
+        if is_spoilt || closed != self.closed || rules.defect == Some(Defect::Nonsense(self.steps)) {
+            all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
+            self.planner.close(&closed);
+            self.closed = closed;
+        }
+        let mut apart = apart.into_iter();
+        all.retain(|_| apart.next() == Some(true));
+        for seen in all
+            .iter()
+            .filter(|seen| !seen.is_fixed && seen.base.steps_left() == 0)
+        {
+            if let Some(vertex) = seen
+                .base
+                .vertex
+                .filter(|vertex| seen.tracked.goal.is_some_and(|goal| goal != *vertex))
+            {
+                *self.lost.entry(vertex).or_default() += period;
+            }
+        }
+        let ahead = (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2);
+        let movers = movers(&mut all, rules, ahead, now);
+        let has_goals = movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
+        if has_goals
+            && all
+                .iter()
+                .all(|seen| seen.is_fixed || seen.steps_ahead() < FURTHEST * ahead)
+        {
+            self.steps += 1;
+            match rules.defect {
+                Some(Defect::Nonsense(until)) if self.steps <= until => {
+                    self.plan_nonsense(&mut all, &movers, roadmap)
+                }
+                _ => self.plan(&mut all, &movers, now),
+            }
+        }
+        has_goals
+    }
+
+    fn plan(&mut self, all: &mut [Seen<'_>], movers: &[Mover], now: Time) {
+        let Ok(moves) = self.planner.step(movers) else {
+            return all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
+        };
+        for (Seen { tracked, .. }, step) in all.iter_mut().zip(moves) {
+            tracked.horizon.extend(step.lane().map(|lane| (self.steps, lane)));
+            tracked.heading = step.heading();
+            if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some()) {
+                tracked.note_progress(price, now);
+            }
+        }
+    }
+
+    fn plan_nonsense(&self, all: &mut [Seen<'_>], movers: &[Mover], roadmap: &Roadmap) {
+        let mut random = Random::new(self.steps);
+        for (seen, mover) in all.iter_mut().zip(movers).filter(|(_, mover)| !mover.is_late) {
+            let lanes = roadmap.lanes_from(mover.vertex);
+            let any = random.below(roadmap.lane_count()) as u32;
+            let lane = lanes.get(random.below(8 * lanes.len() + 1) / 8).copied();
+            seen.tracked.horizon.push_back((self.steps, lane.unwrap_or(any)));
+        }
+    }
+
+    /// The lanes that people have closed, and those near robots that the planner cannot take for standing on a vertex.
+    fn closed_lanes(
+        &mut self,
+        table: &Table,
+        all: &[Seen<'_>],
+        apart: &[bool],
+        roadmap: &Roadmap,
+    ) -> Vec<u32> {
+        let lanes = 0..roadmap.lane_count() as u32;
+        if self.closures.0 != table.closures {
+            let is_barred = |lane: &u32| table.closures.iter().any(|closure| closure.bars(roadmap, *lane));
+            self.closures = (table.closures.clone(), lanes.clone().filter(is_barred).collect());
+        }
+        let (mut closed, mut known) = (self.closures.1.clone(), core::mem::take(&mut self.beside));
+        for (seen, is_apart) in all.iter().zip(apart) {
+            if *is_apart && !(seen.is_fixed && seen.base.steps_left() > 0) {
+                continue;
+            }
+            let near = seen
+                .base
+                .floor()
+                .flat_map(|floor| roadmap.conflicts(floor).iter().copied().chain([floor]));
+            closed.extend(near.filter_map(|floor| {
+                if let Floor::Lane(lane) = floor {
+                    Some(lane)
+                } else {
+                    None
+                }
+            }));
+            if let Some(line) = seen.base.line_beside(roadmap) {
+                let touched = || {
+                    lanes
+                        .clone()
+                        .filter(|lane| roadmap.touches(line, Floor::Lane(*lane)))
+                        .collect()
+                };
+                let touched = known.remove(&line).unwrap_or_else(touched);
+                closed.extend(&touched);
+                self.beside.insert(line, touched);
+            }
+        }
+        closed.sort_unstable();
+        closed.dedup();
+        closed
+    }
+}
+
+/// For each robot, whether its base ends on a vertex that is clear of the ends of those before it. The others are fixed.
+///
+/// Ends conflict only where people have put robots too near to each other.
+fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap) -> Vec<bool> {
+    let mut ends = BTreeSet::new();
+    let is_apart = |seen: &mut Seen<'_>| {
+        let is_apart = seen.base.end(roadmap).map(Floor::Vertex).is_some_and(|end| {
+            let mut vertices = roadmap
+                .conflicts(end)
+                .iter()
+                .take_while(|floor| matches!(floor, Floor::Vertex(_)));
+            !vertices.any(|other| ends.contains(other)) && ends.insert(end)
+        });
+        seen.is_fixed |= !is_apart;
+        is_apart
+    };
+    all.iter_mut().map(is_apart).collect()
+}
+
+fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<Mover> {
+    let roadmap = &rules.roadmap;
+    let mut taken = BTreeSet::new();
+    if !rules.parking.is_empty() || !rules.stations.is_empty() {
+        let stays = |seen: &&Seen<'_>| seen.is_fixed || seen.tracked.goal.is_none();
+        taken.extend(all.iter().filter(stays).filter_map(|seen| seen.end(roadmap)));
+        // A robot that stands on a parking place has it, whoever was on the way there.
+        for seen in all.iter_mut() {
+            seen.tracked
+                .parking
+                .take_if(|parking| seen.is_fixed || taken.contains(parking));
+        }
+        taken.extend(all.iter().filter_map(|seen| seen.tracked.parking));
+    }
+    let mover = |seen: &mut Seen<'_>| {
+        let vertex = seen.end(roadmap)?;
+        let aim = match seen.tracked.goal {
+            _ if seen.is_fixed => Aim::Stand,
+            // It will work there.
+            Some(goal) if goal == vertex => Aim::Stand,
+            Some(goal) => Aim::Goal(goal),
+            None => {
+                let tracked = &mut *seen.tracked;
+                if tracked.parking.is_none() && tracked.intent() == Intent::Idle {
+                    tracked.parking = parking::choose(rules, vertex, now.since(tracked.since), &taken);
+                    taken.extend(tracked.parking);
+                }
+                tracked.parking.map_or(Aim::Idle, Aim::Goal)
+            }
+        };
+        let mut mover = Mover::new(vertex, seen.tracked.heading, aim);
+        mover.is_late = seen.steps_ahead() >= ahead;
+        Some(mover)
+    };
+    all.iter_mut().filter_map(mover).collect()
+}

@@ -1,0 +1,317 @@
+//! A witness's part in traffic control: while it leads, it plans, grants and stores.
+
+mod grants;
+mod horizon;
+mod parking;
+mod robots;
+mod term;
+mod waits;
+
+use alloc::vec::Vec;
+use core::hash::{Hash, Hasher};
+use core::time::Duration;
+
+use self::grants::Marks;
+use self::horizon::Horizon;
+use self::robots::{Robots, Tracked};
+use self::term::{ROUND, Term};
+use self::waits::Scene;
+use super::message::{Claim, Report};
+use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
+use super::rules::Rules;
+use super::table::{Base, Table};
+use super::view::{FloorView, Holder};
+use crate::condition::Blockage;
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::{NodeId, RobotId};
+use crate::invalid::Invalid;
+use crate::place::Place;
+use crate::planted::{self, Bug};
+use crate::store::{self, Store};
+use crate::time::Time;
+
+/// A view tells of waits from this length on, and a robot counts as blocked from that one on.
+const SHOWN: Duration = Duration::from_secs(3);
+const BLOCKED: Duration = Duration::from_secs(30);
+
+#[derive(Clone, Debug)]
+pub(crate) struct Leader {
+    rules: Rules,
+    horizon: Horizon,
+    marks: Marks,
+    state: State,
+    /// How often planned moves have waited for each other in a circle, and were dropped.
+    pub(crate) circles: u64,
+}
+
+/// All that a grant depends on. The planner only proposes, so two leaders with the same state count as equal.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+struct State {
+    /// `None` while this witness does not lead.
+    term: Option<Term>,
+    robots: Robots,
+    next_plan: Time,
+    /// Whether the planner had nothing to do in its last step.
+    rests: bool,
+    next_round: Time,
+    /// Whether floor was freed or moves were planned since the last round of grants.
+    may_grant: bool,
+}
+
+impl PartialEq for Leader {
+    fn eq(&self, other: &Self) -> bool {
+        (self.rules.hash, &self.state) == (other.rules.hash, &other.state)
+    }
+}
+
+impl Eq for Leader {}
+
+impl Hash for Leader {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.state.hash(hasher);
+    }
+}
+
+impl Leader {
+    pub(crate) fn new(rules: Rules) -> Result<Self, Invalid> {
+        Ok(Leader {
+            horizon: Horizon::new(&rules)?,
+            marks: Marks::new(&rules.roadmap),
+            rules,
+            state: State::default(),
+            circles: 0,
+        })
+    }
+
+    pub(crate) fn next_timeout(&self) -> Option<Time> {
+        let (state, term) = (&self.state, self.state.term.as_ref()?);
+        let has_work = !term.is_writing() && (state.may_grant || term.has_changes);
+        Some(if has_work {
+            state.next_round.min(state.next_plan)
+        } else {
+            state.next_plan
+        })
+    }
+
+    pub(crate) fn hear(&mut self, robot: RobotId, report: Report, cx: &mut Context<'_>) {
+        let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
+        let has_room = state.robots.len() < cx.config.limits.robots || state.robots.contains_key(&robot);
+        let is_valid = report
+            .claim
+            .is_none_or(|claim| Place::Point(claim.at).check().is_ok());
+        if state.term.is_none() || !has_room || !is_valid {
+            return;
+        }
+        let tracked = state.robots.entry(robot).or_insert(Tracked::new(now));
+        let intent = tracked.intent();
+        tracked.hear(report, rules, now, cx.config);
+        if tracked.intent() != intent && core::mem::take(&mut state.rests) {
+            state.next_plan = now;
+        }
+        if let Some(claim) = report.claim {
+            state.take_claim(robot, claim, rules, now);
+        }
+        if let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get(&robot)) {
+            term.answer(robot, tracked, rules, cx);
+        }
+    }
+
+    /// Does what is due. `me` is this node, if it leads.
+    pub(crate) fn step(&mut self, me: Option<NodeId>, store: &mut Store, cx: &mut Context<'_>) {
+        let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
+        let Some(me) = me else {
+            if state.term.is_some() {
+                *state = State::default();
+            }
+            return;
+        };
+        if !state
+            .term
+            .as_mut()
+            .is_some_and(|term| term.follow(store, &mut state.robots, rules, cx))
+        {
+            horizon::drop_all(&mut state.robots);
+            state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
+            // The robots' reports must come first, or the planner takes all of them for obstacles.
+            (state.next_plan, state.rests) = (now + cx.config.retry, false);
+        }
+        if now >= state.next_plan {
+            self.plan(cx);
+        }
+        let state = &mut self.state;
+        let Some(term) = state
+            .term
+            .as_mut()
+            .filter(|term| !term.is_writing() && now >= state.next_round)
+        else {
+            return;
+        };
+        if state.may_grant || term.has_changes {
+            state.next_round = now + ROUND;
+            state.may_grant = self
+                .marks
+                .grant(&mut term.draft, &mut state.robots, &self.rules.roadmap);
+            term.has_changes |= state.may_grant;
+            if !state.may_grant && state.waits_in_a_circle() {
+                self.circles += 1;
+                horizon::drop_all(&mut state.robots);
+            }
+            state.term.iter_mut().for_each(|term| term.write(store, cx));
+        }
+    }
+
+    fn plan(&mut self, cx: &mut Context<'_>) {
+        let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
+        let Some(term) = &mut state.term else { return };
+        state.next_plan = now + Horizon::period(&state.robots, rules);
+        let table = &mut term.draft;
+        if table.waits_for.is_some() {
+            if table
+                .expected(rules)
+                .is_none_or(|robots| table.holders().count() < robots)
+            {
+                return;
+            }
+            (table.waits_for, term.has_changes) = (None, true);
+        }
+        let mut has_entered = false;
+        for (robot, tracked) in &mut state.robots {
+            let Some(base) = table.bases.get_mut(robot) else {
+                continue;
+            };
+            if planted::is(Bug::ExpiringGrants) && now.since(tracked.heard) > cx.config.lease.guard() {
+                base.remove();
+            }
+            if base.steps_left() == 0 {
+                tracked.set_out = now;
+            }
+            let is_outside = base.vertex.is_none() && !tracked.is_fixed(base, rules, now, cx.config);
+            if let Some(here) = base.beside.filter(|_| is_outside) {
+                has_entered |= grants::enter(table, *robot, here, rules, cx);
+            }
+        }
+        if has_entered {
+            horizon::drop_all(&mut state.robots);
+        }
+        term.has_changes |= has_entered;
+        state.rests = !self.horizon.step(table, &mut state.robots, rules, cx);
+        state.may_grant = state.robots.values().any(|robot| !robot.horizon.is_empty());
+    }
+
+    /// `is_halted` tells whether a robot has confirmed a halt.
+    pub(crate) fn order(
+        &mut self,
+        order: FloorOrder,
+        is_halted: impl Fn(RobotId) -> bool,
+        cx: &Context<'_>,
+    ) -> Result<(), FloorError> {
+        let State { term, robots, .. } = &mut self.state;
+        let term = term.as_mut().ok_or(FloorError::NotLeader)?;
+        let table = &mut term.draft;
+        match order {
+            FloorOrder::Start => table.waits_for = None,
+            FloorOrder::Remove(robot) => {
+                let base = table.bases.get_mut(&robot).ok_or(FloorError::UnknownRobot)?;
+                let is_heard = |tracked: &Tracked| cx.now.time.since(tracked.heard) < cx.config.lease.guard();
+                if robots.get(&robot).is_some_and(is_heard) && !is_halted(robot) {
+                    return Err(FloorError::MayMove);
+                }
+                base.remove();
+                robots.remove(&robot);
+            }
+            FloorOrder::Close(closure) => {
+                table.closures.retain(|other| other.name != closure.name);
+                if table.closures.len() == MAX_CLOSURES {
+                    return Err(FloorError::TooManyClosures);
+                }
+                table.closures.push(closure);
+            }
+            FloorOrder::Open(name) => {
+                let is_known = |table: &Table| table.closures.iter().any(|closure| closure.name == name);
+                if !is_known(table) && !term.stored.as_ref().is_some_and(is_known) {
+                    return Err(FloorError::UnknownClosure(name));
+                }
+                table.closures.retain(|closure| closure.name != name);
+            }
+        }
+        term.has_changes = true;
+        horizon::drop_all(robots);
+        Ok(())
+    }
+
+    /// Why `robot` has come no nearer to its goal for long, if it has not.
+    pub(crate) fn blockage(&self, robot: RobotId, now: Time, config: &Config) -> Option<Blockage> {
+        self.scene(now, config)?
+            .wait(robot, BLOCKED)
+            .map(|(_, cause)| cause)
+    }
+
+    pub(crate) fn view(&self, store: &Store, refused: Vec<RobotId>, now: Time, config: &Config) -> FloorView {
+        let (rules, scene) = (&self.rules, self.scene(now, config));
+        let found = store
+            .get(store::FLOOR)
+            .and_then(|document| Table::decode(document.value()));
+        let table = found.clone().filter(|table| table.fits(rules));
+        let table = table.unwrap_or_else(|| Table::new(0, rules, found));
+        let holder = |(robot, base): (RobotId, &Base)| {
+            let steps = base.steps(rules)?;
+            Some(Holder {
+                robot,
+                way: [steps.start].into_iter().chain(steps.further.concat()).collect(),
+                wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
+            })
+        };
+        let lost = self.horizon.lost.iter();
+        FloorView {
+            is_started: table.waits_for.is_none(),
+            expected: table.expected(rules),
+            holders: table.holders().filter_map(holder).collect(),
+            refused,
+            lost: lost
+                .map(|(vertex, span)| (rules.roadmap.point(*vertex), *span))
+                .collect(),
+            closures: table.closures,
+        }
+    }
+
+    fn scene<'a>(&'a self, now: Time, config: &'a Config) -> Option<Scene<'a>> {
+        Some(Scene {
+            table: &self.state.term.as_ref()?.draft,
+            robots: &self.state.robots,
+            rules: &self.rules,
+            config,
+            now,
+        })
+    }
+}
+
+impl State {
+    /// Frees what the robot has left, or takes its new claim.
+    fn take_claim(&mut self, robot: RobotId, claim: Claim, rules: &Rules, now: Time) {
+        let (Some(term), Some(tracked)) = (&mut self.term, self.robots.get_mut(&robot)) else {
+            return;
+        };
+        let known = term.draft.claim_of(robot);
+        let is_next = claim.id.table == known.table && claim.id.number == known.number.wrapping_add(1);
+        if is_next {
+            let base = term.draft.bases.entry(robot).or_default();
+            *base = base.claimed(claim.id, claim.at, rules);
+        } else {
+            let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known);
+            if !base.is_some_and(|base| base.advance(claim.reached, &rules.roadmap)) {
+                return;
+            }
+        }
+        (tracked.set_out, term.has_changes, self.may_grant) = (now, true, true);
+        if is_next {
+            horizon::drop_all(&mut self.robots);
+        }
+    }
+
+    /// After a round without a grant: whether moves are planned, and no robot drives that could free floor for them.
+    fn waits_in_a_circle(&self) -> bool {
+        let stands = |term: &Term| term.draft.bases.values().all(|base| base.steps_left() == 0);
+        self.robots.values().any(|robot| !robot.horizon.is_empty()) && self.term.as_ref().is_some_and(stands)
+    }
+}

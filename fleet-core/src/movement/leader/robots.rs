@@ -1,0 +1,107 @@
+//! What the leader knows of each robot, beyond the table. None of it is stored.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use core::time::Duration;
+
+use crate::config::Config;
+use crate::ids::RobotId;
+use crate::movement::message::{Intent, Report};
+use crate::movement::planner::{DEAREST, Heading};
+use crate::movement::rules::Rules;
+use crate::movement::table::Base;
+use crate::time::Time;
+
+/// A robot counts as stalled when a step takes twice its time, and this much more.
+const STALL: Duration = Duration::from_secs(2);
+
+pub(super) type Robots = BTreeMap<RobotId, Tracked>;
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Tracked {
+    pub(super) report: Option<Report>,
+    pub(super) heard: Time,
+    /// The vertex for the goal of the report.
+    pub(super) goal: Option<u32>,
+    /// Since when it has that intent, or when it last came nearer to its goal.
+    pub(super) since: Time,
+    /// The least and the latest price of its way to the goal.
+    to_go: Option<(u32, u32)>,
+    /// Since when it drives its present step.
+    pub(super) set_out: Time,
+    /// The lanes that are planned after its base, each with the number of the planner's step.
+    pub(super) horizon: VecDeque<(u64, u32)>,
+    pub(super) heading: Heading,
+    /// The vertex to which it goes while it is idle.
+    pub(super) parking: Option<u32>,
+}
+
+impl Tracked {
+    pub(super) const fn new(now: Time) -> Self {
+        Tracked {
+            report: None,
+            heard: now,
+            goal: None,
+            since: now,
+            to_go: None,
+            set_out: now,
+            horizon: VecDeque::new(),
+            heading: Heading::East,
+            parking: None,
+        }
+    }
+
+    /// Takes a report, unless a later one has overtaken it.
+    pub(super) fn hear(&mut self, report: Report, rules: &Rules, now: Time, config: &Config) {
+        // A robot that has lost its folder counts its starts from 1 again.
+        let is_late = |known: Report| known.stamp > report.stamp && now.since(self.heard) < config.suspicion;
+        if self.report.is_some_and(is_late) {
+            return;
+        }
+        if self.report.is_none_or(|known| known.intent != report.intent) {
+            (self.since, self.to_go, self.parking) = (now, None, None);
+            self.goal = match report.intent {
+                Intent::Goal(point) => rules.vertex_for(point),
+                _ => None,
+            };
+        }
+        (self.report, self.heard) = (Some(report), now);
+    }
+
+    pub(super) fn intent(&self) -> Intent {
+        self.report.map_or(Intent::Stand, |report| report.intent)
+    }
+
+    /// Metres a second.
+    pub(super) fn speed(&self) -> f64 {
+        self.report.map_or(1.0, |report| report.speed.0.max(0.01))
+    }
+
+    /// Whether the robot cannot be expected to drive what it is granted now.
+    pub(super) fn is_fixed(&self, base: &Base, rules: &Rules, now: Time, config: &Config) -> bool {
+        let claim = self.report.and_then(|report| report.claim);
+        let is_current =
+            claim.is_some_and(|claim| (claim.id.number, claim.id.ticket) == (base.number, base.ticket));
+        let is_stalled = base.steps_left() > 0 && {
+            let entry = base
+                .line_beside(&rules.roadmap)
+                .map(|[from, to]| from.distance(to));
+            let metres = entry.unwrap_or_else(|| rules.roadmap.lane(base.lanes[0]).length);
+            now.since(self.set_out + STALL).as_secs_f64() > 2.0 * metres / self.speed()
+        };
+        !is_current
+            || is_stalled
+            || self.intent() == Intent::Stand
+            || now.since(self.heard) > config.suspicion
+    }
+
+    /// Notes the price of the robot's way to its goal.
+    pub(super) fn note_progress(&mut self, price: u32, now: Time) {
+        let (least, last) = self.to_go.unwrap_or((price, price));
+        if price < least {
+            self.since = now;
+        }
+        // No single move raises the price so much. The way has changed, and a detour is progress too.
+        let is_detour = price > last.saturating_add(DEAREST);
+        self.to_go = Some((if is_detour { price } else { least.min(price) }, price));
+    }
+}

@@ -1,0 +1,117 @@
+//! Why a robot comes no nearer to its goal.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::robots::Robots;
+use crate::condition::Blockage;
+use crate::config::Config;
+use crate::ids::RobotId;
+use crate::movement::message::Intent;
+use crate::movement::roadmap::{Floor, Roadmap, discs_overlap};
+use crate::movement::rules::Rules;
+use crate::movement::table::{Base, Table};
+use crate::time::Time;
+
+/// All that a cause is found from.
+pub(super) struct Scene<'a> {
+    pub(super) table: &'a Table,
+    pub(super) robots: &'a Robots,
+    pub(super) rules: &'a Rules,
+    pub(super) config: &'a Config,
+    pub(super) now: Time,
+}
+
+impl Scene<'_> {
+    /// For how long `robot` has come no nearer to its goal, and why, if that is for `least` or longer.
+    pub(super) fn wait(&self, robot: RobotId, least: Duration) -> Option<(Duration, Blockage)> {
+        let tracked = self.robots.get(&robot)?;
+        let (span, base) = (self.now.since(tracked.since), self.table.bases.get(&robot));
+        let is_heard = self.now.since(tracked.heard) <= self.config.suspicion;
+        let goal = tracked.goal.filter(|_| span >= least && is_heard)?;
+        let cause = match base.filter(|base| base.holds_floor()) {
+            _ if self.table.waits_for.is_some() => Some(Blockage::NotStarted),
+            None => Some(Blockage::OffRoadmap),
+            Some(base) => self.cause(robot, base, goal),
+        };
+        Some((span, cause?))
+    }
+
+    fn cause(&self, robot: RobotId, base: &Base, goal: u32) -> Option<Blockage> {
+        let roadmap = &self.rules.roadmap;
+        let Some(start) = base.end(roadmap) else {
+            // A robot that stands less than a lane away may keep it from the roadmap.
+            let here = base.line_beside(roadmap)?;
+            let reach = roadmap.radius() + self.rules.usual_lane / 2.0;
+            let is_near = |base: &Base| base.lines(roadmap).any(|line| discs_overlap(here, line, reach));
+            let near = self
+                .table
+                .holders()
+                .find(|(other, base)| *other != robot && is_near(base));
+            return Some(near.map_or(Blockage::OffRoadmap, |(other, _)| Blockage::Robot(other)));
+        };
+        let Some(way) = fewest_lanes(roadmap, start, goal) else {
+            return Some(Blockage::NoWay);
+        };
+        let others = || self.table.holders().filter(|(other, _)| *other != robot);
+        let holders = others().flat_map(|(other, base)| base.floor().map(move |floor| (floor, other)));
+        let holders: BTreeMap<Floor, RobotId> = holders.collect();
+        let beside: Vec<_> = others()
+            .filter_map(|(other, base)| Some((other, base.line_beside(roadmap)?)))
+            .collect();
+        // What will not move by itself is the cause, also if other robots queue before it.
+        let mut first = None;
+        for lane in way {
+            if let Some(closure) = self
+                .table
+                .closures
+                .iter()
+                .find(|closure| closure.bars(roadmap, lane))
+            {
+                return Some(Blockage::Closure(closure.name.clone()));
+            }
+            let floor = Floor::Lane(lane);
+            let near = roadmap
+                .conflicts(floor)
+                .iter()
+                .chain([&floor])
+                .filter_map(|floor| holders.get(floor));
+            let touched = beside.iter().filter(|(_, line)| roadmap.touches(*line, floor));
+            for &other in near.chain(touched.map(|(other, _)| other)) {
+                if self.stays(other) {
+                    return Some(Blockage::Robot(other));
+                }
+                first.get_or_insert(other);
+            }
+        }
+        first.map(Blockage::Robot)
+    }
+
+    fn stays(&self, robot: RobotId) -> bool {
+        let known = self.robots.get(&robot).zip(self.table.bases.get(&robot));
+        known.is_none_or(|(tracked, base)| {
+            tracked.intent() == Intent::Stand || tracked.is_fixed(base, self.rules, self.now, self.config)
+        })
+    }
+}
+
+/// The lanes of a way from `start` to `goal`, on a floor without robots.
+fn fewest_lanes(roadmap: &Roadmap, start: u32, goal: u32) -> Option<Vec<u32>> {
+    let mut next = alloc::vec![None; roadmap.vertex_count()];
+    let mut queue = VecDeque::from([goal]);
+    while let Some(vertex) = queue.pop_front() {
+        if vertex == start {
+            let after = |lane: &u32| next[roadmap.lane(*lane).to as usize];
+            return Some(core::iter::successors(next[start as usize], after).collect());
+        }
+        for &lane in roadmap.lanes_to(vertex) {
+            let from = roadmap.lane(lane).from;
+            if from != goal && next[from as usize].is_none() {
+                next[from as usize] = Some(lane);
+                queue.push_back(from);
+            }
+        }
+    }
+    None
+}

@@ -1,0 +1,95 @@
+//! What robots and the leader tell each other about floor.
+//!
+//! A robot holds floor under a *claim*. It makes a claim while it stands: "I am here, and will not use what I was granted
+//! before". Within a claim, steps are only added, and have absolute numbers. So lost, late and repeated frames do no harm.
+
+use alloc::vec::Vec;
+
+use ordered_float::OrderedFloat;
+use serde::{Deserialize, Serialize};
+
+use crate::context::Context;
+use crate::ids::NodeId;
+use crate::place::Point;
+use crate::time::Time;
+use crate::transport::{Class, Destination};
+
+/// The kind of these frames.
+pub(crate) const KIND: u8 = 72;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum Message {
+    /// A witness wants a report, to know that the robot keeps to grants.
+    Ask,
+    Report(Report),
+    Answer(Answer),
+}
+
+/// What a robot wants of the floor.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum Intent {
+    /// It works, charges or may not move, and so cannot make way.
+    #[default]
+    Stand,
+    Idle,
+    Goal(Point),
+}
+
+/// Names a claim.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct ClaimId {
+    pub(super) table: u64,
+    /// A table takes only the claim that follows the one that it has. So it refuses those that are late.
+    pub(super) number: u32,
+    /// Tells claims of one number apart, such as those of two processes.
+    pub(super) ticket: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Claim {
+    pub(super) id: ClaimId,
+    /// Where the robot stood when it made the claim.
+    pub(super) at: Point,
+    /// The last step that it has finished.
+    pub(super) reached: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Report {
+    /// The robot's restart count, and the time of its clock. Only the robot compares that time with a clock.
+    pub(crate) stamp: (u32, Time),
+    pub(super) speed: OrderedFloat<f64>,
+    pub(super) intent: Intent,
+    pub(super) claim: Option<Claim>,
+}
+
+/// What the stored table has for a robot.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Answer {
+    /// The robot's latest claim. Its number is 0 if there was none.
+    pub(super) claim: ClaimId,
+    /// The stamp of the robot's latest report.
+    pub(super) echo: Option<(u32, Time)>,
+    /// The goal of that report, and the vertex from which it is served, if there is one.
+    pub(super) target: Option<(Point, Option<Point>)>,
+    pub(super) steps: Option<Steps>,
+}
+
+/// A base, as points.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Steps {
+    pub(super) tolerance: OrderedFloat<f64>,
+    /// Where the step of the number `first` ends.
+    pub(super) start: Point,
+    pub(super) first: u32,
+    /// The bends and the end of each further step.
+    pub(super) further: Vec<Vec<Point>>,
+}
+
+impl Message {
+    pub(crate) fn send(&self, to: NodeId, cx: &mut Context<'_>) {
+        cx.out
+            .send_extension(Destination::Node(to), Class::Control, KIND, self);
+    }
+}

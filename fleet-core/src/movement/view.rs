@@ -1,0 +1,40 @@
+//! The floor, as people see it.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::order::Closure;
+use crate::condition::Blockage;
+use crate::ids::RobotId;
+use crate::place::Point;
+
+/// Who holds which floor, by the table that a majority has stored. [`Node::floor`](crate::Node::floor) returns it.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct FloorView {
+    /// Whether the table grants. A new one first waits until all robots on the floor have reported.
+    pub is_started: bool,
+    /// For how many robots a new table waits. `None` if it waits for [a person](super::FloorOrder::Start).
+    pub expected: Option<usize>,
+    /// The robots that hold floor, in the order of their ids.
+    pub holders: Vec<Holder>,
+    /// The areas that people have closed.
+    pub closures: Vec<Closure>,
+    /// The robots that this witness [ignores](crate::Event::RobotRefused).
+    pub refused: Vec<RobotId>,
+    /// The vertices at which robots with a goal have waited while this witness led, each with the sum of the waits.
+    pub lost: Vec<(Point, Duration)>,
+}
+
+/// A robot that holds floor.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Holder {
+    /// The robot.
+    pub robot: RobotId,
+    /// The line that the robot holds, from its last vertex on. A single point if it stands.
+    pub way: Vec<Point>,
+    /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s
+    /// on.
+    pub wait: Option<(Duration, Blockage)>,
+}

@@ -1,0 +1,121 @@
+//! The calls by which an application sets up [traffic control](crate::movement), and looks at the floor.
+
+use alloc::boxed::Box;
+
+use crate::agreement;
+use crate::condition::Blockage;
+use crate::ids::RobotId;
+use crate::invalid::{Invalid, Problem};
+use crate::membership::HaltState;
+use crate::movement::{FloorError, FloorOrder, FloorView, Leader, Posture, Rules, Way};
+use crate::node::Node;
+use crate::node::recording::Input;
+use crate::node::turn::Turn;
+use crate::time::Time;
+use crate::travel::Travel;
+
+impl Node {
+    /// Makes this witness control the [traffic](crate::movement) of its fleet. Call this on each witness, after
+    /// [`joining`](Self::joining) and before its first step. It takes as long as up to 1,000 searches of the roadmap.
+    ///
+    /// Robots learn of traffic control from the witnesses. A witness with another roadmap or tolerance than most others
+    /// is [kept out](Self::kept_out). After a change of those, the table of grants begins anew.
+    ///
+    /// # Errors
+    /// If this node is no witness, or the site has [resources](crate::resource).
+    pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {
+        if self.coordinator.is_none() {
+            return Err(Invalid::new("witnesses", Problem::Other("must name this node")));
+        }
+        if !self.config.resources.is_empty() {
+            let problem =
+                Problem::Other("must be empty: traffic control does not cover doors, lifts and bays");
+            return Err(Invalid::new("resources", problem));
+        }
+        self.gate.agreed.set(agreement::TRAFFIC, &rules.summary())?;
+        self.note(|| Input::Movement);
+        self.extensions.movement.leader = Some(Box::new(Leader::new(rules)?));
+        self.expect_movement_control();
+        Ok(())
+    }
+
+    /// Tells a robot that its fleet has [traffic control](crate::movement), so that it drives only on granted floor.
+    ///
+    /// Without this call, the robot learns that from the first witness that it hears. If it starts while it hears none,
+    /// it could drive to a charger before.
+    pub const fn expect_movement_control(&mut self) {
+        self.extensions.movement.follower.is_on = self.robot.is_some();
+    }
+
+    /// Gives the leader an order about the floor. It holds once a majority has stored it: repeat it until
+    /// [`floor`](Self::floor) shows its effect.
+    ///
+    /// # Errors
+    /// If this node does not lead a fleet with traffic control, or cannot follow the order. Nothing has changed then.
+    pub fn order_floor(
+        &mut self,
+        now: Time,
+        order: FloorOrder,
+        travel: &mut dyn Travel,
+    ) -> Result<(), FloorError> {
+        self.note(|| Input::Floor(now, order.clone()));
+        let is_admitted = self.is_admitted();
+        self.with(now, travel, |parts, cx| {
+            let leader = parts.extensions.movement.leader.as_mut();
+            let (leader, coordinator) = leader
+                .zip(parts.coordinator.as_ref())
+                .ok_or(FloorError::NoControl)?;
+            if !is_admitted {
+                return Err(FloorError::NotLeader);
+            }
+            leader.order(order, |robot| coordinator.halt_of(robot) == HaltState::Halted, cx)
+        })
+    }
+
+    /// Returns who holds which floor, and who waits. `None` if this node does not
+    /// [control the traffic](Self::control_movement). Ask the witness that leads, which knows most.
+    pub fn floor(&self, now: Time) -> Option<FloorView> {
+        let (movement, store) = (&self.extensions.movement, &self.extensions.store);
+        Some(
+            movement
+                .leader
+                .as_ref()?
+                .view(store, movement.refused(), now, self.config()),
+        )
+    }
+
+    /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.
+    pub(crate) fn way(&mut self, now: Time, posture: Posture, travel: &mut dyn Travel) -> Option<Way> {
+        let way = self.extensions.movement.follower.way(posture, now)?;
+        if self.takes_part() {
+            self.with(now, travel, |_, _| ());
+        }
+        Some(way)
+    }
+
+    pub(in crate::node) fn blockage(&self, robot: RobotId, now: Time) -> Option<Blockage> {
+        let leader = self.extensions.movement.leader.as_ref()?;
+        leader.blockage(robot, now, self.config())
+    }
+
+    /// How often the moves that this witness planned have waited for each other in a circle.
+    #[cfg(feature = "sim")]
+    pub(crate) fn circles(&self) -> u64 {
+        self.extensions
+            .movement
+            .leader
+            .as_ref()
+            .map_or(0, |leader| leader.circles)
+    }
+}
+
+/// Traffic control.
+impl Turn<'_> {
+    /// Gives the leader an order about the floor.
+    ///
+    /// # Errors
+    /// As [`Node::order_floor`].
+    pub fn order_floor(&mut self, order: FloorOrder) -> Result<(), FloorError> {
+        self.node.order_floor(self.now, order, self.travel)
+    }
+}

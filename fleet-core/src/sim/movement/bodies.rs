@@ -1,0 +1,40 @@
+//! Which bodies are on the floor.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::overlaps::Counter;
+use crate::sim::body::Body;
+use crate::time::Time;
+
+/// Robots are named by their slots.
+#[derive(Debug)]
+pub(in crate::sim) struct Bodies {
+    pub(super) seed: u64,
+    pub(super) counter: Option<Counter>,
+    /// Since when each node is down that will not come back.
+    pub(super) lost: BTreeMap<usize, Time>,
+    /// The robots that a person has taken off the floor.
+    pub(super) removed: BTreeSet<usize>,
+}
+
+impl Bodies {
+    pub(in crate::sim) const fn new(seed: u64) -> Self {
+        Bodies {
+            seed,
+            counter: None,
+            lost: BTreeMap::new(),
+            removed: BTreeSet::new(),
+        }
+    }
+
+    pub(in crate::sim) fn lose(&mut self, slot: usize, now: Time) {
+        self.lost.entry(slot).or_insert(now);
+    }
+
+    /// The body may have begun to move in another way.
+    pub(in crate::sim) fn see(&mut self, slot: usize, now: Time, body: &Body) {
+        if let Some(counter) = self.counter.as_mut().filter(|_| !self.removed.contains(&slot)) {
+            counter.see(slot, now, body);
+        }
+    }
+}

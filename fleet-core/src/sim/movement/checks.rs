@@ -1,0 +1,118 @@
+//! The promises T1, T2 and T4, checked from the bodies and from what people are told.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use crate::condition::Condition;
+use crate::ids::RobotId;
+use crate::movement::discs_overlap;
+use crate::place::Point;
+use crate::sim::happening::{Doing, Happening, Observer};
+use crate::sim::world::Sim;
+use crate::time::Time;
+
+/// T4: a robot that is on its way for so long after the calm, on a small map, was reported as blocked.
+const REPORTED: Duration = Duration::from_secs(200);
+
+pub(super) struct Checks {
+    radius: f64,
+    calm: Time,
+    /// The robots whose bodies have got a command since the last look.
+    commanded: Vec<RobotId>,
+    /// What each robot on its way drives to, and since when without a report that it is blocked.
+    trips: BTreeMap<RobotId, (Doing, Time)>,
+    next_look: Time,
+    pub(super) has_reported: bool,
+    pub(super) has_made_way: bool,
+}
+
+impl Checks {
+    pub(super) const fn new(radius: f64, calm: Time) -> Self {
+        Checks {
+            radius,
+            calm,
+            commanded: Vec::new(),
+            trips: BTreeMap::new(),
+            next_look: calm,
+            has_reported: false,
+            has_made_way: false,
+        }
+    }
+
+    /// Returns the promise that is broken, and how.
+    pub(super) fn look(&mut self, sim: &Sim) -> Option<(&'static str, String)> {
+        while let Some(robot) = self.commanded.pop() {
+            if let Some(other) = self.in_the_way(sim, robot) {
+                return Some(("T1", format!("{robot:?} is sent onto floor of {other:?}")));
+            }
+        }
+        let now = sim.now();
+        if now < self.next_look {
+            return None;
+        }
+        self.next_look = now + Duration::from_secs(5);
+        let (leader, shown) = sim.leader()?;
+        for (robot, (_, since)) in &mut self.trips {
+            if matches!(leader.condition(shown, *robot), Some(Condition::Blocked(_))) {
+                (*since, self.has_reported) = (now, true);
+            }
+            if now.since(self.calm.max(*since)) > REPORTED {
+                return Some(("T4", format!("{robot:?} does not arrive, and is not reported")));
+            }
+        }
+        None
+    }
+
+    /// Another body that is, or is told to be, where this one is told to drive.
+    fn in_the_way(&self, sim: &Sim, robot: RobotId) -> Option<RobotId> {
+        let own = sim.index[&robot.node()];
+        let lines = ahead(sim, own);
+        let meets = |slot: &&usize| {
+            let is_near = |its: &[Point; 2]| lines.iter().any(|line| discs_overlap(*line, *its, self.radius));
+            **slot != own && ahead(sim, **slot).iter().any(is_near)
+        };
+        sim.robots
+            .iter()
+            .find(meets)
+            .map(|slot| sim.slots[*slot].node.id().robot())
+    }
+}
+
+/// The lines that the body in `slot` will still drive, or its point.
+fn ahead(sim: &Sim, slot: usize) -> Vec<[Point; 2]> {
+    let body = sim.slots[slot]
+        .body
+        .as_ref()
+        .filter(|_| !sim.floor.removed.contains(&slot));
+    let Some((body, here)) = body.and_then(|body| Some((body, body.place_at(sim.now()).point()?))) else {
+        return Vec::new();
+    };
+    let further = body.moves_along().iter().filter(|(at, _)| *at > sim.now());
+    let points: Vec<Point> = [here; 2]
+        .into_iter()
+        .chain(further.map(|(_, point)| *point))
+        .collect();
+    points.windows(2).map(|pair| [pair[0], pair[1]]).collect()
+}
+
+impl Observer for Checks {
+    fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        let Happening::Body {
+            robot, doing, route, ..
+        } = happening
+        else {
+            return;
+        };
+        self.commanded.push(*robot);
+        self.has_made_way |= *doing == Doing::Idle && !route.is_empty();
+        match doing {
+            Doing::Travelling(_) | Doing::ToCharger => {
+                let trip = self.trips.entry(*robot).or_insert((*doing, now));
+                if trip.0 != *doing {
+                    *trip = (*doing, now);
+                }
+            }
+            _ => _ = self.trips.remove(robot),
+        }
+    }
+}

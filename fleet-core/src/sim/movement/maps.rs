@@ -1,0 +1,100 @@
+//! Draws the roadmaps of storms.
+
+use crate::movement::Roadmap;
+use crate::place::Point;
+use crate::sim::draw::Random;
+use crate::travel::RoadMapSpec;
+
+/// The radius of the roadmaps, and the part of it that is tolerance.
+pub(super) const RADIUS: f64 = 0.3;
+pub(super) const TOLERANCE: f64 = 0.05;
+
+/// A roadmap, and the names of what is special about it.
+pub(super) struct Drawn {
+    pub(super) roadmap: Roadmap,
+    pub(super) traits: Vec<&'static str>,
+    /// Whether T3 covers the robots.
+    pub(super) has_room: bool,
+}
+
+/// Draws a roadmap with a vertex for each robot. Most are such that T3 covers the robots, and many only just.
+pub(super) fn draw(robots: usize, random: &mut Random) -> Drawn {
+    let may_lack_room = random.chance(0.15);
+    for attempt in 0.. {
+        let (spec, mut traits) = lattice(2 + attempt / 4, random);
+        let roadmap = Roadmap::of_roads(&spec, RADIUS).expect("in range");
+        let capacity = roadmap.capacity();
+        let has_room = capacity.flaws.is_empty() && capacity.robots >= robots;
+        if roadmap.lane_count() > 0 && (has_room || (may_lack_room && starts(&roadmap).len() > robots)) {
+            traits.extend((!has_room).then_some("map: too little room"));
+            traits.extend((has_room && capacity.robots == robots).then_some("map: full core"));
+            traits.extend((roadmap.dead_end_count() > 0).then_some("map: dead ends"));
+            return Drawn {
+                roadmap,
+                traits,
+                has_room,
+            };
+        }
+    }
+    unreachable!("the lattices grow until one has room")
+}
+
+/// Connected vertices on which robots can all stand at once.
+pub(super) fn starts(roadmap: &Roadmap) -> Vec<Point> {
+    let mut points: Vec<Point> = Vec::new();
+    for vertex in (0..roadmap.vertex_count() as u32).filter(|vertex| roadmap.is_connected(*vertex)) {
+        let point = roadmap.point(vertex);
+        if points.iter().all(|other| other.distance(point) >= 2.0 * RADIUS) {
+            points.push(point);
+        }
+    }
+    points
+}
+
+/// A lattice with gaps, which leave loops and bridges. Some roads are one-way, some cross, and some lead nowhere.
+fn lattice(size: u32, random: &mut Random) -> (RoadMapSpec, Vec<&'static str>) {
+    let (columns, rows) = (size + random.below(3), 2 + random.below(size));
+    let pitch = [1.0, 1.0, 1.3, 2.5][random.below(4) as usize];
+    let mut share = |most: f64| random.corner(0.0, most) * f64::from(random.below(2));
+    let (gaps, one_way, crossings, spurs) = (share(0.4), share(0.4), share(0.5), share(0.6));
+    let (mut spec, mut traits) = (RoadMapSpec::default(), Vec::new());
+    for k in 0..columns * rows {
+        spec.vertex(Point::new(
+            f64::from(k % columns) * pitch,
+            f64::from(k / columns) * pitch,
+        ));
+    }
+    let mut roads = Vec::new();
+    for k in 0..columns * rows {
+        let (has_right, has_above) = (k % columns + 1 < columns, k / columns + 1 < rows);
+        roads.extend((has_right && !random.chance(gaps)).then_some((k, k + 1)));
+        roads.extend((has_above && !random.chance(gaps)).then_some((k, k + columns)));
+        if has_right && has_above && random.chance(crossings) {
+            roads.extend([(k, k + columns + 1), (k + 1, k + columns)]);
+            traits.push("map: crossing lanes");
+        }
+    }
+    for (a, b) in roads {
+        let length = spec.vertices[a as usize].distance(spec.vertices[b as usize]);
+        match (random.chance(one_way), random.chance(0.5)) {
+            (false, _) => spec.two_way(a, b, length),
+            (true, true) => spec.one_way(a, b, length),
+            (true, false) => spec.one_way(b, a, length),
+        }
+    }
+    traits.extend(
+        spec.edges
+            .iter()
+            .any(|road| road.one_way)
+            .then_some("map: one-way lanes"),
+    );
+    for mouth in 0..columns {
+        if random.chance(spurs) {
+            let length = random.corner(0.8, 3.0);
+            let end = spec.vertex(Point::new(f64::from(mouth) * pitch, -length));
+            spec.two_way(mouth, end, length);
+        }
+    }
+    traits.dedup();
+    (spec, traits)
+}

@@ -1,0 +1,11 @@
+//! [Traffic control](crate::movement) in a simulation, and storms that check its promises T1 to T4.
+
+mod bodies;
+mod calls;
+mod checks;
+mod maps;
+pub(super) mod overlaps;
+mod storm;
+
+pub(super) use bodies::Bodies;
+pub use storm::{COVERED, FloorStorm};

@@ -1,0 +1,269 @@
+//! A storm on a drawn roadmap.
+
+use std::time::Duration;
+
+use super::checks::Checks;
+use super::maps::{self, TOLERANCE};
+use crate::movement::{Closure, Defect, FloorOrder, Rules};
+use crate::place::{Place, Point, Pose};
+use crate::sim::draw::{Random, time};
+use crate::sim::happening::{Happening, Observer};
+use crate::sim::invariants::{Invariants, Violation};
+use crate::sim::network::{Faults, Topology};
+use crate::sim::storm::{LAST, Scale, Storm};
+use crate::sim::trial::{Coverage, Verdict};
+use crate::sim::world::Sim;
+use crate::store::{self, Document};
+use crate::task::{Task, TaskSpec};
+use crate::time::Time;
+
+/// Sets apart what the floor is drawn from.
+const FLOOR: u64 = 0x666c_6f6f_7273_2121;
+/// T3: the time for each task, after the calm. A robot may have to wait for the escort at each stop.
+const FOR_A_TASK: Duration = Duration::from_secs(900);
+/// How long a storm goes on after the calm on a map that T3 does not cover.
+const WITHOUT_ROOM: Duration = Duration::from_secs(300);
+
+/// All names that the [`Coverage`] of a [`FloorStorm`] can have.
+pub const COVERED: &[&str] = &[
+    "map: crossing lanes",
+    "map: dead ends",
+    "map: full core",
+    "map: one-way lanes",
+    "map: too little room",
+    "order: close",
+    "planner: nonsense",
+    "planner: nothing",
+    "robot: made way",
+    "robot: removed",
+    "robot: reported as blocked",
+    "robot: stalls",
+    "robot: starts beside the roadmap",
+    "table: lost",
+];
+
+/// A [`Storm`] of a fleet with traffic control, on a roadmap that is drawn too.
+///
+/// Beside the storm's faults, bodies stall, people close floor, the table is lost, and the planner proposes nonsense or
+/// nothing. A person removes the robots that are down for good.
+#[derive(Clone, Debug)]
+pub struct FloorStorm {
+    storm: Storm,
+    rules: Rules,
+    has_room: bool,
+    /// The share of the lines before which a body stalls, and the longest stall.
+    stalls: (f64, Duration),
+    /// In order.
+    incidents: Vec<(Time, Incident)>,
+    traits: Vec<&'static str>,
+}
+
+#[derive(Clone, Debug)]
+enum Incident {
+    Close(Closure),
+    LoseTable,
+    Calm,
+}
+
+impl FloorStorm {
+    /// Draws a storm of this size from a seed. It has no teams, whose robots could not share a stop.
+    pub fn draw(seed: u64, scale: Scale) -> Self {
+        let mut storm = Storm::draw(seed, Scale { teams: 0, ..scale });
+        let mut random = Random::new(seed ^ FLOOR);
+        let maps::Drawn {
+            roadmap,
+            mut traits,
+            has_room,
+        } = maps::draw(storm.robots.len(), &mut random);
+        let places = maps::starts(&roadmap);
+        let mut free = places.clone();
+        for (k, robot) in storm.robots.iter_mut().enumerate() {
+            let mut start = free.swap_remove(random.below(free.len() as u32) as usize);
+            if k == 0 && has_room && random.chance(0.3) {
+                start = Point::new(start.x() + 1.1 * TOLERANCE, start.y() + 1.1 * TOLERANCE);
+                traits.push("robot: starts beside the roadmap");
+            }
+            robot.moved(Pose::new(start.into(), 0.0)).expect("finite");
+        }
+        let mut place = || places[random.below(places.len() as u32) as usize];
+        for (_, task) in &mut storm.tasks {
+            let mut spec = TaskSpec::from(task.clone());
+            spec.stops.iter_mut().for_each(|stop| stop.place = place().into());
+            *task = Task::new(spec).expect("valid");
+        }
+        let config = &mut storm.config;
+        (config.chargers.iter_mut().chain(&mut config.refuges)).for_each(|at| *at = Place::Point(place()));
+        let [parking, stations, corners] = [(); 3].map(|()| [place(), place()]);
+        let rules = Rules::new(roadmap, TOLERANCE).expect("a roadmap with lanes");
+        let mut rules = rules.with_ahead(random.corner(0.0, 5.0)).expect("in range");
+        if random.chance(0.3) {
+            rules = rules
+                .with_stations(&stations)
+                .with_parking(&parking)
+                .expect("vertices");
+        }
+        rules.defect = match random.below(10) {
+            0 => Some(Defect::Nonsense(u64::from(10 + random.below(100)))),
+            1 => Some(Defect::Lame),
+            _ => None,
+        };
+        traits.extend(rules.defect.map(|defect| match defect {
+            Defect::Nonsense(_) => "planner: nonsense",
+            Defect::Lame => "planner: nothing",
+        }));
+        let mut incidents = vec![(storm.calm(), Incident::Calm)];
+        if random.chance(0.3) {
+            let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
+            incidents.push((time(random.between(0.0, LAST)), Incident::Close(closure)));
+        }
+        if random.chance(0.2) {
+            incidents.push((time(random.between(0.0, LAST)), Incident::LoseTable));
+        }
+        incidents.sort_by_key(|(at, _)| *at);
+        let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
+        traits.extend((stalls.0 > 0.0).then_some("robot: stalls"));
+        FloorStorm {
+            storm,
+            rules,
+            has_room,
+            stalls,
+            incidents,
+            traits,
+        }
+    }
+
+    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, and the
+    /// promises of safety for tasks. Stops when one is broken.
+    pub fn run(&self, observer: &mut dyn Observer) -> Verdict {
+        let mut watch = Watch {
+            invariants: Invariants::of(&self.storm.config, &self.storm.robots, Time::NEVER),
+            checks: Checks::new(self.rules.body_radius(), self.storm.calm()),
+            coverage: Coverage::default(),
+            observer,
+        };
+        self.traits.iter().for_each(|name| watch.coverage.count(name, 1));
+        let (broken, over) =
+            match Sim::new(self.storm.setup()).and_then(|sim| sim.with_movement(self.rules.clone())) {
+                Ok(mut sim) => (self.go(&mut sim, &mut watch).err(), sim.now()),
+                Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
+            };
+        let Watch {
+            checks, mut coverage, ..
+        } = watch;
+        coverage.count("robot: made way", checks.has_made_way.into());
+        coverage.count("robot: reported as blocked", checks.has_reported.into());
+        let violation = broken.map(|(promise, what)| Violation {
+            promise,
+            at: over,
+            what,
+        });
+        Verdict {
+            violation,
+            coverage,
+            over,
+        }
+    }
+
+    fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        let calm = self.storm.calm();
+        sim.tending.from = calm;
+        sim.attend(Time::ZERO, Duration::from_secs(15));
+        sim.remove_broken_after(Duration::from_secs(15));
+        sim.delay_steps(self.stalls.0, Duration::ZERO, self.stalls.1);
+        for (at, incident) in &self.incidents {
+            self.run_until(*at, sim, watch)?;
+            watch.cause(incident, sim);
+        }
+        let end = match self.has_room {
+            true => calm + FOR_A_TASK * self.storm.scale.tasks,
+            false => calm + WITHOUT_ROOM,
+        };
+        while !sim.is_over() && sim.now() < end {
+            // The order to close may be stored late, and the one to open may be lost.
+            if sim.floor().is_some_and(|floor| !floor.closures.is_empty()) {
+                sim.order_floor(&FloorOrder::Open("spill".into()), watch);
+            }
+            self.run_until(sim.now() + Duration::from_secs(10), sim, watch)?;
+        }
+        watch
+            .coverage
+            .count("robot: removed", sim.floor.removed.len() as u64);
+        if let Some((at, one, other)) = sim.overlaps().and_then(|overlaps| overlaps.first) {
+            return Err(("T1", format!("{one:?} and {other:?} overlap at {at:?}")));
+        }
+        if self.has_room && !sim.is_over() {
+            let holders = sim.floor().map(|floor| floor.holders);
+            return Err(("T3", format!("{} tasks never end: {holders:?}", sim.open())));
+        }
+        Ok(())
+    }
+
+    fn run_until(&self, until: Time, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        while !sim.is_over() && sim.step(until, watch) {
+            watch.invariants.look(sim);
+            // The other promises of progress, and the bound on frames, leave out traffic.
+            let holds_here =
+                |broken: &&Violation| !broken.promise.starts_with('L') || broken.what == "time stands still";
+            if let Some(broken) = watch.invariants.violations().iter().find(holds_here) {
+                return Err((broken.promise, broken.what.clone()));
+            }
+            if let Some(broken) = watch.checks.look(sim) {
+                return Err(broken);
+            }
+            let is_sound = !matches!(self.rules.defect, Some(Defect::Nonsense(_)));
+            if is_sound
+                && sim
+                    .witnesses
+                    .iter()
+                    .any(|slot| sim.slots[*slot].node.circles() > 0)
+            {
+                return Err(("T2", "planned moves wait for each other in a circle".into()));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A promise, and how it was broken.
+type Broken = (&'static str, String);
+
+struct Watch<'a> {
+    invariants: Invariants,
+    checks: Checks,
+    coverage: Coverage,
+    observer: &'a mut dyn Observer,
+}
+
+impl Watch<'_> {
+    fn cause(&mut self, incident: &Incident, sim: &mut Sim) {
+        match incident {
+            Incident::Close(closure) => {
+                self.coverage.count("order: close", 1);
+                sim.order_floor(&FloorOrder::Close(closure.clone()), self);
+            }
+            Incident::LoseTable => {
+                self.coverage.count("table: lost", 1);
+                for witness in sim.witnesses.clone() {
+                    sim.with(witness, self, |node, now, travel| {
+                        let version = node.document(store::FLOOR).map_or(0, Document::version);
+                        node.write_document(now, store::FLOOR, version, Vec::new(), travel)
+                            .is_ok()
+                    });
+                }
+            }
+            Incident::Calm => {
+                let _ = sim.set_faults(Faults::default());
+                let _ = sim.set_topology(Topology::Full);
+                sim.delay_steps(0.0, Duration::ZERO, Duration::ZERO);
+            }
+        }
+    }
+}
+
+impl Observer for Watch<'_> {
+    fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        self.invariants.observe(now, happening);
+        self.checks.observe(now, happening);
+        self.observer.observe(now, happening);
+    }
+}
