@@ -42,6 +42,7 @@ WHOLE = [
     "resources.md",
     "rounds.md",
     "spool.md",
+    "traffic.md",
     "updates.md",
 ]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows

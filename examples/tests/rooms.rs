@@ -54,6 +54,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-core/site/src",
         &[
             "wrong names fleet_settings",
+            "traffic",
             "tasks resources events",
             "rounds settings protocol",
         ],

@@ -9,6 +9,7 @@ pub mod resources;
 pub mod rounds;
 pub mod settings;
 pub mod tasks;
+pub mod traffic;
 mod wrong;
 
 pub use wrong::Wrong;

@@ -9,7 +9,7 @@
 //! | robot | frames and news, under its own id | frames to itself, to all robots, and to its neighbours |
 //! | orchestrator | frames and news, under its own id; answers | frames to itself, and to its neighbours; news; questions |
 //! | operator | all questions, under its own id | answers to its own questions; news |
-//! | observer | `list`, `status`, `explain` and `settings`, under its own id | answers to its own questions; news |
+//! | observer | `list`, `status`, `explain`, `settings` and `traffic`, under its own id | answers to its own questions; news |
 //! | router | everything | everything |
 //!
 //! Robots and orchestrators can declare only themselves alive, operators and observers nobody. All roles can see which
@@ -19,7 +19,7 @@
 //! |---|---|
 //! | `fleet/<fleet>/node/<node>/<class>/<sender>/*`, `.../robots/...`, `.../near/...` | frames, see [`key`](crate::key) |
 //! | `fleet/<fleet>/probe/<node>/<sender>/*` | [probes](crate::link), allowed like frames to one node |
-//! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `clear`, `pause`, `resume`, `halt`, `list`, `status`, `explain`, `settings`, `configure` |
+//! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `clear`, `pause`, `resume`, `halt`, `list`, `status`, `explain`, `settings`, `configure`, `traffic`, `floor` |
 //! | `fleet/<fleet>/news/<what>/<node>/*` | what a node reports to operators, observers and orchestrators |
 //! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
 //! | `fleet/<fleet>/page/**` | orchestrators ask each other for the live page, and pass on the orders of its users |

@@ -131,6 +131,7 @@ const PEOPLE: &[Grant] = &[
             "ask/explain/{id}",
             "ask/rollout/{id}",
             "ask/settings/{id}",
+            "ask/traffic/{id}",
         ],
     ),
     from_it(SUBSCRIBE, &["news/**"]),
@@ -157,6 +158,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/halt/{id}",
         "ask/configure/{id}",
         "ask/free/{id}",
+        "ask/floor/{id}",
     ],
 )];
 

@@ -19,7 +19,7 @@ use super::links::Neighbours;
 use super::map::{self, Follower, OnMap, Planner, RobotMap};
 use super::member::{Member, Network};
 use super::node::{self, Disk};
-use super::{Error, keys, session};
+use super::{Error, keys, session, traffic};
 use crate::link::Metered;
 use crate::{FleetId, Runner, Seat, Tls, ZenohSettings, ZenohTransport, monotonic};
 
@@ -55,6 +55,8 @@ pub struct Joiner {
     link: ZenohSettings,
     access: AccessList,
     map: RobotMap,
+    /// Whether the node grants floor, by rules that are made for its present map.
+    has_rules: bool,
     node: Node,
     journal: Journal<Disk>,
     clock: Box<dyn FnMut() -> fleet_core::Time + Send>,
@@ -77,9 +79,13 @@ impl Joiner {
         let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
         let id = robot.id();
         names::keep(&names::robot(id));
-        let config = match settings.config.is_witness(id.node()) {
-            true => settings.witness_config(map.get().as_ref())?,
-            false => settings.config.clone(),
+        let (config, rules) = match settings.config.is_witness(id.node()) {
+            true => (
+                settings.witness_config(map.get().as_ref())?,
+                // A map that the robot has kept from the orchestrators may be out of date.
+                settings.traffic_rules(map.get().filter(|_| settings.map.is_some()).as_ref())?,
+            ),
+            false => (settings.config.clone(), None),
         };
         let link = session::of_robot(settings, id.node())?;
         let keys = keys::read(settings.key_file.as_deref())?;
@@ -88,6 +94,12 @@ impl Joiner {
         let mut node = node::restored(Node::robot(config, robot, kept.boot), kept.entries, clock())?;
         if !settings.names_orchestrators {
             node = node.newcomer(node::process());
+        }
+        if settings.traffic.is_some() {
+            node.expect_movement_control();
+        }
+        if let Some(rules) = &rules {
+            traffic::control(&mut node, rules)?;
         }
         node.set_map(map.hash());
         if let Some((_, start)) = map.with_start() {
@@ -100,6 +112,7 @@ impl Joiner {
             access: AccessList::new(link.tls.clone()).with_data(&settings.data),
             link,
             map: map.clone(),
+            has_rules: rules.is_some(),
             node,
             journal,
             clock: Box::new(clock),
@@ -194,7 +207,7 @@ impl Joiner {
         let planner = Planner::of_robot(map.clone());
         let runner = Runner::spawn_observed(driver, planner, self.clock, on_event, self.on_step);
         let runner = runner.map_err(|error| format!("no thread could be started: {error}"))?;
-        let follower = Follower::new(&map, &session, &fleet, id);
+        let follower = Follower::new(&map, &session, &fleet, id, self.has_rules);
         let network = Network {
             runner,
             events,

@@ -13,14 +13,16 @@ use fleet_site::names;
 use tracing::{error, info, warn};
 use zenoh::Session;
 
-use super::Error;
 use super::links::{Following, Neighbours};
 use super::map::{self, Follower, OnMap};
 use super::node::{self, Calendar, Running};
+use super::{Error, traffic};
 use crate::{Handle, monotonic};
 
 /// How long a robot that has given all back waits until the witnesses have noted that.
 const NOTED: Duration = Duration::from_secs(5);
+/// The shortest time between two warnings that the body has left its granted floor.
+const STRAYS: Duration = Duration::from_secs(10);
 
 /// The node's thread, and the session that it uses.
 pub(super) struct Network {
@@ -60,6 +62,8 @@ pub struct Member<B: Body> {
     /// When the robot must give back the task in hand. `None` until it drains.
     deadline: Option<Time>,
     failure: Option<String>,
+    /// When the robot last warned that its body has left its granted floor.
+    strayed: Option<Time>,
 }
 
 impl<B: Body> Member<B> {
@@ -81,6 +85,7 @@ impl<B: Body> Member<B> {
             drain_within,
             deadline: None,
             failure: None,
+            strayed: None,
         }
     }
 
@@ -112,6 +117,7 @@ impl<B: Body> Member<B> {
             Err(error) => self.failure = Some(error),
         }
         self.executor.step(self.now(), &mut node);
+        self.warn_of_straying();
         self.calendar.keep(&node);
         self.following.keep(&node);
         Some(events)
@@ -141,8 +147,9 @@ impl<B: Body> Member<B> {
                 standstill = self.standstill();
                 match standstill {
                     Some(why @ Standstill::Safety) => error!("{name} stands still: {why}"),
+                    // To wait for floor is normal, and `step` warns of a body that strays.
+                    Some(Standstill::Traffic | Standstill::OffWay) | None => {}
                     Some(why) => info!("{name} stands still: {why}"),
-                    None => {}
                 }
             }
             if stop.load(Ordering::Relaxed)
@@ -236,6 +243,17 @@ impl<B: Body> Member<B> {
         &self.network.neighbours
     }
 
+    fn warn_of_straying(&mut self) {
+        let now = self.now();
+        if self.standstill() == Some(Standstill::OffWay) && self.strayed.is_none_or(|at| now >= at + STRAYS) {
+            self.strayed = Some(now);
+            warn!(
+                "{}: the body has left its granted floor, and is halted: make it keep to straight lines and end drives nearer to their goals, or raise traffic.tolerance",
+                self.name
+            );
+        }
+    }
+
     /// Takes the next step of leaving, and returns whether it was the last.
     fn has_drained(&mut self) -> bool {
         let Some(deadline) = self.deadline else {
@@ -280,6 +298,9 @@ fn log(name: &str, event: &Event) {
                 "{name} is kept out of the fleet: {}",
                 names::readable(&why.to_string())
             );
+        }
+        Event::RobotRefused(robot) => {
+            error!("{}", traffic::refused(&names::shown(robot.uuid().as_u128())));
         }
         _ => {}
     }

@@ -6,6 +6,7 @@
 //! - It keeps a journal in the data folder, encrypted if the settings name keys.
 //! - It takes the orchestrators' map and settings, and takes no task before it has them.
 //! - It moves the [`Body`] only with a permit, waits for doors and other resources, and obeys halts.
+//! - With traffic control, it drives only on floor that the witnesses have granted.
 //! - It gives up its tasks while the body reports an error of its component `safety`.
 //! - When it is told to stop, it gives back the tasks that wait and finishes the current one.
 //!
@@ -22,6 +23,7 @@ mod map;
 mod member;
 pub mod node;
 mod session;
+mod traffic;
 
 use std::env;
 use std::path::Path;
@@ -60,6 +62,9 @@ pub mod shared {
             NAMES, certificate, check_holder, holder, of_robot, open, take_fleet, warn_of_missing_address,
             zenoh,
         };
+    }
+    pub mod traffic {
+        pub use crate::site::traffic::{control, refused};
     }
 }
 

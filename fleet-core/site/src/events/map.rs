@@ -103,6 +103,13 @@ impl Map {
 }
 
 impl PackedMap {
+    pub(super) fn site(&self) -> Option<SiteMap> {
+        match self {
+            PackedMap::Site(bytes) => SiteMap::unpack(bytes).ok(),
+            _ => None,
+        }
+    }
+
     pub(super) fn travel(&self) -> Option<Box<dyn Travel>> {
         Some(match self {
             PackedMap::None => Box::new(Euclidean),

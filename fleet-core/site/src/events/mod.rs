@@ -37,6 +37,8 @@ pub use read::{ReadError, read, zone};
 use recording::RecordingWriter;
 pub use replay::{Ending, Replayed, recorded_runs, replay};
 
+use crate::traffic::TrafficTable;
+
 /// Where the files go, and how large they may be.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -51,6 +53,8 @@ pub struct Options {
     pub keys: Keys,
     /// The site's time zone, such as `Europe/Berlin`. Reports show its clock.
     pub zone: Option<String>,
+    /// The site's traffic control. A recording holds it, because a replay needs the same rules.
+    pub traffic: Option<TrafficTable>,
 }
 
 impl Options {
@@ -62,6 +66,7 @@ impl Options {
             keep_recordings: Some(4 << 30),
             keys: Keys::default(),
             zone: None,
+            traffic: None,
         }
     }
 }

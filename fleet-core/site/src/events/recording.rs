@@ -34,6 +34,8 @@ pub(super) enum Record {
     End(Ending),
     /// The settings for the next inputs. They are JSON, so that a release with more settings can read them.
     Config(String),
+    /// The table `[traffic]` as JSON. It follows the start, and only at a site with traffic control.
+    Traffic(String),
 }
 
 pub(super) struct RecordingWriter {
@@ -59,6 +61,11 @@ impl RecordingWriter {
             map: map.pack(),
         });
         writer.files.write(&[MAGIC, &frame].concat())?;
+        if let Some(table) = &options.traffic {
+            let json = serde_json::to_string(table).expect("settings are serialisable");
+            let frame = writer.frame(&Record::Traffic(json));
+            writer.files.write(&frame)?;
+        }
         Ok(writer)
     }
 

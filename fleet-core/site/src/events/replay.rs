@@ -12,8 +12,10 @@ use serde::{Deserialize, Serialize};
 
 use super::files::{self, RECORDING};
 use super::line::crc;
+use super::map::PackedMap;
 use super::read::{ReadError, damaged_at, load, unreadable};
 use super::recording::{HEAD, MAGIC, Record};
+use crate::traffic::TrafficTable;
 
 /// How a recording ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -78,6 +80,7 @@ pub fn replay(
     }
     let mut player = Player {
         replay: Replay::default(),
+        map: PackedMap::None,
         travel: Box::new(Euclidean),
         decompressor: DeflateDecoder::new(Vec::new()),
         chain: 0,
@@ -103,6 +106,7 @@ pub fn replay(
 
 struct Player<'a> {
     replay: Replay,
+    map: PackedMap,
     travel: Box<dyn Travel>,
     decompressor: DeflateDecoder<Vec<u8>>,
     chain: u32,
@@ -156,7 +160,14 @@ impl Player<'_> {
                 self.travel = map
                     .travel()
                     .ok_or_else(|| unreadable(path, format!("its map needs release {release}")))?;
-                result.release = release;
+                (self.map, result.release) = (map, release);
+            }
+            Record::Traffic(json) => {
+                let table = serde_json::from_str::<TrafficTable>(&json).ok();
+                let rules = table.and_then(|table| table.rules(&self.map.site()?).ok());
+                let unknown =
+                    || unreadable(path, format!("its traffic rules need release {}", result.release));
+                self.replay = Replay::default().with_movement(rules.ok_or_else(unknown)?.rules().clone());
             }
             Record::Config(json) => {
                 let unknown = |error| {

@@ -99,6 +99,13 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
                 format!("the clock of this machine shows {own}, and the fleet's {fleet}"),
             ),
         },
+        Event::RobotRefused(robot) => (
+            true,
+            format!(
+                "{} is refused: it does not follow grants of floor",
+                names.robot(*robot)
+            ),
+        ),
         Event::Drained(robot) => (false, format!("{} is drained", names.robot(*robot))),
         _ => return None,
     };

@@ -29,6 +29,7 @@ mod rollout;
 mod settings;
 mod status;
 mod task;
+mod traffic;
 
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
@@ -45,5 +46,6 @@ pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
 pub use settings::{Configure, GetSettings, SettingsState, Stored};
 pub use status::{DroppedFrames, GetStatus, Status, TaskCounts};
 pub use task::{Award, Bid, Declined, Explanation, StopResult, TaskPage, TaskState};
+pub use traffic::{ChangeFloor, ClosedRegion, Delay, FloorHolder, GetTraffic, Traffic};
 
 pub use crate::tasks::json::{Label, Location, Stop, Task};

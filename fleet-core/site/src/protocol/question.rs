@@ -60,10 +60,14 @@ pub enum Verb {
     Free,
     /// Clears a stranded load.
     Clear,
+    /// Asks who holds which floor.
+    Traffic,
+    /// Starts grants of floor, removes a robot from it, or closes or opens a part of it.
+    Floor,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 17] = [
+    const ALL: [(Verb, &str); 19] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -81,6 +85,8 @@ impl Verb {
         (Verb::Configure, "configure"),
         (Verb::Free, "free"),
         (Verb::Clear, "clear"),
+        (Verb::Traffic, "traffic"),
+        (Verb::Floor, "floor"),
     ];
 
     /// Returns the name of the verb in keys.
@@ -100,7 +106,7 @@ impl Verb {
     pub fn is_order(self) -> bool {
         !matches!(
             self,
-            Verb::List | Verb::Status | Verb::Explain | Verb::Rollout | Verb::Settings
+            Verb::List | Verb::Status | Verb::Explain | Verb::Rollout | Verb::Settings | Verb::Traffic
         )
     }
 

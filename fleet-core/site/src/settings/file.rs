@@ -14,6 +14,7 @@ use super::timing::{Assumed, Timing};
 use crate::Wrong;
 use crate::resources::ResourceTable;
 use crate::rounds::RoundTable;
+use crate::traffic::TrafficTable;
 
 /// What a settings file can say. Times are in seconds, places in metres.
 ///
@@ -72,6 +73,8 @@ pub struct SettingsFile {
     reports: Option<IgnoredAny>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<ResourceTable>,
+    /// Traffic control. Without this table, robots do not avoid each other.
+    pub traffic: Option<TrafficTable>,
 }
 
 /// How a program is connected.
@@ -184,6 +187,7 @@ impl SettingsFile {
             ("robot.origin", self.robot.origin.is_some()),
             ("robot.goal_tolerance", self.robot.goal_tolerance.is_some()),
             ("robot.log", self.robot.log.is_some()),
+            ("robot.pose_log", self.robot.pose_log.is_some()),
         ];
         Vec::from_iter(keys.into_iter().filter_map(|(key, is_set)| is_set.then_some(key)))
     }

@@ -28,6 +28,7 @@ pub use timing::{Assumed, Timing, span};
 
 use crate::resources::{self, ResourceTable};
 use crate::rounds::RoundTable;
+use crate::traffic::{SiteRules, TrafficTable};
 use crate::{Wrong, names};
 
 /// The checked content of a settings file, with the defaults filled in.
@@ -49,6 +50,8 @@ pub struct Settings {
     pub on_loss_with_load: fleet_core::OnLoss,
     /// The resources, before they are placed on the map.
     pub resources: Vec<ResourceTable>,
+    /// Traffic control, if the site has it. [`traffic_rules`](Self::traffic_rules) makes the rules.
+    pub traffic: Option<TrafficTable>,
     /// How this program connects to the others.
     pub link: LinkTable,
     /// Certificates, if there are any.
@@ -94,6 +97,13 @@ impl Settings {
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
+        if let Some(traffic) = &file.traffic {
+            traffic.check()?;
+            if !file.resources.is_empty() {
+                let message = "does not work together with resources: remove [[resources]], or [traffic]";
+                return Err(Wrong::new("traffic", message));
+            }
+        }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
         let default = Settings::new(config, zone);
         Ok(Settings {
@@ -104,6 +114,7 @@ impl Settings {
             rounds: file.round,
             on_loss_with_load: file.on_loss_with_load.unwrap_or_default(),
             resources: file.resources,
+            traffic: file.traffic,
             link: file.link,
             tls: file.tls,
             data: file.data.unwrap_or(default.data),
@@ -125,6 +136,7 @@ impl Settings {
             rounds: Vec::new(),
             on_loss_with_load: fleet_core::OnLoss::default(),
             resources: Vec::new(),
+            traffic: None,
             link: LinkTable::default(),
             tls: None,
             data: "fleet-data".into(),
@@ -155,6 +167,25 @@ impl Settings {
         config.resources.extend(resources::place(&self.resources, &map)?);
         config.check()?;
         Ok(config)
+    }
+
+    /// Returns the rules of traffic on `map`, if the settings have the table. Only witnesses need them.
+    ///
+    /// # Errors
+    /// Names the field that is wrong. Also without a map, or if the roadmap lacks a charger or a refuge.
+    pub fn traffic_rules(&self, map: Option<&SiteMap>) -> Result<Option<SiteRules>, Wrong> {
+        let Some(table) = &self.traffic else {
+            return Ok(None);
+        };
+        let no_map = || Wrong::new("traffic", "needs a map: set `map`, or give --map");
+        let (rules, config) = (table.rules(map.ok_or_else(no_map)?)?, &self.config);
+        for (key, places) in [("chargers", &config.chargers), ("refuges", &config.refuges)] {
+            for (k, place) in places.iter().enumerate() {
+                let wrong = |error| Wrong::new(format!("{key}[{k}]"), error);
+                rules.check_stop(*place).map_err(wrong)?;
+            }
+        }
+        Ok(Some(rules))
     }
 
     /// Checks that robots can be at the chargers and refuges.
@@ -265,6 +296,7 @@ mod tests {
             "link.helth = 1",
             "robot.helth = 1",
             "timing.helth = 1",
+            "traffic.helth = 1",
         ] {
             let wrong = read(text).unwrap_err().to_string();
             assert!(wrong.contains("unknown field `helth`"), "{wrong}");

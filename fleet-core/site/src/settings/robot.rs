@@ -46,6 +46,8 @@ pub struct RobotTable {
     pub charging_time: Option<f64>,
     /// The file to which the robot appends its execution log.
     pub log: Option<PathBuf>,
+    /// The file to which the robot appends each new pose of its body.
+    pub pose_log: Option<PathBuf>,
     /// Seconds that the robot has to finish its current task when it is told to stop.
     pub drain_within: Option<f64>,
 }

@@ -7,9 +7,9 @@ use fleet_core::drive::Notice;
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Load, Place, Pose, Progress, Task, TaskId, Time, UtcTime};
+use fleet_core::{Action, Load, Place, Point, Pose, Progress, Task, TaskId, Time, UtcTime};
 
-use super::{Body, Doing};
+use super::{Body, Doing, PoseLog};
 
 /// What the execution log is told of a body.
 pub(crate) enum Logged {
@@ -24,6 +24,7 @@ pub(crate) struct Adapter<B> {
     pub(crate) body: B,
     /// For the execution log, each with its moment.
     pub(crate) notices: Sender<(UtcTime, Logged)>,
+    pub(crate) poses: Option<PoseLog>,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
     /// The task for which the body picks up or puts down.
@@ -33,7 +34,14 @@ pub(crate) struct Adapter<B> {
     pub(crate) in_doubt: Option<(TaskId, String)>,
 }
 
-impl<B> Adapter<B> {
+impl<B: Body> Adapter<B> {
+    /// Call this whenever the body may have a new pose. So the log has each pose before the fleet does.
+    fn note_pose(&mut self) {
+        if let Some(poses) = &mut self.poses {
+            poses.note(self.body.pose());
+        }
+    }
+
     fn log(&self, what: Logged) {
         // The log is closed when the program ends.
         let _ = self.notices.send((crate::node::utc(), what));
@@ -44,6 +52,18 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     fn drive(&mut self, to: Place) {
         self.loading = None;
         self.body.drive(to, Instant::now());
+    }
+
+    fn follow(&mut self, to: Point) {
+        self.loading = None;
+        self.body.follow(to, Instant::now());
+        self.note_pose();
+    }
+
+    fn extend(&mut self, to: Point) -> bool {
+        let is_extended = self.body.extend(to, Instant::now());
+        self.note_pose();
+        is_extended
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
@@ -63,10 +83,13 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     fn halt(&mut self) {
         self.loading = None;
         self.body.halt(Instant::now());
+        self.note_pose();
     }
 
     fn look(&mut self, _now: Time) -> Progress {
-        match self.body.look(Instant::now()) {
+        let doing = self.body.look(Instant::now());
+        self.note_pose();
+        match doing {
             Doing::Busy => Progress::Busy,
             Doing::Finished => Progress::Finished,
             Doing::Failed(reason) => match self.loading.filter(|_| !self.body.knows_outcome()) {

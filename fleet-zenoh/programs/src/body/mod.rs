@@ -2,6 +2,7 @@
 //! in any language. A robot in Rust can have a [`Body`] of its own.
 
 mod adapter;
+mod poses;
 mod ros2;
 mod simulated;
 pub mod socket;
@@ -13,9 +14,10 @@ use std::time::{Duration, Instant};
 use fleet_core::drive::Notice;
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Pose, Stop, Task, TaskId};
+use fleet_core::{Action, Place, Point, Pose, Stop, Task, TaskId};
 
 pub(crate) use adapter::{Adapter, Logged};
+pub(crate) use poses::PoseLog;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 pub use socket::Socket;
@@ -26,6 +28,16 @@ pub use socket::Socket;
 pub trait Body: Send {
     /// Starts to drive to the place `to`.
     fn drive(&mut self, to: Place, now: Instant);
+    /// Starts to drive in a straight line to `to`. With traffic control the robot calls this in place of `drive`.
+    /// By default the body [drives](Self::drive) there.
+    fn follow(&mut self, to: Point, now: Instant) {
+        self.drive(to.into(), now);
+    }
+    /// Appends a straight line to the latest [`follow`](Self::follow), without a stop. A body that has just finished it sets
+    /// out again. Returns `false` if the body cannot do that, which is the default: it then stops at each corner.
+    fn extend(&mut self, _to: Point, _now: Instant) -> bool {
+        false
+    }
     /// The next `drive` leads through these resources. Pass slot and epoch on to their doors and lifts.
     fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
     /// Starts the work at this `stop` of `task`. The body is already there. [`action`] says what to do.

@@ -1,7 +1,7 @@
 use std::time::{Duration, Instant};
 
 use fleet_core::settings::Parameters;
-use fleet_core::{Battery, Place, Pose, Robot, Stop, Task};
+use fleet_core::{Battery, Place, Point, Pose, Robot, Stop, Task};
 
 use super::way::Way;
 use super::{Body, Doing};
@@ -20,6 +20,8 @@ pub struct Simulated {
     charging_time: Duration,
     doing: Act,
     way: Option<Way>,
+    /// Whether its latest command was to follow straight lines.
+    follows: bool,
     /// The map, and its hash when it was last looked at. Without one, ways are straight.
     map: Option<(RobotMap, u64)>,
     /// When it was last looked at.
@@ -47,6 +49,7 @@ impl Simulated {
             charging_time: charging_time.max(Duration::from_secs(1)),
             doing: Act::Nothing,
             way: None,
+            follows: false,
             map: None,
             seen: now,
             result: None,
@@ -63,7 +66,7 @@ impl Simulated {
 
     fn act(&mut self, doing: Act, now: Instant) {
         self.look(now);
-        self.doing = doing;
+        (self.doing, self.follows) = (doing, false);
     }
 
     fn use_up(&mut self, metres: f64, seconds: f64) {
@@ -110,6 +113,22 @@ impl Body for Simulated {
         self.act(Act::Driving, now);
         let map = self.map.as_ref().and_then(|(map, _)| map.get());
         self.way = Way::find(map.as_ref(), self.place, to);
+    }
+
+    fn follow(&mut self, to: Point, now: Instant) {
+        self.act(Act::Driving, now);
+        (self.way, self.follows) = (Way::find(None, self.place, to.into()), true);
+    }
+
+    fn extend(&mut self, to: Point, now: Instant) -> bool {
+        // The time up to now must not count for the new line.
+        self.look(now);
+        let way = self.way.as_mut().filter(|_| self.follows);
+        let is_extended = way.is_some_and(|way| way.extend(self.place, to));
+        if is_extended {
+            self.doing = Act::Driving;
+        }
+        is_extended
     }
 
     fn execute(&mut self, task: &Task, stop: &Stop, now: Instant) {
@@ -248,6 +267,31 @@ mod tests {
         assert_eq!(body.time_left(), Some(Duration::from_secs(4)));
         assert_eq!(body.look(looked + Duration::from_secs(4)), Doing::Finished);
         assert_eq!(body.time_left(), None);
+    }
+
+    #[test]
+    fn a_way_grows_without_a_stop_until_a_halt() {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let mut body = body(100.0, start);
+        body.follow(Point::new(4.0, 0.0), start);
+        assert!(body.extend(Point::new(4.0, 4.0), at(1)));
+        assert_eq!(
+            (body.look(at(3)), body.pose().place),
+            (Doing::Busy, Place::at(4.0, 2.0))
+        );
+        // It has stood at the end of its way since second 4.
+        assert!(body.extend(Point::new(0.0, 4.0), at(9)));
+        assert_eq!(
+            (body.look(at(10)), body.pose().place),
+            (Doing::Busy, Place::at(2.0, 4.0))
+        );
+        body.halt(at(10));
+        assert!(!body.extend(Point::new(0.0, 0.0), at(10)));
+        assert_eq!(
+            (body.look(at(20)), body.pose().place),
+            (Doing::Finished, Place::at(2.0, 4.0))
+        );
     }
 
     #[test]

@@ -22,6 +22,13 @@ impl Way {
         }))
     }
 
+    /// Appends a straight line to the way of a body that is at `place`. Returns whether that is a point.
+    pub(super) fn extend(&mut self, place: Place, to: Point) -> bool {
+        let end = self.0.back().map(|(end, ..)| *end).or(place.point());
+        self.0.extend(end.map(|end| (to, end.distance(to), false)));
+        end.is_some()
+    }
+
     pub(super) fn is_done(&self) -> bool {
         self.0.is_empty()
     }

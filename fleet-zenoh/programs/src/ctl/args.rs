@@ -107,6 +107,8 @@ pub(crate) enum Command {
     Halt(Halt),
     /// Show who holds bays, doors, lifts and chargers, and who waits; or hold one for a robot of another fleet
     Resources(super::resources::Resources),
+    /// Show who holds which floor, and who waits; or start grants, remove a robot, close and open floor
+    Traffic(super::traffic::Traffic),
     /// Say why a robot has a task, or why it waits
     Explain {
         /// The task to explain

@@ -41,7 +41,7 @@ pub struct Check {
     /// Measure and draw the shortest way to this place
     #[arg(long, value_name = "PLACE", allow_hyphen_values = true, requires = "from")]
     to: Option<String>,
-    /// Show the roadmap: where robots could stand and pass each other. A running fleet does not use it
+    /// Show the roadmap: where robots stand and pass each other under traffic control
     #[arg(long)]
     roadmap: bool,
     /// The radius of the robots on the roadmap; by default that of the map, or else 0.22

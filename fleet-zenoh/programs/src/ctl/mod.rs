@@ -20,6 +20,7 @@ mod settings;
 mod show;
 mod submit;
 mod token;
+mod traffic;
 mod watch;
 
 use std::process::ExitCode;
@@ -136,6 +137,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Status => show::status(&asker()?.all(&GetStatus::default())?, json),
         Command::Submit(command) => submit::run(command, args),
         Command::Token(token) => token::run(token, common, json),
+        Command::Traffic(command) => traffic::run(&asker()?, command, json),
         Command::Watch { until_done } => watch::watch(&asker()?, *until_done, json),
     }
 }

@@ -112,7 +112,7 @@ impl ServiceArgs {
     /// As [`read`](Self::read).
     #[deprecated(note = "use `read`")]
     pub fn settings(&self) -> Result<Settings, Wrong> {
-        self.read().map(Settings::frozen)
+        self.read().and_then(Settings::whole)
     }
 }
 

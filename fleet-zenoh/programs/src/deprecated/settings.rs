@@ -110,7 +110,7 @@ impl Settings {
     /// # Errors
     /// Names the field that is wrong.
     pub fn read(common: &Common) -> Result<Self, Wrong> {
-        setup::Settings::read(&common.into()).map(Settings::frozen)
+        setup::Settings::read(&common.into()).and_then(Settings::whole)
     }
 
     /// Checks the content of a settings file, and fills in the defaults.
@@ -248,6 +248,17 @@ impl Settings {
                     every,
                 },
             ),
+        }
+    }
+
+    /// Refuses traffic control: this type would lose it, and robots would drive without grants.
+    pub(super) fn whole(from: setup::Settings) -> Result<Self, Wrong> {
+        match from.traffic {
+            Some(_) => Err(Wrong::new(
+                "traffic",
+                "this program reads its settings with a deprecated type, which lacks this table: use `setup::Settings`",
+            )),
+            None => Ok(Settings::frozen(from)),
         }
     }
 

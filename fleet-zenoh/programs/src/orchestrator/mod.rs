@@ -13,6 +13,8 @@ use std::time::Duration;
 
 use fleet_core::drive::Driver;
 use fleet_core::{NodeId, Time};
+use fleet_site::traffic::SiteRules;
+use fleet_zenoh::site::shared::traffic;
 use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
 
 #[allow(deprecated)]
@@ -54,6 +56,9 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map_err(|wrong| reading.explain(wrong))?;
     map.map_or(Ok(()), |map| settings.check_places(map))
         .map_err(|wrong| reading.explain(wrong))?;
+    let rules = settings
+        .traffic_rules(map)
+        .map_err(|wrong| reading.explain(wrong))?;
     let rounds = Round::all(settings, map).map_err(|wrong| reading.explain(wrong))?;
     for remark in rounds.iter().flat_map(Round::remarks) {
         tracing::warn!("{remark}");
@@ -68,12 +73,16 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     reading.announce();
+    if let Some(rules) = &rules {
+        traffic::control(&mut restored.node, rules)?;
+    }
     let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
     let network = Network::open(settings, &link, id, map, stop)?;
     let mut orchestrator = Orchestrator {
         settings,
         id,
         map,
+        rules,
         tls,
         monitoring,
         records,
@@ -98,6 +107,7 @@ struct Orchestrator<'a> {
     settings: &'a Settings,
     id: NodeId,
     map: Option<&'a SiteMap>,
+    rules: Option<SiteRules>,
     tls: Option<&'a Tls>,
     history: SharedHistory,
     monitoring: Monitoring,
@@ -130,6 +140,7 @@ impl Orchestrator<'_> {
             .transport(Seat::node(fleet.clone(), self.id), access.revoked.clone())?;
         let opening = requests::opening(self.records.scribe.clone())
             .with_map(self.map.cloned())
+            .with_traffic(self.rules.clone())
             .with_on_loss(self.settings.on_loss_with_load)
             .with_health(self.monitoring.board());
         let (teller, reader) = say::channel();

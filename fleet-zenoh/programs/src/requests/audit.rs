@@ -170,7 +170,10 @@ impl Scribe {
     fn order(&self, query: &Query) -> Option<(&'static str, String)> {
         let (verb, caller) = Verb::of(query.key_expr().as_str())?;
         // A client repeats these until a majority has stored them. `changed` writes each down once.
-        let is_repeated = matches!(verb, Verb::Hold | Verb::Free | Verb::Update | Verb::Configure);
+        let is_repeated = matches!(
+            verb,
+            Verb::Hold | Verb::Free | Verb::Update | Verb::Configure | Verb::Floor
+        );
         (verb.is_order() && !is_repeated).then(|| (verb.name(), self.who(caller)))
     }
 

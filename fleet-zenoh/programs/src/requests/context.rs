@@ -5,6 +5,7 @@ use std::time::Duration;
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::TimeZone;
 use fleet_maps::SiteMap;
+use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
 use serde_json::Value;
 use zenoh::query::Query;
@@ -39,6 +40,7 @@ pub struct Identity {
 pub(super) struct Context {
     pub(super) me: Identity,
     pub(super) map: Option<SiteMap>,
+    pub(super) traffic: Option<SiteRules>,
     pub(super) on_loss_with_load: fleet_core::OnLoss,
     pub(super) node: Handle,
     pub(super) scribe: Scribe,

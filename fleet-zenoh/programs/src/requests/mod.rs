@@ -13,6 +13,7 @@ mod resources;
 mod rests;
 mod rollout;
 mod settings;
+mod traffic;
 mod views;
 mod waiting;
 
@@ -24,6 +25,7 @@ use std::thread::{self, JoinHandle};
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb};
+use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -110,6 +112,7 @@ pub struct Opening {
     inbox: Inbox,
     health: Board,
     map: Option<SiteMap>,
+    traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
     halts: Receiver<(Verb, Query)>,
@@ -132,6 +135,7 @@ struct Worker {
     news: Publishers,
     /// A command is repeated until it is stored, but the audit has it once.
     last_rollout_command: Option<u64>,
+    floor_orders: traffic::Begun,
     _questions: [Queryable<()>; 2],
 }
 
@@ -151,6 +155,7 @@ pub fn opening(scribe: Scribe) -> Opening {
         from,
         halts,
         map: None,
+        traffic: None,
         on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
     }
@@ -161,6 +166,11 @@ impl Opening {
     #[must_use]
     pub fn with_map(self, map: Option<SiteMap>) -> Self {
         Opening { map, ..self }
+    }
+
+    /// Lets the server answer for traffic control, and refuse stops that the roadmap lacks.
+    pub(crate) fn with_traffic(self, traffic: Option<SiteRules>) -> Self {
+        Opening { traffic, ..self }
     }
 
     /// Gives this `on_loss` to the tasks that have a load and name none.
@@ -208,6 +218,7 @@ impl Opening {
         let context = Arc::new(Context {
             me,
             map: self.map,
+            traffic: self.traffic,
             on_loss_with_load: self.on_loss_with_load,
             node,
             scribe: self.inbox.scribe,
@@ -222,6 +233,7 @@ impl Opening {
             auctions: Auctions::default(),
             news,
             last_rollout_command: None,
+            floor_orders: traffic::Begun::default(),
             _questions: questions,
         };
         let stop = Arc::new(AtomicBool::new(false));
@@ -322,6 +334,11 @@ impl Worker {
             ),
             Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
             Verb::Free => reply(query, &resources::free(context, caller, parse(json()?)?)?),
+            Verb::Traffic => reply(query, &traffic::show(context)?),
+            Verb::Floor => {
+                let begun = &mut self.floor_orders;
+                reply(query, &traffic::change(context, caller, &parse(json()?)?, begun)?);
+            }
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {
                 let last = &mut self.last_rollout_command;

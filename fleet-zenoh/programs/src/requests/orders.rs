@@ -9,6 +9,7 @@ use fleet_files::moment::Calendar;
 use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
+use fleet_site::traffic::SiteRules;
 use serde_json::Value;
 
 use super::audit::Outcome;
@@ -24,7 +25,16 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     for task in &mut order.tasks {
         fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
     }
-    let tasks = read(order, &today(context)?, context.map.as_ref())?;
+    let mut tasks = read(order, &today(context)?, context.map.as_ref())?;
+    let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
+    if let Some(rules) = &context.traffic {
+        tasks.retain(|task| {
+            let refusal = off_roadmap(task, rules);
+            let is_served = refusal.is_none();
+            answer.refused.extend(refusal);
+            is_served
+        });
+    }
     let on_map = |task: &Task| (task.clone(), context.map.clone());
     let taken = context.ask_each(
         &tasks.iter().map(on_map).collect::<Vec<_>>(),
@@ -41,7 +51,6 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
             }
         },
     )?;
-    let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
     for (task, taken) in tasks.into_iter().zip(taken) {
         match taken {
             Ok(None) => drop(left.insert(task.id(), Want::Accepted(Arc::new(task)))),
@@ -64,6 +73,14 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     Ok(Taken {
         left,
         answer: Outcome::Submitted(answer),
+    })
+}
+
+/// Refuses a task that would only fail when a robot has it.
+fn off_roadmap(task: &Task, rules: &SiteRules) -> Option<RefusedTask> {
+    task.stops().iter().enumerate().find_map(|(k, stop)| {
+        let error = rules.check_stop(stop.place).err()?;
+        Some(RefusedTask::new(task.id(), &format!("stops[{k}]: {error}")))
     })
 }
 

@@ -15,7 +15,7 @@ use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body, Ros2, Socket};
+use crate::body::{Adapter, Body, PoseLog, Ros2, Socket};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -117,6 +117,12 @@ fn take_part<B: Body>(
     }
     let joiner = Joiner::new(settings, &map.0)?;
     let mut log = Log::open(settings.robot.log.as_deref(), id)?.traced_by(tracer.clone());
+    let poses = settings
+        .robot
+        .pose_log
+        .as_deref()
+        .map(PoseLog::open)
+        .transpose()?;
     let mut monitoring = Monitoring::start(settings, Program::Robot, Some(id.node()), joiner.tls())?;
     let Some(mut body) = open()? else {
         return Ok(());
@@ -140,6 +146,7 @@ fn take_part<B: Body>(
     let body = Adapter {
         body,
         notices,
+        poses,
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
         loading: None,
         in_doubt: None,

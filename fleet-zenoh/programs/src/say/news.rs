@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use fleet_core::ledger::Phase;
 use fleet_core::{Decline, Event, Mode, NodeId, RobotId, Strategy, TaskId};
+use fleet_zenoh::site::shared::traffic;
 use fleet_zenoh::{Handle, Turn};
 use tracing::{Level, debug, error, info, warn};
 
@@ -98,6 +99,11 @@ impl Teller {
                 Level::ERROR,
                 "decisions that were not stored",
                 format!("{me} cannot store its decision on {name}, and keeps trying: {why}"),
+            ),
+            Event::RobotRefused(robot) => line(
+                Level::ERROR,
+                "robots that are refused",
+                traffic::refused(&names::robot(*robot)),
             ),
             Event::Resumed => line(
                 Level::INFO,

@@ -100,6 +100,7 @@ impl Settings {
             .or(options.keep_recordings)
             .filter(|_| table.record);
         options.keys = self.keys()?;
+        options.traffic.clone_from(&self.traffic);
         options.zone = self.zone.iana_name().map(str::to_owned);
         Ok((table.log || table.record).then_some(options))
     }

@@ -122,7 +122,7 @@ fn keys(table: &str) -> BTreeSet<String> {
 
 #[test]
 fn the_manual_has_each_key_of_the_settings() {
-    let tables = ["link", "tls", "timing", "robot", "ros2", "reports"];
+    let tables = ["link", "tls", "timing", "robot", "ros2", "reports", "traffic"];
     let mut known: BTreeSet<String> = tables.iter().flat_map(|table| keys(table)).collect();
     known.extend(keys("").into_iter().filter(|key| !tables.contains(&key.as_str())));
     let rows = documented();
@@ -195,7 +195,13 @@ fn the_deprecated_types_lose_no_setting() {
     let only_working = Vec::from_iter(working.difference(&frozen));
     let nesting = ["fleet: \"hall\",", "site: Settings {"];
     // The frozen types cannot get these fields.
-    let later = ["actions: [],", "names_zone: true,", "on_loss_with_load: Retry,"];
+    let later = [
+        "actions: [],",
+        "names_zone: true,",
+        "on_loss_with_load: Retry,",
+        "pose_log: None,",
+        "traffic: None,",
+    ];
     let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
     let mut expected = [&nesting[..], &later, &of_sockets].concat();
     expected.sort_unstable();

@@ -25,6 +25,8 @@ pub(crate) struct Follower {
     session: Session,
     fleet: FleetId,
     robot: RobotId,
+    /// Whether the robot is a witness with rules of traffic. They hold only for the map that it has.
+    has_rules: bool,
     /// When to ask the node for the fleet's map; `None` while the maps are the same.
     due: Option<Instant>,
     fetching: Option<JoinHandle<Result<SiteMap, String>>>,
@@ -33,12 +35,19 @@ pub(crate) struct Follower {
 }
 
 impl Follower {
-    pub(crate) fn new(map: &RobotMap, session: &Session, fleet: &FleetId, robot: RobotId) -> Self {
+    pub(crate) fn new(
+        map: &RobotMap,
+        session: &Session,
+        fleet: &FleetId,
+        robot: RobotId,
+        has_rules: bool,
+    ) -> Self {
         Follower {
             map: map.clone(),
             session: session.clone(),
             fleet: fleet.clone(),
             robot,
+            has_rules,
             due: None,
             fetching: None,
             warned: String::new(),
@@ -73,6 +82,9 @@ impl Follower {
         match node.ask(|turn| turn.node.fleet_map()).wait(RETRY).ok().flatten() {
             None => {}
             Some(hash) if hash == self.map.hash() => self.due = None,
+            Some(_) if self.has_rules => {
+                self.warn("the other witnesses have another map, and this one grants floor only on its own, so it stays out: give it their map, and start it again".to_owned());
+            }
             Some(0) if self.map.has_own() => {
                 self.warn("this robot has a map and the orchestrators have none, so it takes no tasks: start them with --map".to_owned());
             }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use fleet_core::drive::Notice;
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Body, Place, Pose, Progress, Task, Time};
+use fleet_core::{Body, Place, Point, Pose, Progress, Task, Time};
 use tracing::warn;
 
 use super::RobotMap;
@@ -74,6 +74,20 @@ impl<B: Body> Body for OnMap<B> {
             Some(to) => self.body.drive(to),
             None => self.body.halt(),
         }
+    }
+
+    fn follow(&mut self, to: Point) {
+        let to = self.for_body(to.into()).and_then(|to| to.point());
+        self.refused = to.is_none();
+        match to {
+            Some(to) => self.body.follow(to),
+            None => self.body.halt(),
+        }
+    }
+
+    fn extend(&mut self, to: Point) -> bool {
+        let to = self.for_body(to.into()).and_then(|to| to.point());
+        to.is_some_and(|to| !self.refused && self.body.extend(to))
     }
 
     fn enter(&mut self, grant: &fleet_core::resource::Grant) {

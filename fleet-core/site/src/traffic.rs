@@ -1,0 +1,187 @@
+//! The table `[traffic]` of the settings, and the [`Rules`] that it gives on a map.
+
+use fleet_core::movement::Rules;
+use fleet_core::{Place, Point};
+use fleet_maps::{LevelFacts, SiteMap};
+use serde::{Deserialize, Serialize};
+
+use crate::Wrong;
+
+/// The default of `radius` on a map that has none, in metres. Occupancy maps have the same by default.
+const RADIUS: f64 = 0.22;
+/// The default of `tolerance`, in metres. By default Nav2 ends a drive so far from its goal.
+const TOLERANCE: f64 = 0.25;
+/// A warning names so many places, and counts the others.
+const NAMED: usize = 5;
+
+/// The table `[traffic]` of a settings file. Lengths are in metres.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct TrafficTable {
+    /// The radius of the disc around the largest robot and its load. By default it is that of the map.
+    pub radius: Option<f64>,
+    /// How far a robot may be from its line.
+    pub tolerance: Option<f64>,
+    /// The first grants wait until so many robots have reported. Without it they wait for a person.
+    pub robots: Option<usize>,
+    /// How much of its way a robot is granted ahead.
+    pub ahead: Option<f64>,
+    /// How far a stop may be from the vertex that serves it.
+    pub reach: Option<f64>,
+    /// The named places to which idle robots go. All other named places are stations.
+    pub parking: Vec<String>,
+}
+
+/// The rules of traffic on the map of a site.
+#[derive(Clone, Debug)]
+pub struct SiteRules {
+    map: SiteMap,
+    rules: Rules,
+    robots: Option<usize>,
+}
+
+impl TrafficTable {
+    /// Checks what the roadmap is made from, and `robots`. [`Rules`] checks the rest.
+    pub(crate) fn check(&self) -> Result<(), Wrong> {
+        for (key, value) in [
+            ("traffic.radius", self.radius),
+            ("traffic.tolerance", self.tolerance),
+        ] {
+            if let Some(value) = value.filter(|value| !(0.01..=100.0).contains(value)) {
+                let message = format!("must be from 0.01 to 100 metres, but is {value}");
+                return Err(Wrong::new(key, message));
+            }
+        }
+        match self.robots {
+            Some(0) => Err(Wrong::new("traffic.robots", "must be 1 or more, but is 0")),
+            _ => Ok(()),
+        }
+    }
+
+    /// Derives the roadmap of `map`, and makes the rules. On a large map this takes seconds.
+    ///
+    /// # Errors
+    /// Names the field that is wrong. Also if robots can drive on several levels of the map.
+    pub fn rules(&self, map: &SiteMap) -> Result<SiteRules, Wrong> {
+        self.check()?;
+        let own = only_level(map)?.and_then(|level| level.radius);
+        let radius = self.radius.or(own.filter(|own| *own >= 0.01));
+        let tolerance = self.tolerance.unwrap_or(TOLERANCE);
+        let roadmap = map
+            .roadmap(Some(radius.unwrap_or(RADIUS) + tolerance))
+            .map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))?;
+        let wrong = |invalid| Wrong::from(invalid).within("traffic");
+        let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance).map_err(wrong)?;
+        if let Some(robots) = self.robots {
+            rules = rules.with_robots(robots);
+        }
+        if let Some(ahead) = self.ahead {
+            rules = rules.with_ahead(ahead).map_err(wrong)?;
+        }
+        if let Some(reach) = self.reach {
+            rules = rules.with_reach(reach).map_err(wrong)?;
+        }
+        let parking = self.parking_on(map, &rules)?;
+        let places = map.places().map(|(_, point)| point);
+        let stations: Vec<Point> = places.filter(|point| !parking.contains(point)).collect();
+        let rules = rules.with_parking(&parking).map_err(wrong)?;
+        Ok(SiteRules {
+            map: map.clone(),
+            rules: rules.with_stations(&stations),
+            robots: self.robots,
+        })
+    }
+
+    fn parking_on(&self, map: &SiteMap, rules: &Rules) -> Result<Vec<Point>, Wrong> {
+        let place = |(k, name): (usize, &String)| {
+            let point = map.place(name).and_then(|point| match rules.vertex_for(point) {
+                Some(_) => Ok(point),
+                None => Err(format!("'{name}' {}", off_roadmap(rules))),
+            });
+            point.map_err(|error| Wrong::new(format!("traffic.parking[{k}]"), error))
+        };
+        self.parking.iter().enumerate().map(place).collect()
+    }
+}
+
+impl SiteRules {
+    /// Returns the rules, for [`Node::control_movement`](fleet_core::Node::control_movement).
+    pub const fn rules(&self) -> &Rules {
+        &self.rules
+    }
+
+    /// Returns after how many robots have reported the first grants are made. `None` if a person must say so.
+    pub const fn robots(&self) -> Option<usize> {
+        self.robots
+    }
+
+    /// Checks that a vertex of the roadmap serves `place`.
+    ///
+    /// # Errors
+    /// Says what to do. A place that the map itself refuses is no error here.
+    pub fn check_stop(&self, place: Place) -> Result<(), String> {
+        let point = self.map.point_of(place).filter(|_| self.map.check(place).is_ok());
+        match point.is_some_and(|point| self.rules.vertex_for(point).is_none()) {
+            true => Err(off_roadmap(&self.rules)),
+            false => Ok(()),
+        }
+    }
+
+    /// Returns what people should know of the roadmap: why robots could block each other, and which places it lacks.
+    pub fn remarks(&self) -> Vec<String> {
+        let (capacity, mut remarks) = (self.rules.roadmap().capacity(), Vec::new());
+        let check = map_check(&self.rules);
+        if !capacity.flaws.is_empty() {
+            remarks.push(format!(
+                "the roadmap has flaws, so robots can block each other for ever: {check} shows where"
+            ));
+        }
+        if let Some(robots) = self.robots.filter(|robots| *robots > capacity.robots) {
+            remarks.push(format!(
+                "the roadmap has room for {} robots to make way for each other, but traffic.robots is {robots}, so they can block each other for ever: see {check}",
+                capacity.robots
+            ));
+        }
+        let places = self.map.places();
+        let lacking = places.filter(|(_, point)| self.rules.vertex_for(*point).is_none());
+        let lacking: Vec<&str> = lacking.map(|(name, _)| name).collect();
+        if !lacking.is_empty() {
+            let more = if lacking.len() > NAMED { ", ..." } else { "" };
+            remarks.push(format!(
+                "the roadmap lacks {} of the named places ({}{more}), so tasks cannot stop there: see {check}",
+                lacking.len(),
+                lacking[..lacking.len().min(NAMED)].join(", ")
+            ));
+        }
+        remarks
+    }
+}
+
+/// The level on which robots can drive.
+fn only_level(map: &SiteMap) -> Result<Option<LevelFacts>, Wrong> {
+    let mut levels = map.survey().levels();
+    levels.retain(|level| level.cells.is_some() || level.lanes > 0);
+    if levels.len() > 1 {
+        let message = format!(
+            "works on one level only, but the map has {}: use a map of one level, or remove [traffic]",
+            levels.len()
+        );
+        return Err(Wrong::new("traffic", message));
+    }
+    Ok(levels.pop())
+}
+
+fn off_roadmap(rules: &Rules) -> String {
+    format!(
+        "is farther than traffic.reach from all vertices of the roadmap: choose a named place with room for a robot, or raise traffic.reach. {} draws the vertices",
+        map_check(rules)
+    )
+}
+
+/// The command that shows the roadmap of `rules`.
+fn map_check(rules: &Rules) -> String {
+    // A sum such as 0.2 + 0.1 has too many digits to read.
+    let radius = (rules.roadmap().radius() * 1e6).round() / 1e6;
+    format!("`fleetctl map check MAP --roadmap --robot-radius {radius}`")
+}

@@ -1,0 +1,141 @@
+//! `fleetctl traffic`.
+
+use fleet_site::protocol::{ChangeFloor, FloorHolder, GetTraffic, Traffic as Floor};
+use fleet_zenoh::site::shared::traffic::refused;
+
+use super::Failure;
+use super::asker::Asker;
+use super::show::{self, printable};
+use crate::names;
+use crate::out::outln;
+
+/// Places with delays that the text names.
+const DELAYS: usize = 3;
+
+/// What to do with the floor. Without a command it is shown.
+#[derive(clap::Args, Clone)]
+pub(crate) struct Traffic {
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(clap::Subcommand, Clone)]
+enum Command {
+    /// Let robots drive at a new site, after you have seen that all robots on the floor are listed
+    ///
+    /// The others do not avoid a robot that has not reported.
+    Start,
+    /// Free the floor of a robot, after you have taken the robot away
+    ///
+    /// A robot holds its floor however long it is silent. Look first: the next robot drives there at once. The robot
+    /// must be halted, or lost.
+    Remove {
+        /// The name of the robot
+        robot: String,
+    },
+    /// Keep robots out of a rectangle. This is no safety function
+    ///
+    /// Robots still drive the ways that they hold already.
+    Close {
+        /// Any name for the closure
+        name: String,
+        /// One corner, in metres
+        #[arg(value_name = "X1,Y1", value_parser = corner, allow_hyphen_values = true)]
+        from: [f64; 2],
+        /// The opposite corner
+        #[arg(value_name = "X2,Y2", value_parser = corner, allow_hyphen_values = true)]
+        to: [f64; 2],
+    },
+    /// End a closure
+    Open {
+        /// The name of the closure
+        name: String,
+    },
+}
+
+fn corner(text: &str) -> Result<[f64; 2], &'static str> {
+    let number = |text: &str| text.trim().parse().ok().filter(|number: &f64| number.is_finite());
+    let corner = text
+        .split_once(',')
+        .and_then(|(x, y)| Some([number(x)?, number(y)?]));
+    corner.ok_or("give two numbers, as 1.5,-2")
+}
+
+pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Failure> {
+    let mut order = ChangeFloor::default();
+    let done = match &traffic.command {
+        None => {
+            show::answer(&asker.ask(&GetTraffic::default())?, json, |floor| print(floor));
+            return Ok(());
+        }
+        Some(Command::Start) => {
+            order.start = true;
+            "grants have started".to_owned()
+        }
+        Some(Command::Remove { robot }) => {
+            order.remove = Some(robot.clone());
+            format!("{robot} holds no floor any more")
+        }
+        Some(Command::Close { name, from, to }) => {
+            (order.close, order.region) = (Some(name.clone()), Some([from[0], from[1], to[0], to[1]]));
+            format!("{name} is closed")
+        }
+        Some(Command::Open { name }) => {
+            order.open = Some(name.clone());
+            format!("{name} is open")
+        }
+    };
+    show::answer(&asker.ask(&order)?, json, |_| outln!("{done}"));
+    Ok(())
+}
+
+fn print(floor: &Floor) {
+    let count = floor.robots.len();
+    match (floor.started, floor.expected) {
+        (true, _) => outln!("grants have started"),
+        (false, Some(expected)) => outln!(
+            "grants have not started: {count} of {expected} robots have reported. If no other is on the floor, run `fleetctl traffic start`"
+        ),
+        (false, None) => outln!(
+            "grants have not started. When all robots on the floor are listed here, run `fleetctl traffic start`"
+        ),
+    }
+    if !floor.leads {
+        outln!("no orchestrator that leads has answered: this may be out of date, and lacks who waits");
+    }
+    if count > 0 {
+        let head = ["robot", "at", "holds up to", "waiting", "reason"];
+        show::table(&head, floor.robots.iter().map(row));
+    }
+    for closure in &floor.closures {
+        let [x1, y1, x2, y2] = closure.region;
+        let (from, to) = (position(&[x1, y1]), position(&[x2, y2]));
+        outln!("closed: {}, from {from} to {to}", printable(&closure.name));
+    }
+    for robot in &floor.refused {
+        outln!("refused: {}", refused(&printable(&names::readable(robot))));
+    }
+    let delays = floor.delays.iter().filter(|delay| delay.seconds >= 1.0);
+    let delays = delays.map(|delay| format!("{:.0} s at {}", delay.seconds, position(&delay.at)));
+    let delays: Vec<String> = delays.take(DELAYS).collect();
+    if !delays.is_empty() {
+        outln!("robots have waited most: {}", delays.join(", "));
+    }
+}
+
+fn row(holder: &FloorHolder) -> Vec<String> {
+    let ahead = holder.way.last().filter(|_| holder.way.len() > 1);
+    vec![
+        holder.robot.clone(),
+        holder.way.first().map_or("-".to_owned(), position),
+        ahead.map_or("-".to_owned(), position),
+        holder
+            .seconds
+            .map_or("-".to_owned(), |seconds| format!("{seconds:.0} s")),
+        holder.waits.clone().unwrap_or_default(),
+    ]
+}
+
+fn position([x, y]: &[f64; 2]) -> String {
+    format!("({x:.2}, {y:.2})")
+}
