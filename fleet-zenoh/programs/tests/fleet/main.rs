@@ -54,5 +54,6 @@ mod spreadsheets;
 mod stock;
 mod task_files;
 mod traces;
+mod traffic;
 mod updates;
 mod upgrade;

@@ -41,6 +41,11 @@ impl Language {
     }
 }
 
+/// The example cart in C. Its argument is the socket.
+pub(crate) fn c_cart() -> Command {
+    Language::C.cart().unwrap()
+}
+
 fn beside(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
 }
@@ -63,10 +68,10 @@ fn python(script: &str) -> Option<Command> {
 }
 
 /// The path of a socket, which is removed with the test. The folder of a test can be too long for one.
-struct SocketPath(PathBuf);
+pub(crate) struct SocketPath(pub(crate) PathBuf);
 
 impl SocketPath {
-    fn new(name: &str) -> Self {
+    pub(crate) fn new(name: &str) -> Self {
         SocketPath(env::temp_dir().join(format!("fleet-{}-{name}", std::process::id())))
     }
 }

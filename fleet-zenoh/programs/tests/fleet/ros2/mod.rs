@@ -5,6 +5,7 @@ mod readiness;
 mod robot;
 mod server;
 mod topics;
+mod traffic;
 
 use std::process::Stdio;
 
