@@ -2,7 +2,7 @@
 
 use fleet_core::movement::Rules;
 use fleet_core::{Place, Point};
-use fleet_maps::{LevelFacts, SiteMap};
+use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
 use crate::Wrong;
@@ -62,11 +62,13 @@ impl TrafficTable {
     /// Derives the roadmap of `map`, and makes the rules. On a large map this takes seconds.
     ///
     /// # Errors
-    /// Names the field that is wrong. Also if robots can drive on several levels of the map.
+    /// Names the field that is wrong.
     pub fn rules(&self, map: &SiteMap) -> Result<SiteRules, Wrong> {
         self.check()?;
-        let own = only_level(map)?.and_then(|level| level.radius);
-        let radius = self.radius.or(own.filter(|own| *own >= 0.01));
+        let radius = self.radius.or_else(|| {
+            let levels = map.survey().levels().into_iter();
+            levels.filter_map(|level| level.radius).find(|own| *own >= 0.01)
+        });
         let tolerance = self.tolerance.unwrap_or(TOLERANCE);
         let roadmap = map
             .roadmap(Some(radius.unwrap_or(RADIUS) + tolerance))
@@ -156,20 +158,6 @@ impl SiteRules {
         }
         remarks
     }
-}
-
-/// The level on which robots can drive.
-fn only_level(map: &SiteMap) -> Result<Option<LevelFacts>, Wrong> {
-    let mut levels = map.survey().levels();
-    levels.retain(|level| level.cells.is_some() || level.lanes > 0);
-    if levels.len() > 1 {
-        let message = format!(
-            "works on one level only, but the map has {}: use a map of one level, or remove [traffic]",
-            levels.len()
-        );
-        return Err(Wrong::new("traffic", message));
-    }
-    Ok(levels.pop())
 }
 
 fn off_roadmap(rules: &Rules) -> String {

@@ -1,11 +1,12 @@
 //! Who holds which floor, and the orders that change it.
 
 use fleet_core::movement::{Closure, FloorOrder, FloorView, Holder};
-use fleet_core::{Blockage, Condition, Point, RobotId};
+use fleet_core::{Blockage, Point, RobotId};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::question::{Question, Verb};
+use crate::tasks::json::Location;
 use crate::{Wrong, names};
 
 /// An answer lists so many of the places where robots have waited.
@@ -28,7 +29,7 @@ impl Question for GetTraffic {
     }
 }
 
-/// The floor as a majority of the orchestrators has stored it. Positions are x and y in metres.
+/// The floor as a majority of the orchestrators has stored it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -57,7 +58,7 @@ pub struct FloorHolder {
     /// The name of the robot.
     pub robot: String,
     /// The way that it holds, from where it is.
-    pub way: Vec<[f64; 2]>,
+    pub way: Vec<Location>,
     /// Why it waits, as a sentence.
     pub waits: Option<String>,
     /// For how many seconds it has waited.
@@ -77,6 +78,9 @@ pub struct ClosedRegion {
     pub name: String,
     /// Two corners: x, y, x, y.
     pub region: [f64; 4],
+    /// The level, if the map has levels.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub level: Option<String>,
 }
 
 /// The time that robots have lost at one place.
@@ -84,8 +88,9 @@ pub struct ClosedRegion {
 #[serde(default)]
 #[non_exhaustive]
 pub struct Delay {
-    /// The position.
-    pub at: [f64; 2],
+    /// The place.
+    #[serde(flatten)]
+    pub location: Location,
     /// The seconds that all robots together have waited there.
     pub seconds: f64,
 }
@@ -94,16 +99,17 @@ impl Traffic {
     /// Describes the `floor` of a site with this `map`.
     pub fn of(floor: &FloorView, map: &SiteMap) -> Self {
         let closure = |closure: &Closure| {
-            let [[x1, y1], [x2, y2]] = closure.corners.map(|corner| position(corner, map));
+            let [one, other] = closure.corners.map(|corner| map.locate(corner));
             ClosedRegion {
                 name: closure.name.clone(),
-                region: [x1, y1, x2, y2],
+                region: [one.point.x(), one.point.y(), other.point.x(), other.point.y()],
+                level: one.level.map(str::to_owned),
             }
         };
         let mut lost = floor.lost.clone();
         lost.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
         let delays = lost.into_iter().take(DELAYS).map(|(point, time)| Delay {
-            at: position(point, map),
+            location: Location::of(point.into(), Some(map)),
             seconds: time.as_secs_f64(),
         });
         Traffic {
@@ -122,14 +128,16 @@ impl FloorHolder {
     fn of(holder: &Holder, map: &SiteMap) -> Self {
         let mut described = FloorHolder {
             robot: names::robot(holder.robot),
-            way: holder.way.iter().map(|point| position(*point, map)).collect(),
+            way: holder
+                .way
+                .iter()
+                .map(|point| Location::of((*point).into(), Some(map)))
+                .collect(),
             ..FloorHolder::default()
         };
         if let Some((time, blockage)) = &holder.wait {
-            let condition = Condition::Blocked(blockage.clone());
             described.seconds = Some(time.as_secs_f64());
-            described.waits =
-                condition.describe(&|id| names::name(id.as_u128()), &|id| names::name(id.as_u128()));
+            described.waits = Some(blockage.describe(&|id| names::name(id.as_u128())));
             match blockage {
                 Blockage::Robot(robot) => described.behind = Some(names::robot(*robot)),
                 Blockage::Closure(name) => described.closure = Some(name.clone()),
@@ -138,11 +146,6 @@ impl FloorHolder {
         }
         described
     }
-}
-
-fn position(point: Point, map: &SiteMap) -> [f64; 2] {
-    let point = map.locate(point).point;
-    [point.x(), point.y()]
 }
 
 /// An order about the floor. It has exactly one of `start`, `remove`, `close` and `open`.
@@ -164,6 +167,9 @@ pub struct ChangeFloor {
     /// Two corners of what is closed: x, y, x, y.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<[f64; 4]>,
+    /// The level of `region`. By default it is the first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub level: Option<String>,
     /// The name of the closure that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub open: Option<String>,
@@ -175,6 +181,9 @@ impl ChangeFloor {
     /// # Errors
     /// Names the key that is wrong.
     pub fn order(&self, map: &SiteMap) -> Result<FloorOrder, Wrong> {
+        if self.level.is_some() && self.region.is_none() {
+            return Err(Wrong::new("level", "needs a region"));
+        }
         match (self.start, &self.remove, &self.close, self.region, &self.open) {
             (true, None, None, None, None) => Ok(FloorOrder::Start),
             (false, Some(robot), None, None, None) => {
@@ -183,7 +192,7 @@ impl ChangeFloor {
             }
             (false, None, Some(name), Some([x1, y1, x2, y2]), None) => {
                 let corner = |x, y| {
-                    map.point(None, Point::new(x, y))
+                    map.point(self.level.as_deref(), Point::new(x, y))
                         .map_err(|error| Wrong::new("region", error))
                 };
                 let closure = Closure::new(name, corner(x1, y1)?, corner(x2, y2)?);

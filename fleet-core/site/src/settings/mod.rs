@@ -99,10 +99,6 @@ impl Settings {
         }
         if let Some(traffic) = &file.traffic {
             traffic.check()?;
-            if !file.resources.is_empty() {
-                let message = "does not work together with resources: remove [[resources]], or [traffic]";
-                return Err(Wrong::new("traffic", message));
-            }
         }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
         let default = Settings::new(config, zone);

@@ -1,11 +1,11 @@
 //! `fleetctl traffic`.
 
-use fleet_site::protocol::{ChangeFloor, FloorHolder, GetTraffic, Traffic as Floor};
+use fleet_site::protocol::{ChangeFloor, FloorHolder, GetTraffic, Location, Traffic as Floor};
 use fleet_zenoh::site::shared::traffic::refused;
 
 use super::Failure;
 use super::asker::Asker;
-use super::show::{self, printable};
+use super::show::{self, plain, printable};
 use crate::names;
 use crate::out::outln;
 
@@ -45,6 +45,9 @@ enum Command {
         /// The opposite corner
         #[arg(value_name = "X2,Y2", value_parser = corner, allow_hyphen_values = true)]
         to: [f64; 2],
+        /// The level of the map; by default the first
+        #[arg(long, allow_hyphen_values = true)]
+        level: Option<String>,
     },
     /// End a closure
     Open {
@@ -76,7 +79,13 @@ pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Fa
             order.remove = Some(robot.clone());
             format!("{robot} holds no floor any more")
         }
-        Some(Command::Close { name, from, to }) => {
+        Some(Command::Close {
+            name,
+            from,
+            to,
+            level,
+        }) => {
+            order.level.clone_from(level);
             (order.close, order.region) = (Some(name.clone()), Some([from[0], from[1], to[0], to[1]]));
             format!("{name} is closed")
         }
@@ -109,14 +118,18 @@ fn print(floor: &Floor) {
     }
     for closure in &floor.closures {
         let [x1, y1, x2, y2] = closure.region;
-        let (from, to) = (position(&[x1, y1]), position(&[x2, y2]));
-        outln!("closed: {}, from {from} to {to}", printable(&closure.name));
+        let level = String::from_iter(closure.level.iter().map(|level| format!(" on {level}")));
+        let text = format!(
+            "{}, from ({x1:.2}, {y1:.2}) to ({x2:.2}, {y2:.2}){level}",
+            closure.name
+        );
+        outln!("closed: {}", printable(&text));
     }
     for robot in &floor.refused {
         outln!("refused: {}", refused(&printable(&names::readable(robot))));
     }
     let delays = floor.delays.iter().filter(|delay| delay.seconds >= 1.0);
-    let delays = delays.map(|delay| format!("{:.0} s at {}", delay.seconds, position(&delay.at)));
+    let delays = delays.map(|delay| format!("{:.0} s at {}", delay.seconds, place(&delay.location)));
     let delays: Vec<String> = delays.take(DELAYS).collect();
     if !delays.is_empty() {
         outln!("robots have waited most: {}", delays.join(", "));
@@ -127,8 +140,8 @@ fn row(holder: &FloorHolder) -> Vec<String> {
     let ahead = holder.way.last().filter(|_| holder.way.len() > 1);
     vec![
         holder.robot.clone(),
-        holder.way.first().map_or("-".to_owned(), position),
-        ahead.map_or("-".to_owned(), position),
+        holder.way.first().map_or("-".to_owned(), place),
+        ahead.map_or("-".to_owned(), place),
         holder
             .seconds
             .map_or("-".to_owned(), |seconds| format!("{seconds:.0} s")),
@@ -136,6 +149,11 @@ fn row(holder: &FloorHolder) -> Vec<String> {
     ]
 }
 
-fn position([x, y]: &[f64; 2]) -> String {
-    format!("({x:.2}, {y:.2})")
+fn place(location: &Location) -> String {
+    let (x, y) = (plain(&location.x), plain(&location.y));
+    printable(&match (&location.site, &location.level) {
+        (Some(site), _) => site.to_string(),
+        (None, Some(level)) => format!("({x}, {y}, {level})"),
+        (None, None) => format!("({x}, {y})"),
+    })
 }

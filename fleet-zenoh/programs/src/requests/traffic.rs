@@ -112,7 +112,10 @@ fn has_effect(floor: &FloorView, order: &FloorOrder) -> bool {
 fn words(question: &ChangeFloor) -> String {
     match (&question.remove, &question.close, question.region, &question.open) {
         (Some(robot), ..) => format!("remove {robot}"),
-        (_, Some(name), Some([x1, y1, x2, y2]), _) => format!("close {name} {x1},{y1} {x2},{y2}"),
+        (_, Some(name), Some([x1, y1, x2, y2]), _) => {
+            let level = question.level.iter().map(|level| format!(" on {level}"));
+            format!("close {name} {x1},{y1} {x2},{y2}{}", String::from_iter(level))
+        }
         (.., Some(name)) => format!("open {name}"),
         _ => "start".to_owned(),
     }

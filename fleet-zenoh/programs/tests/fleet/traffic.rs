@@ -1,7 +1,7 @@
 //! Traffic control with real processes. The robots' own logs of their poses say whether two have overlapped.
 
-mod depot;
 pub(crate) mod hall;
+mod large;
 
 use std::fs;
 use std::path::Path;
@@ -154,6 +154,40 @@ fn nobody_drives_before_the_start_nor_into_a_closure() {
 }
 
 #[test]
+fn a_robot_waits_for_a_door_that_a_forklift_holds() {
+    let door = "resources = [{ name = 'door', kind = 'door', regions = [[12.2, 3, 12.8, 4]] }]\n";
+    let settings = format!("robot.speed = 4.0\n{door}{TRAFFIC}{PARKING}robots = 2\n");
+    let mut hall = Hall::open("traffic-door", rooms, &settings);
+    start_robots(&mut hall, 2);
+    hall.prints("resources hold door --for forklift --seconds 600");
+    hall.submit([errand("a", "r1", "store", 0.0), errand("b", "r2", "store", 0.0)]);
+    hall.until_prints("list", "held by forklift");
+    for robot in ["r1", "r2"] {
+        assert!(hall.poses(robot).iter().all(|(_, [x, _])| *x < 12.2), "{robot}");
+    }
+    hall.prints("resources release door --for forklift");
+    hall.until_done(2);
+    assert_apart(&hall);
+}
+
+#[test]
+fn robots_swap_levels_by_one_lift_and_a_closure_is_on_its_level() {
+    let floors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fleet-core/maps/tests/data/floors.toml");
+    let settings = format!("robot.speed = 4.0\n{TRAFFIC}robots = 2\n");
+    let mut hall = Hall::open("traffic-lift", |_| floors, &settings);
+    hall.start_robot("r1", "dock", &[]);
+    hall.start_robot("r2", "Büro", &[]);
+    // On the ground, this would keep r2 from the dock.
+    hall.prints("traffic close wet -2.4,-2.4 -2.1,-2.1 --level upper");
+    hall.until_prints("traffic", "from (-2.40, -2.40) to (-2.10, -2.10) on upper");
+    let said = err(&hall.ctl("traffic close wet 0,0 1,1 --level roof"));
+    assert!(said.contains("no level 'roof'"), "{said}");
+    hall.submit([errand("up", "r1", "Büro", 0.0), errand("down", "r2", "dock", 0.0)]);
+    hall.until_done(2);
+    assert_apart(&hall);
+}
+
+#[test]
 fn a_body_on_a_socket_keeps_to_its_grants_in_a_frame_of_its_own() {
     let settings =
         format!("robot.speed = 3.0\nrobot.origin = [3.0, -2.0, 1.0]\n{TRAFFIC}{PARKING}robots = 2\n");
@@ -251,18 +285,8 @@ fn mistakes_in_orders_are_named_and_the_audit_has_each_order_once() {
 fn mistakes_in_the_settings_are_named_before_a_file_is_written() {
     let folder = folder("traffic-settings");
     let map = format!("map = {:?}\n", rooms(&folder));
-    let floors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fleet-core/maps/tests/data/floors.toml");
-    let bay = "resources = [{ name = 'bay', kind = 'bay', regions = [[0, 0, 2, 2]] }]\n";
     for (text, words) in [
         (TRAFFIC.to_owned(), "traffic: needs a map"),
-        (
-            format!("map = {floors:?}\n{TRAFFIC}"),
-            "traffic: works on one level only",
-        ),
-        (
-            format!("{map}{bay}{TRAFFIC}"),
-            "traffic: does not work together with resources",
-        ),
         (
             format!("{map}traffic.radius = -1.0"),
             "traffic.radius: must be from 0.01",

@@ -19,8 +19,9 @@ fn nav2_gets_only_goals_on_floor_that_the_robot_holds() {
         let goal = server.next(true);
         let [x, y, _] = target(&goal);
         let way = fleet.json(&["traffic"])["robots"][0]["way"].take();
+        let mut points = way.as_array().unwrap().iter();
         assert!(
-            way.as_array().unwrap().contains(&serde_json::json!([x, y])),
+            points.any(|point| point["x"] == x && point["y"] == y),
             "({x}, {y}) {way}"
         );
         assert!(x == at[0] || y == at[1], "from {at:?} to ({x}, {y}) is no lane");

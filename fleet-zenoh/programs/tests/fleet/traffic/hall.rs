@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use fleet_deploy::ask::Client;
 use fleet_deploy::node;
 use fleet_deploy::setup::Settings;
-use fleet_site::protocol::{GetStatus, GetTraffic, Received, Status, Traffic};
+use fleet_site::protocol::{GetStatus, GetTraffic, Location, Received, Status, Traffic};
 use serde_json::{Value, json};
 
 use crate::processes::{Process, err, fed, folder, out, program, three_orchestrators, until, until_ok};
@@ -243,7 +243,7 @@ impl Hall {
         let killed = Instant::now();
         self.kill(&leader);
         let inherited = self.floor().robots;
-        let held = |robot: &str, end: &[f64; 2]| {
+        let held = |robot: &str, end: &Location| {
             let mut holders = inherited.iter();
             holders.any(|holder| holder.robot == robot && holder.way.contains(end))
         };
