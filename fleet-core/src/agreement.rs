@@ -168,15 +168,12 @@ pub(crate) fn map_conflict(here: Option<u64>, there: Option<u64>) -> Option<Diff
 /// How the keys of the application's settings begin, so that they never meet a field of [`Config`].
 const OF_APPLICATION: &str = "application.";
 
-/// The key under which witnesses with traffic control agree on their rules.
-pub(crate) const TRAFFIC: &str = "traffic";
+/// The key under which witnesses with traffic control tell their rules.
+const TRAFFIC: &str = "traffic";
 
-/// Whether the witness that tells `theirs` controls the traffic.
-pub(crate) fn controls_traffic(theirs: &[Setting]) -> bool {
-    let mut keys = theirs
-        .iter()
-        .map(|setting| setting.key.strip_prefix(OF_APPLICATION));
-    keys.any(|key| key == Some(TRAFFIC))
+/// The rules in `theirs`, if the witness that tells them controls the traffic.
+pub(crate) fn traffic_of(theirs: &[Setting]) -> Option<String> {
+    decode(&theirs.iter().find(|setting| setting.key == TRAFFIC)?.value)
 }
 
 /// The settings of the application that witnesses must share.
@@ -200,20 +197,35 @@ impl Agreed {
         Ok(())
     }
 
+    pub(crate) fn set_traffic(&mut self, rules: &str) {
+        self.0.retain(|setting| setting.key != TRAFFIC);
+        self.0.push(Setting {
+            key: TRAFFIC.to_string(),
+            value: encode(&rules),
+        });
+    }
+
     pub(crate) fn settings(&self) -> &[Setting] {
         &self.0
     }
 
-    /// The keys under which `theirs` have another value.
+    /// The keys under which `theirs` have another value. A key that one side lacks counts only for traffic control.
     pub(crate) fn conflicts(&self, theirs: &[Setting]) -> impl Iterator<Item = Difference> {
-        self.0.iter().filter_map(|ours| {
+        let (here, there) = (traffic_of(&self.0), traffic_of(theirs));
+        let traffic = (here != there && !theirs.is_empty()).then(|| Difference {
+            key: TRAFFIC.to_string(),
+            here: here.unwrap_or_else(|| "off".to_string()),
+            there: there.unwrap_or_else(|| "off".to_string()),
+        });
+        let others = self.0.iter().filter_map(|ours| {
             let other = theirs.iter().find(|other| other.key == ours.key)?;
             Some(Difference {
                 key: ours.key.strip_prefix(OF_APPLICATION)?.to_string(),
                 here: decode(&ours.value)?,
                 there: decode(&other.value).filter(|_| other.value != ours.value)?,
             })
-        })
+        });
+        others.chain(traffic)
     }
 }
 

@@ -20,6 +20,7 @@ mod journal;
 mod ledger;
 mod loads;
 mod model;
+mod movement;
 mod network;
 mod node;
 mod old_names;

@@ -2,6 +2,7 @@
 
 mod rig;
 mod safety;
+mod traffic;
 
 use std::time::Duration;
 
@@ -28,6 +29,23 @@ fn a_robot_joins_and_does_each_stop_of_its_task() {
     site.wait(3);
     let member = site.chief.node().members().next().unwrap();
     assert_eq!(member.robot().pose().place, Place::at(1.0, 0.0));
+}
+
+#[test]
+fn a_robot_that_starts_low_is_sent_to_its_charger_once() {
+    let mut site = Site::with_charger(config(), 3.0, 0.1);
+    let mut orders = 0;
+    for _ in 0..20 {
+        let now = site.now;
+        site.chief.step(now, &mut Euclidean);
+        let events = site.robots[0].pilot.step(|| now, utc(now));
+        orders += events
+            .iter()
+            .filter(|event| matches!(event, Event::Charge { .. }))
+            .count();
+        site.now = now + TICK;
+    }
+    assert_eq!(orders, 1);
 }
 
 #[test]

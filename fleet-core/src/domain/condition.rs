@@ -71,6 +71,8 @@ pub enum Blockage {
     OffRoadmap,
     /// No lanes lead to the goal.
     NoWay,
+    /// The way is free. The body does not get on, or the witnesses cannot store its grants.
+    Stalled,
 }
 
 impl Blockage {
@@ -82,6 +84,7 @@ impl Blockage {
             Blockage::Closure(closure) => format!("waits until people open {closure}"),
             Blockage::NotStarted => "waits until all robots on the floor have reported".to_string(),
             Blockage::OffRoadmap => "stands off the roadmap: move it onto a lane".to_string(),
+            Blockage::Stalled => "does not get on, although its way is free".to_string(),
             Blockage::NoWay => "has no lanes that lead to its goal".to_string(),
         }
     }

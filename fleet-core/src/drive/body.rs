@@ -28,6 +28,7 @@ pub trait Body {
 
     /// Starts to drive in a straight line to `to`. Under [traffic control](crate::movement) this takes the place of
     /// [`drive`](Self::drive), and the body must keep within the fleet's tolerance of the line, also at its end.
+    /// A ride in a lift still comes as a `drive`. Until its end, keep telling the pose at its start.
     fn follow(&mut self, to: Point) {
         self.drive(to.into());
     }

@@ -17,7 +17,7 @@ use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
 use crate::place::Place;
-use crate::resource::{Change, Move, Purpose};
+use crate::resource::{Change, Grant, Move, Purpose};
 use crate::task::Task;
 use crate::time::Time;
 
@@ -30,6 +30,8 @@ const TELL: Duration = Duration::from_millis(250);
 /// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const NO_VERTEX: &str = "the stop is not at a vertex of the roadmap";
+const FALLS_SHORT: &str =
+    "the body stops further from its points than the tolerance of traffic control allows";
 /// The component of a body's health that decides whether the body may move.
 const SAFETY: &str = "safety";
 
@@ -103,8 +105,8 @@ enum Stage {
     Wait(Time),
     /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
     Drive { is_last: bool, grant: Option<u64> },
-    /// The body follows the lines of its granted way.
-    Follow,
+    /// The body follows the lines of its granted way. It was told of this epoch of resources.
+    Follow { grant: Option<u64> },
     /// The body is at its stop and may not begin, for this reason, until about this time.
     AtStop(Standstill, Time),
     /// The body works or charges.
@@ -207,15 +209,17 @@ impl<B: Body> Executor<B> {
             // To ask may release a resource, into which a braking body could still roll.
             (Stage::Ask | Stage::Wait(_), Progress::Busy) if self.grant.is_some() => {}
             (Stage::Ask | Stage::Wait(_), _) => self.ask_way(now, node),
-            (Stage::Follow, Progress::Busy) => {
-                self.way
-                    .iter()
-                    .for_each(|way| self.lines.extend(way, &mut self.body));
+            (Stage::Follow { grant }, Progress::Busy) => {
+                // A body must be told of resources before a drive that leads into them.
+                let is_told = self.grant.is_none() || self.grant == grant;
+                if let Some(Way::Drive(path)) = self.way.as_ref().filter(|_| is_told) {
+                    self.lines.extend(path, &mut self.body);
+                }
             }
             (_, Progress::Busy) => {}
             (Stage::AtStop(..), _) => self.begin(now, node),
             (_, Progress::Failed(reason)) => self.fail(now, reason, node),
-            (Stage::Drive { is_last: false, .. } | Stage::Follow, Progress::Finished) => {
+            (Stage::Drive { is_last: false, .. } | Stage::Follow { .. }, Progress::Finished) => {
                 self.ask_way(now, node)
             }
             (Stage::Drive { .. }, Progress::Finished) => self.begin(now, node),
@@ -233,7 +237,10 @@ impl<B: Body> Executor<B> {
     /// way is asked for again. The next step tells the node the pose and the [`hash`](crate::Node::set_map).
     pub fn set_map(&mut self, now: Time, hash: u64) {
         (self.map, self.next_tell) = (Some(hash), now);
-        if matches!(self.stage, Stage::Drive { .. } | Stage::Follow | Stage::Rest) {
+        if matches!(
+            self.stage,
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Rest
+        ) {
             self.halt();
         }
     }
@@ -265,6 +272,7 @@ impl<B: Body> Executor<B> {
     pub fn standstill(&self) -> Option<Standstill> {
         self.doubt.or(match self.stage {
             Stage::Wait(_) if self.way == Some(Way::Strayed) => Some(Standstill::OffWay),
+            Stage::Wait(_) if matches!(self.way, Some(Way::Resource(_))) => Some(Standstill::Resource),
             Stage::Wait(_) if self.way.is_some() => Some(Standstill::Traffic),
             Stage::Wait(_) if self.lacks_path => Some(Standstill::Path),
             Stage::Wait(_) => Some(Standstill::Resource),
@@ -304,7 +312,7 @@ impl<B: Body> Executor<B> {
             _ if self.is_way_stale => self.stepped,
             // A robot that may move again must say that it can make way.
             Stage::Rest if self.way.is_some() => self.stepped + ASK_AGAIN,
-            Stage::Drive { .. } | Stage::Follow | Stage::Work | Stage::Rest => Time::NEVER,
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Work | Stage::Rest => Time::NEVER,
             _ if self.is_held_back() || (self.is_busy && self.grant.is_some()) => self.stepped + ASK_AGAIN,
             Stage::Ask => self.stepped,
             Stage::AtStop(..) if self.is_busy => self.stepped + ASK_AGAIN,
@@ -442,8 +450,8 @@ impl<B: Body> Executor<B> {
         match self.stage {
             // A robot can set out before it has learned that its fleet has traffic control.
             Stage::Drive { .. } if way.is_some() => self.halt(),
-            Stage::Follow if !self.lines.are_part_of(way.as_ref()) => self.halt(),
-            Stage::Rest if matches!(way, Some(Way::Drive { .. })) => self.stage = Stage::Ask,
+            Stage::Follow { .. } if !self.lines.are_part_of(way.as_ref()) => self.halt(),
+            Stage::Rest if matches!(way, Some(Way::Drive(_) | Way::Resource(_))) => self.stage = Stage::Ask,
             _ => {}
         }
         self.way = way;
@@ -475,7 +483,7 @@ impl<B: Body> Executor<B> {
         // A body on its charger stands already, and should not run flat there.
         let is_active = matches!(
             self.stage,
-            Stage::Drive { .. } | Stage::Follow | Stage::AtStop(..) | Stage::Work
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::AtStop(..) | Stage::Work
         );
         if doubt.is_some() && is_active && !self.is_charging() {
             self.halt();
@@ -497,6 +505,10 @@ impl<B: Body> Executor<B> {
         if self.has_lost_charger(&reply) {
             self.goal = Goal::Idle;
             self.halt();
+        }
+        // A charge takes long, and another charger may be free.
+        if reply.is_goal_taken && matches!(self.goal, Goal::Charger(_)) {
+            self.fail(now, "another robot stands on the charger".into(), node);
         }
         // A `Stop` is usually on its way with the reason. But while the journal fails, it can overtake its `Start`.
         if !reply.is_in_hand && self.job().is_some_and(|job| now > job.permitted + ASK_AGAIN) {
@@ -538,11 +550,15 @@ impl<B: Body> Executor<B> {
     fn ask_way(&mut self, now: Time, node: &mut impl NodeAccess) {
         let goal = self.place();
         self.stage = Stage::Ask;
-        let Some((reply, Some(answer))) = self.exchange(now, node, move |turn| turn.next_move(goal)) else {
+        let ask = move |turn: &mut Turn<'_>| match turn.node.keeps_to_grants() {
+            true => Move::Wait,
+            false => turn.next_move(goal),
+        };
+        let Some((reply, Some(answer))) = self.exchange(now, node, ask) else {
             return;
         };
         if let Some(way) = self.way.clone() {
-            return self.take_way(now, &way, node);
+            return self.take_way(now, &way, reply.grant.as_ref(), node);
         }
         let (to, is_last) = match (answer, goal) {
             // A body that still brakes may roll into a resource, which it must then leave.
@@ -565,17 +581,23 @@ impl<B: Body> Executor<B> {
     }
 
     /// The body has no command, and traffic control allows `way`.
-    fn take_way(&mut self, now: Time, way: &Way, node: &mut impl NodeAccess) {
+    fn take_way(&mut self, now: Time, way: &Way, grant: Option<&Grant>, node: &mut impl NodeAccess) {
         match (way, self.place()) {
             // Where it comes to stand decides where it can go on from.
             _ if self.may_roll => self.stage = Stage::Wait(now + LOOK),
             (Way::NoVertex, _) | (_, Some(Place::Site(_))) => self.fail(now, NO_VERTEX.into(), node),
-            (Way::Drive { .. }, _) => {
-                self.lines.begin(way, &mut self.body);
-                (self.stage, self.may_roll) = (Stage::Follow, true);
+            (Way::Drive(path), _) if self.lines.falls_short(path) => self.fail(now, FALLS_SHORT.into(), node),
+            (Way::Drive(path), _) => {
+                grant.iter().for_each(|grant| self.body.enter(grant));
+                self.lines.begin(path, &mut self.body);
+                (self.stage, self.may_roll) = (Stage::Follow { grant: self.grant }, true);
             }
-            (Way::Arrived, _) => self.begin(now, node),
-            (_, None) => self.stage = Stage::Rest,
+            (Way::Arrived, _) => {
+                self.begin(now, node);
+                // The next step tells the leader that the robot cannot make way now.
+                self.is_way_stale = true;
+            }
+            (Way::End | Way::Wait | Way::Strayed, None) => self.stage = Stage::Rest,
             _ => self.stage = Stage::Wait(now + ASK_AGAIN),
         }
     }

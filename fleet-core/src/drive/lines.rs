@@ -1,15 +1,20 @@
 //! Gives a body the lines of its granted way, each once.
 
 use super::body::Body;
-use crate::movement::{Way, is_on};
+use crate::movement::{Path, Way, is_on};
 
 /// Points within so many metres of a line count as on it.
 const STRAIGHT: f64 = 1e-6;
+/// A drive fails when the body has set out so often again without reaching the next point. A halt explains a few.
+const STARTS: u32 = 10;
 
 #[derive(Debug, Default)]
 pub(super) struct Lines {
-    /// The ticket of the way that the body follows, and the count of its points up to the last that the body has.
+    /// The ticket of the path that the body follows, and the count of its points up to the last that the body has.
     given: (u32, u32),
+    /// The same count for the point from which the body last set out, and how often it has done so again.
+    started: ((u32, u32), u32),
+    rides: bool,
     /// Whether the body has refused to extend a drive.
     stops_at_corners: bool,
 }
@@ -17,42 +22,59 @@ pub(super) struct Lines {
 impl Lines {
     /// Whether `way` still has what the body was given.
     pub(super) fn are_part_of(&self, way: Option<&Way>) -> bool {
+        let is_within = |passed: u32, more: usize| self.given.1.wrapping_sub(passed) as i32 <= more as i32;
         match way {
-            Some(Way::Drive { ticket, .. }) => *ticket == self.given.0,
+            Some(Way::Drive(path)) => {
+                path.ticket == self.given.0 && is_within(path.passed, path.points.len())
+            }
             // The body is within the tolerance of its last point, and may come nearer.
-            Some(Way::Arrived | Way::End) => true,
+            Some(Way::Resource(Some(passed))) => is_within(*passed, 0),
+            Some(Way::Arrived | Way::End | Way::Resource(None)) => true,
             _ => false,
         }
     }
 
-    /// Starts a body that stands.
-    pub(super) fn begin(&mut self, way: &Way, body: &mut impl Body) {
-        let Way::Drive {
-            ticket,
-            passed,
-            from,
-            points,
-        } = way
-        else {
-            return;
+    /// Counts a start on `path`. Returns whether the body has set out from the same point too often.
+    pub(super) fn falls_short(&mut self, path: &Path) -> bool {
+        let (start, times) = &mut self.started;
+        *times = if *start == (path.ticket, path.passed) {
+            (*times + 1) % (STARTS + 1)
+        } else {
+            0
         };
+        *start = (path.ticket, path.passed);
+        *times == STARTS
+    }
+
+    /// Starts a body that stands.
+    pub(super) fn begin(&mut self, path: &Path, body: &mut impl Body) {
+        let points = &path.points;
         // One drive along a straight run saves such a body a stop at each vertex.
-        let is_straight = |end: &usize| is_on(points[end - 1], [*from, points[*end]], STRAIGHT);
+        let is_straight = |end: &usize| is_on(points[end - 1], [path.from, points[*end]], STRAIGHT);
         let run = (1..points.len()).take_while(is_straight).last();
         let last = run.filter(|_| self.stops_at_corners).unwrap_or(0);
-        if let Some(to) = points.get(last) {
-            body.follow(*to);
-            self.given = (*ticket, passed.wrapping_add(last as u32 + 1));
-            self.extend(way, body);
+        match points.get(last) {
+            Some(to) if path.by_lift => body.drive((*to).into()),
+            Some(to) => body.follow(*to),
+            None => return,
         }
+        (self.given, self.rides) = (
+            (path.ticket, path.passed.wrapping_add(last as u32 + 1)),
+            path.by_lift,
+        );
+        self.extend(path, body);
     }
 
     /// Gives a body that drives the points that are new.
-    pub(super) fn extend(&mut self, way: &Way, body: &mut impl Body) {
-        let Way::Drive { passed, points, .. } = way else {
+    pub(super) fn extend(&mut self, path: &Path, body: &mut impl Body) {
+        if self.rides || path.by_lift {
             return;
-        };
-        for point in points.iter().skip(self.given.1.wrapping_sub(*passed) as usize) {
+        }
+        for point in path
+            .points
+            .iter()
+            .skip(self.given.1.wrapping_sub(path.passed) as usize)
+        {
             self.stops_at_corners = !body.extend(*point);
             if self.stops_at_corners {
                 return;

@@ -123,6 +123,7 @@ pub(super) struct Reply {
     pub(super) left: Duration,
     /// `None` without traffic control.
     pub(super) way: Option<Way>,
+    pub(super) is_goal_taken: bool,
 }
 
 impl Query {
@@ -142,6 +143,7 @@ impl Query {
             is_still: self.is_still,
         };
         reply.way = turn.node.way(turn.now, posture, turn.travel);
+        reply.is_goal_taken = turn.node.is_goal_taken();
         (reply, result)
     }
 
@@ -204,6 +206,7 @@ impl Query {
             utc: node.calendar_time(now),
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
             way: None,
+            is_goal_taken: false,
         }
     }
 }

@@ -55,10 +55,19 @@ pub(crate) struct Claim {
     pub(super) reached: u32,
 }
 
+/// Orders the reports of one robot.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Stamp {
+    pub(crate) boot: u32,
+    /// Counts the changes of the content. There can be several at one moment.
+    pub(super) revision: u64,
+    /// Only the robot compares this with a clock.
+    pub(super) sent: Time,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Report {
-    /// The robot's restart count, and the time of its clock. Only the robot compares that time with a clock.
-    pub(crate) stamp: (u32, Time),
+    pub(crate) stamp: Stamp,
     pub(super) speed: OrderedFloat<f64>,
     pub(super) intent: Intent,
     pub(super) claim: Option<Claim>,
@@ -70,10 +79,21 @@ pub(crate) struct Answer {
     /// The robot's latest claim. Its number is 0 if there was none.
     pub(super) claim: ClaimId,
     /// The stamp of the robot's latest report.
-    pub(super) echo: Option<(u32, Time)>,
-    /// The goal of that report, and the vertex from which it is served, if there is one.
-    pub(super) target: Option<(Point, Option<Point>)>,
+    pub(super) echo: Option<Stamp>,
+    /// What has become of the goal of that report.
+    pub(super) target: Option<Target>,
     pub(super) steps: Option<Steps>,
+    /// How long trips take, in percent of the time for the shortest way on an empty floor. `None` until that is measured.
+    pub(crate) pace: Option<u16>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Target {
+    pub(super) goal: Point,
+    /// The vertex from which the goal is served, if there is one.
+    pub(super) vertex: Option<Point>,
+    /// Whether another robot stands there, and cannot make way.
+    pub(super) is_taken: bool,
 }
 
 /// A base, as points.
@@ -83,8 +103,14 @@ pub(crate) struct Steps {
     /// Where the step of the number `first` ends.
     pub(super) start: Point,
     pub(super) first: u32,
-    /// The bends and the end of each further step.
-    pub(super) further: Vec<Vec<Point>>,
+    pub(super) further: Vec<Step>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Step {
+    /// The bends and the end.
+    pub(super) points: Vec<Point>,
+    pub(super) by_lift: bool,
 }
 
 impl Message {

@@ -12,6 +12,9 @@
 //! - Grants never expire. Floor is free again when its robot reports that it has left, or a person
 //!   [removes](FloorOrder::Remove) the robot.
 //!
+//! A lift, and the floor of a [resource](crate::resource), is granted to one robot at a time. That robot asks for the
+//! resource's lease when it is about to enter. So no holder of a lease ever waits behind a robot that wants it.
+//!
 //! Robots need neither rules nor roadmap. They get their way as points, and an [`Executor`](crate::drive::Executor)
 //! [leads the body](crate::Body::follow) along it.
 //!
@@ -26,17 +29,21 @@ mod roadmap;
 mod rules;
 mod table;
 mod view;
+mod zones;
 
-pub(crate) use follower::{Follower, Posture, Way};
+pub(crate) use follower::{Follower, Path, Posture, Way};
 pub(crate) use leader::Leader;
 pub(crate) use message::{Intent, KIND, Message};
 pub use order::{Closure, FloorError, FloorOrder};
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
 #[cfg(feature = "sim")]
 pub(crate) use roadmap::discs_overlap;
-pub(crate) use roadmap::is_on;
 pub use roadmap::{Capacity, Flaw, Floor, Lane, Roadmap, RoadmapBuilder};
+pub(crate) use roadmap::{is_on, reaches};
 #[cfg(feature = "sim")]
 pub(crate) use rules::Defect;
 pub use rules::Rules;
 pub use view::{FloorView, Holder};
+
+#[cfg(test)]
+mod model;

@@ -4,11 +4,11 @@ use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
 
-use super::roadmap::{Floor, Line, Roadmap, discs_overlap};
+use super::roadmap::{Floor, Line, Roadmap, reaches};
 use crate::ids::RobotId;
 use crate::invalid::Invalid;
 use crate::place::{Place, Point};
-use crate::resource::check_name;
+use crate::resource::{Region, check_name};
 
 /// The most areas that are closed at once.
 pub(super) const MAX_CLOSURES: usize = 64;
@@ -93,15 +93,6 @@ impl Closure {
 
     /// Whether a disc of `radius` on `line` can reach into the area.
     pub(super) fn is_touched(&self, line: Line, radius: f64) -> bool {
-        let [a, c] = self.corners;
-        let (b, d) = (Point::new(a.x(), c.y()), Point::new(c.x(), a.y()));
-        let is_between =
-            |value: f64, one: f64, other: f64| (one.min(other)..=one.max(other)).contains(&value);
-        let is_inside = is_between(line[0].x(), a.x(), c.x()) && is_between(line[0].y(), a.y(), c.y());
-        let sides = [[a, b], [b, c], [c, d], [d, a]];
-        is_inside
-            || sides
-                .into_iter()
-                .any(|side| discs_overlap(line, side, radius / 2.0))
+        reaches(line, Region::between(self.corners[0], self.corners[1]), radius)
     }
 }

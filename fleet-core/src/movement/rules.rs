@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::roadmap::Roadmap;
+use super::roadmap::{Floor, Roadmap, is_on};
 use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
@@ -59,7 +59,7 @@ impl Rules {
     /// of `roadmap` is that of the largest body plus `tolerance`.
     ///
     /// # Errors
-    /// If the tolerance is below 0.01 or not below the roadmap's radius, or the roadmap has no lanes, or has lifts.
+    /// If the tolerance is below 0.01 or not below the roadmap's radius, or the roadmap has no lanes.
     pub fn new(roadmap: Roadmap, tolerance: f64) -> Result<Self, Invalid> {
         in_range("tolerance", tolerance, 0.01, roadmap.radius())?;
         if tolerance == roadmap.radius() {
@@ -69,10 +69,6 @@ impl Rules {
             ));
         }
         let lanes = (0..roadmap.lane_count() as u32).map(|lane| (roadmap.lane(lane), roadmap.bends(lane)));
-        if lanes.clone().any(|(lane, _)| lane.by_lift) {
-            let problem = Problem::Other("has lifts, and traffic control covers only one level");
-            return Err(Invalid::new("roadmap", problem));
-        }
         let mut lengths: Vec<f64> = lanes.clone().map(|(lane, _)| lane.length).collect();
         lengths.sort_unstable_by(f64::total_cmp);
         let Some(median) = lengths.get(lengths.len() / 2) else {
@@ -82,7 +78,7 @@ impl Rules {
             (0..roadmap.vertex_count() as u32).map(|vertex| fingerprint(&bits(roadmap.point(vertex))));
         let lanes = lanes.map(|(lane, bends)| {
             let bends = bends.iter().fold(0, |sum, bend| fingerprint(&(sum, bits(*bend))));
-            fingerprint(&(lane.from, lane.to, bends))
+            fingerprint(&(lane.from, lane.to, lane.by_lift, bends))
         });
         let sizes = fingerprint(&(roadmap.radius().to_bits(), tolerance.to_bits()));
         Ok(Rules {
@@ -164,6 +160,13 @@ impl Rules {
     /// Returns the vertex at which a robot serves `stop`: the nearest within [reach](Self::with_reach).
     pub fn vertex_for(&self, stop: Point) -> Option<u32> {
         self.roadmap.vertices_near(stop, self.reach).first().copied()
+    }
+
+    /// Whether a body at `point` is within the tolerance of `floor`.
+    pub(super) fn is_under(&self, floor: Floor, point: Point) -> bool {
+        self.roadmap
+            .lines(floor)
+            .any(|line| is_on(point, line, self.tolerance))
     }
 
     /// What witnesses must agree on, for people to read.

@@ -1,18 +1,19 @@
 //! Who holds which floor: the document that a majority stores.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::message::{ClaimId, Steps};
+use super::message::{ClaimId, Step, Steps};
 use super::order::Closure;
-use super::roadmap::{Floor, Line, Roadmap, is_on};
+use super::roadmap::{Floor, Line, Roadmap};
 use super::rules::Rules;
 use crate::agreement::{decode, encode};
 use crate::ids::RobotId;
 use crate::place::Point;
+use crate::store::{self, Store};
 
 /// The first byte of the document.
 const FORMAT: u8 = 1;
@@ -23,8 +24,8 @@ pub(super) struct Table {
     pub(super) id: u64,
     /// The hash of the roadmap.
     pub(super) roadmap: u64,
-    /// While the table grants nothing: how many robots held floor in the table before it.
-    pub(super) waits_for: Option<u32>,
+    /// `None` once the table grants. Until then: the robots that held floor in the table before it.
+    pub(super) waits_for: Option<BTreeSet<RobotId>>,
     pub(super) closures: Vec<Closure>,
     /// A robot that was removed stays, without floor, so that its late claims are refused.
     pub(super) bases: BTreeMap<RobotId, Base>,
@@ -37,7 +38,8 @@ pub(super) struct Base {
     pub(super) ticket: u32,
     pub(super) beside: Option<Point>,
     pub(super) vertex: Option<u32>,
-    /// The number of the step that ends at `vertex`. Step 1 ends at the first vertex that the robot is surely on.
+    /// The number of the step that ends at `vertex`. A claim at a vertex begins with 1. One on a lane begins with 0, so
+    /// that step 1 is the rest of that lane.
     pub(super) first: u32,
     pub(super) lanes: Vec<u32>,
 }
@@ -46,11 +48,16 @@ impl Table {
     /// A table that follows `former`, which was lost or is for another roadmap.
     pub(super) fn new(id: u64, rules: &Rules, former: Option<Table>) -> Self {
         let former = former.unwrap_or_default();
+        let holders = former.holders().map(|(robot, _)| robot);
         Table {
             id,
             roadmap: rules.hash,
-            waits_for: Some((former.holders().count() as u32).max(former.waits_for.unwrap_or(0))),
-            closures: former.closures,
+            waits_for: Some(
+                holders
+                    .chain(former.waits_for.iter().flatten().copied())
+                    .collect(),
+            ),
+            closures: former.closures.clone(),
             bases: BTreeMap::new(),
         }
     }
@@ -59,12 +66,19 @@ impl Table {
         encode(&(FORMAT, self))
     }
 
-    pub(super) fn decode(bytes: &[u8]) -> Option<Self> {
-        decode(bytes.strip_prefix(&[FORMAT])?)
+    /// The table in `store`. If that has none for these rules, a new one with this `id`.
+    pub(super) fn read(store: &Store, id: u64, rules: &Rules) -> Self {
+        let bytes = store
+            .get(store::FLOOR)
+            .and_then(|document| document.value().strip_prefix(&[FORMAT]));
+        match bytes.and_then(decode::<Table>) {
+            Some(table) if table.fits(rules) => table,
+            former => Table::new(id, rules, former),
+        }
     }
 
     /// Whether the numbers in the table are those of the rules' roadmap.
-    pub(super) fn fits(&self, rules: &Rules) -> bool {
+    fn fits(&self, rules: &Rules) -> bool {
         let (vertices, lanes) = (rules.roadmap.vertex_count(), rules.roadmap.lane_count());
         let fits = |base: &Base| {
             base.vertex
@@ -81,7 +95,20 @@ impl Table {
 
     /// For how many robots the table waits before it grants. `None` if it waits for a person.
     pub(super) fn expected(&self, rules: &Rules) -> Option<usize> {
-        Some(rules.robots?.max(self.waits_for.unwrap_or(0) as usize))
+        Some(
+            rules
+                .robots?
+                .max(self.waits_for.as_ref().map_or(0, BTreeSet::len)),
+        )
+    }
+
+    /// Whether all robots that the table waits for have reported.
+    pub(super) fn is_complete(&self, rules: &Rules) -> bool {
+        let holds = |robot: &RobotId| self.bases.get(robot).is_some_and(Base::holds_floor);
+        let has_enough = self
+            .expected(rules)
+            .is_some_and(|robots| self.holders().count() >= robots);
+        has_enough && self.waits_for.iter().flatten().all(holds)
     }
 
     pub(super) fn claim_of(&self, robot: RobotId) -> ClaimId {
@@ -101,7 +128,7 @@ impl Base {
     /// Where a body stands is a fact, so it gets that floor whoever else holds it.
     pub(super) fn claimed(&self, id: ClaimId, at: Point, rules: &Rules) -> Base {
         let roadmap = &rules.roadmap;
-        let is_under = |floor: &Floor| roadmap.lines(*floor).any(|line| is_on(at, line, rules.tolerance));
+        let is_under = |floor: &Floor| rules.is_under(*floor, at);
         let ends = self.lanes.iter().map(|lane| roadmap.lane(*lane).to);
         let vertices = self.vertex.into_iter().chain(ends).map(Floor::Vertex);
         // Its own floor comes first, because that conflicts with nobody's.
@@ -198,13 +225,19 @@ impl Base {
     pub(super) fn steps(&self, rules: &Rules) -> Option<Steps> {
         let roadmap = &rules.roadmap;
         let vertex = self.vertex.map(|vertex| roadmap.point(vertex));
-        let entry = self.beside.and(vertex).map(|vertex| vec![vertex]);
-        let points = |lane: &u32| roadmap.lines(Floor::Lane(*lane)).map(|[_, to]| to).collect();
+        let entry = self.beside.and(vertex).map(|vertex| Step {
+            points: vec![vertex],
+            by_lift: false,
+        });
+        let step = |lane: &u32| Step {
+            points: [roadmap.bends(*lane), &[roadmap.point(roadmap.lane(*lane).to)]].concat(),
+            by_lift: roadmap.lane(*lane).by_lift,
+        };
         Some(Steps {
             tolerance: rules.tolerance.into(),
             start: self.beside.or(vertex)?,
             first: if self.beside.is_some() { 0 } else { self.first },
-            further: entry.into_iter().chain(self.lanes.iter().map(points)).collect(),
+            further: entry.into_iter().chain(self.lanes.iter().map(step)).collect(),
         })
     }
 }

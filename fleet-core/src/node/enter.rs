@@ -232,8 +232,9 @@ impl Node {
         if !is_witness && !self.config.is_witness(self.id) {
             return; // robots have no say among themselves
         }
-        if is_witness && agreement::controls_traffic(&other.settings) {
-            self.extensions.movement.follower.is_on = self.robot.is_some();
+        if is_witness && other.inside && self.robot.is_some() {
+            let controls = agreement::traffic_of(&other.settings).is_some();
+            self.extensions.movement.learn(from, controls, &self.config);
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
         // Of two processes of one name, only the one that works has a vote.

@@ -23,7 +23,7 @@ pub(super) struct Body {
     heading: f64,
     speed: f64,
     /// The speed without a limit.
-    top_speed: f64,
+    pub(super) top_speed: f64,
     battery: Option<Battery>,
     /// Seconds from empty to full.
     charging_time: f64,

@@ -41,7 +41,7 @@ pub const MAX_NAME: usize = 64;
 pub const MAX_VALUE: usize = 60_000;
 
 /// The document with the grants of floor. It changes many times a second, so no event tells of it.
-pub(crate) const FLOOR: &str = "floor";
+pub(crate) const FLOOR: &str = "fleet-core/floor";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.

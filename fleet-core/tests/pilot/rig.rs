@@ -58,6 +58,8 @@ pub(super) fn robot(id: u128, cart: &Cart) -> Robot {
 #[derive(Default)]
 pub(super) struct Cart {
     pub(super) x: f64,
+    /// What its pose is off by.
+    pub(super) noise: f64,
     pub(super) speed: f64,
     pub(super) level: Option<f64>,
     pub(super) is_lost: bool,
@@ -136,7 +138,15 @@ impl Body for Cart {
     }
 
     fn pose(&self) -> Pose {
-        Place::at(if self.is_lost { f64::NAN } else { self.x }, 0.0).into()
+        Place::at(
+            if self.is_lost {
+                f64::NAN
+            } else {
+                self.x + self.noise
+            },
+            0.0,
+        )
+        .into()
     }
 
     fn battery(&self) -> Option<f64> {

@@ -2,10 +2,9 @@
 
 mod route;
 
-use alloc::vec::Vec;
-
+pub(crate) use self::route::Path;
 use self::route::Route;
-use super::message::{Answer, Claim, ClaimId, Intent, Message, Report};
+use super::message::{Answer, Claim, ClaimId, Intent, Message, Report, Stamp, Target};
 use crate::context::Context;
 use crate::ids::{NodeId, scramble};
 use crate::output::Event;
@@ -30,13 +29,9 @@ pub(crate) enum Way {
     Wait,
     /// It must stand, because it has left its floor.
     Strayed,
-    /// It may drive along these points. Within a ticket, points are counted: `from` is the last of those `passed`.
-    Drive {
-        ticket: u32,
-        passed: u32,
-        from: Point,
-        points: Vec<Point>,
-    },
+    /// It must stand until it has the lease of a resource, at the last of so many points that it has passed, or at its goal.
+    Resource(Option<u32>),
+    Drive(Path),
     /// It is at the end of its floor.
     End,
     /// It is at its goal.
@@ -57,13 +52,13 @@ pub(crate) struct Follower {
     claims: u32,
     holding: Option<Holding>,
     has_strayed: bool,
-    target: Option<(Point, Option<Point>)>,
+    target: Option<Target>,
     /// A person may remove a robot that is silent. So the robot moves only for a lease after a report that was answered.
     lease_end: Time,
     leader: Option<NodeId>,
-    /// The latest report, and when its content was first sent, until that is answered.
+    /// The latest report, and whether the leader has answered its content.
     sent: Option<Report>,
-    unanswered: Option<Time>,
+    is_answered: bool,
     next: Time,
 }
 
@@ -89,7 +84,7 @@ impl Follower {
         let route = self.holding.as_mut().and_then(|holding| holding.route.as_mut());
         if route
             .zip(posture.here)
-            .is_some_and(|(route, here)| !route.advance(here))
+            .is_some_and(|(route, here)| !route.advance(here, posture.is_still))
         {
             (self.holding, self.has_strayed) = (None, true);
         }
@@ -98,30 +93,35 @@ impl Follower {
         else {
             return Some(if self.has_strayed { Way::Strayed } else { Way::Wait });
         };
-        let target = self
-            .target
-            .filter(|(goal, _)| posture.intent == Intent::Goal(*goal));
-        Some(match (target.map(|(_, vertex)| vertex), route.end_reached()) {
+        let way = match (self.target().map(|target| target.vertex), route.end_reached()) {
             (Some(None), _) => Way::NoVertex,
             (Some(vertex), Some(end)) if vertex == Some(end) => Way::Arrived,
             _ if posture.intent == Intent::Stand => Way::Wait,
             (_, Some(_)) => Way::End,
-            (_, None) if now < self.lease_end => Way::Drive {
-                ticket: id.ticket,
-                passed: route.passed,
-                from: route.from,
-                points: route.points(),
-            },
+            (_, None) if now < self.lease_end => Way::Drive(route.path(id.ticket)),
             _ => Way::Wait,
-        })
+        };
+        // The body may set out before the robot loop says so.
+        if let (Way::Drive(_), Some(posture)) = (&way, &mut self.posture) {
+            posture.is_still = false;
+        }
+        Some(way)
+    }
+
+    /// Whether another robot stands on the goal, and cannot make way.
+    pub(crate) fn is_goal_taken(&self) -> bool {
+        self.target().is_some_and(|target| target.is_taken)
+    }
+
+    fn target(&self) -> Option<Target> {
+        let intent = self.posture?.intent;
+        self.target.filter(|target| intent == Intent::Goal(target.goal))
     }
 
     /// Answers a witness that wants to know whether this robot keeps to grants.
-    pub(crate) fn hear_question(&mut self, from: NodeId, boot: u32, speed: f64, cx: &mut Context<'_>) {
+    pub(crate) fn hear_question(&mut self, from: NodeId, cx: &mut Context<'_>) {
         self.turn_on(cx);
-        if let Some(report) = self.report(boot, speed, cx.now.time) {
-            Message::Report(report).send(from, cx);
-        }
+        self.repeat(from, cx);
     }
 
     pub(crate) fn hear(&mut self, from: NodeId, answer: &Answer, boot: u32, cx: &mut Context<'_>) {
@@ -135,22 +135,21 @@ impl Follower {
             self.known = Some(told);
         }
         let mut is_news = self.take_steps(answer);
-        match answer
+        if let Some(echo) = answer
             .echo
-            .filter(|(of, sent)| *of == boot && *sent <= cx.now.time)
+            .filter(|echo| echo.boot == boot && echo.sent <= cx.now.time)
         {
-            Some((_, sent)) => {
-                if self.holding.as_ref().is_some_and(|holding| holding.id == told) {
-                    self.lease_end = self.lease_end.max(sent + cx.config.lease.length());
-                }
-                if self.unanswered.is_none_or(|since| since <= sent) {
-                    is_news |= core::mem::replace(&mut self.target, answer.target) != answer.target;
-                    self.unanswered = None;
-                }
+            if self.holding.as_ref().is_some_and(|holding| holding.id == told) {
+                self.lease_end = self.lease_end.max(echo.sent + cx.config.lease.length());
             }
-            // A new leader knows nothing of what this robot wants.
-            None if answer.echo.is_none() => self.sent = None,
-            None => {}
+            if self.sent.is_some_and(|sent| sent.stamp.revision == echo.revision) {
+                is_news |= core::mem::replace(&mut self.target, answer.target) != answer.target;
+                self.is_answered = true;
+            }
+        }
+        // A new leader knows nothing of what this robot wants.
+        if answer.echo.is_none() {
+            self.repeat(from, cx);
         }
         if is_news || had_lease != (cx.now.time < self.lease_end) {
             cx.out.event(Event::Way);
@@ -165,26 +164,40 @@ impl Follower {
         if let Some(here) = posture.here.filter(|_| posture.is_still) {
             self.claim(here, posture.intent, boot);
         }
-        let Some(report) = self.report(boot, speed, now) else {
-            return;
-        };
-        let content = |report: Report| (report.stamp.0, report.intent, report.claim);
-        let is_new = self.sent.map(content) != Some(content(report));
+        let claim = self.holding.as_ref().map(|holding| Claim {
+            id: holding.id,
+            at: holding.at,
+            reached: holding.route.as_ref().map_or(0, |route| route.reached),
+        });
+        let content = |report: Report| (report.stamp.boot, report.intent, report.claim);
+        let is_new = self.sent.map(content) != Some((boot, posture.intent, claim));
         // The answer that grants the next step may be lost, and a robot that waits for it loses time.
         let route = self.holding.as_ref().and_then(|holding| holding.route.as_ref());
         let waits = route
             .is_none_or(|route| route.end_reached().is_some() && matches!(posture.intent, Intent::Goal(_)));
-        let pace = match is_new || waits || self.unanswered.is_some() {
+        let pause = match waits || !self.is_answered {
             true => cx.config.retry,
             false => cx.config.heartbeat,
         };
-        self.next = self.sent.map_or(now, |sent| sent.stamp.1 + pace);
+        self.next = self.sent.map_or(now, |sent| sent.stamp.sent + pause);
         if !is_new && now < self.next {
             return;
         }
-        let is_repeat = !is_new && self.unanswered.is_some();
-        let since = self.unanswered.filter(|_| !is_new).unwrap_or(now);
-        (self.sent, self.unanswered, self.next) = (Some(report), Some(since), now + cx.config.retry);
+        let revision = self
+            .sent
+            .map_or(0, |sent| sent.stamp.revision + u64::from(is_new));
+        let report = Report {
+            stamp: Stamp {
+                boot,
+                revision,
+                sent: now,
+            },
+            speed: speed.into(),
+            intent: posture.intent,
+            claim,
+        };
+        let is_repeat = !is_new && !self.is_answered;
+        (self.sent, self.is_answered, self.next) = (Some(report), false, now + cx.config.retry);
         match self.leader.filter(|_| !is_repeat) {
             Some(leader) => Message::Report(report).send(leader, cx),
             None => {
@@ -193,6 +206,11 @@ impl Follower {
                 }
             }
         }
+    }
+
+    /// The fleet has no traffic control any more.
+    pub(crate) fn turn_off(&mut self) {
+        (self.is_on, self.holding, self.target) = (false, None, None);
     }
 
     fn turn_on(&mut self, cx: &mut Context<'_>) {
@@ -223,8 +241,10 @@ impl Follower {
 
     /// A body that stands still claims its place, if it holds no floor, or holds steps that it will not drive.
     fn claim(&mut self, here: Point, intent: Intent, boot: u32) {
-        // The first step only brings it to a vertex. It would get that one again.
-        let has_spare = |route: &Route| intent == Intent::Stand && route.last > route.reached.max(1);
+        // A robot between two vertices keeps step 1, the rest of its lane, under any claim.
+        let has_spare = |route: &Route| {
+            intent == Intent::Stand && route.last > route.reached.max(1) && !route.is_in_a_ride(here)
+        };
         let holds = |holding: &Holding| !holding.route.as_ref().is_some_and(has_spare);
         let Some(known) = self.known.filter(|_| !self.holding.as_ref().is_some_and(holds)) else {
             return;
@@ -243,16 +263,9 @@ impl Follower {
         });
     }
 
-    fn report(&self, boot: u32, speed: f64, now: Time) -> Option<Report> {
-        Some(Report {
-            stamp: (boot, now),
-            speed: speed.into(),
-            intent: self.posture?.intent,
-            claim: self.holding.as_ref().map(|holding| Claim {
-                id: holding.id,
-                at: holding.at,
-                reached: holding.route.as_ref().map_or(0, |route| route.reached),
-            }),
-        })
+    fn repeat(&self, to: NodeId, cx: &mut Context<'_>) {
+        self.sent
+            .into_iter()
+            .for_each(|report| Message::Report(report).send(to, cx));
     }
 }

@@ -9,17 +9,38 @@ use crate::movement::message::Steps;
 use crate::movement::roadmap::is_on;
 use crate::place::Point;
 
+/// The cosine of 120°. After a sharper turn, a way runs close beside itself.
+const TURNS_BACK: f64 = -0.5;
+
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Route {
     tolerance: OrderedFloat<f64>,
     /// The last point that the body has passed, and how many it has passed.
-    pub(super) from: Point,
-    pub(super) passed: u32,
-    /// Each with whether a step ends there.
-    ahead: VecDeque<(Point, bool)>,
+    from: Point,
+    passed: u32,
+    ahead: VecDeque<Waypoint>,
     /// The numbers of the last step that the body has finished, and of the last one that it was granted.
     pub(super) reached: u32,
     pub(super) last: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+struct Waypoint {
+    point: Point,
+    ends_step: bool,
+    by_lift: bool,
+}
+
+/// Points that the body may drive to in one go.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Path {
+    /// Names the claim. Within one, points are counted: `from` is the last of those `passed`.
+    pub(crate) ticket: u32,
+    pub(crate) passed: u32,
+    pub(crate) from: Point,
+    pub(crate) points: Vec<Point>,
+    /// Whether this is a ride in a lift, to the only point.
+    pub(crate) by_lift: bool,
 }
 
 impl Route {
@@ -39,55 +60,83 @@ impl Route {
     /// Adds those of `steps` that are new. Returns whether there were any.
     pub(super) fn extend(&mut self, steps: &Steps) -> bool {
         let (before, known) = (self.last, self.last.checked_sub(steps.first));
-        for points in steps
+        for step in steps
             .further
             .iter()
             .skip(known.map_or(usize::MAX, |known| known as usize))
         {
-            let ends = (1..).map(|count| count == points.len());
-            self.ahead.extend(points.iter().copied().zip(ends));
+            self.ahead
+                .extend(step.points.iter().zip(1..).map(|(point, count)| Waypoint {
+                    point: *point,
+                    ends_step: count == step.points.len(),
+                    by_lift: step.by_lift,
+                }));
             self.last = self.last.saturating_add(1);
         }
         self.last != before
     }
 
     /// Drops the points that a body at `here` has surely passed. Returns `false` if the body is not on the route.
-    pub(super) fn advance(&mut self, here: Point) -> bool {
+    pub(super) fn advance(&mut self, here: Point, is_still: bool) -> bool {
         let tolerance = self.tolerance.0;
-        let ends = self.ahead.iter().map(|(point, _)| *point);
-        let starts = [self.from].into_iter().chain(ends.clone());
-        // A route can pass a point twice. Only the first time is sure.
-        let Some(behind) = starts.zip(ends).position(|(a, b)| is_on(here, [a, b], tolerance)) else {
-            return here.distance(self.from) <= tolerance;
+        let is_at = |point: Point| point.distance(here) <= tolerance;
+        let starts = [self.from]
+            .into_iter()
+            .chain(self.ahead.iter().map(|to| to.point));
+        let is_under = |(from, to): (Point, &Waypoint)| match to.by_lift {
+            true => is_at(from) || is_at(to.point),
+            false => is_on(here, [from, to.point], tolerance),
         };
-        let ends = self.ahead.iter().skip(behind);
-        let at = ends
-            .take_while(|(point, _)| point.distance(here) <= tolerance)
+        // A route can pass a point twice. Only the first time is sure.
+        let Some(behind) = starts.zip(&self.ahead).position(is_under) else {
+            // Between two levels a body has no place on the map.
+            return is_at(self.from) || self.ahead.front().is_some_and(|to| to.by_lift);
+        };
+        // A point that was only just within the tolerance could be beyond it by the next reading.
+        let near = if is_still { tolerance } else { tolerance / 2.0 };
+        let at = self
+            .ahead
+            .iter()
+            .skip(behind)
+            .take_while(|to| to.point.distance(here) <= near)
             .count();
-        for (point, ends_step) in self.ahead.drain(..behind + at) {
-            (self.from, self.passed) = (point, self.passed.wrapping_add(1));
-            self.reached += u32::from(ends_step);
+        for passed in self.ahead.drain(..behind + at) {
+            (self.from, self.passed) = (passed.point, self.passed.wrapping_add(1));
+            self.reached = self.reached.saturating_add(passed.ends_step.into());
         }
         true
     }
 
-    /// The points that the body may drive to, up to the first at which it turns back.
+    /// The points ahead, up to a lift or to the first at which the body turns back.
     ///
     /// The body must be seen there: on the way back, its pose would look like that of the way there.
-    pub(super) fn points(&self) -> Vec<Point> {
+    pub(super) fn path(&self, ticket: u32) -> Path {
+        let by_lift = self.ahead.front().is_some_and(|to| to.by_lift);
         let (mut points, mut from) = (Vec::<Point>::new(), self.from);
-        for &(to, _) in &self.ahead {
+        for to in &self.ahead {
             if let Some(&over) = points.last() {
                 let (x, y) = (over.x() - from.x(), over.y() - from.y());
-                let along = x * (to.x() - over.x()) + y * (to.y() - over.y());
-                if along < -0.5 * from.distance(over) * over.distance(to) {
+                let along = x * (to.point.x() - over.x()) + y * (to.point.y() - over.y());
+                if by_lift || to.by_lift || along < TURNS_BACK * from.distance(over) * over.distance(to.point)
+                {
                     break;
                 }
                 from = over;
             }
-            points.push(to);
+            points.push(to.point);
         }
-        points
+        Path {
+            ticket,
+            passed: self.passed,
+            from: self.from,
+            points,
+            by_lift,
+        }
+    }
+
+    /// Whether a body at `here` is in a lift between two levels.
+    pub(super) fn is_in_a_ride(&self, here: Point) -> bool {
+        self.ahead.front().is_some_and(|to| to.by_lift) && here.distance(self.from) > self.tolerance.0
     }
 
     /// Where the body stands, if it has come to the end.

@@ -1,27 +1,18 @@
-//! Turns planned moves into grants. All that decides whether floor is free is here, and none of it trusts the planner.
+//! Turns planned moves into grants. It checks each of them against the table, and trusts no planner.
 
 use alloc::vec;
 use alloc::vec::Vec;
 
 use super::robots::Robots;
-use crate::context::Context;
-use crate::ids::RobotId;
-use crate::movement::roadmap::{Floor, Line, Roadmap, discs_overlap, is_on};
-use crate::movement::rules::Rules;
+use crate::movement::roadmap::{Floor, Line, Roadmap};
 use crate::movement::table::Table;
-use crate::place::Point;
 use crate::planted::{self, Bug};
-use crate::travel;
-
-/// A robot beside the roadmap drives straight to a vertex within so many of the usual lanes.
-const ENTRY_LANES: f64 = 3.0;
-/// It does so only if the map's own way there is at most so many times as long: otherwise a wall is between them.
-const DETOUR: f64 = 1.5;
 
 const NOBODY: u32 = u32::MAX;
 const SEVERAL: u32 = u32::MAX - 1;
 
-/// For each piece of floor: who holds it, and the first step of the planner that still wants it. Blank between rounds.
+/// For each piece of floor: who holds it, and the lowest step number of the moves on it that wait for a grant. Blank
+/// between rounds.
 #[derive(Clone, Debug)]
 pub(super) struct Marks {
     vertices: usize,
@@ -64,12 +55,7 @@ impl Marks {
 
     /// Whether no other robot holds conflicting floor, and none is to use it in a step before `step`.
     fn is_free(&self, roadmap: &Roadmap, lane: u32, robot: u32, step: u64) -> bool {
-        let mut all = roadmap
-            .conflicts(Floor::Lane(lane))
-            .iter()
-            .copied()
-            .chain([Floor::Lane(lane)]);
-        all.all(|floor| {
+        roadmap.blocked_by(Floor::Lane(lane)).all(|floor| {
             let (holder, wanted) = self.marks[self.index(floor)];
             let is_overlooked =
                 planted::is(Bug::MissingConflict) && matches!(floor, Floor::Lane(other) if other != lane);
@@ -115,89 +101,4 @@ impl Marks {
             .for_each(|index| self.marks[index] = Self::BLANK);
         has_granted
     }
-}
-
-/// How a robot that stands on no vertex gets to one.
-pub(super) enum Entry {
-    /// It stands on this lane, and drives to its end.
-    Lane(u32),
-    /// It drives straight to this vertex.
-    Vertex(u32),
-}
-
-/// The ways from `here` onto the roadmap, the best first.
-pub(super) fn entries(here: Point, rules: &Rules, cx: &mut Context<'_>) -> Vec<Entry> {
-    let roadmap = &rules.roadmap;
-    let is_under = |lane: &u32| {
-        roadmap
-            .lines(Floor::Lane(*lane))
-            .any(|line| is_on(here, line, rules.tolerance))
-    };
-    let lanes = (0..roadmap.lane_count() as u32).filter(is_under).map(Entry::Lane);
-    let is_in_sight = |vertex: &u32| {
-        let (there, metres) = (roadmap.point(*vertex), here.distance(roadmap.point(*vertex)));
-        // The robot's own disc covers a point that is so near.
-        metres <= roadmap.radius()
-            || travel::way(cx.travel, here.into(), there.into()).is_some_and(|way| way <= DETOUR * metres)
-    };
-    let near = roadmap
-        .vertices_near(here, ENTRY_LANES * rules.usual_lane)
-        .into_iter();
-    let vertices = near
-        .filter(|vertex| roadmap.is_connected(*vertex))
-        .filter(is_in_sight);
-    lanes.chain(vertices.map(Entry::Vertex)).collect()
-}
-
-impl Entry {
-    pub(super) fn lines(&self, here: Point, roadmap: &Roadmap) -> Vec<Line> {
-        match *self {
-            Entry::Lane(lane) => roadmap.lines(Floor::Lane(lane)).collect(),
-            Entry::Vertex(vertex) => vec![[here, roadmap.point(vertex)]],
-        }
-    }
-}
-
-/// A robot other than `robot` that holds floor which a robot on one of `lines` would touch.
-pub(super) fn holder_near(
-    table: &Table,
-    robot: RobotId,
-    lines: &[Line],
-    roadmap: &Roadmap,
-) -> Option<RobotId> {
-    let touches = |its: Line| {
-        lines
-            .iter()
-            .any(|line| discs_overlap(*line, its, roadmap.radius()))
-    };
-    let mut others = table.holders().filter(|(other, _)| *other != robot);
-    others
-        .find(|(_, base)| base.lines(roadmap).any(touches))
-        .map(|(other, _)| other)
-}
-
-/// Grants a robot that stands beside the roadmap its way onto it, if one is free. Returns whether one was.
-pub(super) fn enter(
-    table: &mut Table,
-    robot: RobotId,
-    here: Point,
-    rules: &Rules,
-    cx: &mut Context<'_>,
-) -> bool {
-    let roadmap = &rules.roadmap;
-    let is_free = |entry: &Entry| {
-        let lines = entry.lines(here, roadmap);
-        let is_barred = table.closures.iter().any(|closure| {
-            let touches = |line: &Line| closure.is_touched(*line, roadmap.radius());
-            lines.iter().any(touches) && !touches(&[here; 2])
-        });
-        !is_barred && holder_near(table, robot, &lines, roadmap).is_none()
-    };
-    let entry = entries(here, rules, cx).into_iter().find(is_free);
-    match entry.zip(table.bases.get_mut(&robot)) {
-        Some((Entry::Lane(lane), base)) => base.put_on(lane, roadmap),
-        Some((Entry::Vertex(vertex), base)) => (base.vertex, base.first) = (Some(vertex), 1),
-        None => return false,
-    }
-    true
 }

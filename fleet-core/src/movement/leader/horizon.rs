@@ -19,19 +19,23 @@ use crate::movement::planner::{Aim, Mover, Planner, PlannerSettings, Spacing};
 use crate::movement::roadmap::{Floor, Line, Roadmap};
 use crate::movement::rules::{Defect, Rules};
 use crate::movement::table::{Base, Table};
+use crate::movement::zones::Zones;
 use crate::planted::{self, Bug};
 use crate::random::Random;
 use crate::time::Time;
 
 /// The planner takes a step in this share of the time in which the fastest robot drives the usual lane. So it gets ahead
-/// of the robots, and waits for them.
-const PACE: f64 = 0.8;
+/// of the robots, and waits for them. From 0.6 to 0.95, throughput differs by 2 %.
+const LEAD: f64 = 0.9;
 /// The planner pauses while the escort has led a robot so many times as far ahead as the rules want.
 const FURTHEST: usize = 3;
+/// To enter a door or a lift costs so many steps more than its lane. So robots seldom go in only to make way.
+const TOLL: u32 = 4;
 
 #[derive(Clone, Debug)]
 pub(super) struct Horizon {
     planner: Planner,
+    pub(super) zones: Zones,
     /// The steps that the planner has taken.
     steps: u64,
     /// The lanes that the horizons were planned around, in order.
@@ -71,18 +75,23 @@ pub(super) fn drop_all(robots: &mut Robots) {
 }
 
 impl Horizon {
-    pub(super) fn new(rules: &Rules) -> Result<Self, Invalid> {
+    pub(super) fn new(rules: &Rules, zones: Zones) -> Result<Self, Invalid> {
         let spacing = match planted::is(Bug::RingOfMoves) {
             true => Spacing::Rings,
             false => Spacing::Following,
         };
+        // The count only sets how strongly lanes become one-way. Fleets seldom fill more than a twentieth of a floor.
         let robots = rules.robots.unwrap_or(rules.roadmap.vertex_count() / 20);
         let mut settings = PlannerSettings::new(robots)
             .with_turns(false)
             .with_spacing(spacing);
+        settings.is_for_grants = spacing != Spacing::Rings;
         settings.is_lame = rules.defect == Some(Defect::Lame);
+        let mut planner = Planner::new(&zones.planned, &settings)?;
+        planner.raise_prices(&zones.entrances(), TOLL);
         Ok(Horizon {
-            planner: Planner::new(&rules.roadmap, &settings)?,
+            planner,
+            zones,
             steps: 0,
             closed: Vec::new(),
             closures: Default::default(),
@@ -94,7 +103,8 @@ impl Horizon {
     /// The time until the planner's next step.
     pub(super) fn period(robots: &Robots, rules: &Rules) -> Duration {
         let fastest = robots.values().map(Tracked::speed).fold(0.01, f64::max);
-        Duration::from_secs_f64((PACE * rules.usual_lane / fastest).clamp(0.1, 2.0))
+        // Faster steps would only cost time, and slower ones would delay robots that get a new goal.
+        Duration::from_secs_f64((LEAD * rules.usual_lane / fastest).clamp(0.1, 2.0))
     }
 
     /// Adds one step to the horizons. Returns whether any robot wants to go anywhere.
@@ -116,7 +126,7 @@ impl Horizon {
             })
         };
         let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
-        let apart = keep_apart(&mut all, roadmap);
+        let apart = keep_apart(&mut all, roadmap, &self.zones);
         let closed = self.closed_lanes(table, &all, &apart, roadmap);
         let is_spoilt = all
             .iter()
@@ -140,8 +150,14 @@ impl Horizon {
                 *self.lost.entry(vertex).or_default() += period;
             }
         }
+        let standing = all.iter().filter(|seen| seen.tracked.intent() == Intent::Stand);
+        let standing: BTreeSet<u32> = standing.filter_map(|seen| seen.base.vertex).collect();
+        for Seen { tracked, .. } in &mut all {
+            tracked.is_goal_taken = tracked.goal.is_some_and(|goal| standing.contains(&goal));
+        }
+        // With only one step ahead, a robot would stop at each vertex.
         let ahead = (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2);
-        let movers = movers(&mut all, rules, ahead, now);
+        let mut movers = movers(&mut all, rules, ahead, now);
         let has_goals = movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
         if has_goals
             && all
@@ -153,18 +169,39 @@ impl Horizon {
                 Some(Defect::Nonsense(until)) if self.steps <= until => {
                     self.plan_nonsense(&mut all, &movers, roadmap)
                 }
-                _ => self.plan(&mut all, &movers, now),
+                _ => self.plan(&mut all, &mut movers, roadmap, now),
             }
         }
         has_goals
     }
 
-    fn plan(&mut self, all: &mut [Seen<'_>], movers: &[Mover], now: Time) {
+    fn plan(&mut self, all: &mut [Seen<'_>], movers: &mut [Mover], roadmap: &Roadmap, now: Time) {
+        let (zones, real) = (&self.zones, movers.to_vec());
+        for mover in movers.iter_mut() {
+            mover.vertex = zones.hub(mover.vertex);
+            if let Aim::Goal(goal) = mover.aim {
+                let is_there = zones.hub(goal) == mover.vertex;
+                mover.aim = if is_there {
+                    Aim::Stand
+                } else {
+                    Aim::Goal(zones.hub(goal))
+                };
+            }
+        }
         let Ok(moves) = self.planner.step(movers) else {
             return all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
         };
-        for (Seen { tracked, .. }, step) in all.iter_mut().zip(moves) {
-            tracked.horizon.extend(step.lane().map(|lane| (self.steps, lane)));
+        for ((Seen { tracked, .. }, step), real) in all.iter_mut().zip(moves).zip(real) {
+            let to = match (step.lane(), real.aim) {
+                (Some(lane), _) => roadmap.lane(lane).from,
+                (None, Aim::Goal(goal)) if zones.hub(goal) == zones.hub(real.vertex) => goal,
+                (None, _) => real.vertex,
+            };
+            let lanes = zones
+                .across(roadmap, real.vertex, to)
+                .into_iter()
+                .chain(step.lane());
+            tracked.horizon.extend(lanes.map(|lane| (self.steps, lane)));
             tracked.heading = step.heading();
             if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some()) {
                 tracked.note_progress(price, now);
@@ -200,17 +237,8 @@ impl Horizon {
             if *is_apart && !(seen.is_fixed && seen.base.steps_left() > 0) {
                 continue;
             }
-            let near = seen
-                .base
-                .floor()
-                .flat_map(|floor| roadmap.conflicts(floor).iter().copied().chain([floor]));
-            closed.extend(near.filter_map(|floor| {
-                if let Floor::Lane(lane) = floor {
-                    Some(lane)
-                } else {
-                    None
-                }
-            }));
+            let near = seen.base.floor().flat_map(|floor| roadmap.blocked_by(floor));
+            closed.extend(near.filter_map(Floor::lane));
             if let Some(line) = seen.base.line_beside(roadmap) {
                 let touched = || {
                     lanes
@@ -223,6 +251,17 @@ impl Horizon {
                 self.beside.insert(line, touched);
             }
         }
+        // The planner does not see the lanes within a zone. No robot may enter one that it might not get across.
+        let planned = &self.zones.planned;
+        let within = closed
+            .iter()
+            .map(|lane| planned.lane(*lane))
+            .filter(|lane| lane.from == lane.to);
+        let entrances: Vec<u32> = within
+            .flat_map(|lane| planned.lanes_to(lane.to))
+            .copied()
+            .collect();
+        closed.extend(entrances);
         closed.sort_unstable();
         closed.dedup();
         closed
@@ -232,16 +271,21 @@ impl Horizon {
 /// For each robot, whether its base ends on a vertex that is clear of the ends of those before it. The others are fixed.
 ///
 /// Ends conflict only where people have put robots too near to each other.
-fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap) -> Vec<bool> {
+fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap, zones: &Zones) -> Vec<bool> {
     let mut ends = BTreeSet::new();
     let is_apart = |seen: &mut Seen<'_>| {
-        let is_apart = seen.base.end(roadmap).map(Floor::Vertex).is_some_and(|end| {
-            let mut vertices = roadmap
-                .conflicts(end)
-                .iter()
-                .take_while(|floor| matches!(floor, Floor::Vertex(_)));
-            !vertices.any(|other| ends.contains(other)) && ends.insert(end)
-        });
+        let is_apart = seen
+            .base
+            .end(roadmap)
+            .map(|end| Floor::Vertex(zones.hub(end)))
+            .is_some_and(|end| {
+                let mut vertices = zones
+                    .planned
+                    .conflicts(end)
+                    .iter()
+                    .take_while(|floor| matches!(floor, Floor::Vertex(_)));
+                !vertices.any(|other| ends.contains(other)) && ends.insert(end)
+            });
         seen.is_fixed |= !is_apart;
         is_apart
     };

@@ -1,7 +1,9 @@
 //! A witness's part in traffic control: while it leads, it plans, grants and stores.
 
+mod entry;
 mod grants;
 mod horizon;
+mod pace;
 mod parking;
 mod robots;
 mod term;
@@ -13,14 +15,16 @@ use core::time::Duration;
 
 use self::grants::Marks;
 use self::horizon::Horizon;
+use self::pace::Pace;
 use self::robots::{Robots, Tracked};
 use self::term::{ROUND, Term};
-use self::waits::Scene;
+use self::waits::{BLOCKED, Scene};
 use super::message::{Claim, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
 use super::rules::Rules;
 use super::table::{Base, Table};
 use super::view::{FloorView, Holder};
+use super::zones::Zones;
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::context::Context;
@@ -28,12 +32,12 @@ use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
 use crate::place::Place;
 use crate::planted::{self, Bug};
-use crate::store::{self, Store};
+use crate::resource::Resource;
+use crate::store::Store;
 use crate::time::Time;
 
-/// A view tells of waits from this length on, and a robot counts as blocked from that one on.
+/// A view tells of waits from this length on.
 const SHOWN: Duration = Duration::from_secs(3);
-const BLOCKED: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
@@ -51,6 +55,7 @@ struct State {
     /// `None` while this witness does not lead.
     term: Option<Term>,
     robots: Robots,
+    pace: Pace,
     next_plan: Time,
     /// Whether the planner had nothing to do in its last step.
     rests: bool,
@@ -74,9 +79,10 @@ impl Hash for Leader {
 }
 
 impl Leader {
-    pub(crate) fn new(rules: Rules) -> Result<Self, Invalid> {
+    pub(crate) fn new(mut rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
+        let zones = Zones::apply(&mut rules, resources)?;
         Ok(Leader {
-            horizon: Horizon::new(&rules)?,
+            horizon: Horizon::new(&rules, zones)?,
             marks: Marks::new(&rules.roadmap),
             rules,
             state: State::default(),
@@ -103,18 +109,22 @@ impl Leader {
         if state.term.is_none() || !has_room || !is_valid {
             return;
         }
-        let tracked = state.robots.entry(robot).or_insert(Tracked::new(now));
-        let intent = tracked.intent();
-        tracked.hear(report, rules, now, cx.config);
-        if tracked.intent() != intent && core::mem::take(&mut state.rests) {
-            state.next_plan = now;
-        }
+        // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
+        state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
             state.take_claim(robot, claim, rules, now);
         }
-        if let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get(&robot)) {
-            term.answer(robot, tracked, rules, cx);
+        let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get_mut(&robot)) else {
+            return;
+        };
+        let vertex = term.draft.bases.get(&robot).and_then(|base| base.vertex);
+        if let Some((taken, free)) = tracked.end_trip(vertex, rules, cx) {
+            state.pace.note(taken, free);
         }
+        if tracked.hear(report, vertex, rules, cx) && core::mem::take(&mut state.rests) {
+            state.next_plan = now;
+        }
+        term.answer(robot, tracked, state.pace.told, rules, cx);
     }
 
     /// Does what is due. `me` is this node, if it leads.
@@ -167,10 +177,7 @@ impl Leader {
         state.next_plan = now + Horizon::period(&state.robots, rules);
         let table = &mut term.draft;
         if table.waits_for.is_some() {
-            if table
-                .expected(rules)
-                .is_none_or(|robots| table.holders().count() < robots)
-            {
+            if !table.is_complete(rules) {
                 return;
             }
             (table.waits_for, term.has_changes) = (None, true);
@@ -186,10 +193,13 @@ impl Leader {
             if base.steps_left() == 0 {
                 tracked.set_out = now;
             }
-            let is_outside = base.vertex.is_none() && !tracked.is_fixed(base, rules, now, cx.config);
-            if let Some(here) = base.beside.filter(|_| is_outside) {
-                has_entered |= grants::enter(table, *robot, here, rules, cx);
-            }
+            has_entered |= match (base.vertex, base.beside) {
+                _ if base.steps_left() > 0 || tracked.is_fixed(base, rules, now, cx.config) => false,
+                (Some(vertex), _) => {
+                    entry::leave_crowd(table, *robot, vertex, &self.horizon.zones, &rules.roadmap)
+                }
+                (None, here) => here.is_some_and(|here| entry::enter(table, *robot, here, rules, cx)),
+            };
         }
         if has_entered {
             horizon::drop_all(&mut state.robots);
@@ -249,16 +259,15 @@ impl Leader {
 
     pub(crate) fn view(&self, store: &Store, refused: Vec<RobotId>, now: Time, config: &Config) -> FloorView {
         let (rules, scene) = (&self.rules, self.scene(now, config));
-        let found = store
-            .get(store::FLOOR)
-            .and_then(|document| Table::decode(document.value()));
-        let table = found.clone().filter(|table| table.fits(rules));
-        let table = table.unwrap_or_else(|| Table::new(0, rules, found));
+        let table = Table::read(store, 0, rules);
         let holder = |(robot, base): (RobotId, &Base)| {
             let steps = base.steps(rules)?;
             Some(Holder {
                 robot,
-                way: [steps.start].into_iter().chain(steps.further.concat()).collect(),
+                way: [steps.start]
+                    .into_iter()
+                    .chain(steps.further.into_iter().flat_map(|step| step.points))
+                    .collect(),
                 wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
             })
         };
@@ -293,6 +302,10 @@ impl State {
             return;
         };
         let known = term.draft.claim_of(robot);
+        if term.has_gone_back(robot, &claim) {
+            term.start_anew(rules);
+            return horizon::drop_all(&mut self.robots);
+        }
         let is_next = claim.id.table == known.table && claim.id.number == known.number.wrapping_add(1);
         if is_next {
             let base = term.draft.bases.entry(robot).or_default();

@@ -4,12 +4,14 @@ use alloc::collections::{BTreeMap, VecDeque};
 use core::time::Duration;
 
 use crate::config::Config;
+use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::message::{Intent, Report};
 use crate::movement::planner::{DEAREST, Heading};
 use crate::movement::rules::Rules;
 use crate::movement::table::Base;
 use crate::time::Time;
+use crate::travel;
 
 /// A robot counts as stalled when a step takes twice its time, and this much more.
 const STALL: Duration = Duration::from_secs(2);
@@ -22,6 +24,8 @@ pub(super) struct Tracked {
     pub(super) heard: Time,
     /// The vertex for the goal of the report.
     pub(super) goal: Option<u32>,
+    /// Whether another robot stands there, and cannot make way.
+    pub(super) is_goal_taken: bool,
     /// Since when it has that intent, or when it last came nearer to its goal.
     pub(super) since: Time,
     /// The least and the latest price of its way to the goal.
@@ -33,6 +37,8 @@ pub(super) struct Tracked {
     pub(super) heading: Heading,
     /// The vertex to which it goes while it is idle.
     pub(super) parking: Option<u32>,
+    /// When and at which vertex its trip to the goal began, if this leader saw that.
+    trip: Option<(Time, u32)>,
 }
 
 impl Tracked {
@@ -41,30 +47,61 @@ impl Tracked {
             report: None,
             heard: now,
             goal: None,
+            is_goal_taken: false,
             since: now,
             to_go: None,
             set_out: now,
             horizon: VecDeque::new(),
             heading: Heading::East,
             parking: None,
+            trip: None,
         }
     }
 
-    /// Takes a report, unless a later one has overtaken it.
-    pub(super) fn hear(&mut self, report: Report, rules: &Rules, now: Time, config: &Config) {
+    /// Takes a report from `vertex`, unless a later one has overtaken it. Returns whether the robot has a new intent.
+    pub(super) fn hear(
+        &mut self,
+        report: Report,
+        vertex: Option<u32>,
+        rules: &Rules,
+        cx: &Context<'_>,
+    ) -> bool {
+        let now = cx.now.time;
         // A robot that has lost its folder counts its starts from 1 again.
-        let is_late = |known: Report| known.stamp > report.stamp && now.since(self.heard) < config.suspicion;
+        let is_late =
+            |known: Report| known.stamp > report.stamp && now.since(self.heard) < cx.config.suspicion;
         if self.report.is_some_and(is_late) {
-            return;
+            return false;
         }
-        if self.report.is_none_or(|known| known.intent != report.intent) {
-            (self.since, self.to_go, self.parking) = (now, None, None);
+        let is_new = self.report.is_none_or(|known| known.intent != report.intent);
+        if is_new {
+            (self.since, self.to_go, self.parking, self.is_goal_taken) = (now, None, None, false);
             self.goal = match report.intent {
                 Intent::Goal(point) => rules.vertex_for(point),
                 _ => None,
             };
+            let start = vertex
+                .filter(|vertex| self.report.is_some() && self.goal.is_some_and(|goal| goal != *vertex));
+            self.trip = start.map(|start| (now, start));
         }
         (self.report, self.heard) = (Some(report), now);
+        is_new
+    }
+
+    /// If the robot's trip ends at `vertex`: how long it has taken, and how long it would take on an empty floor.
+    pub(super) fn end_trip(
+        &mut self,
+        vertex: Option<u32>,
+        rules: &Rules,
+        cx: &mut Context<'_>,
+    ) -> Option<(Duration, Duration)> {
+        let (began, start) = self.trip.take_if(|_| vertex == self.goal)?;
+        let [from, to] = [start, vertex?].map(|vertex| rules.roadmap.point(vertex).into());
+        let metres = travel::way(cx.travel, from, to)?;
+        Some((
+            cx.now.time.since(began),
+            Duration::from_secs_f64(metres / self.speed()),
+        ))
     }
 
     pub(super) fn intent(&self) -> Intent {

@@ -6,7 +6,7 @@ use core::time::Duration;
 use super::robots::{Robots, Tracked};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, scramble};
-use crate::movement::message::{Answer, Intent, Message};
+use crate::movement::message::{Answer, Claim, Intent, Message, Target};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Table};
 use crate::output::Event;
@@ -20,46 +20,56 @@ pub(super) const ROUND: Duration = Duration::from_millis(50);
 pub(super) struct Term {
     /// The version of the document that the draft builds on. A write fails if that is out of date.
     version: u64,
-    /// That version. Robots hear of nothing else. `None` if it is no table for these rules.
+    /// That version. Robots hear of nothing else. `None` until the first write has succeeded.
     pub(super) stored: Option<Table>,
     pub(super) draft: Table,
     /// Whether the draft has changes that no write has.
     pub(super) has_changes: bool,
     writing: Option<(WriteId, Table)>,
-    is_too_large: bool,
+    /// Whether the store has refused the last write, and the application was told.
+    has_failed: bool,
 }
 
 impl Term {
-    /// Begins with the latest table that this witness knows, and tells the robots who leads.
+    /// Begins with the latest table that this witness knows. The first write shows whether a majority has a later one.
     pub(super) fn begin(
         me: NodeId,
         store: &Store,
         robots: &mut Robots,
         rules: &Rules,
-        cx: &mut Context<'_>,
+        cx: &Context<'_>,
     ) -> Self {
-        let document = store.get(store::FLOOR);
-        let version = document.map_or(0, Document::version);
-        let found = document.and_then(|document| Table::decode(document.value()));
-        let stored = found.clone().filter(|table| table.fits(rules));
+        let version = store.get(store::FLOOR).map_or(0, Document::version);
         let id = scramble(scramble(me.scrambled() ^ version) ^ cx.now.utc.as_micros() as u64);
-        let mut draft = stored.clone().unwrap_or_else(|| Table::new(id, rules, found));
+        let mut draft = Table::read(store, id, rules);
         if planted::is(Bug::ForgetTable) {
             draft.bases.clear();
         }
-        let term = Term {
-            version,
-            has_changes: stored.as_ref() != Some(&draft),
-            stored,
-            draft,
-            writing: None,
-            is_too_large: false,
-        };
-        for (robot, _) in term.draft.holders() {
-            let tracked = robots.entry(robot).or_insert(Tracked::new(cx.now.time));
-            term.answer(robot, tracked, rules, cx);
+        for (robot, _) in draft.holders() {
+            robots.entry(robot).or_insert(Tracked::new(cx.now.time));
         }
-        term
+        Term {
+            version,
+            stored: None,
+            draft,
+            has_changes: true,
+            writing: None,
+            has_failed: false,
+        }
+    }
+
+    /// Whether a robot knows of grants that the table lacks. Then people have restored the journals from a backup.
+    pub(super) fn has_gone_back(&self, robot: RobotId, claim: &Claim) -> bool {
+        let (known, base) = (self.draft.claim_of(robot), self.draft.bases.get(&robot));
+        let is_later = claim.id.table == known.table && claim.id.number > known.number.saturating_add(1);
+        let is_further = claim.id == known && base.is_some_and(|base| claim.reached > base.last());
+        self.stored.is_some() && (is_later || is_further)
+    }
+
+    /// Replaces the table by one that waits until all robots have reported again.
+    pub(super) fn start_anew(&mut self, rules: &Rules) {
+        let former = core::mem::take(&mut self.draft);
+        (self.draft, self.has_changes) = (Table::new(scramble(former.id), rules, Some(former)), true);
     }
 
     pub(super) const fn is_writing(&self) -> bool {
@@ -88,7 +98,7 @@ impl Term {
             let [old, new] = [before.as_ref(), Some(stored)].map(|table| table?.bases.get(robot));
             let grant = |base: &Base| (base.number, base.last());
             if before.is_none() || old.map(grant) != new.map(grant) {
-                self.answer(*robot, tracked, rules, cx);
+                self.answer(*robot, tracked, None, rules, cx);
             }
         }
         true
@@ -102,12 +112,12 @@ impl Term {
         match store.write(store::FLOOR, self.version, self.draft.encode(), cx) {
             Ok(write) => {
                 self.writing = Some((write, self.draft.clone()));
-                (self.has_changes, self.is_too_large) = (false, false);
+                (self.has_changes, self.has_failed) = (false, false);
             }
             // A write of an earlier term has yet to end.
             Err(WriteError::Busy) => {}
             Err(error) => {
-                if !core::mem::replace(&mut self.is_too_large, true) {
+                if !core::mem::replace(&mut self.has_failed, true) {
                     let (name, why) = (store::FLOOR.into(), error.to_string());
                     cx.out.event(Event::NotStored { name, why });
                 }
@@ -115,19 +125,33 @@ impl Term {
         }
     }
 
-    pub(super) fn answer(&self, robot: RobotId, tracked: &Tracked, rules: &Rules, cx: &mut Context<'_>) {
+    pub(super) fn answer(
+        &self,
+        robot: RobotId,
+        tracked: &Tracked,
+        pace: Option<u16>,
+        rules: &Rules,
+        cx: &mut Context<'_>,
+    ) {
         let hasty = planted::is(Bug::GrantBeforeStoring).then_some(&self.draft);
-        let Some(table) = hasty.or(self.stored.as_ref()) else {
+        // An answer lets the robot move for a lease. It must not do so under a claim that is being ended.
+        let is_current = |table: &&Table| table.claim_of(robot) == self.draft.claim_of(robot);
+        let Some(table) = hasty.or(self.stored.as_ref()).filter(is_current) else {
             return;
         };
         let answer = Answer {
             claim: table.claim_of(robot),
             echo: tracked.report.map(|report| report.stamp),
             target: match tracked.intent() {
-                Intent::Goal(goal) => Some((goal, tracked.goal.map(|vertex| rules.roadmap.point(vertex)))),
+                Intent::Goal(goal) => Some(Target {
+                    goal,
+                    vertex: tracked.goal.map(|vertex| rules.roadmap.point(vertex)),
+                    is_taken: tracked.is_goal_taken,
+                }),
                 _ => None,
             },
             steps: table.bases.get(&robot).and_then(|base| base.steps(rules)),
+            pace,
         };
         Message::Answer(answer).send(robot.node(), cx);
     }

@@ -8,11 +8,13 @@ use super::robots::Robots;
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::ids::RobotId;
-use crate::movement::message::Intent;
 use crate::movement::roadmap::{Floor, Roadmap, discs_overlap};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Table};
 use crate::time::Time;
+
+/// A robot counts as blocked when it has come no nearer for so long.
+pub(super) const BLOCKED: Duration = Duration::from_secs(30);
 
 /// All that a cause is found from.
 pub(super) struct Scene<'a> {
@@ -35,7 +37,11 @@ impl Scene<'_> {
             None => Some(Blockage::OffRoadmap),
             Some(base) => self.cause(robot, base, goal),
         };
-        Some((span, cause?))
+        let is_there = base.is_some_and(|base| base.vertex == Some(goal));
+        Some((
+            span,
+            cause.or((span >= BLOCKED && !is_there).then_some(Blockage::Stalled))?,
+        ))
     }
 
     fn cause(&self, robot: RobotId, base: &Base, goal: u32) -> Option<Blockage> {
@@ -72,11 +78,7 @@ impl Scene<'_> {
                 return Some(Blockage::Closure(closure.name.clone()));
             }
             let floor = Floor::Lane(lane);
-            let near = roadmap
-                .conflicts(floor)
-                .iter()
-                .chain([&floor])
-                .filter_map(|floor| holders.get(floor));
+            let near = roadmap.blocked_by(floor).filter_map(|floor| holders.get(&floor));
             let touched = beside.iter().filter(|(_, line)| roadmap.touches(*line, floor));
             for &other in near.chain(touched.map(|(other, _)| other)) {
                 if self.stays(other) {
@@ -90,9 +92,7 @@ impl Scene<'_> {
 
     fn stays(&self, robot: RobotId) -> bool {
         let known = self.robots.get(&robot).zip(self.table.bases.get(&robot));
-        known.is_none_or(|(tracked, base)| {
-            tracked.intent() == Intent::Stand || tracked.is_fixed(base, self.rules, self.now, self.config)
-        })
+        known.is_none_or(|(tracked, base)| tracked.is_fixed(base, self.rules, self.now, self.config))
     }
 }
 

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::fields::{Field, Fields};
 use super::graph::{Graph, Link, Lists, NONE, STEP};
 use super::moves::{Aim, LONGEST, Mover};
-use super::settings::Spacing;
 use super::table::Table;
 
 /// The escort gives up after so many steps in which no robot on its way moves up.
@@ -174,7 +173,7 @@ impl Escort {
                 return;
             }
             table.put(robot, &path);
-            earliest = leaves + usize::from(graph.spacing == Spacing::Gaps);
+            earliest = leaves + usize::from(graph.gaps[pair[0] as usize]);
         }
     }
 }

@@ -49,6 +49,9 @@ impl<T> Lists<T> {
 pub(super) struct Graph {
     pub(super) roadmap: Roadmap,
     pub(super) spacing: Spacing,
+    /// By vertex: whether no robot enters it in the step in which another one leaves it.
+    pub(super) gaps: Vec<bool>,
+    pub(super) is_for_grants: bool,
     /// 4, or 1 if turns are free. A state is `vertex * headings + heading`.
     pub(super) headings: usize,
     /// The steps of a window.
@@ -81,9 +84,14 @@ impl Graph {
                 others.filter(move |other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
             others.map(|other| ends(roadmap, *other))
         });
+        let has_gaps = |vertex| {
+            settings.spacing == Spacing::Gaps || (settings.is_for_grants && is_in_the_open(roadmap, vertex))
+        };
         Graph {
             roadmap: roadmap.clone(),
             spacing: settings.spacing,
+            gaps: (0..vertices as u32).map(has_gaps).collect(),
+            is_for_grants: settings.is_for_grants,
             headings: if settings.turns { 4 } else { 1 },
             // Either gives about 130 windows on an open grid.
             steps: if settings.turns { super::moves::LONGEST } else { 3 },
@@ -146,6 +154,28 @@ pub(super) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
     } else {
         1
     }
+}
+
+/// Whether two lanes from `vertex` meet again after one more, as in a lattice. Robots can pass each other there.
+fn is_in_the_open(roadmap: &Roadmap, vertex: u32) -> bool {
+    let next = |from: u32| {
+        let mut next: Vec<u32> = roadmap
+            .lanes_from(from)
+            .iter()
+            .map(|lane| roadmap.lane(*lane).to)
+            .collect();
+        next.retain(|to| ![from, vertex].contains(to));
+        next.sort_unstable();
+        next.dedup();
+        next
+    };
+    let mut reached: Vec<u32> = next(vertex)
+        .into_iter()
+        .flat_map(next)
+        .chain(next(vertex))
+        .collect();
+    reached.sort_unstable();
+    reached.windows(2).any(|pair| pair[0] == pair[1])
 }
 
 fn ends(roadmap: &Roadmap, floor: Floor) -> (u32, u32) {

@@ -35,6 +35,8 @@ use crate::random::Random;
 const LONG_STAND: u32 = 10;
 /// A robot gets the escort when it has come no nearer for so many steps. In a crowd an earlier escort costs errands.
 const STUCK: u32 = 80;
+/// The same for bodies on grants, which jam on single lanes. From 12 to 30, throughput hardly differs.
+const STUCK_ON_GRANTS: u32 = 30;
 
 /// Plans the moves of robots that all take their steps together, so that no two moves conflict.
 ///
@@ -157,6 +159,14 @@ impl Planner {
             .collect())
     }
 
+    /// Makes these lanes cost so many `steps` more.
+    pub(super) fn raise_prices(&mut self, lanes: &[u32], steps: u32) {
+        for &lane in lanes {
+            let price = &mut self.graph.prices[lane as usize];
+            *price = DEAREST.min(*price + steps * graph::STEP);
+        }
+    }
+
     /// Lets no robot take these lanes, and opens all others.
     pub(super) fn close(&mut self, lanes: &[u32]) {
         self.fields.close(lanes);
@@ -257,7 +267,12 @@ impl Planner {
                 .enumerate()
                 .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
             if let Some((k, progress)) = longest
-                && progress.stuck >= STUCK
+                && progress.stuck
+                    >= if self.graph.is_for_grants {
+                        STUCK_ON_GRANTS
+                    } else {
+                        STUCK
+                    }
                 && let Aim::Goal(goal) = progress.aim
             {
                 self.escort = Some(Escort::new(&self.graph, k as u32, goal));

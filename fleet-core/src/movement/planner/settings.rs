@@ -24,6 +24,9 @@ pub struct PlannerSettings {
     pub(super) guidance: bool,
     pub(super) seed: u64,
     pub(super) cache_bytes: usize,
+    /// Whether the moves are for bodies that drive on grants. Those keep gaps on open floor whatever the spacing, wait where
+    /// others would drive back and forth, and get the escort sooner.
+    pub(in crate::movement) is_for_grants: bool,
     /// For storms: only the escort moves robots.
     pub(in crate::movement) is_lame: bool,
 }
@@ -45,6 +48,7 @@ impl PlannerSettings {
             guidance: true,
             seed: 0,
             cache_bytes: 256 << 20,
+            is_for_grants: false,
             is_lame: false,
         }
     }

@@ -101,7 +101,6 @@ impl Table {
     #[inline]
     pub(super) fn conflicts(&self, graph: &Graph, path: &Path, mut accept: impl FnMut(u32) -> bool) -> bool {
         let mut clear = |robot: u32| robot == NONE || accept(robot);
-        let gaps = graph.spacing == Spacing::Gaps;
         let mut here = &self.holders[path[0] as usize];
         for step in 0..LONGEST {
             let there = &self.holders[path[step + 1] as usize];
@@ -109,7 +108,12 @@ impl Table {
                 return false;
             }
             let (ahead, behind) = (there[step], here[step + 1]);
-            if (gaps || ahead == behind) && !(clear(ahead) && clear(behind)) {
+            // Two robots cannot swap their vertices.
+            let may_follow = |step: usize, robot: u32| {
+                robot == NONE || (ahead != behind && !graph.gaps[path[step] as usize])
+            };
+            if !((may_follow(step + 1, ahead) || clear(ahead)) && (may_follow(step, behind) || clear(behind)))
+            {
                 return false;
             }
             here = there;

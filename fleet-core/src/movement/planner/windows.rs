@@ -16,6 +16,8 @@ pub(super) const LOST_STEP: i64 = FINE * STEP as i64;
 /// A robot on its way pays this for each step of waiting or turning, beside the time. Without it, waiting would be
 /// cheaper than any busy lane.
 const WAIT: i64 = LOST_STEP / 2;
+/// A step away from the goal, which takes another to undo, costs just more than to wait for both.
+const AWAY: i64 = 2 * WAIT + 1;
 /// A robot with nowhere to go pays this for each move.
 const STIR: i64 = LOST_STEP / 16;
 /// The most windows of one robot. Only vertices with many lanes give more.
@@ -59,6 +61,13 @@ pub(super) struct Traveller<'a> {
     pub(super) is_late: bool,
     /// Its goal and the way there, unless it is idle.
     pub(super) goal: Option<(u32, &'a Field)>,
+}
+
+impl Traveller<'_> {
+    fn leads_away(&self, graph: &Graph, from: u32, to: u32) -> bool {
+        self.goal
+            .is_some_and(|(_, field)| field.least(graph, to) >= field.least(graph, from))
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -141,6 +150,10 @@ impl Windows {
                         } else {
                             STIR + toll
                         };
+                    // Otherwise a robot that is blocked would drive back and forth.
+                    if graph.is_for_grants && busy && robot.leads_away(graph, from, link.vertex) {
+                        cost += AWAY;
+                    }
                     // A dead end is for those whose goal is in it. Others enter only to make way.
                     let mouth = graph.mouths[link.vertex as usize];
                     if goal != NONE && mouth == from && mouth != own_mouth {

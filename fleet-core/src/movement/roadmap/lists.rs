@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+#[derive(Clone)]
 pub(super) struct Lists<T> {
     /// Where each list ends in `items`.
     ends: Vec<usize>,

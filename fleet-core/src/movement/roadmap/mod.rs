@@ -5,6 +5,7 @@ mod capacity;
 mod lists;
 mod parts;
 mod sweep;
+mod zones;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -15,7 +16,7 @@ pub use capacity::{Capacity, Flaw};
 use lists::Lists;
 use parts::Role;
 pub(super) use sweep::Line;
-pub(crate) use sweep::{discs_overlap, is_on};
+pub(crate) use sweep::{discs_overlap, is_on, reaches};
 
 use crate::invalid::{Invalid, at_most, in_range};
 use crate::place::Point;
@@ -34,6 +35,15 @@ pub enum Floor {
     Vertex(u32),
     /// All that the disc covers on the lane with this number, with both ends.
     Lane(u32),
+}
+
+impl Floor {
+    pub(super) const fn lane(self) -> Option<u32> {
+        match self {
+            Floor::Lane(lane) => Some(lane),
+            Floor::Vertex(_) => None,
+        }
+    }
 }
 
 /// A way from one vertex to another, in one direction.
@@ -134,10 +144,21 @@ impl Roadmap {
                 .checked_sub(count as u32)
                 .map_or(Floor::Vertex(shape), Floor::Lane)
         })?;
+        Ok(Self::with_conflicts(radius, points, lanes, bends, conflicts))
+    }
+
+    fn with_conflicts(
+        radius: f64,
+        points: Vec<Point>,
+        lanes: Vec<Lane>,
+        bends: Lists<Point>,
+        conflicts: Lists<Floor>,
+    ) -> Self {
+        let count = points.len();
         let mut sorted: Vec<_> = points.iter().copied().zip(0..).collect();
         sorted.sort_unstable();
         let (roles, dead_ends) = parts::roles(count, &lanes);
-        Ok(Roadmap(Arc::new(Content {
+        Roadmap(Arc::new(Content {
             leaving: Lists::of(count, lanes.iter().map(|lane| lane.from).zip(0..)),
             arriving: Lists::of(count, lanes.iter().map(|lane| lane.to).zip(0..)),
             radius,
@@ -148,7 +169,7 @@ impl Roadmap {
             conflicts,
             roles,
             dead_ends,
-        })))
+        }))
     }
 
     /// Makes the roadmap of a grid, for discs of `radius` metres. It has a vertex in each free cell, row by row from
@@ -225,7 +246,21 @@ impl Roadmap {
             Floor::Vertex(vertex) => (vertex, &[][..], vertex),
             Floor::Lane(lane) => (self.lane(lane).from, self.bends(lane), self.lane(lane).to),
         };
-        lines(self.point(from), bends, self.point(to))
+        let (from, to) = (self.point(from), self.point(to));
+        let is_ride = matches!(floor, Floor::Lane(lane) if self.lane(lane).by_lift);
+        let ride = is_ride.then_some([to; 2]);
+        lines(from, bends, if is_ride { from } else { to }).chain(ride)
+    }
+
+    /// `floor`, and all that conflicts with it.
+    pub(super) fn blocked_by(&self, floor: Floor) -> impl Iterator<Item = Floor> {
+        self.conflicts(floor).iter().copied().chain([floor])
+    }
+
+    /// All vertices, then all lanes.
+    pub(super) fn floors(&self) -> impl Iterator<Item = Floor> + Clone + use<> {
+        let (vertices, lanes) = (0..self.vertex_count() as u32, 0..self.lane_count() as u32);
+        vertices.map(Floor::Vertex).chain(lanes.map(Floor::Lane))
     }
 
     /// Whether a robot on `line` can overlap one on `floor`.

@@ -82,7 +82,7 @@ fn flood(next: &Lists<u32>, start: u32, marks: &mut [u32]) -> bool {
 }
 
 /// For each vertex, one that stands for all to which there is a way and a way back (Kosaraju).
-fn strong_parts(count: usize, arcs: &[(u32, u32)]) -> Vec<u32> {
+pub(super) fn strong_parts(count: usize, arcs: &[(u32, u32)]) -> Vec<u32> {
     let forwards = Lists::of(count, arcs.iter().copied());
     let (mut seen, mut finished, mut way) = (vec![false; count], Vec::new(), Vec::new());
     for root in 0..count {

@@ -6,12 +6,13 @@ use alloc::vec::Vec;
 use super::lists::Lists;
 use crate::invalid::{Invalid, Problem};
 use crate::place::Point;
+use crate::resource::Region;
 
 /// Discs that overlap by fewer metres only touch. Rounding errors must not decide.
 const TOUCH: f64 = 1e-6;
 /// The most pairs of lines that are compared, and the most overlaps that are kept.
 const COMPARED: usize = 500_000_000;
-const OVERLAPS: usize = 30_000_000;
+pub(super) const OVERLAPS: usize = 30_000_000;
 const CROWDED: &str = "is too large for lanes that lie so close: they have too many conflicts. Use a smaller radius, or fewer lanes";
 
 /// A straight line. Its ends may be equal.
@@ -42,6 +43,14 @@ pub(crate) fn is_on(point: Point, line: Line, metres: f64) -> bool {
 /// Whether discs of `radius` on two lines can overlap.
 pub(crate) fn discs_overlap(a: Line, b: Line, radius: f64) -> bool {
     are_near(a, b, 2.0 * radius - TOUCH)
+}
+
+/// Whether `line` comes within so many `metres` of `region`.
+pub(crate) fn reaches(line: Line, region: Region, metres: f64) -> bool {
+    let (a, c) = (region.min, region.max);
+    let (b, d) = (Point::new(a.x(), c.y()), Point::new(c.x(), a.y()));
+    let mut sides = [[a, b], [b, c], [c, d], [d, a]].into_iter();
+    region.contains(line[0]) || sides.any(|side| are_near(line, side, metres))
 }
 
 /// Whether the ends of the second line are on different sides of the first.

@@ -2,7 +2,6 @@
 
 use alloc::boxed::Box;
 
-use crate::agreement;
 use crate::condition::Blockage;
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
@@ -18,23 +17,19 @@ impl Node {
     /// Makes this witness control the [traffic](crate::movement) of its fleet. Call this on each witness, after
     /// [`joining`](Self::joining) and before its first step. It takes as long as up to 1,000 searches of the roadmap.
     ///
-    /// Robots learn of traffic control from the witnesses. A witness with another roadmap or tolerance than most others
-    /// is [kept out](Self::kept_out). After a change of those, the table of grants begins anew.
+    /// Robots learn of traffic control from the witnesses. A witness whose roadmap or tolerance differs from most others, or
+    /// that has none, is [kept out](Self::kept_out). After a change of those, the table of grants begins anew.
     ///
     /// # Errors
-    /// If this node is no witness, or the site has [resources](crate::resource).
+    /// If this node is no witness, or a [resource](crate::resource) does not admit all robots.
     pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {
         if self.coordinator.is_none() {
             return Err(Invalid::new("witnesses", Problem::Other("must name this node")));
         }
-        if !self.config.resources.is_empty() {
-            let problem =
-                Problem::Other("must be empty: traffic control does not cover doors, lifts and bays");
-            return Err(Invalid::new("resources", problem));
-        }
-        self.gate.agreed.set(agreement::TRAFFIC, &rules.summary())?;
+        let leader = Leader::new(rules.clone(), &self.config.resources)?;
+        self.gate.agreed.set_traffic(&rules.summary());
         self.note(|| Input::Movement);
-        self.extensions.movement.leader = Some(Box::new(Leader::new(rules)?));
+        self.extensions.movement.leader = Some(Box::new(leader));
         self.expect_movement_control();
         Ok(())
     }
@@ -44,6 +39,7 @@ impl Node {
     /// Without this call, the robot learns that from the first witness that it hears. If it starts while it hears none,
     /// it could drive to a charger before.
     pub const fn expect_movement_control(&mut self) {
+        self.extensions.movement.is_expected = true;
         self.extensions.movement.follower.is_on = self.robot.is_some();
     }
 
@@ -87,10 +83,22 @@ impl Node {
     /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.
     pub(crate) fn way(&mut self, now: Time, posture: Posture, travel: &mut dyn Travel) -> Option<Way> {
         let way = self.extensions.movement.follower.way(posture, now)?;
-        if self.takes_part() {
-            self.with(now, travel, |_, _| ());
-        }
-        Some(way)
+        Some(match self.takes_part() {
+            true => self.with(now, travel, |parts, cx| {
+                parts.through_resources(way, posture.is_still, cx)
+            }),
+            false => way,
+        })
+    }
+
+    /// Whether another robot stands on this robot's goal, and cannot make way.
+    pub(crate) fn is_goal_taken(&self) -> bool {
+        self.extensions.movement.follower.is_goal_taken()
+    }
+
+    /// Whether this robot knows that its fleet has traffic control.
+    pub(crate) const fn keeps_to_grants(&self) -> bool {
+        self.extensions.movement.follower.is_on
     }
 
     pub(in crate::node) fn blockage(&self, robot: RobotId, now: Time) -> Option<Blockage> {

@@ -3,17 +3,18 @@
 mod calls;
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::Parts;
+use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::movement::{Follower, Leader, Message};
 use crate::output::Event;
 use crate::time::Time;
 
-/// A robot is refused when it has not answered so many questions, one for each of its heartbeats.
+/// A robot is refused when it has not answered so many questions, one for each of its heartbeats. Fewer could all be lost.
 const QUESTIONS: u32 = 10;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -21,6 +22,9 @@ pub(super) struct Movement {
     pub(super) follower: Follower,
     /// `None` at a robot, and in a fleet without traffic control.
     leader: Option<Box<Leader>>,
+    /// At a robot: whether its application expects traffic control, and the witnesses that have said that there is none.
+    is_expected: bool,
+    deniers: BTreeSet<NodeId>,
     /// At a witness: which robots keep to grants.
     robots: BTreeMap<RobotId, Conduct>,
 }
@@ -37,6 +41,24 @@ impl Movement {
     pub(super) fn next_timeout(&self) -> Option<Time> {
         let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
         self.follower.next_timeout().into_iter().chain(leader).min()
+    }
+
+    /// A witness that takes part tells a robot whether it `controls` the traffic. One is enough to make the robot keep to
+    /// grants, but only a majority lets it drive freely again.
+    pub(super) fn learn(&mut self, witness: NodeId, controls: bool, config: &Config) {
+        if controls {
+            self.deniers.remove(&witness);
+            self.follower.is_on = true;
+        } else if self.follower.is_on && !self.is_expected && config.is_witness(witness) {
+            self.deniers.insert(witness);
+            if config
+                .quorum()
+                .is_majority(|witness| self.deniers.contains(&witness))
+            {
+                self.deniers.clear();
+                self.follower.turn_off();
+            }
+        }
     }
 
     /// Whether a witness may listen to this start of a robot. If not, it asks the robot for a report.
@@ -77,18 +99,20 @@ impl Movement {
 impl Parts<'_> {
     pub(super) fn handle_movement(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
         let movement = &mut self.extensions.movement;
-        let robot = self.robot.as_ref().filter(|_| cx.config.is_witness(from));
+        let robot = self.robot.as_mut().filter(|_| cx.config.is_witness(from));
         match (message, robot) {
-            (Message::Ask, Some(robot)) => {
-                movement
-                    .follower
-                    .hear_question(from, robot.boot(), robot.state().speed(), cx);
+            (Message::Ask, Some(_)) => movement.follower.hear_question(from, cx),
+            (Message::Answer(answer), Some(robot)) => {
+                movement.follower.hear(from, &answer, robot.boot(), cx);
+                answer
+                    .pace
+                    .into_iter()
+                    .for_each(|percent| robot.set_pace(percent, cx));
             }
-            (Message::Answer(answer), Some(robot)) => movement.follower.hear(from, &answer, robot.boot(), cx),
             (Message::Report(report), _) => {
                 if let Some(leader) = &mut movement.leader {
                     leader.hear(from.robot(), report, cx);
-                    movement.note(from.robot(), Conduct::Reports(report.stamp.0), cx);
+                    movement.note(from.robot(), Conduct::Reports(report.stamp.boot), cx);
                 }
             }
             _ => {}
@@ -98,7 +122,10 @@ impl Parts<'_> {
     pub(super) fn step_movement(&mut self, cx: &mut Context<'_>) {
         let movement = &mut self.extensions.movement;
         if let Some(robot) = self.robot {
-            movement.follower.step(robot.boot(), robot.state().speed(), cx);
+            if !movement.follower.is_on {
+                robot.end_pace(cx);
+            }
+            movement.follower.step(robot.boot(), robot.speed(), cx);
         }
         if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_ref()) {
             // Robots report to the witness that has answered last. That must be one that can store.

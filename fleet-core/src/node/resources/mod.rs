@@ -3,6 +3,7 @@
 mod calls;
 mod claim;
 mod occupants;
+mod passage;
 mod reporter;
 mod requests;
 mod robot;

@@ -43,6 +43,9 @@ pub(crate) struct RobotRole {
     heartbeats: Heartbeats,
     /// The speed that the robot has without a limit.
     top_speed: OrderedFloat<f64>,
+    /// The speed at which it drives, and in how many percent of the time at that speed it gets through traffic.
+    speed: OrderedFloat<f64>,
+    pace: u16,
 }
 
 /// Starting and leaving.
@@ -50,6 +53,8 @@ impl RobotRole {
     pub(crate) fn new(robot: Robot, boot: u32, config: &Config) -> Self {
         RobotRole {
             top_speed: robot.speed().into(),
+            speed: robot.speed().into(),
+            pace: 100,
             service: Service::new(robot.id()),
             work: Work::new(robot, boot, config),
             bidder: Bidder::default(),
@@ -66,6 +71,8 @@ impl RobotRole {
             bidder: Bidder::default(),
             heartbeats: self.heartbeats.anew(boot),
             top_speed: self.top_speed,
+            speed: self.speed,
+            pace: self.pace,
         }
     }
 
@@ -334,7 +341,7 @@ impl RobotRole {
         cx: &mut Context<'_>,
     ) -> Result<(), Invalid> {
         self.work.set_charge(level, cx.config)?;
-        // A robot begins anew when it joins. An earlier order to charge would come twice, and halt the body in between.
+        // To join resets the charging. If the robot were sent to a charger before, it would be halted and sent again.
         if takes_part {
             energy::watch(&mut self.work, &self.service, cx);
             self.work.steer(&self.service, cx);
@@ -405,7 +412,25 @@ impl RobotRole {
 
     /// From now on the robot plans with at most this speed, and tells the witnesses so.
     pub(crate) fn limit_speed(&mut self, limit: Option<f64>, cx: &mut Context<'_>) {
-        let speed = self.top_speed.0.min(limit.unwrap_or(f64::INFINITY));
+        self.speed = self.top_speed.0.min(limit.unwrap_or(f64::INFINITY)).into();
+        self.set_pace(self.pace, cx);
+    }
+
+    /// The speed at which the body drives. Under traffic control, the robot plans with a lower one.
+    pub(crate) const fn speed(&self) -> f64 {
+        self.speed.0
+    }
+
+    pub(crate) fn end_pace(&mut self, cx: &mut Context<'_>) {
+        if self.pace != 100 {
+            self.set_pace(100, cx);
+        }
+    }
+
+    /// From now on the robot expects trips to take so many `percent` of their time on an empty floor.
+    pub(crate) fn set_pace(&mut self, percent: u16, cx: &mut Context<'_>) {
+        self.pace = percent.max(100);
+        let speed = self.speed.0 / (f64::from(self.pace) / 100.0);
         if speed != self.state().speed() {
             self.work.set_speed(speed, cx);
             self.heartbeats.repeat_introduction(cx.now.time);

@@ -27,6 +27,10 @@ impl Bodies {
         }
     }
 
+    pub(in crate::sim) fn is_removed(&self, slot: usize) -> bool {
+        self.removed.contains(&slot)
+    }
+
     pub(in crate::sim) fn lose(&mut self, slot: usize, now: Time) {
         self.lost.entry(slot).or_insert(now);
     }

@@ -122,15 +122,20 @@ impl Sim {
             }
         }
         orders.extend((have_all_reported && !view.is_started).then_some(FloorOrder::Start));
-        orders.iter().for_each(|order| self.order_floor(order, observer));
+        for order in &orders {
+            self.order_floor(order, observer);
+        }
     }
 
-    /// The person gives the order once, to all witnesses that lead.
-    pub(super) fn order_floor(&mut self, order: &FloorOrder, observer: &mut dyn Observer) {
+    /// Gives an order about the floor to all witnesses, once. Returns whether one has taken it.
+    pub fn order_floor(&mut self, order: &FloorOrder, observer: &mut dyn Observer) -> bool {
+        let mut is_taken = false;
         for witness in self.witnesses.clone() {
-            self.with(witness, observer, |node, now, travel| {
+            let taken = self.with(witness, observer, |node, now, travel| {
                 node.order_floor(now, order.clone(), travel).is_ok()
             });
+            is_taken |= taken == Some(true);
         }
+        is_taken
     }
 }

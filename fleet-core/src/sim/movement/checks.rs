@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use crate::condition::Condition;
 use crate::ids::RobotId;
-use crate::movement::discs_overlap;
+use crate::movement::{discs_overlap, reaches};
 use crate::place::Point;
+use crate::resource::{Purpose, Region};
 use crate::sim::happening::{Doing, Happening, Observer};
 use crate::sim::world::Sim;
 use crate::time::Time;
@@ -45,6 +46,9 @@ impl Checks {
             if let Some(other) = self.in_the_way(sim, robot) {
                 return Some(("T1", format!("{robot:?} is sent onto floor of {other:?}")));
             }
+            if let Some(name) = trespass(sim, robot) {
+                return Some(("R1", format!("{robot:?} is sent through {name} without a lease")));
+            }
         }
         let now = sim.now();
         if now < self.next_look {
@@ -76,6 +80,24 @@ impl Checks {
             .find(meets)
             .map(|slot| sim.slots[*slot].node.id().robot())
     }
+}
+
+/// A resource that the body of `robot` is told to drive through, and that its node does not hold.
+fn trespass(sim: &Sim, robot: RobotId) -> Option<&String> {
+    let slot = sim.index[&robot.node()];
+    let (place, lines) = (&sim.slots[slot], ahead(sim, slot));
+    let grant = place
+        .node
+        .resource_permit(&Purpose::Way, place.clock.show(sim.now()));
+    let is_crossed = |region: &Region| lines.iter().skip(1).any(|line| reaches(*line, *region, 0.0));
+    let mut crossed = sim
+        .config
+        .resources
+        .iter()
+        .filter(|it| it.regions.iter().any(is_crossed));
+    crossed
+        .find(|it| grant.is_none_or(|grant| grant.slot(&it.name).is_none()))
+        .map(|it| &it.name)
 }
 
 /// The lines that the body in `slot` will still drive, or its point.

@@ -1,6 +1,7 @@
 //! Draws the roadmaps of storms.
 
-use crate::movement::Roadmap;
+use crate::invalid::Invalid;
+use crate::movement::{Roadmap, RoadmapBuilder};
 use crate::place::Point;
 use crate::sim::draw::Random;
 use crate::travel::RoadMapSpec;
@@ -22,7 +23,9 @@ pub(super) fn draw(robots: usize, random: &mut Random) -> Drawn {
     let may_lack_room = random.chance(0.15);
     for attempt in 0.. {
         let (spec, mut traits) = lattice(2 + attempt / 4, random);
-        let roadmap = Roadmap::of_roads(&spec, RADIUS).expect("in range");
+        let has_lift = random.chance(0.15);
+        traits.extend(has_lift.then_some("map: lift"));
+        let roadmap = build(&spec, has_lift).expect("in range");
         let capacity = roadmap.capacity();
         let has_room = capacity.flaws.is_empty() && capacity.robots >= robots;
         if roadmap.lane_count() > 0 && (has_room || (may_lack_room && starts(&roadmap).len() > robots)) {
@@ -39,12 +42,44 @@ pub(super) fn draw(robots: usize, random: &mut Random) -> Drawn {
     unreachable!("the lattices grow until one has room")
 }
 
+/// With a lift, that is left of the first vertex, and leads to a corridor far away.
+fn build(spec: &RoadMapSpec, has_lift: bool) -> Result<Roadmap, Invalid> {
+    let mut builder = RoadmapBuilder::new(RADIUS)?;
+    spec.vertices
+        .iter()
+        .try_for_each(|point| builder.vertex(*point).map(drop))?;
+    let mut roads: Vec<_> = spec
+        .edges
+        .iter()
+        .map(|road| (road.from, road.to, road.length, road.one_way))
+        .collect();
+    if has_lift {
+        let [below, above, room] = [-1.0, -8.0, -10.0].map(|x| builder.vertex(Point::new(x, 0.0)));
+        let (below, above) = (below?, above?);
+        roads.extend([(0, below, 1.0, false), (above, room?, 2.0, false)]);
+        builder.ride(below, above, 7.0)?;
+        builder.ride(above, below, 7.0)?;
+    }
+    for (from, to, length, is_one_way) in roads {
+        builder.road(from, to, &[], length)?;
+        if !is_one_way {
+            builder.road(to, from, &[], length)?;
+        }
+    }
+    builder.build()
+}
+
 /// Connected vertices on which robots can all stand at once.
 pub(super) fn starts(roadmap: &Roadmap) -> Vec<Point> {
     let mut points: Vec<Point> = Vec::new();
     for vertex in (0..roadmap.vertex_count() as u32).filter(|vertex| roadmap.is_connected(*vertex)) {
         let point = roadmap.point(vertex);
-        if points.iter().all(|other| other.distance(point) >= 2.0 * RADIUS) {
+        // A lift holds one robot.
+        let is_in_lift = roadmap
+            .lanes_from(vertex)
+            .iter()
+            .any(|lane| roadmap.lane(*lane).by_lift);
+        if !is_in_lift && points.iter().all(|other| other.distance(point) >= 2.0 * RADIUS) {
             points.push(point);
         }
     }

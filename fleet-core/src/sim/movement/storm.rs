@@ -4,8 +4,11 @@ use std::time::Duration;
 
 use super::checks::Checks;
 use super::maps::{self, TOLERANCE};
-use crate::movement::{Closure, Defect, FloorOrder, Rules};
+use crate::action::Action;
+use crate::movement::{Closure, Defect, FloorOrder, Roadmap, Rules};
+use crate::output::Event;
 use crate::place::{Place, Point, Pose};
+use crate::resource::{Change, Kind, Region, Resource};
 use crate::sim::draw::{Random, time};
 use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
@@ -29,11 +32,13 @@ pub const COVERED: &[&str] = &[
     "map: crossing lanes",
     "map: dead ends",
     "map: full core",
+    "map: lift",
     "map: one-way lanes",
     "map: too little room",
     "order: close",
     "planner: nonsense",
     "planner: nothing",
+    "resource: lease",
     "robot: made way",
     "robot: removed",
     "robot: reported as blocked",
@@ -89,10 +94,16 @@ impl FloorStorm {
         for (_, task) in &mut storm.tasks {
             let mut spec = TaskSpec::from(task.clone());
             spec.stops.iter_mut().for_each(|stop| stop.place = place().into());
-            *task = Task::new(spec).expect("valid");
+            let with = |task: Task, (stop, action): (usize, &Action)| task.with_action(stop, action.clone());
+            let moved = Task::new(spec).and_then(|moved| task.actions().try_fold(moved, with));
+            *task = moved.expect("valid");
         }
         let config = &mut storm.config;
         (config.chargers.iter_mut().chain(&mut config.refuges)).for_each(|at| *at = Place::Point(place()));
+        if has_room && random.chance(0.3) {
+            config.resources = resources(&mut config.chargers, &roadmap, &mut random);
+        }
+        let mut place = || places[random.below(places.len() as u32) as usize];
         let [parking, stations, corners] = [(); 3].map(|()| [place(), place()]);
         let rules = Rules::new(roadmap, TOLERANCE).expect("a roadmap with lanes");
         let mut rules = rules.with_ahead(random.corner(0.0, 5.0)).expect("in range");
@@ -224,6 +235,35 @@ impl FloorStorm {
     }
 }
 
+/// Doors across lanes, a bay at the end of a dead end, and a charger. None takes vertices from the core.
+fn resources(chargers: &mut Vec<Place>, roadmap: &Roadmap, random: &mut Random) -> Vec<Resource> {
+    let mut all = Vec::new();
+    for k in 0..=random.below(3) {
+        let lane = roadmap.lane(random.below(roadmap.lane_count() as u32));
+        let (from, to) = (roadmap.point(lane.from), roadmap.point(lane.to));
+        let middle = Point::new((from.x() + to.x()) / 2.0, (from.y() + to.y()) / 2.0);
+        let centre = if random.chance(0.5) { from } else { middle };
+        let mut door = Resource::new(format!("door-{k}"), Kind::Door);
+        door.regions
+            .extend((!lane.by_lift).then(|| Region::between(centre, centre).grown(0.1)));
+        all.extend((!lane.by_lift).then_some(door));
+    }
+    let mut vertices =
+        (0..roadmap.vertex_count() as u32).filter(|vertex| roadmap.dead_end(*vertex).is_some());
+    if let Some(end) = vertices.find(|vertex| roadmap.lanes_from(*vertex).len() == 1) {
+        let mut bay = Resource::new("bay", Kind::Bay);
+        bay.regions
+            .push(Region::between(roadmap.point(end), roadmap.point(end)).grown(0.9));
+        all.extend((roadmap.point(end).y() < -1.5).then_some(bay));
+    }
+    all.push(Resource {
+        stops: chargers.split_off(1),
+        ..Resource::new("charger", Kind::Charger)
+    });
+    chargers.clear();
+    all
+}
+
 /// A promise, and how it was broken.
 type Broken = (&'static str, String);
 
@@ -262,6 +302,17 @@ impl Watch<'_> {
 
 impl Observer for Watch<'_> {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
+        if let Happening::Event {
+            event:
+                Event::Resource {
+                    change: Change::Granted(_),
+                    ..
+                },
+            ..
+        } = happening
+        {
+            self.coverage.count("resource: lease", 1);
+        }
         self.invariants.observe(now, happening);
         self.checks.observe(now, happening);
         self.observer.observe(now, happening);

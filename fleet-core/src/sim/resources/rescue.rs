@@ -13,7 +13,13 @@ impl Sim {
         for slot in self.robots.clone() {
             let place = &mut self.slots[slot];
             let was_down = std::mem::replace(&mut place.seen_down, !place.up);
-            if was_down && !place.up && self.carry_out(slot, observer) {
+            // Under traffic control the floor beside a resource may be another robot's, so the body goes off the floor.
+            let is_controlled = place.program.rules.is_some();
+            let is_out = |sim: &mut Sim, observer: &mut dyn Observer| match is_controlled {
+                true => sim.floor.is_removed(slot),
+                false => sim.carry_out(slot, observer),
+            };
+            if was_down && !place.up && is_out(self, observer) {
                 self.free_after(slot, observer);
             }
         }

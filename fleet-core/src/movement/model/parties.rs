@@ -1,0 +1,319 @@
+//! The witnesses and robots of the model.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
+
+use crate::config::Config;
+use crate::context::{Calendar, Context};
+use crate::ids::NodeId;
+use crate::movement::message::{Answer, Intent, Message, Report};
+use crate::movement::{Follower, Leader, Posture, Roadmap, Rules, Way};
+use crate::output::{Outbox, Output};
+use crate::place::Point;
+use crate::store::{self, Host, Store, StoreMessage};
+use crate::time::Time;
+use crate::transport::Destination;
+use crate::travel::{Euclidean, RoadMapSpec};
+use crate::wire;
+
+/// The start and the goal of each robot.
+const ENDS: [[Point; 2]; 2] = [
+    [Point::new(-1.0, 0.0), Point::new(1.0, 0.0)],
+    [Point::new(0.0, -1.0), Point::new(0.0, 1.0)],
+];
+/// The number of the first robot among the nodes. The witnesses come before it.
+const ROBOTS: usize = 3;
+
+const fn id(node: usize) -> NodeId {
+    NodeId::from_u128(node as u128 + 1)
+}
+
+pub(super) fn rules() -> &'static Rules {
+    static RULES: LazyLock<Rules> = LazyLock::new(|| {
+        let mut roads = RoadMapSpec::default();
+        for ends in ENDS {
+            let [from, to] = ends.map(|end| roads.vertex(end));
+            roads.one_way(from, to, 2.0);
+        }
+        let roadmap = Roadmap::of_roads(&roads, 0.45).unwrap();
+        assert_eq!(roadmap.lane_count(), 2);
+        Rules::new(roadmap, 0.05).unwrap().with_robots(2)
+    });
+    &RULES
+}
+
+/// A frame between a witness and the robot of this number.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Frame {
+    Report(usize, Report),
+    Answer(usize, Arc<Answer>),
+}
+
+impl Frame {
+    /// The robot that receives it. A report can reach any witness.
+    pub(super) const fn robot(&self) -> Option<usize> {
+        match self {
+            Frame::Report(..) => None,
+            Frame::Answer(robot, _) => Some(*robot),
+        }
+    }
+}
+
+impl Ord for Frame {
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        crate::ledger::fingerprint(self).cmp(&crate::ledger::fingerprint(other))
+    }
+}
+
+impl PartialOrd for Frame {
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+type Mail = Vec<(NodeId, Arc<[u8]>)>;
+
+/// Lets a node act. Adds its frames about floor to `frames`, and returns those of the store.
+fn act(node: usize, seconds: u64, frames: &mut BTreeSet<Frame>, what: impl FnOnce(&mut Context<'_>)) -> Mail {
+    static CONFIG: LazyLock<Config> = LazyLock::new(|| Config {
+        witnesses: (0..ROBOTS).map(id).collect(),
+        ..Config::new(id(0))
+    });
+    let (mut out, mut mail) = (Outbox::new(id(node)), Vec::new());
+    what(&mut Context {
+        now: Calendar::default().at(Time::from_secs(seconds)),
+        config: &CONFIG,
+        scheme: &CONFIG.scheme,
+        allocator: None,
+        travel: &mut Euclidean,
+        out: &mut out,
+    });
+    while let Some(output) = out.next() {
+        let Output::Send(sent) = output else { continue };
+        let Destination::Node(to) = sent.to else { continue };
+        if wire::extension(&sent.frame) == Some(store::KIND) {
+            if !matches!(decode(&sent.frame), StoreMessage::Summary { .. }) {
+                mail.push((to, sent.frame));
+            }
+            continue;
+        }
+        frames.insert(match decode(&sent.frame) {
+            Message::Report(report) => Frame::Report(node - ROBOTS, report),
+            Message::Answer(answer) => Frame::Answer(usize::from(to != id(ROBOTS)), answer.into()),
+            Message::Ask => unreachable!("only a whole node asks"),
+        });
+    }
+    mail
+}
+
+fn decode<T: serde::de::DeserializeOwned>(frame: &[u8]) -> T {
+    wire::decode_extension(frame, usize::MAX).unwrap()
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Witness {
+    number: usize,
+    boot: u32,
+    seconds: u64,
+    store: Store,
+    leader: Leader,
+    pub(super) leads: bool,
+    /// What its store has sent since the last tick, and nobody has heard.
+    mail: Mail,
+}
+
+impl Witness {
+    pub(super) fn new(number: usize) -> Self {
+        Witness {
+            number,
+            boot: 1,
+            seconds: 0,
+            store: Store::default(),
+            leader: Leader::new(rules().clone(), &[]).unwrap(),
+            leads: false,
+            mail: Vec::new(),
+        }
+    }
+
+    pub(super) const fn has_mail(&self) -> bool {
+        !self.mail.is_empty()
+    }
+
+    pub(super) fn copy(&mut self, other: &Witness) {
+        self.store = Store::default();
+        self.store.recover(&mut other.store.memory().collect());
+        self.seconds = other.seconds;
+    }
+
+    pub(super) fn lead(&mut self, frames: &mut BTreeSet<Frame>) {
+        self.leads = true;
+        self.run(frames, |_, _, _| ());
+    }
+
+    pub(super) fn tick(&mut self, seconds: u64, frames: &mut BTreeSet<Frame>) {
+        self.seconds += seconds;
+        self.mail.clear();
+        self.run(frames, |_, _, _| ());
+    }
+
+    pub(super) fn restart(&mut self, frames: &mut BTreeSet<Frame>) {
+        let before = std::mem::replace(self, Witness::new(self.number));
+        self.copy(&before);
+        self.boot = before.boot + 1;
+        self.lead(frames);
+    }
+
+    pub(super) fn hear(&mut self, robot: usize, report: Report, frames: &mut BTreeSet<Frame>) {
+        self.run(frames, |witness, _, cx| {
+            witness.leader.hear(id(ROBOTS + robot).robot(), report, cx)
+        });
+    }
+
+    /// Unless the talk `is_whole`, this witness does not hear that `other` has accepted.
+    pub(super) fn talk(&mut self, other: &mut Witness, is_whole: bool, frames: &mut BTreeSet<Frame>) {
+        while self.has_mail() {
+            other.read(self, |_| true, frames);
+            self.read(
+                other,
+                |message| is_whole || !matches!(message, StoreMessage::Accepted { .. }),
+                frames,
+            );
+        }
+    }
+
+    fn read(
+        &mut self,
+        sender: &mut Witness,
+        arrives: impl Fn(&StoreMessage) -> bool,
+        frames: &mut BTreeSet<Frame>,
+    ) {
+        for (to, frame) in std::mem::take(&mut sender.mail) {
+            let (from, message) = (id(sender.number), decode(&frame));
+            if to == id(self.number) && arrives(&message) {
+                self.run(frames, |witness, host, cx| {
+                    witness.store.handle(host, from, message, cx)
+                });
+            }
+        }
+    }
+
+    fn run(
+        &mut self,
+        frames: &mut BTreeSet<Frame>,
+        input: impl FnOnce(&mut Witness, Host, &mut Context<'_>),
+    ) {
+        let me = id(self.number);
+        let host = Host {
+            id: me,
+            boot: self.boot,
+            is_robot: false,
+            is_witness: true,
+            votes: true,
+        };
+        let mail = act(self.number, self.seconds, frames, |cx| {
+            input(self, host, cx);
+            loop {
+                self.leader.step(self.leads.then_some(me), &mut self.store, cx);
+                self.store.step(host, cx);
+                let Some(frame) = cx.out.next_own_extension() else {
+                    break;
+                };
+                self.store.handle(host, me, decode(&frame), cx);
+            }
+            self.leader.step(self.leads.then_some(me), &mut self.store, cx);
+        });
+        self.mail.extend(mail);
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Robot {
+    number: usize,
+    boot: u32,
+    seconds: u64,
+    follower: Follower,
+    intent: Intent,
+    here: Point,
+    /// Where the robot loop would send the body.
+    sent_to: Option<Point>,
+}
+
+impl Robot {
+    pub(super) fn new(number: usize) -> Self {
+        let mut follower = Follower::default();
+        follower.is_on = true;
+        Robot {
+            number,
+            boot: 1,
+            seconds: 0,
+            follower,
+            intent: Intent::Idle,
+            here: ENDS[number][0],
+            sent_to: None,
+        }
+    }
+
+    pub(super) const fn goal(&self) -> Point {
+        ENDS[self.number][1]
+    }
+
+    pub(super) fn has_crossed(&self) -> bool {
+        self.here == self.goal()
+    }
+
+    pub(super) const fn may_drive(&self) -> bool {
+        self.sent_to.is_some()
+    }
+
+    /// All that the body may be on.
+    pub(super) fn line(&self) -> [Point; 2] {
+        [self.here, self.sent_to.unwrap_or(self.here)]
+    }
+
+    pub(super) fn repeat(&mut self, frames: &mut BTreeSet<Frame>) {
+        self.seconds += 1;
+        self.run(None, frames);
+    }
+
+    pub(super) fn want(&mut self, intent: Intent, frames: &mut BTreeSet<Frame>) {
+        self.intent = intent;
+        self.run(None, frames);
+    }
+
+    pub(super) fn restart(&mut self, frames: &mut BTreeSet<Frame>) {
+        *self = Robot {
+            boot: self.boot + 1,
+            here: self.here,
+            ..Robot::new(self.number)
+        };
+        self.want(Intent::Goal(self.goal()), frames);
+    }
+
+    pub(super) fn drive(&mut self, frames: &mut BTreeSet<Frame>) {
+        self.here = self.line()[1];
+        self.run(None, frames);
+    }
+
+    pub(super) fn hear(&mut self, answer: &Answer, frames: &mut BTreeSet<Frame>) {
+        self.run(Some(answer), frames);
+    }
+
+    fn run(&mut self, answer: Option<&Answer>, frames: &mut BTreeSet<Frame>) {
+        let posture = Posture {
+            intent: self.intent,
+            here: Some(self.here),
+            is_still: true,
+        };
+        act(ROBOTS + self.number, self.seconds, frames, |cx| {
+            answer
+                .iter()
+                .for_each(|answer| self.follower.hear(id(0), answer, self.boot, cx));
+            self.follower.way(posture, cx.now.time);
+            self.follower.step(self.boot, 1.0, cx);
+            self.sent_to = match self.follower.way(posture, cx.now.time) {
+                Some(Way::Drive(path)) => path.points.first().copied(),
+                _ => None,
+            };
+        });
+    }
+}

@@ -1,0 +1,138 @@
+//! The resources on a way that [traffic control](crate::movement) has granted.
+//!
+//! The table gives the floor of a resource to one robot at a time. So a robot asks only when it stands before the resource
+//! with that floor, and no other robot of the fleet can be ahead of it in the queue.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::context::Context;
+use crate::movement::{Path, Way, reaches};
+use crate::node::Parts;
+use crate::place::Point;
+use crate::resource::{Kind, Need, Purpose, Resource};
+use crate::task::Priority;
+
+/// A line that comes within so many metres of a resource needs it. This is below any tolerance, so the table has given the
+/// robot the zone of each resource that it asks for.
+const MARGIN: f64 = 0.005;
+
+type Names<'a> = BTreeSet<&'a String>;
+
+impl Parts<'_> {
+    /// Returns the part of `way` for which the robot holds the resources. Asks for those that it needs next, and lets go
+    /// of those behind it.
+    pub(in crate::node) fn through_resources(
+        &mut self,
+        mut way: Way,
+        is_still: bool,
+        cx: &mut Context<'_>,
+    ) -> Way {
+        let (resources, requests) = (&cx.config.resources, &mut self.extensions.resources.requests);
+        let Some(robot) = self.robot.as_ref().filter(|_| !resources.is_empty()) else {
+            return way;
+        };
+        let slots = |purpose| {
+            let grant = requests.get(&purpose).and_then(|claim| claim.permit(cx.now.time));
+            Vec::from_iter(
+                grant
+                    .iter()
+                    .flat_map(|grant| &grant.slots)
+                    .map(|slot| slot.resource.clone()),
+            )
+        };
+        let (held, charger) = (slots(Purpose::Way), slots(Purpose::Charging));
+        let (here, task) = (robot.state().pose().place, robot.task_in_hand());
+        let stop = task.and_then(|task| robot.next_stop(task.id()));
+        let at_stop = resources
+            .iter()
+            .filter(|it| stop.is_some_and(|stop| it.covers(stop)));
+        let at_stop: Names<'_> = at_stop
+            .map(|it| &it.name)
+            .filter(|name| !charger.contains(name))
+            .collect();
+        let around = here
+            .point()
+            .map(|here| crossed(resources, [here; 2]))
+            .unwrap_or_default();
+
+        // What each line needs, or the stop once the robot is there.
+        let needs = match &way {
+            Way::Drive(path) => lines(path)
+                .map(|ends| &crossed(resources, ends[0]) | &crossed(resources, ends[1]))
+                .collect(),
+            Way::Arrived => alloc::vec![&at_stop | &around],
+            _ => Vec::new(),
+        };
+        let is_held = |names: &&Names<'_>| names.iter().all(|name| held.contains(name));
+        let free = needs.iter().take_while(is_held).count();
+        if let Some(next) = needs.first().filter(|_| free == 0) {
+            let mut names = next.clone();
+            // One lease for a whole passage saves stops within it.
+            needs
+                .iter()
+                .take_while(|names| !names.is_empty())
+                .for_each(|more| names.extend(more));
+            let claim = requests.get(&Purpose::Way);
+            let is_asked = |name: &&String| claim.is_some_and(|claim| claim.need().names().contains(name));
+            let waits = claim.is_some_and(|claim| claim.grant().is_none()) && next.iter().all(is_asked);
+            if is_still && !waits {
+                let need = Need::All(names.into_iter().cloned().collect());
+                requests.ask(Purpose::Way, need, Priority::Critical, robot.boot(), cx);
+            }
+            return Way::Resource(if let Way::Drive(path) = way {
+                Some(path.passed)
+            } else {
+                None
+            });
+        }
+        // A body that brakes may still roll into what lies ahead.
+        if is_still || matches!(way, Way::Drive(_)) {
+            let is_near = |name: &String| at_stop.contains(name) && !matches!(way, Way::Drive(_) | Way::End);
+            let is_needed = |name: &&String| {
+                around.contains(name)
+                    || is_near(name)
+                    || needs[..free].iter().any(|names| names.contains(name))
+            };
+            let kept: Vec<&String> = held.iter().filter(is_needed).collect();
+            if kept.len() < held.len() || held.is_empty() {
+                requests.narrow_way(|name| kept.iter().any(|kept| *kept == name), cx);
+            }
+        }
+        if let Way::Drive(path) = &mut way {
+            path.points.truncate(free);
+        }
+        way
+    }
+}
+
+/// The two lines of each step on `path`. They differ only for a ride, which has one point on each level.
+fn lines(path: &Path) -> impl Iterator<Item = [[Point; 2]; 2]> + '_ {
+    let starts = [path.from].into_iter().chain(path.points.iter().copied());
+    starts.zip(&path.points).map(|(from, to)| match path.by_lift {
+        true => [[from; 2], [*to; 2]],
+        false => [[from, *to]; 2],
+    })
+}
+
+/// The resources that a robot needs to drive along `line`. It may drive over the stops of bays, docks and chargers.
+fn crossed(resources: &[Resource], line: [Point; 2]) -> Names<'_> {
+    let is_crossed = |resource: &&Resource| {
+        let is_passed = matches!(resource.kind, Kind::Door | Kind::Lift | Kind::Zone);
+        let count = if is_passed {
+            usize::MAX
+        } else {
+            resource.regions.len()
+        };
+        resource
+            .areas()
+            .take(count)
+            .any(|area| reaches(line, area, MARGIN))
+    };
+    resources
+        .iter()
+        .filter(is_crossed)
+        .map(|resource| &resource.name)
+        .collect()
+}

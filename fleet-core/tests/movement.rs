@@ -1,0 +1,5 @@
+//! Traffic control in whole fleets.
+
+mod floor;
+mod nodes;
+mod storms;

@@ -1,0 +1,67 @@
+//! Storms on drawn roadmaps keep T1 to T4, and find the bugs that are put back.
+
+use fleet_core::Strategy;
+use fleet_core::planted::Bug;
+use fleet_core::sim::movement::FloorStorm;
+use fleet_core::sim::{Fingerprint, Scale, Violation};
+
+use crate::planted::search;
+
+const SMALL: Scale = Scale {
+    robots: 4,
+    tasks: 6,
+    ..Scale::SMALL
+};
+
+fn storm(seed: u64) -> Option<Violation> {
+    FloorStorm::draw(seed, SMALL).run(&mut ()).violation
+}
+
+#[test]
+fn no_strategy_breaks_a_promise() {
+    for strategy in [Strategy::Centralized, Strategy::Distributed, Strategy::Hybrid] {
+        for seed in 0..12 {
+            let scale = Scale {
+                strategy,
+                among_robots: seed % 3 == 0,
+                ..SMALL
+            };
+            let verdict = FloorStorm::draw(seed, scale).run(&mut ());
+            assert_eq!(verdict.violation, None, "seed {seed}, {scale:?}");
+        }
+    }
+}
+
+#[test]
+fn the_same_seed_gives_the_same_run() {
+    let run = |seed| {
+        let mut fingerprint = Fingerprint::new();
+        FloorStorm::draw(seed, SMALL).run(&mut fingerprint);
+        fingerprint
+    };
+    assert_eq!(run(1), run(1));
+    assert_ne!(run(1), run(2));
+}
+
+#[test]
+fn mistakes_of_the_table_send_two_robots_onto_the_same_floor() {
+    for bug in [
+        Bug::GrantBeforeStoring,
+        Bug::ExpiringGrants,
+        Bug::ForgetTable,
+        Bug::MissingConflict,
+        Bug::ObeyOldGrant,
+    ] {
+        search(bug, "T1", storm);
+    }
+}
+
+#[test]
+fn a_ring_of_moves_waits_in_a_circle() {
+    search(Bug::RingOfMoves, "T2", storm);
+}
+
+#[test]
+fn without_the_escort_some_robots_never_arrive() {
+    search(Bug::NoEscort, "T3", storm);
+}
