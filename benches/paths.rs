@@ -1,12 +1,15 @@
-//! The planner of paths beside the records of the League of Robot Runners 2023, and the time of its steps.
+//! The planner of paths beside the records of the League of Robot Runners 2023, the time of its steps, and whole fleets
+//! with grants beside ghosts.
 //!
-//! `FLEET_DATA=FOLDER cargo bench -p fleet-benches --bench paths -- [EFFORT]`. The folder has the league's problems in
-//! `lorr/main_round_2023`.
+//! `FLEET_DATA=FOLDER cargo bench -p fleet-benches --bench paths -- [EFFORT] [lockstep|grants]`. The folder has the
+//! league's problems in `lorr/main_round_2023` and `lorr/example_problems`.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use fleet_core::movement::PlannerSettings;
+use fleet_examples::grants::{Comparison, Course};
 use fleet_examples::lockstep::{Figures, Problem, Run};
 use fleet_examples::readers::Options;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -19,6 +22,13 @@ const RECORDS: [(&str, u32, u64); 3] = [
     ("MR23-I-05", 1000, 7432),
 ];
 const SEEDS: u64 = 5;
+/// The problems that whole fleets run, below `lorr`: 400 robots on 64 x 64 cells, and 100 on 32 x 32.
+const COURSES: [&str; 2] = [
+    "example_problems/random.domain/random-example_400.json",
+    "main_round_2023/MR23-I-04.json",
+];
+/// A fleet can look fine for 1,000 s, and then jam for good.
+const DURATION: Duration = Duration::from_secs(4000);
 
 fn run(problem: &Problem, settings: &PlannerSettings, steps: u32) -> Result<Figures, Box<dyn Error>> {
     let mut run = Run::new(problem, settings)?;
@@ -78,11 +88,47 @@ fn drawn(side: usize, robots: usize) -> Result<Problem, Box<dyn Error>> {
     Ok(Problem::open(&path, &options)?)
 }
 
+fn grants(folder: Option<&Path>) -> Result<(), Box<dyn Error>> {
+    let mut courses = Vec::new();
+    for name in COURSES {
+        match folder
+            .map(|folder| folder.join("lorr").join(name))
+            .filter(|path| path.is_file())
+        {
+            Some(path) => courses.push(Course::of_problem(&Problem::open(&path, &Options::default())?)),
+            None => eprintln!("skipped lorr/{name} with grants: FLEET_DATA names no folder that has it"),
+        }
+    }
+    courses.push(Course::plant(12, 0)?);
+    println!("\n{}", Comparison::HEAD);
+    for course in &courses {
+        println!("{}", Comparison::run(course, DURATION, 0)?);
+    }
+    Ok(())
+}
+
 fn main() -> Result<(), Box<dyn Error>> {
-    let effort = std::env::args().skip(1).find_map(|word| word.parse().ok());
-    let effort = effort.unwrap_or(PlannerSettings::DEFAULT_EFFORT);
-    match std::env::var_os("FLEET_DATA").map(PathBuf::from) {
-        Some(folder) => records(&folder, effort)?,
+    let words: Vec<String> = std::env::args().skip(1).collect();
+    let effort = words.iter().find_map(|word| word.parse().ok());
+    let only = words
+        .iter()
+        .find(|word| ["lockstep", "grants"].contains(&word.as_str()));
+    let folder = std::env::var_os("FLEET_DATA").map(PathBuf::from);
+    if only.is_none_or(|part| part == "lockstep") {
+        lockstep(
+            folder.as_deref(),
+            effort.unwrap_or(PlannerSettings::DEFAULT_EFFORT),
+        )?;
+    }
+    if only.is_none_or(|part| part == "grants") {
+        grants(folder.as_deref())?;
+    }
+    Ok(())
+}
+
+fn lockstep(folder: Option<&Path>, effort: u32) -> Result<(), Box<dyn Error>> {
+    match folder {
+        Some(folder) => records(folder, effort)?,
         None => eprintln!(
             "skipped MR23-I-03, MR23-I-04 and MR23-I-05: FLEET_DATA names no folder with published problems"
         ),

@@ -5,13 +5,15 @@ use std::ops::RangeInclusive;
 
 use clap::builder::RangedU64ValueParser;
 use clap::error::ErrorKind;
-use clap::{CommandFactory, Parser, ValueEnum};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, ValueEnum};
 use fleet_core::Scheduling;
 use fleet_core::planted::Bug;
 use fleet_core::sim::Scale;
 use fleet_examples::run::Strategy;
 
 use crate::plant;
+use crate::subject::Subject;
 
 const AFTER: &str = "\
 Examples:
@@ -19,6 +21,7 @@ Examples:
   soak --seeds 500 --scale large                     fifty robots each
   soak --witnesses 5 --among-robots                  robots that are witnesses themselves
   soak --broken-assumptions                          lost folders, copied robots, other settings
+  soak --of traffic --robots 12                      traffic control, on drawn maps
   soak --seed 17 --trace                             one storm, and all that happens in it
   soak --seed 17 --leave-out 3,8-12 --trace          the same without some of its parts
 
@@ -65,12 +68,11 @@ pub(crate) struct Args {
     #[arg(long, value_name = "COUNT", value_parser = up_to(THREADS))]
     threads: Option<u64>,
 
-    /// Storm this part of the library in place of the tasks. The seed then chooses the fleet.
+    /// Storm this part of the library in place of the tasks. For settings and updates, the seed chooses the fleet.
     #[arg(long, value_enum, value_name = "PART", help_heading = "Storm", conflicts_with_all = [
-        "scale", "robots", "witnesses", "tasks", "teams", "among_robots", "strategy", "plan_based", "invited",
-        "broken_assumptions", "leave_out", "trace", "resources",
+        "teams", "plan_based", "invited", "broken_assumptions", "leave_out", "resources",
     ])]
-    pub(crate) of: Option<crate::subject::Subject>,
+    pub(crate) of: Option<Subject>,
 
     /// How large a storm is: 8 robots, 3 witnesses and 30 tasks, or 50, 3 and 200.
     #[arg(long, value_enum, default_value_t = Size::Small, help_heading = "Storm")]
@@ -189,11 +191,34 @@ fn up_to(most: u64) -> RangedU64ValueParser {
 impl Args {
     /// The command line, if it makes sense; otherwise the program ends here.
     pub(crate) fn get() -> Self {
-        let args = Args::parse();
-        if let Err(words) = args.check() {
+        let matches = Args::command().get_matches();
+        let args = Args::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
+        if let Err(words) = args.check_subject(&matches).and_then(|()| args.check()) {
             Args::command().error(ErrorKind::ValueValidation, words).exit();
         }
         args
+    }
+
+    /// Refuses the options that a storm which draws its own fleet would ignore.
+    fn check_subject(&self, matches: &ArgMatches) -> Result<(), String> {
+        let options = [
+            "scale",
+            "robots",
+            "witnesses",
+            "tasks",
+            "among_robots",
+            "strategy",
+            "trace",
+        ];
+        let is_given = |option: &&str| matches.value_source(option) == Some(ValueSource::CommandLine);
+        match (self.of, options.into_iter().find(is_given)) {
+            (Some(subject), Some(option)) if subject != Subject::Traffic => Err(format!(
+                "the argument '--of {}' cannot be used with '--{}'",
+                subject.name(),
+                option.replace('_', "-")
+            )),
+            _ => Ok(()),
+        }
     }
 
     fn check(&self) -> Result<(), String> {

@@ -15,10 +15,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use args::Args;
-use fleet_core::sim::{Astray, Observer};
+use fleet_core::sim::{Astray, movement};
 use fleet_examples::program::stop_on_signal;
 use progress::Progress;
-use storms::{Broken, Outcome, Plan, run_storm};
+use storms::{Broken, Plan, run_storm};
+use subject::Subject;
 use summary::{Failure, Smaller, Summary, Tally};
 use trace::Trace;
 
@@ -95,7 +96,7 @@ impl Soak<'_> {
     /// What is about to be run.
     fn announcement(&self) -> String {
         let plan = self.plan();
-        if let Some(subject) = plan.of {
+        if let Some(subject) = plan.of.filter(|subject| *subject != Subject::Traffic) {
             return format!(
                 "{} storms of {} from seed {}",
                 plan.count,
@@ -103,13 +104,14 @@ impl Soak<'_> {
                 plan.from
             );
         }
+        let traffic = plan.of.map_or("", |_| "traffic: ");
         let among = if plan.scale.among_robots {
             " among them"
         } else {
             ""
         };
         format!(
-            "{} robots, {} witnesses{among}, {} tasks{}; {}{}{}; {} on {} threads{}",
+            "{traffic}{} robots, {} witnesses{among}, {} tasks{}; {}{}{}; {} on {} threads{}",
             plan.scale.robots,
             plan.scale.witnesses,
             plan.scale.tasks,
@@ -140,8 +142,14 @@ impl Soak<'_> {
         if plan.of.is_some() {
             tally.coverage.clear(); // those names are for storms of tasks
         }
+        if plan.of == Some(Subject::Traffic) {
+            let names = movement::COVERED.iter();
+            tally
+                .coverage
+                .extend(names.map(|name| (*name, Default::default())));
+        }
         if let Some(seed) = self.args.seed.filter(|_| self.args.trace) {
-            tally.add(outcome(seed, &plan.storm(seed), &mut Trace));
+            tally.add(plan.run_one(seed, &mut Trace));
             return tally;
         }
         if plan.resources {
@@ -227,7 +235,7 @@ impl Soak<'_> {
         let failures = tally.failures.iter();
         Summary {
             scale: plan.scale.into(),
-            of: plan.of.map(subject::Subject::name),
+            of: plan.of.map(Subject::name),
             teams: plan.scale.teams,
             strategy: plan.scale.strategy,
             plan_based: self.args.plan_based,
@@ -250,14 +258,5 @@ impl Soak<'_> {
             violations: tally.violations,
             smaller,
         }
-    }
-}
-
-fn outcome(seed: u64, storm: &Astray, observer: &mut dyn Observer) -> Outcome {
-    let (broken, coverage) = run_storm(storm, observer);
-    Outcome {
-        seed,
-        broken,
-        coverage,
     }
 }

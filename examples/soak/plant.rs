@@ -12,6 +12,7 @@ pub(crate) fn parse(name: &str) -> Result<Bug, String> {
             .chain(Bug::OF_ENERGY)
             .chain(Bug::OF_LOADS)
             .chain(Bug::OF_UPDATES)
+            .chain(Bug::OF_MOVEMENT)
     };
     let found = all().find(|bug| bug.name() == name);
     found.ok_or_else(|| {

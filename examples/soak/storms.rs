@@ -87,6 +87,19 @@ impl Plan<'_> {
         });
     }
 
+    /// Runs the storm of one seed.
+    pub(crate) fn run_one(&self, seed: u64, observer: &mut dyn Observer) -> Outcome {
+        let (broken, coverage) = match self.of {
+            Some(subject) => catch_panic(|| subject.storm(seed, self.scale, observer)),
+            None => run_storm(&self.storm(seed), observer),
+        };
+        Outcome {
+            seed,
+            broken,
+            coverage,
+        }
+    }
+
     /// What one thread does.
     fn work(&self, next: &AtomicU64, ends: [&AtomicBool; 2], told: &SyncSender<Outcome>) {
         plant::plant(self.plant);
@@ -95,17 +108,7 @@ impl Plan<'_> {
             if number >= self.count {
                 return;
             }
-            let seed = self.from + number;
-            let (broken, coverage) = match self.of {
-                Some(subject) => catch_panic(|| subject.storm(seed)),
-                None => run_storm(&self.storm(seed), &mut ()),
-            };
-            let outcome = Outcome {
-                seed,
-                broken,
-                coverage,
-            };
-            if told.send(outcome).is_err() {
+            if told.send(self.run_one(self.from + number, &mut ())).is_err() {
                 return;
             }
         }

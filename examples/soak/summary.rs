@@ -57,7 +57,7 @@ pub(crate) struct Size {
 pub(crate) struct Summary {
     pub(crate) scale: Size,
     pub(crate) teams: u32,
-    /// The part that was stormed. The sizes and the strategy then mean nothing.
+    /// The part that was stormed. The sizes and the strategy then mean nothing, except for traffic.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) of: Option<String>,
     pub(crate) strategy: Strategy,

@@ -2,6 +2,7 @@
 //! told to stop.
 
 pub mod events;
+pub mod grants;
 pub mod instances;
 pub mod lockstep;
 pub mod program;

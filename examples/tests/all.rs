@@ -2,6 +2,7 @@
 
 mod compare;
 mod embedding;
+mod grants;
 #[cfg(unix)]
 mod old_folders;
 mod program;

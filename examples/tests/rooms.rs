@@ -110,7 +110,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "instances warehouse",
             "readers scenario",
             "events lockstep program run",
-            "simulate solve",
+            "grants simulate solve",
         ],
     ),
 ];

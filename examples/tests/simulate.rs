@@ -15,3 +15,4 @@ mod runs;
 #[cfg(unix)]
 mod signals;
 mod site;
+mod traffic;

@@ -5,3 +5,4 @@ mod refusals;
 mod runs;
 #[cfg(unix)]
 mod signals;
+mod traffic;

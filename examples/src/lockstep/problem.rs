@@ -5,7 +5,7 @@ use std::path::Path;
 
 use fleet_core::Place;
 use fleet_core::movement::{PlannerSettings, Roadmap, Spacing};
-use fleet_core::travel::Cell;
+use fleet_core::travel::{Cell, GridMap};
 
 use crate::readers::{self, Options, Origin, ReadError};
 use crate::scenario::Floor;
@@ -17,12 +17,13 @@ const RADIUS: f64 = 0.4;
 #[derive(Clone, Debug)]
 pub struct Problem {
     pub(crate) name: String,
-    pub(super) roadmap: Roadmap,
+    pub(crate) grid: GridMap,
+    pub(crate) roadmap: Roadmap,
     /// By vertex.
     cells: Vec<Cell>,
     /// Vertices; neither is empty.
-    pub(super) starts: Vec<u32>,
-    errands: Vec<u32>,
+    pub(crate) starts: Vec<u32>,
+    pub(crate) errands: Vec<u32>,
 }
 
 impl Problem {
@@ -64,6 +65,7 @@ impl Problem {
             errands: stops.map(|stop| vertex(stop.place)).collect::<Result<_, _>>()?,
             name: scenario.name.clone(),
             cells: map.free_cells().collect(),
+            grid: map.clone(),
             roadmap,
         };
         if problem.errands.is_empty() {

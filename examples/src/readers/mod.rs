@@ -145,14 +145,18 @@ fn toml(path: &Path, source: &Source, options: &Options) -> Result<(Scenario, Op
 }
 
 /// What an operator does by the file at `path`, from which `scenario` was read.
-pub(crate) fn open_operations(path: Option<&Path>, scenario: &Scenario) -> Result<Operations, ReadError> {
+pub(crate) fn open_operations(
+    path: &Path,
+    scenario: &Scenario,
+    site: Option<&Site>,
+) -> Result<Operations, ReadError> {
     // A pipe cannot be read twice.
-    let Some(path) = path.filter(|path| path.is_file()) else {
+    if !path.is_file() {
         return Ok(Operations::default());
-    };
+    }
     let source = Source::open(path)?;
     match kind(path, &source.text) {
-        Some(Kind::Toml) => Operations::read(&source.name, &source.text, scenario),
+        Some(Kind::Toml) => Operations::read(&source.name, &source.text, scenario, site),
         _ => Ok(Operations::default()),
     }
 }

@@ -1,9 +1,10 @@
 //! Watches a simulation, for the summary and the report.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use fleet_core::sim::{Doing, Happening, Invariants, Observer, Violation};
-use fleet_core::{NodeId, Robot, Time};
+use fleet_core::{NodeId, Robot, RobotId, Time};
 use fleet_live::report::RobotState;
 use fleet_live::run::{self, RunLog};
 
@@ -17,6 +18,15 @@ pub struct Recorder {
     pub(super) computing: Duration,
     promises: Invariants,
     entered: Option<Instant>,
+    /// Only with traffic control.
+    work: Option<Work>,
+}
+
+/// Who works at a stop, and when a robot last did.
+#[derive(Default)]
+struct Work {
+    robots: BTreeSet<RobotId>,
+    last: Time,
 }
 
 impl Recorder {
@@ -43,7 +53,14 @@ impl Recorder {
             // Of a network that may never be good, nobody can say when the fleet must be done.
             promises: Invariants::of(config, &fleet, Time::NEVER),
             entered: None,
+            work: None,
         }
+    }
+
+    /// Prepares for a run with traffic control, in which bodies report each step, and may be blocked for ever.
+    pub(crate) fn expect_traffic(&mut self) {
+        self.log.join_steps();
+        self.work = Some(Work::default());
     }
 
     /// How many tasks have ended as done so far.
@@ -64,7 +81,11 @@ impl Recorder {
 
     /// Since when nothing has moved, if all robots are idle or broken.
     pub fn still_since(&self) -> Option<Duration> {
-        self.log.still_since()
+        match &self.work {
+            // Robots that are blocked are not idle, and those that make way may move for ever.
+            Some(work) => work.robots.is_empty().then(|| work.last.since(Time::ZERO)),
+            None => self.log.still_since(),
+        }
     }
 
     /// Ends the recording at `now`. Drives that are under way are recorded as far as the robots came.
@@ -90,6 +111,13 @@ const fn shown(doing: Doing) -> run::Doing {
 impl Observer for Recorder {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
         self.promises.observe(now, happening);
+        if let (Some(work), Happening::Body { robot, doing, .. }) = (&mut self.work, happening) {
+            let works = matches!(doing, Doing::Working(_));
+            if work.robots.remove(robot) || works {
+                work.last = now;
+            }
+            work.robots.extend(works.then_some(*robot));
+        }
         let (log, now) = (&mut self.log, now.as_secs_f64());
         match happening {
             Happening::Submitted(task) => log.submitted(now, task.id()),
@@ -109,7 +137,13 @@ impl Observer for Recorder {
                 charge,
                 route,
             } => {
-                log.body(now, *robot, pose.place.point(), shown(*doing), *charge, route);
+                let shown = match doing {
+                    Doing::Idle if self.work.is_some() && !route.is_empty() => {
+                        run::Doing::new(RobotState::Travel, None)
+                    }
+                    _ => shown(*doing),
+                };
+                log.body(now, *robot, pose.place.point(), shown, *charge, route);
                 if let Doing::Working(task) = doing {
                     log.worked(now, *task);
                 }

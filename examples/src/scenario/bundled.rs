@@ -35,7 +35,7 @@ impl Bundled {
     ];
 
     /// The name of its file, and what is in it.
-    const fn file(self) -> (&'static str, &'static str) {
+    pub(crate) const fn file(self) -> (&'static str, &'static str) {
         match self {
             Bundled::Warehouse => ("warehouse.toml", include_str!("../../scenarios/warehouse.toml")),
             Bundled::SingleRobot => (

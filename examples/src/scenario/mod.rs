@@ -14,6 +14,7 @@ mod links;
 mod regions;
 mod site;
 mod toml;
+mod traffic;
 
 use std::time::Duration;
 
@@ -35,6 +36,7 @@ pub(crate) use fleet_site::Wrong;
 pub(crate) use regions::Regions;
 pub(crate) use toml::operations::Operations;
 pub(crate) use toml::{origin_of, read as read_toml};
+pub(crate) use traffic::Traffic;
 
 /// All that a run needs to know. The same scenario and seed give the same run.
 #[derive(Clone, PartialEq, Debug)]

@@ -2,7 +2,7 @@
 
 use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
-use fleet_maps::{SiteMap, Survey};
+use fleet_maps::{LevelFacts, SiteMap, Survey};
 
 use super::Floor;
 
@@ -26,6 +26,13 @@ impl Site {
 
     pub(crate) const fn map(&self) -> &SiteMap {
         &self.map
+    }
+
+    /// The levels on which robots can drive.
+    pub(crate) fn levels(&self) -> Vec<LevelFacts> {
+        let mut levels = self.survey.levels();
+        levels.retain(|level| level.cells.is_some() || level.lanes > 0);
+        levels
     }
 
     /// The position of the floor's origin on the map.

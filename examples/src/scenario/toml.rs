@@ -15,6 +15,7 @@ mod rollout;
 mod rounds;
 mod task;
 mod tasks;
+mod traffic;
 mod values;
 
 use std::time::Duration;

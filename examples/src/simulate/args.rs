@@ -16,6 +16,7 @@ use fleet_core::sim::{Fading, Topology};
 const AFTER: &str = "\
 Examples:
   simulate                                           the bundled warehouse
+  simulate --traffic                                 the same with traffic control: no collisions
   simulate --live                                    the same in a browser, while it runs
   simulate --algorithm auction-regret --seed 7       the same with other choices
   simulate --scenario robot-cloud                    another bundled scenario: servers behind an uplink
@@ -34,7 +35,7 @@ Exit codes:
   130  interrupted (Ctrl-C or a request to end): tables or JSON as far as it came, no report";
 
 /// The options that a run in lockstep would ignore.
-const NOT_IN_LOCKSTEP: [&str; 21] = [
+const NOT_IN_LOCKSTEP: [&str; 25] = [
     "scenario",
     "strategy",
     "allocator",
@@ -56,6 +57,10 @@ const NOT_IN_LOCKSTEP: [&str; 21] = [
     "http",
     "speed",
     "no_open",
+    "traffic",
+    "no_traffic",
+    "radius",
+    "no_removal",
 ];
 
 /// Simulates a fleet of robots that share a stream of tasks, and writes a report of what happened and why.
@@ -221,6 +226,9 @@ pub(crate) struct Args {
     /// Write all moves and errands to this file, in the league's output format (JSON).
     #[arg(long, value_name = "FILE", requires = "lockstep", conflicts_with_all = NOT_IN_LOCKSTEP, help_heading = "Lockstep")]
     pub(crate) solution: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(crate) traffic: super::traffic::TrafficArgs,
 
     #[command(flatten)]
     pub(crate) page: super::live::LiveArgs,

@@ -4,7 +4,7 @@ use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::readers::Origin;
-use crate::scenario::{Bundled, Scenario, Site, read_toml};
+use crate::scenario::{Bundled, Operations, Scenario, Site, read_toml};
 
 /// A scenario with levels needs a [`Site`], which [`Bundled::read`] cannot return.
 #[derive(Clone, Copy, Debug)]
@@ -23,6 +23,14 @@ impl Choice {
             .chain([lifts]);
         PossibleValuesParser::new(names)
             .map(|name| Bundled::from_str(&name, false).map_or(Choice::Lifts, Choice::Flat))
+    }
+
+    pub(super) fn operations(self, scenario: &Scenario) -> Operations {
+        let Choice::Flat(bundled) = self else {
+            return Operations::default();
+        };
+        let (name, text) = bundled.file();
+        Operations::read(name, text, scenario, None).expect("the bundled scenarios are tested")
     }
 
     pub(super) fn read(self, seed: Option<u64>) -> (Scenario, Option<Site>) {

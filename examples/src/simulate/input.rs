@@ -7,6 +7,7 @@ use fleet_core::{Point, Travel};
 
 use super::args::Args;
 use super::bundled::Choice;
+use super::traffic::Control;
 use crate::readers::{self, site};
 use crate::run::Choices;
 use crate::scenario::{Operations, Scenario, Site};
@@ -17,6 +18,7 @@ pub(super) struct Input {
     pub(super) site: Option<Site>,
     /// The position of the floor's origin at the site.
     pub(super) corner: Point,
+    pub(super) control: Control,
     /// The time in which a battery charges, if the files tell it.
     charging_time: Option<Duration>,
 }
@@ -24,6 +26,13 @@ pub(super) struct Input {
 impl Input {
     /// Reads the files that `args` name. Also returns what an operator does in the run.
     pub(super) fn read(args: &Args) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
+        let (mut input, operations) = Self::read_files(args)?;
+        let site = input.site.as_ref();
+        input.control = Control::new(&args.traffic, &operations.traffic, &mut input.scenario, site)?;
+        Ok((input, operations))
+    }
+
+    fn read_files(args: &Args) -> Result<(Self, Operations), Box<dyn std::error::Error>> {
         let (options, additions) = (args.options(), args.additions());
         let file = args.file.as_deref();
         if let Some(path) = file.filter(|path| site::is_settings(path, &additions, &options)) {
@@ -38,6 +47,7 @@ impl Input {
                     scenario,
                     site,
                     corner,
+                    control: Control::None,
                     charging_time: Some(charging_time),
                 },
                 Operations::default(),
@@ -47,22 +57,24 @@ impl Input {
             let message = "--tasks FILE, --robot, --map and --start go with the settings of a site, as in: simulate orchestrator.toml --tasks tasks.csv";
             return Err(message.into());
         }
+        let bundled = args.scenario.unwrap_or(Choice::Flat(Default::default()));
         let (scenario, site) = match file {
             Some(file) => readers::open_site(file, &options)?,
             None if options.robots.is_some() || options.tasks.is_some() => {
                 return Err("--robots and --tasks are for maps and published problems: name a file".into());
             }
-            None => args
-                .scenario
-                .unwrap_or(Choice::Flat(Default::default()))
-                .read(options.seed),
+            None => bundled.read(options.seed),
         };
-        let operations = readers::open_operations(file, &scenario)?;
+        let operations = match file {
+            Some(file) => readers::open_operations(file, &scenario, site.as_ref())?,
+            None => bundled.operations(&scenario),
+        };
         Ok((
             Input {
                 scenario,
                 corner: site.as_ref().map(Site::corner).unwrap_or_default(),
                 site,
+                control: Control::None,
                 charging_time: None,
             },
             operations,

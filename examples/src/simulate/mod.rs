@@ -9,6 +9,7 @@ mod output;
 mod rollout;
 mod run;
 mod simulation;
+mod traffic;
 mod watch;
 
 use std::process::ExitCode;

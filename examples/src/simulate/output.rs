@@ -11,6 +11,7 @@ use fleet_live::run::{ResourceFigures, Results};
 
 use super::args::Args;
 use super::rollout::RolloutSummary;
+use super::traffic::TrafficSummary;
 
 pub(crate) fn print(
     args: &Args,
@@ -18,16 +19,21 @@ pub(crate) fn print(
     results: &Results,
     resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
+    traffic: &TrafficSummary,
 ) -> io::Result<()> {
     let mut out = io::stdout().lock();
     let printed = if args.json {
-        json(summary, results, resources, rollout)
+        json(summary, results, resources, rollout, traffic)
             .map_err(io::Error::from)
             .and_then(|json| writeln!(out, "{}", printable(&json)))
     } else if args.quiet {
         Ok(())
     } else {
-        write!(out, "{}", printable(&text(summary, results, resources, rollout)))
+        write!(
+            out,
+            "{}",
+            printable(&text(summary, results, resources, rollout, traffic))
+        )
     };
     match printed {
         // Whoever reads our output may stop reading.
@@ -41,6 +47,7 @@ pub(super) fn json(
     results: &Results,
     resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
+    traffic: &TrafficSummary,
 ) -> serde_json::Result<String> {
     #[derive(serde::Serialize)]
     struct Json<'a> {
@@ -52,6 +59,8 @@ pub(super) fn json(
         resources: &'a [ResourceFigures],
         #[serde(skip_serializing_if = "Option::is_none")]
         rollout: Option<&'a RolloutSummary>,
+        #[serde(flatten)]
+        traffic: &'a TrafficSummary,
     }
 
     serde_json::to_string_pretty(&Json {
@@ -60,6 +69,7 @@ pub(super) fn json(
         out_of_range: results.out_of_range,
         resources,
         rollout,
+        traffic,
     })
 }
 
@@ -68,17 +78,19 @@ fn text(
     results: &Results,
     resources: &[ResourceFigures],
     rollout: Option<&RolloutSummary>,
+    traffic: &TrafficSummary,
 ) -> String {
     let settings = &summary.settings;
     let mut groups = results.rows();
     groups.extend(ResourceFigures::groups(resources));
     groups.extend(rollout.map(RolloutSummary::group));
+    groups.extend(traffic.group());
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),
         pattern => format!("{pattern} pattern\n"),
     };
     format!(
-        "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n",
+        "{}, seed {}: {} robots, {} simulated in {:.2} s\n{pattern}{} strategy, {}, {}, {} objective\n{}\n{}",
         summary.scenario,
         summary.seed,
         summary.robots,
@@ -89,6 +101,7 @@ fn text(
         settings.priority,
         settings.objective,
         table(&groups).trim_fmt(),
+        traffic.causes(),
     )
 }
 

@@ -16,6 +16,7 @@ use super::args::Args;
 use super::input::Input;
 use super::output;
 use super::rollout::RolloutSummary;
+use super::traffic::TrafficSummary;
 use super::watch::{Progress, Watcher};
 use crate::program::errln;
 use crate::report::{self, Report};
@@ -73,15 +74,19 @@ impl Run {
             matches!(scenario.reveal, Reveal::Pool { .. }).then_some(Duration::from_secs(POOL_DURATION));
         let until = args.duration.or(scenario.duration).or(pool);
         let show = !args.quiet && !args.json && io::stderr().is_terminal();
-        let recorder = Recorder::new(scenario, !args.no_report);
+        let mut recorder = Recorder::new(scenario, !args.no_report);
+        if input.control.is_on() {
+            recorder.expect_traffic();
+        }
         let mut sim = Sim::new(setup)?;
         if let Some(allocator) = allocator {
             sim = sim.with_allocator(allocator)?;
         }
+        sim = input.control.start(sim)?;
         let updates = operations.start(&mut sim)?;
         let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
         if let Some(folder) = &args.events {
-            watcher.log_events(folder, scenario, input.site.as_ref(), &mut sim)?;
+            watcher.log_events(folder, input, &mut sim)?;
         }
         Ok(Run {
             sim,
@@ -147,12 +152,14 @@ impl Run {
     pub(super) fn tell(&self, args: &Args, input: &Input, choices: &Choices) -> Result<ExitCode, Failure> {
         let (summary, recorder) = (self.summary(input, choices), &self.watcher.recorder);
         let rollout = self.updates.as_ref().map(RolloutSummary::new);
+        let traffic = self.traffic(input);
         output::print(
             args,
             &summary,
             &run::results(&summary, recorder, &self.sim),
             &recorder.log.resource_figures(summary.duration),
             rollout.as_ref(),
+            &traffic,
         )?;
         if self.interrupted {
             let tasks = &summary.tasks;
@@ -187,20 +194,29 @@ impl Run {
         Summary::new(&input.scenario, choices, &self.watcher.recorder, &self.sim, wall)
     }
 
-    pub(super) fn json(&self, summary: &Summary) -> serde_json::Result<String> {
+    fn traffic(&self, input: &Input) -> TrafficSummary {
+        TrafficSummary::new(&input.scenario, &self.sim, input.control.is_on())
+    }
+
+    pub(super) fn json(&self, input: &Input, summary: &Summary) -> serde_json::Result<String> {
         let recorder = &self.watcher.recorder;
         output::json(
             summary,
             &run::results(summary, recorder, &self.sim),
             &recorder.log.resource_figures(summary.duration),
             self.updates.as_ref().map(RolloutSummary::new).as_ref(),
+            &self.traffic(input),
         )
     }
 
     pub(super) fn page(&self, input: &Input, summary: &Summary) -> Page {
         let (recorder, site) = (&self.watcher.recorder, input.site.as_ref());
+        let mut report = run::report(&input.scenario, recorder, &self.sim, summary);
+        let traffic = self.traffic(input);
+        traffic.add_to(&mut report);
         Page {
-            report: run::report(&input.scenario, recorder, &self.sim, summary),
+            report,
+            waits: traffic.places().to_vec(),
             resources: recorder.log.resource_story(),
             corner: input.corner,
             levels: site.map(|site| Map::levels(site.map())).unwrap_or_default(),
@@ -213,12 +229,20 @@ impl Run {
 pub(super) struct Page {
     report: Report,
     resources: Option<serde_json::Value>,
+    waits: Vec<(Point, Duration)>,
     corner: Point,
     levels: Vec<(String, f64, f64)>,
 }
 
 impl Page {
     pub(super) fn write(self, path: &Path) -> io::Result<()> {
-        report::write_at(path, self.report, self.resources, self.corner, &self.levels)
+        report::write_with_waits(
+            path,
+            self.report,
+            self.resources,
+            self.corner,
+            &self.levels,
+            &self.waits,
+        )
     }
 }

@@ -101,8 +101,8 @@ impl Simulation {
         if is_custom {
             (summary.settings.algorithm, summary.settings.allocator) = ("custom".into(), "custom".into());
         }
-        let (json, broken) = (run.json(&summary)?, broken(&mut run));
-        let mut unchecked = unchecked(&input.scenario, &run);
+        let (json, broken) = (run.json(input, &summary)?, broken(input, &mut run));
+        let mut unchecked = unchecked(input, &run);
         unchecked.retain(|promise, _| broken.iter().all(|one| one.promise != *promise));
         Ok(Some(Outcome {
             json,
@@ -121,7 +121,7 @@ fn calm(scenario: &Scenario) -> Time {
     Time::ZERO + healed.chain(repaired).max().unwrap_or(Duration::ZERO)
 }
 
-fn broken(run: &mut Run) -> Vec<Violation> {
+fn broken(input: &Input, run: &mut Run) -> Vec<Violation> {
     let Some(mut promises) = run.watcher.promises.take() else {
         return Vec::new();
     };
@@ -130,13 +130,14 @@ fn broken(run: &mut Run) -> Vec<Violation> {
     let is_judged = |broken: &&Violation| match broken.promise {
         "L1" => false,
         "L3" => run.until.is_none(),
+        "L5" => !input.control.is_on(),
         _ => true,
     };
     promises.violations().iter().filter(is_judged).cloned().collect()
 }
 
 /// What the checks of L3 and L5 have passed over in this run.
-fn unchecked(scenario: &Scenario, run: &Run) -> BTreeMap<&'static str, String> {
+fn unchecked(input: &Input, run: &Run) -> BTreeMap<&'static str, String> {
     let mut unchecked = BTreeMap::new();
     let left = run.sim.open() + run.sim.coming();
     let cut = run.until.filter(|_| left > 0);
@@ -146,6 +147,12 @@ fn unchecked(scenario: &Scenario, run: &Run) -> BTreeMap<&'static str, String> {
             format!("the run ended at its duration of {seconds} s, and {left} of its tasks had not ended");
         unchecked.insert("L3", why);
     }
+    if input.control.is_on() {
+        let why = "the run has traffic control, and no bound holds for the time in traffic";
+        unchecked.insert("L5", why.into());
+        return unchecked;
+    }
+    let scenario = &input.scenario;
     let (robots, tasks, calm) = (&scenario.robots, &scenario.tasks, calm(scenario));
     let batteries = robots
         .iter()

@@ -5,9 +5,10 @@ use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use super::input::Input;
 use crate::events::{Options, SimulatedLog};
 use crate::run::{Recorder, Trace, clock};
-use crate::scenario::{Reveal, Scenario, Site};
+use crate::scenario::{Reveal, Scenario};
 use fleet_core::sim::{Happening, Invariants, Observer, Sim};
 use fleet_core::{NodeId, Time};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -36,13 +37,7 @@ impl Watcher {
         })
     }
 
-    pub(crate) fn log_events(
-        &mut self,
-        folder: &Path,
-        scenario: &Scenario,
-        site: Option<&Site>,
-        sim: &mut Sim,
-    ) -> Result<(), String> {
+    pub(crate) fn log_events(&mut self, folder: &Path, input: &Input, sim: &mut Sim) -> Result<(), String> {
         // All simulated runs start at the same time, so a report would mix them.
         if folder.read_dir().is_ok_and(|mut files| files.next().is_some()) {
             return Err(format!(
@@ -50,7 +45,10 @@ impl Watcher {
                 folder.display()
             ));
         }
-        let log = SimulatedLog::create(Options::new(folder), scenario, site, sim);
+        let mut options = Options::new(folder);
+        // A replay would need the rules of the traffic, which the folder does not have.
+        options.keep_recordings.take_if(|_| input.control.is_on());
+        let log = SimulatedLog::create(options, &input.scenario, input.site.as_ref(), sim);
         self.events = Some(log.map_err(of_events)?);
         Ok(())
     }

@@ -164,3 +164,14 @@ test("resources show who holds them and who waits", async () => {
   await lifts.button("Robots").click();
   await lifts.shows("#table", /Waiting.*Waits for /);
 });
+
+test("with traffic control the page says who waits for whom", async () => {
+  assert.equal(await page.locator("#traffic-panel").isHidden(), true);
+  fs.writeFileSync(file("queue.toml"), `
+    map = "yard.map"
+    robots = [{ name = "first", at = [[5, 5]] }, { name = "second", at = [[15, 5]] }]
+    task = [{ stops = [[5, 5]], service = 9000, robot = "first" }, { at = 15, stops = [[5, 5]], robot = "second" }]`);
+  const queue = await open(await simulate("queue.toml", "--traffic", "--speed", "20").url());
+  await queue.shows("#traffic", /second waits for first \(\d+ (s|min)\)/);
+  await queue.shows("#alerts", "Blocked robots: second");
+});

@@ -23,6 +23,7 @@ pub(crate) const SCRIPT: &str = files!(
     "update.js",
     "connection.js",
     "map.js",
+    "traffic.js",
     "overview.js",
     "tables.js",
     "inspector.js",

@@ -49,6 +49,9 @@ pub(crate) struct Fleet {
     pub(crate) active: usize,
     pub(crate) witnesses: Vec<Witness>,
     pub(crate) resources: Vec<ResourceUse>,
+    /// Only with traffic control.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) floor: Option<Floor>,
     pub(crate) alerts: Vec<Alert>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) stranded: Vec<Stranded>,
@@ -69,6 +72,30 @@ pub(crate) struct Fleet {
     pub(crate) cells: Option<Vec<Cell>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) level: Option<Level>,
+}
+
+/// The floor under traffic control.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Floor {
+    /// The granted ways of the robots that may move.
+    pub(crate) ways: Vec<Vec<[f64; 2]>>,
+    /// The longest waits first.
+    pub(crate) waits: Vec<Wait>,
+    /// The name of each closure, and its left, bottom, right and top.
+    pub(crate) closures: Vec<(String, [f64; 4])>,
+}
+
+/// A robot that waits for floor.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Wait {
+    pub(crate) robot: String,
+    pub(crate) seconds: u64,
+    /// The robot that it waits for, if it is one.
+    pub(crate) other: Option<String>,
+    /// The cause, in words that continue the robot's name.
+    pub(crate) why: Option<String>,
 }
 
 /// An orchestrator.

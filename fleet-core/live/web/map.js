@@ -47,6 +47,7 @@ function drawMap(context, width, height) {
   scaleMap(width / scale, height / scale);
   drawGround(context);
   drawResources(context, state.fleet?.resources ?? []);
+  drawTraffic(context);
   drawScale(context, mapView.width / 2, mapView.height);
   drawPlaces(context);
   const size = state.stops.length > 200 || width < 500 ? 3.5 : 5;

@@ -6,7 +6,7 @@ const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: nu
 // The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
 const CONDITIONS = {
   idle: "idle", travelling: "travel", working: "work", charging: "charging", "going to a charger": "to_charger",
-  waiting: "waiting", "waiting for a charger": "waiting", halting: "halted", halted: "halted", resuming: "halted",
+  waiting: "waiting", blocked: "waiting", "waiting for a charger": "waiting", halting: "halted", halted: "halted", resuming: "halted",
   "out of service": "low", "in bad health": "broken", "without a path": "broken", empty: "broken", silent: "cut_off",
 };
 const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";

@@ -53,6 +53,7 @@ pub(super) struct File {
     pub(super) breakdown: Vec<BreakdownKeys>,
     #[serde(default)]
     pub(super) resources: Vec<super::resources::ResourceKeys>,
+    pub(super) traffic: Option<super::traffic::TrafficKeys>,
     pub(super) rollout: Option<super::rollout::RolloutKeys>,
     #[serde(default)]
     pub(super) settings: Vec<toml::Table>,

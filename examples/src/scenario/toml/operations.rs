@@ -1,4 +1,4 @@
-//! What an operator does during a run: `[[settings]]`, `[rollout]` and `rescue`.
+//! What an operator does during a run: `[[settings]]`, `[rollout]`, `rescue` and `[traffic]`.
 
 use fleet_core::Time;
 use fleet_core::settings::Values;
@@ -8,16 +8,17 @@ use fleet_core::sim::updates::{UpdateSetup, Updates};
 use super::document::Document;
 use super::keys::File;
 use super::names::Names;
-use super::{rollout, values};
+use super::{rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
-use crate::scenario::{Scenario, Wrong};
+use crate::scenario::{Regions, Scenario, Site, Traffic, Wrong};
 
 #[derive(Clone, Default)]
 pub(crate) struct Operations {
     changes: Vec<(Origin, Change)>,
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
+    pub(crate) traffic: Traffic,
 }
 
 #[derive(Clone)]
@@ -29,7 +30,12 @@ struct Change {
 
 impl Operations {
     /// Reads them from the `text` from which `scenario` was read.
-    pub(crate) fn read(name: &str, text: &str, scenario: &Scenario) -> Result<Self, ReadError> {
+    pub(crate) fn read(
+        name: &str,
+        text: &str,
+        scenario: &Scenario,
+        site: Option<&Site>,
+    ) -> Result<Self, ReadError> {
         let (document, names) = (Document::parse(name, text)?, Names::of(&scenario.robots));
         let file: File = document.deserialize()?;
         let mut changes = Vec::new();
@@ -43,10 +49,17 @@ impl Operations {
         let rollout = rollout.map_err(|wrong| document.wrong(wrong.within("rollout")))?;
         let rescue = file.rescue.map(|seconds| values::seconds("rescue", seconds));
         let rescue = rescue.transpose().map_err(|wrong| document.wrong(wrong))?;
+        let traffic = file
+            .traffic
+            .map(|keys| traffic::read(&keys, &Regions::on(&scenario.floor, site)));
+        let traffic = traffic
+            .transpose()
+            .map_err(|wrong| document.wrong(wrong.within("traffic")))?;
         Ok(Operations {
             changes,
             rollout,
             rescue,
+            traffic: traffic.unwrap_or_default(),
         })
     }
 

@@ -52,7 +52,7 @@ impl World {
             .robots
             .iter()
             .map(|named| (named.robot.id().node(), named.name.clone()));
-        let mut sim = Sim::new(setup(choices.cache_bytes))?;
+        let mut sim = input.control.start(Sim::new(setup(choices.cache_bytes))?)?;
         Ok(World {
             updates: operations.start(&mut sim)?,
             sim,

@@ -1,7 +1,7 @@
 // The data, the moment shown, what is selected, and small helpers.
 
 const data = JSON.parse($("data").textContent);
-Object.assign(data, { places: [], levels: [] }, data.site);
+Object.assign(data, { places: [], levels: [], waits: [] }, data.site);
 const { robots, tasks } = data;
 const duration = Math.max(data.duration, 1e-3);
 const OUTCOMES = { done: "Done", failed: "Failed", cancelled: "Cancelled", unserved: "Not served" };

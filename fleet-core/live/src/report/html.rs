@@ -22,6 +22,7 @@ const SCRIPT: &[&str] = &[
     include_str!("panel.js"),
     include_str!("table.js"),
     include_str!("resources.js"),
+    include_str!("waits.js"),
     include_str!("main.js"),
 ];
 

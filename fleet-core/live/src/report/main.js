@@ -117,6 +117,7 @@ startCharts();
 startPanel();
 startTable();
 startResources();
+startWaits();
 startPlayer();
 seek(busiest());
 readHash();

@@ -33,6 +33,7 @@ function drawMap(context, width, height) {
     if (place) [mapView.x, mapView.y] = place;
   }
   drawGround(context);
+  drawWaits(context);
   drawResources(context, resourcesAt(shown.t));
   drawPlaces(context);
   const open = drawTasks(context);
@@ -152,7 +153,7 @@ function mapHit(px, py) {
 function mapTip(px, py) {
   const hit = mapHit(px, py);
   mapCanvas.style.cursor = hit ? "pointer" : "";
-  if (!hit) return null;
+  if (!hit) return waitTip(px, py);
   if (hit.kind === "task") return `${taskName(hit.index)}\n${capital(tasks[hit.index].priority)} priority, ${statusOf(hit.index, shown.t)}`;
   const bar = barOf(robots[hit.index], shown.t);
   return `${robotName(hit.index)}\n${STATES[stateOf(robots[hit.index], shown.t)]}${bar ? `: ${taskName(bar[0])}` : ""}`;

@@ -29,4 +29,4 @@ mod thin;
 pub use data::*;
 pub(crate) use html::write_of_site;
 pub use html::{grouped, render, write, write_with};
-pub use moved::write_at;
+pub use moved::{write_at, write_with_waits};

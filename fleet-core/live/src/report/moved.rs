@@ -2,6 +2,7 @@
 
 use std::io;
 use std::path::Path;
+use std::time::Duration;
 
 use fleet_core::Point;
 use serde_json::{Value, json};
@@ -16,10 +17,26 @@ use super::html::write_of_site;
 /// As [`write()`](super::write).
 pub fn write_at(
     path: &Path,
+    report: Report,
+    resources: Option<Value>,
+    corner: Point,
+    levels: &[(String, f64, f64)],
+) -> io::Result<()> {
+    write_with_waits(path, report, resources, corner, levels, &[])
+}
+
+/// Like [`write_at`], with a map of where time was lost. `waits` has the time that robots waited at each place, as
+/// [`FloorView::lost`](fleet_core::movement::FloorView::lost) does.
+///
+/// # Errors
+/// As [`write()`](super::write).
+pub fn write_with_waits(
+    path: &Path,
     mut report: Report,
     mut resources: Option<Value>,
     corner: Point,
     levels: &[(String, f64, f64)],
+    waits: &[(Point, Duration)],
 ) -> io::Result<()> {
     let corner = [corner.x(), corner.y()];
     let stops = report.tasks.iter_mut().flat_map(|task| &mut task.stops);
@@ -39,7 +56,14 @@ pub fn write_at(
     }
     let level =
         |(name, from, shift): &(String, f64, f64)| json!({ "name": name, "from": from, "shift": shift });
-    let site = (!levels.is_empty()).then(|| json!({ "levels": levels.iter().map(level).collect::<Value>() }));
+    let mut site =
+        (!levels.is_empty()).then(|| json!({ "levels": levels.iter().map(level).collect::<Value>() }));
+    if !waits.is_empty() {
+        let wait = |(at, time): &(Point, Duration)| {
+            json!([at.x() + corner[0], at.y() + corner[1], time.as_secs_f64()])
+        };
+        site.get_or_insert_with(|| json!({}))["waits"] = waits.iter().map(wait).collect();
+    }
     write_of_site(path, &report, resources, site)
 }
 

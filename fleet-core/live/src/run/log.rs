@@ -27,6 +27,9 @@ fn kind_of(frame: &[u8]) -> usize {
     wire::kind(frame).unwrap_or(KINDS.len())
 }
 
+/// While a body goes on with what it does, its charge is kept at most once in so many seconds.
+const CHARGE_INTERVAL: f64 = 30.0;
+
 /// Bids of one auction that are kept; the others are counted.
 const BIDS: usize = 12;
 
@@ -48,6 +51,7 @@ pub struct RunLog {
     pub(super) notes: Vec<(f64, Note)>,
     pub(super) awards: u64,
     stories: bool,
+    joins_steps: bool,
 }
 
 /// The robots and tasks of a run, and when robots are out of reach.
@@ -194,8 +198,15 @@ impl RunLog {
             notes: Vec::new(),
             awards: 0,
             stories,
+            joins_steps: false,
             cast,
         }
+    }
+
+    /// Lets what a [body](Self::body) does go on until it does something else. Under traffic control bodies report each
+    /// step, and each would be a bar of the report.
+    pub fn join_steps(&mut self) {
+        self.joins_steps = true;
     }
 
     /// Adds a time in which `robots` are out of reach. Partitions are numbered in the order of these calls, from 0.
@@ -428,9 +439,19 @@ impl RunLog {
             (true, false) => self.notes.push((now, Note::Repaired(robot))),
             _ => {}
         }
-        body.spans.push((now, doing));
-        body.charge
-            .extend(charge.map(|charge| [now, f64::from(charge) / 1e6]));
+        let goes_on = self.joins_steps && body.spans.last().is_some_and(|(_, last)| *last == doing);
+        if !goes_on {
+            body.spans.push((now, doing));
+        }
+        if !goes_on
+            || body
+                .charge
+                .last()
+                .is_none_or(|[at, _]| now >= at + CHARGE_INTERVAL)
+        {
+            body.charge
+                .extend(charge.map(|charge| [now, f64::from(charge) / 1e6]));
+        }
         if !self.stories {
             return;
         }

@@ -44,6 +44,7 @@ impl View<'_> {
             of_robots("WARN", "Halted robots", |it| {
                 matches!(it, Condition::Halting | Condition::Halted)
             }),
+            of_robots("WARN", "Blocked robots", |it| matches!(it, Condition::Blocked(_))),
             of_robots("ERROR", "Robots with an empty battery", |it| {
                 *it == Condition::Empty
             }),

@@ -1,6 +1,7 @@
 //! What a witness knows of its fleet, for the page.
 
 mod alerts;
+mod floor;
 pub(crate) mod resources;
 mod robots;
 mod rollout;
@@ -83,6 +84,7 @@ impl<'a> View<'a> {
             active: active.len(),
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
+            floor: self.floor(),
             alerts: self.alerts(&active, &conditions),
             stranded: self.stranded(),
             committed: self.committed().map(|task| self.names.task(task)).collect(),

@@ -1,0 +1,62 @@
+//! `grants`: how many goals a fleet reaches with traffic control, and how many without.
+
+use std::error::Error;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use clap::Parser;
+use fleet_examples::grants::{Comparison, Course};
+use fleet_examples::lockstep::Problem;
+use fleet_examples::readers::Options;
+
+/// Simulates a fleet with traffic control and without it, and prints both as a row of the benchmark `paths`.
+#[derive(Parser)]
+#[command(name = "grants", version, max_term_width = 100)]
+struct Args {
+    /// A League of Robot Runners problem (.json) or a MovingAI map [default: a plant with dead ends].
+    file: Option<PathBuf>,
+
+    /// Robots in the plant (12) or on a map (20), or the most to take from a problem.
+    #[arg(long, value_name = "COUNT")]
+    robots: Option<usize>,
+
+    /// Simulated seconds.
+    #[arg(long, value_name = "SECONDS", default_value_t = 4000)]
+    duration: u32,
+
+    /// Number that all chance comes from.
+    #[arg(long, value_name = "NUMBER", default_value_t = 0)]
+    seed: u64,
+}
+
+fn compare(args: &Args) -> Result<Comparison, Box<dyn Error>> {
+    let course = match &args.file {
+        None => Course::plant(args.robots.unwrap_or(12), args.seed)?,
+        Some(file) => {
+            let is_map = file.extension().is_some_and(|extension| extension == "map");
+            let options = Options {
+                seed: Some(args.seed),
+                robots: args.robots,
+                // A prime, so that no robot's list begins again early.
+                tasks: is_map.then_some(20_011),
+                ..Options::default()
+            };
+            Course::of_problem(&Problem::open(file, &options)?)
+        }
+    };
+    Comparison::run(&course, Duration::from_secs(args.duration.into()), args.seed)
+}
+
+fn main() -> ExitCode {
+    match compare(&Args::parse()) {
+        Ok(comparison) => {
+            println!("{}\n{comparison}", Comparison::HEAD);
+            ExitCode::SUCCESS
+        }
+        Err(error) => {
+            eprintln!("error: {error}");
+            ExitCode::FAILURE
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! What traffic control costs: whole fleets with grants, beside ghosts that pass through each other.
+//!
+//! Robots drive at 1 m/s, turn in no time, and each has its own list of goals. One witness grants the floor. A report
+//! and its grant take about 0.2 s together, and 1 % of the frames are lost. With grants, a body stalls for 0.3 to 1.3 s
+//! before 3 % of its steps.
+
+mod course;
+mod tally;
+
+use std::error::Error;
+use std::fmt;
+use std::time::{Duration, Instant};
+
+use fleet_core::movement::Rules;
+use fleet_core::sim::{Arrivals, Setup, Sim};
+use fleet_core::{Place, Robot, RobotSpec, Time};
+
+pub use self::course::Course;
+use self::tally::{Tally, robot_id};
+use crate::scenario::Deployment;
+
+/// The share of the roadmap's radius by which a body may be off its line.
+const TOLERANCE: f64 = 0.125;
+
+/// What a run has come to.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Figures {
+    /// The goals at which robots have arrived.
+    pub goals: u64,
+    /// The longest time from one goal to the next, also of a trip that has not ended.
+    pub longest_trip: Duration,
+    /// How often two bodies overlapped.
+    pub overlaps: u64,
+    /// The real time of the run.
+    pub wall: Duration,
+}
+
+/// The runs of one course. As text it is a row of a table in Markdown, below [`Comparison::HEAD`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Comparison {
+    /// The run without traffic control.
+    pub ghosts: Figures,
+    /// The run with it.
+    pub grants: Figures,
+    name: String,
+    robots: usize,
+}
+
+impl Comparison {
+    /// The head of the table.
+    pub const HEAD: &str = "\
+| course | robots | goals of ghosts | with grants | of ghosts | longest trip, s | of ghosts, s | overlaps | of ghosts | run time, s |
+|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
+
+    /// Runs `course` for `duration`, without traffic control and with it. `seed` draws losses, delays and stalls.
+    ///
+    /// # Errors
+    /// If the simulation refuses the course, or a task ends before its last goal.
+    pub fn run(course: &Course, duration: Duration, seed: u64) -> Result<Self, Box<dyn Error>> {
+        let (roadmap, end) = (course.roadmap(), Time::ZERO + duration);
+        let rules = Rules::new(roadmap.clone(), TOLERANCE * roadmap.radius())?;
+        let mut ghosts = fleet(course, seed)?;
+        ghosts.count_overlaps(rules.body_radius());
+        let ghosts = drive(ghosts, course, end)?;
+        let mut grants = fleet(course, seed)?.with_movement(rules)?;
+        grants.delay_steps(0.03, Duration::from_millis(300), Duration::from_millis(1300));
+        Ok(Comparison {
+            ghosts,
+            grants: drive(grants, course, end)?,
+            name: course.name().to_owned(),
+            robots: course.robots(),
+        })
+    }
+
+    /// Returns the goals with grants as a share of those of ghosts.
+    pub fn share(&self) -> f64 {
+        self.grants.goals as f64 / self.ghosts.goals.max(1) as f64
+    }
+}
+
+impl fmt::Display for Comparison {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Comparison { ghosts, grants, .. } = self;
+        write!(
+            f,
+            "| {} | {} | {} | {} | {:.1} % | {:.0} | {:.0} | {} | {} | {:.1} |",
+            self.name,
+            self.robots,
+            ghosts.goals,
+            grants.goals,
+            100.0 * self.share(),
+            grants.longest_trip.as_secs_f64(),
+            ghosts.longest_trip.as_secs_f64(),
+            grants.overlaps,
+            ghosts.overlaps,
+            grants.wall.as_secs_f64(),
+        )
+    }
+}
+
+fn fleet(course: &Course, seed: u64) -> Result<Sim, Box<dyn Error>> {
+    let starts = course.starts.iter().enumerate();
+    let robots = starts.map(|(k, start)| Robot::new(RobotSpec::new(robot_id(k), Place::Point(*start))));
+    let mut setup = Setup::new(
+        Deployment::default().config,
+        course.travel(),
+        robots.collect::<Result<_, _>>()?,
+        Arrivals::Timed(Vec::new()),
+    );
+    // Twice this, and the wait for the next write of the table, make 0.2 s.
+    setup.faults.delay_min = Duration::from_millis(75);
+    setup.faults.delay_max = Duration::from_millis(100);
+    setup.faults.loss = 0.01;
+    setup.seed = seed;
+    Ok(Sim::new(setup)?)
+}
+
+fn drive(mut sim: Sim, course: &Course, end: Time) -> Result<Figures, Box<dyn Error>> {
+    let (began, mut tally) = (Instant::now(), Tally::new(course));
+    while sim.step(end, &mut tally) {
+        if let Some(failure) = tally.failure.take() {
+            return Err(failure.into());
+        }
+        while let Some(task) = tally.next_task()? {
+            sim.add_task(task, &mut tally);
+        }
+    }
+    Ok(Figures {
+        goals: tally.goals,
+        longest_trip: tally.longest_trip(end),
+        overlaps: sim
+            .overlaps()
+            .ok_or("the simulation has counted no overlaps")?
+            .count,
+        wall: began.elapsed(),
+    })
+}

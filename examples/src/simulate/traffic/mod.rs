@@ -1,0 +1,163 @@
+//! Traffic in a run: its control, and the count of overlaps.
+
+mod roadmap;
+mod starts;
+mod summary;
+
+use std::time::Duration;
+
+use fleet_core::movement::{Roadmap, Rules};
+use fleet_core::sim::{SetupError, Sim};
+use fleet_core::{Invalid, Point};
+
+use self::roadmap::nearest;
+pub(super) use self::summary::TrafficSummary;
+use crate::scenario::{Scenario, Site, Traffic};
+
+/// The default radius of a body on a grid, and its tolerance, in cells: robots in neighbouring cells can pass.
+const ON_GRIDS: (f64, f64) = (0.35, 0.05);
+/// The same on the map of a site, in metres. A radius of the map goes first.
+const ON_SITES: (f64, f64) = (0.22, 0.05);
+/// The usual reach of the rules, and the most that they take, in metres.
+const REACH: f64 = 0.5;
+const MOST_REACH: f64 = 10.0;
+/// Without traffic control or a radius, overlaps are counted up to so many robots: the work grows with their square.
+const COUNTED: usize = 5000;
+
+/// The flags of traffic control.
+#[derive(clap::Args, Debug)]
+#[command(next_help_heading = "Traffic")]
+pub(crate) struct TrafficArgs {
+    /// Control the traffic: robots drive only on floor that is granted to them. Needs a map of one level, and no
+    /// resources [default: the scenario's, else robots pass through each other].
+    #[arg(long)]
+    traffic: bool,
+
+    /// Let robots pass through each other, whatever the scenario says.
+    #[arg(long, conflicts_with = "traffic")]
+    no_traffic: bool,
+
+    /// The radius of a robot's body [default: the scenario's, else 0.35 cells of a MovingAI map, else the map's, else 0.22].
+    #[arg(long, value_name = "METRES", value_parser = radius)]
+    radius: Option<f64>,
+
+    /// Nobody takes broken robots off the floor, whatever the scenario says.
+    #[arg(long)]
+    no_removal: bool,
+}
+
+fn radius(text: &str) -> Result<f64, String> {
+    let radius = text.parse().ok().filter(|radius| (0.01..=50.0).contains(radius));
+    radius.ok_or_else(|| format!("'{text}' is no number from 0.01 to 50"))
+}
+
+/// What a run does about robots that meet.
+pub(super) enum Control {
+    /// Nothing.
+    None,
+    /// It counts how often bodies of this radius overlap.
+    Count(f64),
+    /// Witnesses grant floor by these rules, and a person removes broken robots after this time.
+    Grant(Rules, Option<Duration>),
+}
+
+impl Control {
+    /// Decides by the flags and the table. With traffic control, this moves the robots of `scenario` onto the roadmap.
+    pub(super) fn new(
+        args: &TrafficArgs,
+        table: &Traffic,
+        scenario: &mut Scenario,
+        site: Option<&Site>,
+    ) -> Result<Self, String> {
+        let is_on = args.traffic || (table.control && !args.no_traffic);
+        let (radius, tolerance) = match (site, scenario.floor.map()) {
+            (Some(site), _) => {
+                let own = site
+                    .levels()
+                    .iter()
+                    .find_map(|level| level.radius.filter(|own| *own >= 0.01));
+                (own.unwrap_or(ON_SITES.0), ON_SITES.1)
+            }
+            (None, Some(grid)) => (ON_GRIDS.0 * grid.cell_size(), ON_GRIDS.1 * grid.cell_size()),
+            (None, None) if is_on => {
+                return Err(refusal("needs a map, but the floor is open: name a `map`"));
+            }
+            (None, None) => return Ok(args.radius.or(table.radius).map_or(Control::None, Control::Count)),
+        };
+        let given = args.radius.or(table.radius);
+        let radius = given.unwrap_or(radius);
+        if !is_on {
+            let counts = given.is_some() || scenario.robots.len() <= COUNTED;
+            return Ok(if counts {
+                Control::Count(radius)
+            } else {
+                Control::None
+            });
+        }
+        let tolerance = table.tolerance.unwrap_or(tolerance.max(0.01));
+        let roadmap = roadmap::of(&scenario.floor, site, radius + tolerance).map_err(refusal)?;
+        if let Some(resource) = scenario.deployment.config.resources.first() {
+            return Err(refusal(format!(
+                "does not work with resources, such as {}: remove them",
+                resource.name
+            )));
+        }
+        starts::spread(scenario, &roadmap).map_err(refusal)?;
+        scenario
+            .notes
+            .extend(roadmap::doubt(&roadmap, scenario.robots.len()));
+        let reach = table.reach.unwrap_or_else(|| reach(scenario, table, &roadmap));
+        if table.reach.is_none() && reach > REACH {
+            scenario.notes.push(format!(
+                "robots serve places from the nearest vertex of the roadmap, up to {reach:.1} m away"
+            ));
+        }
+        let stations = [&scenario.chargers[..], &table.stations].concat();
+        let rules = || -> Result<Rules, Invalid> {
+            let mut rules = Rules::new(roadmap, tolerance)?.with_reach(reach)?;
+            if let Some(ahead) = table.ahead {
+                rules = rules.with_ahead(ahead)?;
+            }
+            Ok(rules.with_parking(&table.parking)?.with_stations(&stations))
+        };
+        let rules = rules().map_err(|invalid| format!("traffic.{invalid}"))?;
+        let removal = table.remove_after.filter(|_| !args.no_removal);
+        Ok(Control::Grant(rules, removal))
+    }
+
+    pub(super) const fn is_on(&self) -> bool {
+        matches!(self, Control::Grant(..))
+    }
+
+    /// Prepares `sim`, before its first step.
+    pub(super) fn start(&self, mut sim: Sim) -> Result<Sim, SetupError> {
+        match self {
+            Control::None => {}
+            Control::Count(radius) => sim.count_overlaps(*radius),
+            Control::Grant(rules, removal) => {
+                sim = sim.with_movement(rules.clone())?;
+                if let Some(after) = removal {
+                    sim.remove_broken_after(*after);
+                }
+            }
+        }
+        Ok(sim)
+    }
+}
+
+fn refusal(why: impl std::fmt::Display) -> String {
+    format!("traffic control {why}, or run without it")
+}
+
+/// How far the places of the scenario are from their vertices, at most. Places that are drawn at random know no roadmap.
+fn reach(scenario: &Scenario, table: &Traffic, roadmap: &Roadmap) -> f64 {
+    let stops = scenario.tasks.iter().flat_map(|timed| timed.task.stops());
+    let others = [&scenario.chargers, &table.parking, &table.stations];
+    let mut places: Vec<Point> = stops.filter_map(|stop| stop.place.point()).collect();
+    places.extend(others.into_iter().flatten());
+    places.sort_unstable();
+    places.dedup();
+    let away = |place: Point| Some(roadmap.point(nearest(roadmap, place, |_| true)?).distance(place));
+    let most = places.into_iter().filter_map(away).fold(0.0, f64::max);
+    ((most * 10.0 + 1e-3).ceil() / 10.0).clamp(REACH, MOST_REACH)
+}

@@ -1,0 +1,58 @@
+//! The granted floor, and who waits for whom.
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use fleet_core::movement::{Closure, Holder};
+use fleet_core::{Blockage, Condition, Point};
+
+use super::View;
+use crate::shapes::{Floor, Wait, rounded};
+
+/// Shorter waits are part of driving, and would only make the page flicker.
+const NOTABLE: Duration = Duration::from_secs(2);
+
+impl View<'_> {
+    /// Returns nothing without traffic control.
+    pub(super) fn floor(&self) -> Option<Floor> {
+        let floor = self.node.floor(self.now)?;
+        let position = |point: &Point| [point.x(), point.y()].map(rounded);
+        let moving = floor.holders.iter().filter(|holder| holder.way.len() > 1);
+        let mut waits: Vec<Wait> = floor
+            .holders
+            .iter()
+            .filter_map(|holder| self.wait(holder))
+            .collect();
+        waits.sort_by_key(|wait| Reverse(wait.seconds));
+        let closure = |closure: &Closure| {
+            let [[ax, ay], [bx, by]] = closure.corners.each_ref().map(position);
+            (
+                closure.name.clone(),
+                [ax.min(bx), ay.min(by), ax.max(bx), ay.max(by)],
+            )
+        };
+        Some(Floor {
+            ways: moving
+                .map(|holder| holder.way.iter().map(position).collect())
+                .collect(),
+            waits,
+            closures: floor.closures.iter().map(closure).collect(),
+        })
+    }
+
+    fn wait(&self, holder: &Holder) -> Option<Wait> {
+        let (time, blockage) = holder.wait.as_ref().filter(|(time, _)| *time >= NOTABLE)?;
+        let names = self.names;
+        Some(Wait {
+            robot: names.robot(holder.robot),
+            seconds: time.as_secs(),
+            other: match blockage {
+                Blockage::Robot(other) => Some(names.robot(*other)),
+                _ => None,
+            },
+            why: Condition::Blocked(blockage.clone()).describe(&|id| names.of_node(id.as_u128()), &|id| {
+                names.of_task(id.as_u128())
+            }),
+        })
+    }
+}
