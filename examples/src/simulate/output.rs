@@ -84,7 +84,7 @@ fn text(
     let mut groups = results.rows();
     groups.extend(ResourceFigures::groups(resources));
     groups.extend(rollout.map(RolloutSummary::group));
-    groups.extend(traffic.group());
+    traffic.add_rows(&mut groups);
     let pattern = match settings.pattern.as_str() {
         "none" => String::new(),
         pattern => format!("{pattern} pattern\n"),

@@ -40,7 +40,7 @@ fn a_storm_of_traffic_can_be_traced() {
     );
     assert_eq!(ended.code, Some(0), "{}", ended.out);
     assert!(ended.err.starts_with("traffic: 2 robots, 1 witnesses, 2 tasks"));
-    assert!(ended.err.contains(" is Travelling("));
+    assert!(ended.err.contains(" submitted: Task("));
 }
 
 #[test]

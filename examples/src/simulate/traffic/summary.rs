@@ -65,21 +65,25 @@ impl TrafficSummary {
         }
     }
 
-    pub(crate) fn group(&self) -> Option<SummaryGroup> {
-        let control = if self.traffic.is_some() { "on" } else { "off" };
-        let mut rows = vec![
-            Fact::new("control", control),
-            Fact::new("overlaps", self.overlaps?),
-        ];
+    /// Adds its facts to the usual groups: one more would not fit into the report's row.
+    pub(crate) fn add_rows(&self, groups: &mut [SummaryGroup]) {
+        let mut add = |title: &str, fact: Fact| {
+            if let Some(group) = groups.iter_mut().find(|group| group.title == title) {
+                group.rows.push(fact);
+            }
+        };
+        if let Some(overlaps) = self.overlaps {
+            let control = if self.traffic.is_some() { "on" } else { "off" };
+            add("Robots", Fact::new("traffic control", control));
+            add("Robots", Fact::new("overlaps", overlaps));
+        }
         if let Some(traffic) = &self.traffic
             && let Some(lost) = traffic.time_lost
         {
             let share = 100.0 * lost / traffic.all_time.max(f64::MIN_POSITIVE);
-            let words = format!("{}, {share:.1} % of the robots' time", clock(lost));
-            rows.push(Fact::new("lost waiting", words));
+            add("Time", Fact::new("lost waiting", clock(lost)));
+            add("Time", Fact::new("of all robots' time", format!("{share:.1} %")));
         }
-        let title = "Traffic".into();
-        Some(SummaryGroup { title, rows })
     }
 
     /// Returns a line for each of the first unfinished tasks.
@@ -97,7 +101,7 @@ impl TrafficSummary {
     }
 
     pub(crate) fn add_to(&self, report: &mut Report) {
-        report.summary.extend(self.group());
+        self.add_rows(&mut report.summary);
         let causes = self.unfinished().iter().map(|one| (one.id.to_string(), &one.why));
         let causes: BTreeMap<String, &String> = causes.collect();
         for task in &mut report.tasks {
