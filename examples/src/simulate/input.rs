@@ -41,6 +41,7 @@ impl Input {
                 site,
                 corner,
                 charging_time,
+                traffic,
             } = site::read(path, &additions, &options)?;
             return Ok((
                 Input {
@@ -50,7 +51,7 @@ impl Input {
                     control: Control::None,
                     charging_time: Some(charging_time),
                 },
-                Operations::default(),
+                Operations::of_traffic(traffic),
             ));
         }
         if additions.need_a_site() {

@@ -200,6 +200,26 @@ fn the_map_of_a_site_keeps_its_coordinates() {
 }
 
 #[test]
+fn the_settings_of_a_site_bring_their_traffic_control() {
+    let folder = on_the_loop("settings", "");
+    let places = "file = 'loop.map'\n[places]\nbay = { x = 4.5, y = 0.5 }\ndock = { x = 0.5, y = 5.5 }";
+    let settings =
+        "fleet = 'depot'\nzone = 'UTC'\nmap = 'floor.toml'\nrobot.site = 'dock'\ntraffic.parking = ['bay']
+        round = [{ name = 'patrol', when = '2 6 * * *', tasks = 'tasks.csv' }]";
+    fs::write(folder.join("floor.toml"), places).unwrap();
+    fs::write(folder.join("site.toml"), settings).unwrap();
+    fs::write(folder.join("tasks.csv"), "id,site\nlook,dock\n").unwrap();
+    let travel = |flags: &str| {
+        let arguments = format!("site.toml --robots 1 --start 2026-12-18T06:00{flags}");
+        summary(&folder, &format!("{arguments} --duration 200"))["travel"]
+            .as_f64()
+            .map(f64::round)
+    };
+    // Before the round, the robot parks nine metres from the dock.
+    assert_eq!((travel(""), travel(" --no-traffic")), (Some(18.0), Some(0.0)));
+}
+
+#[test]
 fn what_traffic_control_cannot_do_is_refused() {
     let upstairs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/upstairs.toml");
     let door = "resources = [{ name = 'gate', kind = 'door', regions = [[3, 0, 4, 0]] }]";

@@ -8,8 +8,10 @@ mod work;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use fleet_core::movement::Rules;
 use fleet_core::{Config, Place};
 use fleet_maps::SiteMap;
+use fleet_site::traffic::TrafficTable;
 
 use self::file::File;
 use self::plane::Plane;
@@ -17,7 +19,7 @@ use self::robots::Fleet;
 use self::work::Work;
 use super::source::Source;
 use super::{Options, Origin, ReadError, movingai};
-use crate::scenario::{Area, Deployment, Network, Regions, Scenario, Setting, Settings, Site};
+use crate::scenario::{Area, Deployment, Network, Regions, Scenario, Setting, Settings, Site, Traffic};
 
 /// Keys that only the settings of a site have.
 const OF_SITES: [&str; 6] = ["fleet", "size", "orchestrators", "orchestrator", "link", "tls"];
@@ -41,6 +43,7 @@ pub(crate) struct Simulated {
     /// The position of the floor's origin at the site.
     pub(crate) corner: fleet_core::Point,
     pub(crate) charging_time: Duration,
+    pub(crate) traffic: Traffic,
 }
 
 impl Additions {
@@ -80,6 +83,9 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     let config = settings
         .witness_config(map.as_ref())
         .map_err(|wrong| file.wrong(wrong))?;
+    let rules = settings
+        .traffic_rules(map.as_ref())
+        .map_err(|wrong| file.wrong(wrong))?;
     let work = Work::read(&file, additions, map.as_ref())?;
     let fleet = Fleet::read(&file, &additions.robot_files, map.as_ref())?;
 
@@ -104,6 +110,10 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     tasks.sort_by_key(|timed| timed.at);
     notes.extend(work.notes);
 
+    let traffic = match (&settings.traffic, rules, &plane.site) {
+        (Some(table), Some(rules), Some(site)) => traffic(table, rules.rules(), site),
+        _ => Traffic::default(),
+    };
     let config = plane.config(config);
     let scenario = Scenario {
         chargers: config.chargers.iter().filter_map(|place| place.point()).collect(),
@@ -123,7 +133,25 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
         site: plane.site,
         corner: plane.corner,
         charging_time: fleet.charging_time,
+        traffic,
     })
+}
+
+/// The site's table, in the points of the scenario. `rules` have its defaults, and have checked its places.
+fn traffic(table: &TrafficTable, rules: &Rules, site: &Site) -> Traffic {
+    let point = |name: &str| site.place(name).ok();
+    Traffic {
+        control: true,
+        radius: Some(rules.body_radius()),
+        tolerance: table
+            .tolerance
+            .or(Some(rules.roadmap().radius() - rules.body_radius())),
+        ahead: table.ahead,
+        reach: table.reach,
+        parking: table.parking.iter().filter_map(|name| point(name)).collect(),
+        stations: site.map().places().filter_map(|(name, _)| point(name)).collect(),
+        remove_after: None,
+    }
 }
 
 fn open_map(file: &File, instead: Option<&Path>) -> Result<Option<SiteMap>, ReadError> {

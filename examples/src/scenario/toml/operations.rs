@@ -29,6 +29,13 @@ struct Change {
 }
 
 impl Operations {
+    pub(crate) fn of_traffic(traffic: Traffic) -> Self {
+        Operations {
+            traffic,
+            ..Operations::default()
+        }
+    }
+
     /// Reads them from the `text` from which `scenario` was read.
     pub(crate) fn read(
         name: &str,
