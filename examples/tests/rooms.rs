@@ -54,6 +54,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-core/site/src",
         &[
             "wrong names fleet_settings",
+            "traffic",
             "tasks resources events",
             "rounds settings protocol",
         ],
@@ -110,7 +111,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "instances warehouse",
             "readers scenario",
             "events lockstep program run",
-            "simulate solve",
+            "grants simulate solve",
         ],
     ),
 ];
