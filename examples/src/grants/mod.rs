@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::movement::Rules;
 use fleet_core::sim::{Arrivals, Setup, Sim};
-use fleet_core::{Place, Robot, RobotSpec, Time};
+use fleet_core::{Node, Place, Robot, RobotSpec, Time};
 
 pub use self::course::Course;
 use self::tally::{Tally, robot_id};
@@ -32,6 +32,8 @@ pub struct Figures {
     pub longest_trip: Duration,
     /// How often two bodies overlapped.
     pub overlaps: u64,
+    /// By which share the times of trips that robots plan and bid with are above the real ones, all trips together.
+    pub bias: f64,
     /// The real time of the run.
     pub wall: Duration,
 }
@@ -51,8 +53,8 @@ pub struct Comparison {
 impl Comparison {
     /// The head of the table.
     pub const HEAD: &str = "\
-| course | robots | goals of ghosts | with grants | of ghosts | longest trip, s | of ghosts, s | overlaps | of ghosts | run time, s |
-|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
+| course | robots | goals of ghosts | with grants | of ghosts | longest trip, s | of ghosts, s | overlaps | of ghosts | bias of bids | run time, s |
+|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
 
     /// Runs `course` for `duration`, without traffic control and with it. `seed` draws losses, delays and stalls.
     ///
@@ -85,7 +87,7 @@ impl fmt::Display for Comparison {
         let Comparison { ghosts, grants, .. } = self;
         write!(
             f,
-            "| {} | {} | {} | {} | {:.1} % | {:.0} | {:.0} | {} | {} | {:.1} |",
+            "| {} | {} | {} | {} | {:.1} % | {:.0} | {:.0} | {} | {} | {:+.1} % | {:.1} |",
             self.name,
             self.robots,
             ghosts.goals,
@@ -95,6 +97,7 @@ impl fmt::Display for Comparison {
             ghosts.longest_trip.as_secs_f64(),
             grants.overlaps,
             ghosts.overlaps,
+            100.0 * grants.bias,
             grants.wall.as_secs_f64(),
         )
     }
@@ -119,7 +122,13 @@ fn fleet(course: &Course, seed: u64) -> Result<Sim, Box<dyn Error>> {
 
 fn drive(mut sim: Sim, course: &Course, end: Time) -> Result<Figures, Box<dyn Error>> {
     let (began, mut tally) = (Instant::now(), Tally::new(course));
+    let mut travel = course.travel();
     while sim.step(end, &mut tally) {
+        while let Some((robot, from, to)) = tally.arrivals.pop() {
+            let body = sim.nodes().filter_map(Node::body).nth(robot);
+            let way = travel.distance(from.into(), to.into()).zip(body);
+            tally.plan_trip(robot, way.map(|(metres, body)| metres / body.speed()));
+        }
         if let Some(failure) = tally.failure.take() {
             return Err(failure.into());
         }
@@ -134,6 +143,7 @@ fn drive(mut sim: Sim, course: &Course, end: Time) -> Result<Figures, Box<dyn Er
             .overlaps()
             .ok_or("the simulation has counted no overlaps")?
             .count,
+        bias: tally.bias(),
         wall: began.elapsed(),
     })
 }

@@ -19,6 +19,11 @@ pub(super) struct Tally<'a> {
     free: Vec<usize>,
     pub(super) goals: u64,
     longest_trip: Duration,
+    /// The robots that have just arrived at a goal, each with that goal and its next one.
+    pub(super) arrivals: Vec<(usize, Point, Point)>,
+    /// The seconds that robots planned for their trips, and that these took.
+    planned: f64,
+    taken: f64,
     pub(super) failure: Option<String>,
 }
 
@@ -32,6 +37,8 @@ struct Progress {
     last: Point,
     /// When it ended the work at its last goal.
     since: Time,
+    /// The seconds that it has planned for its present trip.
+    planned: Option<f64>,
 }
 
 pub(super) fn robot_id(robot: usize) -> RobotId {
@@ -46,6 +53,7 @@ impl<'a> Tally<'a> {
             left: VecDeque::new(),
             last: *start,
             since: Time::ZERO,
+            planned: None,
         };
         Tally {
             course,
@@ -53,6 +61,9 @@ impl<'a> Tally<'a> {
             free: (0..course.robots()).rev().collect(),
             goals: 0,
             longest_trip: Duration::ZERO,
+            arrivals: Vec::new(),
+            planned: 0.0,
+            taken: 0.0,
             failure: None,
         }
     }
@@ -87,6 +98,15 @@ impl<'a> Tally<'a> {
             .fold(self.longest_trip, Duration::max)
     }
 
+    pub(super) fn plan_trip(&mut self, robot: usize, seconds: Option<f64>) {
+        self.robots[robot].planned = seconds;
+    }
+
+    /// Returns by which share the planned times of all trips are above the real ones.
+    pub(super) fn bias(&self) -> f64 {
+        (self.planned - self.taken) / self.taken.max(1.0)
+    }
+
     fn works(&mut self, now: Time, robot: usize, place: Point) {
         let progress = &mut self.robots[robot];
         if progress
@@ -97,6 +117,12 @@ impl<'a> Tally<'a> {
             progress.left.pop_front();
             self.goals += 1;
             self.longest_trip = self.longest_trip.max(now.since(progress.since));
+            if let Some(seconds) = progress.planned.take() {
+                self.planned += seconds;
+                self.taken += now.since(progress.since).as_secs_f64();
+            }
+            self.arrivals
+                .extend(progress.left.front().map(|next| (robot, place, *next)));
             progress.since = now + self.course.service;
         }
     }

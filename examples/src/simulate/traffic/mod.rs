@@ -28,8 +28,8 @@ const COUNTED: usize = 5000;
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Traffic")]
 pub(crate) struct TrafficArgs {
-    /// Control the traffic: robots drive only on floor that is granted to them. Needs a map of one level, and no
-    /// resources [default: the scenario's, else robots pass through each other].
+    /// Control the traffic: robots drive only on floor that is granted to them. Needs a map [default: the scenario's,
+    /// else robots pass through each other].
     #[arg(long)]
     traffic: bool,
 
@@ -96,12 +96,6 @@ impl Control {
         }
         let tolerance = table.tolerance.unwrap_or(tolerance.max(0.01));
         let roadmap = roadmap::of(&scenario.floor, site, radius + tolerance).map_err(refusal)?;
-        if let Some(resource) = scenario.deployment.config.resources.first() {
-            return Err(refusal(format!(
-                "does not work with resources, such as {}: remove them",
-                resource.name
-            )));
-        }
         starts::spread(scenario, &roadmap).map_err(refusal)?;
         scenario
             .notes

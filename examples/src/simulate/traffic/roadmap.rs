@@ -10,12 +10,6 @@ pub(super) fn of(floor: &Floor, site: Option<&Site>, radius: f64) -> Result<Road
     let none = |why: String| format!("needs a roadmap ({why}): change the map or the radius");
     match (site, floor.map()) {
         (Some(site), _) => {
-            let levels = site.levels().len();
-            if levels > 1 {
-                return Err(format!(
-                    "does not work with lifts, and this map has {levels} levels: use a map of one level"
-                ));
-            }
             let roadmap = site.map().roadmap(Some(radius)).map_err(none)?;
             counting_from(roadmap.roadmap(), site.corner()).map_err(|invalid| none(invalid.to_string()))
         }
@@ -40,7 +34,10 @@ fn counting_from(roadmap: &Roadmap, corner: Point) -> Result<Roadmap, Invalid> {
     for number in 0..roadmap.lane_count() as u32 {
         let lane = roadmap.lane(number);
         let bends: Vec<Point> = roadmap.bends(number).iter().copied().map(moved).collect();
-        builder.road(lane.from, lane.to, &bends, lane.length)?;
+        match lane.by_lift {
+            true => builder.ride(lane.from, lane.to, lane.length)?,
+            false => builder.road(lane.from, lane.to, &bends, lane.length)?,
+        }
     }
     builder.build()
 }
