@@ -220,18 +220,25 @@ fn the_settings_of_a_site_bring_their_traffic_control() {
 }
 
 #[test]
-fn what_traffic_control_cannot_do_is_refused() {
+fn robots_ride_lifts_and_share_a_door() {
     let upstairs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/upstairs.toml");
     let door = "resources = [{ name = 'gate', kind = 'door', regions = [[3, 0, 4, 0]] }]";
+    let folder = on_the_loop("lifts", &format!("{HEAD_ON}{door}"));
+    for file in [upstairs.to_str().unwrap(), "hall.toml"] {
+        let ended = run("simulate", &folder, &[file, "--traffic", "--json"]);
+        let summary: Value = serde_json::from_str(&ended.out).expect("JSON");
+        let (done, overlaps) = done_and_overlaps(&summary);
+        assert!(done > Some(1) && overlaps == Some(0), "{summary}");
+        assert_eq!(summary["traffic"]["unfinished"], json!([]));
+    }
+}
+
+#[test]
+fn what_traffic_control_cannot_do_is_refused() {
+    let door = "resources = [{ name = 'gate', kind = 'door', regions = [[3, 0, 4, 0]], robots = ['west'] }]";
     for (keys, arguments, code, says) in [
         ("", &["open.toml"][..], 1, "needs a map, but the floor is open"),
-        ("", &[upstairs.to_str().unwrap()], 1, "does not work with lifts"),
-        (
-            door,
-            &["hall.toml"],
-            1,
-            "does not work with resources, such as gate",
-        ),
+        (door, &["hall.toml"], 1, "must admit all robots"),
         ("", &["hall.toml", "--radius=0.5"], 1, "fit into a cell of 1 m"),
         ("", &["hall.toml", "--radius=0"], 2, "no number from 0.01 to 50"),
         ("", &["loop.map", "--lockstep"], 2, "cannot be used with"),
