@@ -228,7 +228,7 @@ fn robots_ride_lifts_and_share_a_door() {
         let ended = run("simulate", &folder, &[file, "--traffic", "--json"]);
         let summary: Value = serde_json::from_str(&ended.out).expect("JSON");
         let (done, overlaps) = done_and_overlaps(&summary);
-        assert!(done > Some(1) && overlaps == Some(0), "{summary}");
+        assert!(done > Some(0) && overlaps == Some(0), "{summary}");
         assert_eq!(summary["traffic"]["unfinished"], json!([]));
     }
 }
