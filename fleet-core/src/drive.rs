@@ -6,6 +6,7 @@ mod executor;
 mod lines;
 mod pilot;
 mod query;
+mod stage;
 #[cfg(feature = "std")]
 mod start;
 #[cfg(feature = "tracing")]

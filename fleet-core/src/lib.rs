@@ -197,4 +197,5 @@ pub use waiting::{Obstacle, Unfit, Waiting};
 #[doc = include_str!("../../README.md")]
 #[doc = include_str!("../../docs/src/embedding.md")]
 #[doc = include_str!("../../docs/src/paths.md")]
+#[doc = include_str!("../../docs/src/traffic.md")]
 struct Manual;

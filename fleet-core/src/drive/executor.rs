@@ -8,6 +8,7 @@ use core::time::Duration;
 use super::body::{Body, Notice, Progress};
 use super::lines::Lines;
 use super::query::{NodeAccess, Query, Reply, Standstill};
+use super::stage::{Goal, Job, Stage};
 use crate::epoch::Epoch;
 use crate::health::Level;
 use crate::ids::TaskId;
@@ -78,41 +79,6 @@ pub struct Executor<B: Body> {
     is_busy: bool,
     stepped: Time,
     next_tell: Time,
-}
-
-#[derive(Debug)]
-enum Goal {
-    /// The robot only leaves the resource that it is in.
-    Idle,
-    Task(Job),
-    Charger(Place),
-    Refuge(Place),
-}
-
-#[derive(Debug)]
-struct Job {
-    task: Arc<Task>,
-    epoch: Epoch,
-    stop: usize,
-    permitted: Time,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Stage {
-    /// The body stands, and the executor asks for the way in its next step.
-    Ask,
-    /// The node has told the body to wait, and is asked again at this time.
-    Wait(Time),
-    /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
-    Drive { is_last: bool, grant: Option<u64> },
-    /// The body follows the lines of its granted way. It was told of this epoch of resources.
-    Follow { grant: Option<u64> },
-    /// The body is at its stop and may not begin, for this reason, until about this time.
-    AtStop(Standstill, Time),
-    /// The body works or charges.
-    Work,
-    /// The body is idle and in nobody's way.
-    Rest,
 }
 
 impl<B: Body> Executor<B> {

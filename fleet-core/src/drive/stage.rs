@@ -1,0 +1,44 @@
+//! What an executor's body is after, and how far it has come.
+
+use alloc::sync::Arc;
+
+use super::query::Standstill;
+use crate::epoch::Epoch;
+use crate::place::Place;
+use crate::task::Task;
+use crate::time::Time;
+
+#[derive(Debug)]
+pub(super) enum Goal {
+    /// The robot only leaves the resource that it is in.
+    Idle,
+    Task(Job),
+    Charger(Place),
+    Refuge(Place),
+}
+
+#[derive(Debug)]
+pub(super) struct Job {
+    pub(super) task: Arc<Task>,
+    pub(super) epoch: Epoch,
+    pub(super) stop: usize,
+    pub(super) permitted: Time,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Stage {
+    /// The body stands, and the executor asks for the way in its next step.
+    Ask,
+    /// The node has told the body to wait, and is asked again at this time.
+    Wait(Time),
+    /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
+    Drive { is_last: bool, grant: Option<u64> },
+    /// The body follows the lines of its granted way. It was told of this epoch of resources.
+    Follow { grant: Option<u64> },
+    /// The body is at its stop and may not begin, for this reason, until about this time.
+    AtStop(Standstill, Time),
+    /// The body works or charges.
+    Work,
+    /// The body is idle and in nobody's way.
+    Rest,
+}
