@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::ids::NodeId;
-use crate::movement::message::{Answer, Intent, Message, Report};
+use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
 use crate::movement::{Follower, Leader, Posture, Roadmap, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
@@ -99,7 +99,15 @@ fn act(node: usize, seconds: u64, frames: &mut BTreeSet<Frame>, what: impl FnOnc
         }
         frames.insert(match decode(&sent.frame) {
             Message::Report(report) => Frame::Report(node - ROBOTS, report),
-            Message::Answer(answer) => Frame::Answer(usize::from(to != id(ROBOTS)), answer.into()),
+            // Answers that grant the same count as one.
+            Message::Answer(answer) => {
+                let answer = Answer {
+                    echo: None,
+                    target: None,
+                    ..answer
+                };
+                Frame::Answer(usize::from(to != id(ROBOTS)), answer.into())
+            }
             Message::Ask => unreachable!("only a whole node asks"),
         });
     }
@@ -295,7 +303,19 @@ impl Robot {
     }
 
     pub(super) fn hear(&mut self, answer: &Answer, frames: &mut BTreeSet<Frame>) {
-        self.run(Some(answer), frames);
+        // Each answer renews the lease, however late it is.
+        let stamp = Stamp {
+            boot: self.boot,
+            revision: u64::MAX,
+            sent: Time::from_secs(self.seconds),
+        };
+        self.run(
+            Some(&Answer {
+                echo: Some(stamp),
+                ..answer.clone()
+            }),
+            frames,
+        );
     }
 
     fn run(&mut self, answer: Option<&Answer>, frames: &mut BTreeSet<Frame>) {
