@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use fleet_core::movement::PlannerSettings;
-use fleet_examples::grants::{Comparison, Course};
+use fleet_examples::grants::{Comparison, Course, takeover};
 use fleet_examples::lockstep::{Figures, Problem, Run};
 use fleet_examples::readers::Options;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -104,6 +104,14 @@ fn grants(folder: Option<&Path>) -> Result<(), Box<dyn Error>> {
     for course in &courses {
         println!("{}", Comparison::run(course, DURATION, 0)?);
     }
+    let plant = Course::plant(12, 0)?;
+    let pauses = (0..10).map(|seed| takeover(&plant, seed).map(|pause| pause.as_secs_f64()));
+    let pauses = pauses.collect::<Result<Vec<_>, _>>()?;
+    println!(
+        "\nAfter the leader's death, grants go on in {:.2} s on average, and in {:.2} s at most.",
+        pauses.iter().sum::<f64>() / pauses.len() as f64,
+        pauses.iter().copied().fold(0.0, f64::max),
+    );
     Ok(())
 }
 

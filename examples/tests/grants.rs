@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_examples::grants::{Comparison, Course};
+use fleet_examples::grants::{Comparison, Course, takeover};
 use fleet_examples::lockstep::Problem;
 use fleet_examples::readers::Options;
 
@@ -28,6 +28,13 @@ fn grants_keep_robots_apart_and_cost_goals() {
     assert!(runs.grants.longest_trip > runs.ghosts.longest_trip, "{runs:?}");
     let columns = |row: &str| row.lines().next().unwrap().matches('|').count();
     assert_eq!(columns(&runs.to_string()), columns(Comparison::HEAD));
+}
+
+#[test]
+fn grants_go_on_soon_after_the_leader_is_missed() {
+    let pause = takeover(&Course::plant(12, 0).unwrap(), 0).unwrap();
+    // It is missed three seconds after its last heartbeat, and has one each second.
+    assert!((2.0..4.0).contains(&pause.as_secs_f64()), "{pause:?}");
 }
 
 #[test]

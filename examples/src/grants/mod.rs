@@ -12,8 +12,8 @@ use std::fmt;
 use std::time::{Duration, Instant};
 
 use fleet_core::movement::Rules;
-use fleet_core::sim::{Arrivals, Setup, Sim};
-use fleet_core::{Node, Place, Robot, RobotSpec, Time};
+use fleet_core::sim::{Arrivals, Mishap, Setup, Sim, Trouble};
+use fleet_core::{Node, NodeId, Place, Robot, RobotSpec, Time};
 
 pub use self::course::Course;
 use self::tally::{Tally, robot_id};
@@ -61,16 +61,15 @@ impl Comparison {
     /// # Errors
     /// If the simulation refuses the course, or a task ends before its last goal.
     pub fn run(course: &Course, duration: Duration, seed: u64) -> Result<Self, Box<dyn Error>> {
-        let (roadmap, end) = (course.roadmap(), Time::ZERO + duration);
-        let rules = Rules::new(roadmap.clone(), TOLERANCE * roadmap.radius())?;
-        let mut ghosts = fleet(course, seed)?;
+        let (rules, end) = (rules(course)?, Time::ZERO + duration);
+        let mut ghosts = Sim::new(fleet(course, seed)?)?;
         ghosts.count_overlaps(rules.body_radius());
-        let ghosts = drive(ghosts, course, end)?;
-        let mut grants = fleet(course, seed)?.with_movement(rules)?;
+        let ghosts = drive(&mut ghosts, &mut Tally::new(course), course, end)?;
+        let mut grants = Sim::new(fleet(course, seed)?)?.with_movement(rules)?;
         grants.delay_steps(0.03, Duration::from_millis(300), Duration::from_millis(1300));
         Ok(Comparison {
             ghosts,
-            grants: drive(grants, course, end)?,
+            grants: drive(&mut grants, &mut Tally::new(course), course, end)?,
             name: course.name().to_owned(),
             robots: course.robots(),
         })
@@ -103,7 +102,46 @@ impl fmt::Display for Comparison {
     }
 }
 
-fn fleet(course: &Course, seed: u64) -> Result<Sim, Box<dyn Error>> {
+/// Returns for how long no robot gets new floor after the leader of three witnesses has died. No link goes down, so the
+/// others must wait until they miss it. Frames take as long as on a good local network.
+///
+/// # Errors
+/// As [`Comparison::run`], or if no witness grants floor within a minute.
+pub fn takeover(course: &Course, seed: u64) -> Result<Duration, Box<dyn Error>> {
+    let mut setup = fleet(course, seed)?;
+    setup.faults = Default::default();
+    setup.config.witnesses = (1..=3).map(|k| NodeId::from_u128(u128::MAX - k)).collect();
+    // Each seed meets the leader's heartbeat at another moment.
+    let at = Time::from_secs(20) + Duration::from_millis(seed % 10 * 100);
+    let (node, what) = (
+        setup.config.witnesses[0],
+        Trouble::Crash {
+            restart: None,
+            memory: true,
+        },
+    );
+    setup.mishaps.push(Mishap { node, at, what });
+    let (mut sim, mut tally) = (
+        Sim::new(setup)?.with_movement(rules(course)?)?,
+        Tally::new(course),
+    );
+    // By then the last grants of the dead leader have arrived.
+    let settled = at + Duration::from_millis(500);
+    drive(&mut sim, &mut tally, course, settled)?;
+    let before = tally.ends.clone();
+    while tally.ends == before && sim.step(at + Duration::from_secs(60), &mut tally) {}
+    match tally.ends == before {
+        true => Err("no witness has granted floor after the leader's death".into()),
+        false => Ok(sim.now().since(at)),
+    }
+}
+
+fn rules(course: &Course) -> Result<Rules, Box<dyn Error>> {
+    let roadmap = course.roadmap();
+    Ok(Rules::new(roadmap.clone(), TOLERANCE * roadmap.radius())?)
+}
+
+fn fleet(course: &Course, seed: u64) -> Result<Setup, Box<dyn Error>> {
     let starts = course.starts.iter().enumerate();
     let robots = starts.map(|(k, start)| Robot::new(RobotSpec::new(robot_id(k), Place::Point(*start))));
     let mut setup = Setup::new(
@@ -117,13 +155,17 @@ fn fleet(course: &Course, seed: u64) -> Result<Sim, Box<dyn Error>> {
     setup.faults.delay_max = Duration::from_millis(100);
     setup.faults.loss = 0.01;
     setup.seed = seed;
-    Ok(Sim::new(setup)?)
+    Ok(setup)
 }
 
-fn drive(mut sim: Sim, course: &Course, end: Time) -> Result<Figures, Box<dyn Error>> {
-    let (began, mut tally) = (Instant::now(), Tally::new(course));
-    let mut travel = course.travel();
-    while sim.step(end, &mut tally) {
+fn drive(
+    sim: &mut Sim,
+    tally: &mut Tally<'_>,
+    course: &Course,
+    end: Time,
+) -> Result<Figures, Box<dyn Error>> {
+    let (began, mut travel) = (Instant::now(), course.travel());
+    while sim.step(end, tally) {
         while let Some((robot, from, to)) = tally.arrivals.pop() {
             let body = sim.nodes().filter_map(Node::body).nth(robot);
             let way = travel.distance(from.into(), to.into()).zip(body);
@@ -133,7 +175,7 @@ fn drive(mut sim: Sim, course: &Course, end: Time) -> Result<Figures, Box<dyn Er
             return Err(failure.into());
         }
         while let Some(task) = tally.next_task()? {
-            sim.add_task(task, &mut tally);
+            sim.add_task(task, tally);
         }
     }
     Ok(Figures {

@@ -21,6 +21,8 @@ pub(super) struct Tally<'a> {
     longest_trip: Duration,
     /// The robots that have just arrived at a goal, each with that goal and its next one.
     pub(super) arrivals: Vec<(usize, Point, Point)>,
+    /// For each robot: the end of the last way that its body was given.
+    pub(super) ends: Vec<Point>,
     /// The seconds that robots planned for their trips, and that these took.
     planned: f64,
     taken: f64,
@@ -62,6 +64,7 @@ impl<'a> Tally<'a> {
             goals: 0,
             longest_trip: Duration::ZERO,
             arrivals: Vec::new(),
+            ends: course.starts.clone(),
             planned: 0.0,
             taken: 0.0,
             failure: None,
@@ -156,6 +159,11 @@ impl Observer for Tally<'_> {
                     self.works(now, robot.uuid().as_u128() as usize - 1, place);
                 }
             }
+            Happening::Body {
+                robot,
+                route: [.., (_, end)],
+                ..
+            } => self.ends[robot.uuid().as_u128() as usize - 1] = *end,
             Happening::Event {
                 event: Event::Task { task, phase, .. },
                 ..

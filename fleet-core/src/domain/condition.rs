@@ -63,6 +63,8 @@ pub enum Condition {
 pub enum Blockage {
     /// This robot holds floor on the way.
     Robot(RobotId),
+    /// This robot stands so near that the floor of the two overlaps. Neither can move.
+    TooNear(RobotId),
     /// People have closed the area of this name.
     Closure(String),
     /// The table of grants is new, and some robots on the floor may not have reported yet.
@@ -81,6 +83,9 @@ impl Blockage {
     pub fn describe(&self, name: &dyn Fn(Uuid) -> String) -> String {
         match self {
             Blockage::Robot(robot) => format!("waits for {}, which is in its way", name(robot.uuid())),
+            Blockage::TooNear(robot) => {
+                format!("stands too near to {}: move one of the two", name(robot.uuid()))
+            }
             Blockage::Closure(closure) => format!("waits until people open {closure}"),
             Blockage::NotStarted => "waits until all robots on the floor have reported".to_string(),
             Blockage::OffRoadmap => "stands off the roadmap: move it onto a lane".to_string(),

@@ -26,6 +26,8 @@ pub(super) struct Table {
     pub(super) roadmap: u64,
     /// `None` once the table grants. Until then: the robots that held floor in the table before it.
     pub(super) waits_for: Option<BTreeSet<RobotId>>,
+    /// Whether robots have held floor that no table knows. Closures may be lost too, so only a person starts this one.
+    pub(super) follows_a_loss: bool,
     pub(super) closures: Vec<Closure>,
     /// A robot that was removed stays, without floor, so that its late claims are refused.
     pub(super) bases: BTreeMap<RobotId, Base>,
@@ -57,6 +59,7 @@ impl Table {
                     .chain(former.waits_for.iter().flatten().copied())
                     .collect(),
             ),
+            follows_a_loss: former.follows_a_loss && former.waits_for.is_some(),
             closures: former.closures.clone(),
             bases: BTreeMap::new(),
         }
@@ -97,7 +100,8 @@ impl Table {
     pub(super) fn expected(&self, rules: &Rules) -> Option<usize> {
         Some(
             rules
-                .robots?
+                .robots
+                .filter(|_| !self.follows_a_loss)?
                 .max(self.waits_for.as_ref().map_or(0, BTreeSet::len)),
         )
     }

@@ -14,7 +14,8 @@ use crate::place::Point;
 pub struct FloorView {
     /// Whether the table grants. A new one first waits until all robots on the floor have reported.
     pub is_started: bool,
-    /// For how many robots a new table waits. `None` if it waits for [a person](super::FloorOrder::Start).
+    /// For how many robots a new table waits. `None` if it waits for [a person](super::FloorOrder::Start), as it does
+    /// when the table before it was lost.
     pub expected: Option<usize>,
     /// The robots that hold floor, in the order of their ids.
     pub holders: Vec<Holder>,
@@ -34,6 +35,8 @@ pub struct Holder {
     pub robot: RobotId,
     /// The line that the robot holds, from its last vertex on. A single point if it stands.
     pub way: Vec<Point>,
+    /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
+    pub is_silent: bool,
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s
     /// on.
     pub wait: Option<(Duration, Blockage)>,

@@ -96,6 +96,8 @@ fn a_robot_that_is_cut_off_keeps_its_floor_and_nobody_drives_into_it() {
     site.submit(task(1, &[15.0]).only_for(fleet_core::RobotId::from_u128(10)));
     site.wait(100);
     assert!(site.cart(0).x < 9.1 && site.cart(1).x == 10.0);
+    let holders = site.chief.node().floor(site.now).unwrap().holders;
+    assert_eq!([holders[0].is_silent, holders[1].is_silent], [false, true]);
     site.robots[1].is_cut.set(false);
     site.until("the task is done", |site| {
         assert!(site.cart(1).x - site.cart(0).x >= 0.6);
@@ -160,5 +162,33 @@ fn a_table_from_a_backup_is_replaced() {
     site.wait(10);
     assert_eq!(way(&site, 0), [9.0]);
     site.submit(task(2, &[3.0]));
+    site.assert_stands(0, Standstill::Traffic);
+    site.chief_turn().order_floor(FloorOrder::Start).unwrap();
     site.until("the task is done", |site| site.is_done(2));
+}
+
+#[test]
+fn a_table_that_follows_a_lost_one_waits_for_a_person() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.wait(5);
+    let mut chief = Node::coordinator(config(), CHIEF, 2).unwrap();
+    chief.control_movement(rules(1)).unwrap();
+    chief.set_utc(site.now, utc(site.now));
+    *site.chief.node_mut() = chief;
+    site.wait(20);
+    let floor = site.chief.node().floor(site.now).unwrap();
+    assert_eq!(
+        (floor.is_started, floor.expected, floor.holders.len()),
+        (false, None, 1)
+    );
+}
+
+#[test]
+fn robots_that_stand_in_one_place_are_told_so() {
+    let mut site = corridor([Cart::at(0.0), Cart::at(0.0)], 2);
+    let [one, other] = [10, 11].map(fleet_core::RobotId::from_u128);
+    site.submit(task(1, &[5.0]).only_for(one));
+    site.wait(10);
+    let holder = site.chief.node().floor(site.now).unwrap().holders.remove(0);
+    assert_eq!(holder.wait.unwrap().1, Blockage::TooNear(other));
 }

@@ -59,6 +59,8 @@ pub struct FloorHolder {
     pub robot: String,
     /// The way that it holds, from where it is.
     pub way: Vec<Location>,
+    /// Whether the leader does not hear it.
+    pub silent: bool,
     /// Why it waits, as a sentence.
     pub waits: Option<String>,
     /// For how many seconds it has waited.
@@ -133,13 +135,16 @@ impl FloorHolder {
                 .iter()
                 .map(|point| Location::of((*point).into(), Some(map)))
                 .collect(),
+            silent: holder.is_silent,
             ..FloorHolder::default()
         };
         if let Some((time, blockage)) = &holder.wait {
             described.seconds = Some(time.as_secs_f64());
             described.waits = Some(blockage.describe(&|id| names::name(id.as_u128())));
             match blockage {
-                Blockage::Robot(robot) => described.behind = Some(names::robot(*robot)),
+                Blockage::Robot(robot) | Blockage::TooNear(robot) => {
+                    described.behind = Some(names::robot(*robot))
+                }
                 Blockage::Closure(name) => described.closure = Some(name.clone()),
                 _ => {}
             }

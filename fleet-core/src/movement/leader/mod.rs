@@ -268,6 +268,7 @@ impl Leader {
                     .into_iter()
                     .chain(steps.further.into_iter().flat_map(|step| step.points))
                     .collect(),
+                is_silent: scene.as_ref().is_some_and(|scene| !scene.hears(robot)),
                 wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
             })
         };
@@ -302,6 +303,7 @@ impl State {
             return;
         };
         let known = term.draft.claim_of(robot);
+        term.note_loss(&claim);
         if term.has_gone_back(robot, &claim) {
             term.start_anew(rules);
             return horizon::drop_all(&mut self.robots);

@@ -75,7 +75,11 @@ impl Tracked {
         }
         let is_new = self.report.is_none_or(|known| known.intent != report.intent);
         if is_new {
-            (self.since, self.to_go, self.parking, self.is_goal_taken) = (now, None, None, false);
+            // A robot that only changes its goal has come no nearer by that.
+            if self.goal.is_none() || !matches!(report.intent, Intent::Goal(_)) {
+                self.since = now;
+            }
+            (self.to_go, self.parking, self.is_goal_taken) = (None, None, false);
             self.goal = match report.intent {
                 Intent::Goal(point) => rules.vertex_for(point),
                 _ => None,

@@ -66,10 +66,23 @@ impl Term {
         self.stored.is_some() && (is_later || is_further)
     }
 
-    /// Replaces the table by one that waits until all robots have reported again.
+    /// Notes if a robot holds floor in another table, although this one has found none before it.
+    pub(super) fn note_loss(&mut self, claim: &Claim) {
+        let is_first = self
+            .draft
+            .waits_for
+            .as_ref()
+            .is_some_and(|former| former.is_empty());
+        if is_first && claim.id.table != self.draft.id && !self.draft.follows_a_loss {
+            (self.draft.follows_a_loss, self.has_changes) = (true, true);
+        }
+    }
+
+    /// Replaces the table by one that waits for a person.
     pub(super) fn start_anew(&mut self, rules: &Rules) {
         let former = core::mem::take(&mut self.draft);
         (self.draft, self.has_changes) = (Table::new(scramble(former.id), rules, Some(former)), true);
+        self.draft.follows_a_loss = true;
     }
 
     pub(super) const fn is_writing(&self) -> bool {

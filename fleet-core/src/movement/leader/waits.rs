@@ -30,8 +30,7 @@ impl Scene<'_> {
     pub(super) fn wait(&self, robot: RobotId, least: Duration) -> Option<(Duration, Blockage)> {
         let tracked = self.robots.get(&robot)?;
         let (span, base) = (self.now.since(tracked.since), self.table.bases.get(&robot));
-        let is_heard = self.now.since(tracked.heard) <= self.config.suspicion;
-        let goal = tracked.goal.filter(|_| span >= least && is_heard)?;
+        let goal = tracked.goal.filter(|_| span >= least && self.hears(robot))?;
         let cause = match base.filter(|base| base.holds_floor()) {
             _ if self.table.waits_for.is_some() => Some(Blockage::NotStarted),
             None => Some(Blockage::OffRoadmap),
@@ -44,18 +43,27 @@ impl Scene<'_> {
         ))
     }
 
+    pub(super) fn hears(&self, robot: RobotId) -> bool {
+        let tracked = self.robots.get(&robot);
+        tracked.is_some_and(|tracked| self.now.since(tracked.heard) <= self.config.suspicion)
+    }
+
     fn cause(&self, robot: RobotId, base: &Base, goal: u32) -> Option<Blockage> {
         let roadmap = &self.rules.roadmap;
+        let near = |radius: f64| {
+            let touches = |its| base.lines(roadmap).any(|own| discs_overlap(own, its, radius));
+            let mut others = self.table.holders().filter(|(other, _)| *other != robot);
+            others
+                .find(|(_, base)| base.lines(roadmap).any(touches))
+                .map(|(other, _)| other)
+        };
+        if let Some(other) = near(roadmap.radius()) {
+            return Some(Blockage::TooNear(other));
+        }
         let Some(start) = base.end(roadmap) else {
             // A robot that stands less than a lane away may keep it from the roadmap.
-            let here = base.line_beside(roadmap)?;
-            let reach = roadmap.radius() + self.rules.usual_lane / 2.0;
-            let is_near = |base: &Base| base.lines(roadmap).any(|line| discs_overlap(here, line, reach));
-            let near = self
-                .table
-                .holders()
-                .find(|(other, base)| *other != robot && is_near(base));
-            return Some(near.map_or(Blockage::OffRoadmap, |(other, _)| Blockage::Robot(other)));
+            let other = near(roadmap.radius() + self.rules.usual_lane / 2.0);
+            return Some(other.map_or(Blockage::OffRoadmap, Blockage::Robot));
         };
         let Some(way) = fewest_lanes(roadmap, start, goal) else {
             return Some(Blockage::NoWay);

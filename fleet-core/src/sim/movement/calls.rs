@@ -59,7 +59,7 @@ impl Sim {
 
     /// Lets a person take each robot off the floor that is down for good, `after` it went down, and
     /// [tell the fleet](FloorOrder::Remove). The person also [starts](FloorOrder::Start) a table that waits for such a
-    /// robot.
+    /// robot, or follows a lost one.
     pub fn remove_broken_after(&mut self, after: Duration) {
         self.agenda.enter(self.now, SimEvent::ClearFloor(after));
     }
@@ -108,7 +108,7 @@ impl Sim {
                     .for_each(|counter| counter.end(*slot, self.now));
             }
         }
-        let Some(view) = (!self.floor.removed.is_empty()).then(|| self.floor()).flatten() else {
+        let Some(view) = self.floor() else {
             return;
         };
         let holds = |robot: RobotId| view.holders.iter().any(|holder| holder.robot == robot);

@@ -77,7 +77,7 @@ pub(super) fn run(asker: &Asker, traffic: &Traffic, json: bool) -> Result<(), Fa
         }
         Some(Command::Remove { robot }) => {
             order.remove = Some(robot.clone());
-            format!("{robot} holds no floor any more")
+            format!("{robot} holds no floor any more. If it still runs, it reports its place again")
         }
         Some(Command::Close {
             name,
@@ -115,6 +115,12 @@ fn print(floor: &Floor) {
     if count > 0 {
         let head = ["robot", "at", "holds up to", "waiting", "reason"];
         show::table(&head, floor.robots.iter().map(row));
+    }
+    for holder in floor.robots.iter().filter(|holder| holder.silent) {
+        let robot = printable(&holder.robot);
+        outln!(
+            "silent: {robot} keeps its floor. Start it again, or take it off the floor and run `fleetctl traffic remove {robot}`"
+        );
     }
     for closure in &floor.closures {
         let [x1, y1, x2, y2] = closure.region;

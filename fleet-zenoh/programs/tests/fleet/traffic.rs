@@ -104,6 +104,7 @@ fn a_dead_robot_keeps_its_corridor_until_a_person_removes_it() {
     for line in ["traffic", "status", "explain behind"] {
         hall.until_prints(line, &reason);
     }
+    hall.until_prints("traffic", "silent: r1 keeps its floor");
     // The next leader knows of the dead robot only from the table.
     let leader = hall.status().orchestrator;
     hall.kill(&leader);
