@@ -88,7 +88,7 @@ pub enum Bug {
     ForgetTable,
     /// The table overlooks conflicts between lanes that have no vertex in common.
     MissingConflict,
-    /// A robot drives on floor that it has given back.
+    /// A robot takes the steps of its former claim for those of its new one, after a restart for example.
     ObeyOldGrant,
     /// The planner orders a ring of moves, which no robot can begin.
     RingOfMoves,

@@ -134,6 +134,11 @@ impl Follower {
         {
             self.known = Some(told);
         }
+        if planted::is(Bug::ObeyOldGrant) && self.holding.is_none() {
+            let here = self.posture.and_then(|posture| posture.here);
+            here.into_iter()
+                .for_each(|here| self.claim(here, Intent::Idle, boot));
+        }
         let mut is_news = self.take_steps(answer);
         if let Some(echo) = answer
             .echo

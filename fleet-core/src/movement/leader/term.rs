@@ -63,7 +63,8 @@ impl Term {
         let (known, base) = (self.draft.claim_of(robot), self.draft.bases.get(&robot));
         let is_later = claim.id.table == known.table && claim.id.number > known.number.saturating_add(1);
         let is_further = claim.id == known && base.is_some_and(|base| claim.reached > base.last());
-        self.stored.is_some() && (is_later || is_further)
+        // This check would also catch a robot that obeys an old grant.
+        self.stored.is_some() && (is_later || is_further) && !planted::is(Bug::ObeyOldGrant)
     }
 
     /// Notes if a robot holds floor in another table, although this one has found none before it.
