@@ -23,7 +23,10 @@ const UNPACKED: u64 = 160 << 20;
 
 /// The map of a site. Clones share their memory.
 #[derive(Clone)]
-pub struct SiteMap(Arc<Content>);
+pub struct SiteMap(Arc<Content>, Arc<Added>);
+
+/// The places that are not in the map's files.
+type Added = BTreeMap<String, Point>;
 
 struct Content {
     network: Network,
@@ -93,14 +96,29 @@ impl SiteMap {
             by_name.entry(place.name.clone()).or_insert(k);
             by_point.entry(network.plane.point(place.spot)).or_insert(k);
         }
-        Ok(SiteMap(Arc::new(Content {
-            network,
-            hash: hash.max(1),
-            format,
-            remarks,
-            by_name,
-            by_point,
-        })))
+        Ok(SiteMap(
+            Arc::new(Content {
+                network,
+                hash: hash.max(1),
+                format,
+                remarks,
+                by_name,
+                by_point,
+            }),
+            Arc::default(),
+        ))
+    }
+
+    /// Returns this map with more named places, at points of the fleet's plane. They replace those that were added before.
+    /// A name that the map has keeps its point.
+    ///
+    /// The [`hash`](Self::hash) and all ways stay the same, and [`pack`](Self::pack) leaves these places out.
+    #[must_use]
+    pub fn with_places(&self, places: impl IntoIterator<Item = (String, Point)>) -> Self {
+        let new = places
+            .into_iter()
+            .filter(|(name, _)| !self.0.by_name.contains_key(name));
+        SiteMap(self.0.clone(), Arc::new(new.collect()))
     }
 
     /// Returns the whole map as compressed bytes, for another node.
@@ -149,7 +167,8 @@ impl SiteMap {
         }
         let mut layout = whole.clone();
         layout.lanes.retain(|lane| whole.level_of(lane).is_some());
-        Self::new(layout, self.format(), Vec::new()).expect("a map stays valid with fewer lanes")
+        let map = Self::new(layout, self.format(), Vec::new()).expect("a map stays valid with fewer lanes");
+        SiteMap(map.0, self.1.clone())
     }
 
     /// Returns all named places, with their points in the fleet's plane.
@@ -159,6 +178,7 @@ impl SiteMap {
             .places
             .iter()
             .map(|place| (place.name.as_str(), plane.point(place.spot)))
+            .chain(self.1.iter().map(|(name, point)| (name.as_str(), *point)))
     }
 
     /// Returns the point of a named place. Letter case counts only where two names differ in nothing else. On a MovingAI
@@ -196,6 +216,9 @@ impl SiteMap {
         if let Some(k) = self.0.by_name.get(name) {
             return Some(plane.point(layout.places[*k].spot));
         }
+        if let Some(point) = self.1.get(name) {
+            return Some(*point);
+        }
         let grid = layout.levels[0].grid.as_ref().filter(|grid| !grid.diagonal)?;
         let number = name
             .parse()
@@ -231,10 +254,11 @@ impl SiteMap {
         let Network { layout, plane, .. } = self.network();
         let place = self.0.by_point.get(&point).map(|k| &layout.places[*k]);
         let spot = place.map_or_else(|| plane.spot(point), |place| place.spot);
+        let added = || self.1.iter().find(|(_, at)| **at == point).map(|(name, _)| name);
         Location {
             level: (layout.levels.len() > 1).then(|| layout.levels[spot.level].name.as_str()),
             point: spot.point,
-            name: place.map(|place| place.name.as_str()),
+            name: place.map(|place| &place.name).or_else(added).map(String::as_str),
             heading: place.and_then(|place| place.heading),
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fleet_core::RobotId;
-use fleet_core::settings::{Item, Key, Layer, Parameter, Value, Values};
+use fleet_core::settings::{Item, Key, Layer, Parameter, Section, Value, Values};
 use serde::Deserialize;
 use toml::{Table, Value as Toml};
 
@@ -30,6 +30,8 @@ pub struct Tables {
     fleet: Table,
     group: BTreeMap<String, Table>,
     robot: BTreeMap<String, Table>,
+    place: Table,
+    round: Table,
 }
 
 #[derive(Deserialize)]
@@ -66,6 +68,9 @@ impl Tables {
         add("parameter", self.parameter, &Key::Parameter)?;
         add("members", self.members, &Key::Members)?;
         add("fleet", self.fleet, &|name| Key::Value(Layer::Fleet, name))?;
+        for (section, table) in [(Section::Place, self.place), (Section::Round, self.round)] {
+            add(section.name(), table, &|name| Key::Site(section, name))?;
+        }
         for (group, table) in self.group {
             add(&format!("group.{group}"), table, &|name| {
                 Key::Value(Layer::Group(group.clone()), name)
@@ -109,6 +114,7 @@ pub fn item(key: &Key, toml: Toml, robot: FindRobot<'_>) -> Result<Item, String>
                 .collect::<Result<_, _>>()
                 .map(Item::Members)
         }
+        Key::Site(section, name) => crate::parts::item(*section, name, toml),
         _ => value(toml).map(Item::Value),
     }
 }

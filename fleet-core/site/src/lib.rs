@@ -4,6 +4,7 @@
 pub mod events;
 pub mod fleet_settings;
 pub mod names;
+pub mod parts;
 pub mod protocol;
 pub mod resources;
 pub mod rounds;

@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use fleet_core::recurring::{Missed, Timetable};
-use fleet_core::{Task, TaskId, TaskSpec, UtcTime};
+use fleet_core::settings::{FleetSettings, Item, Key, Section, Values};
+use fleet_core::{OnLoss, Task, TaskId, TaskSpec, UtcTime};
 use fleet_files::moment::{self, TimeZone};
 use fleet_files::recurrence::{Recurrence, Timestamp};
 use fleet_maps::SiteMap;
@@ -15,7 +16,7 @@ use serde::Deserialize;
 use crate::fleet_settings::date_text;
 use crate::settings::{Settings, span};
 use crate::tasks::{self, NewIds, places};
-use crate::{Wrong, names};
+use crate::{Wrong, names, parts};
 
 /// The longest name of a round. With a moment and the name of a task, it must still be a name.
 const NAME: usize = 24;
@@ -74,6 +75,34 @@ pub struct RoundTable {
     deadline_within: Option<f64>,
 }
 
+/// What all rounds of a site are read with.
+#[derive(Clone, Debug)]
+pub struct Terms {
+    zone: TimeZone,
+    remember: Duration,
+    on_loss_with_load: OnLoss,
+}
+
+impl Terms {
+    /// Takes the site's zone, how long its witnesses `remember` a task, and its default for tasks with a load.
+    pub const fn new(zone: TimeZone, remember: Duration, on_loss_with_load: OnLoss) -> Self {
+        Terms {
+            zone,
+            remember,
+            on_loss_with_load,
+        }
+    }
+
+    /// Takes the terms from the file of an orchestrator.
+    pub fn of(settings: &Settings) -> Self {
+        Terms::new(
+            settings.zone.clone(),
+            settings.config.remember,
+            settings.on_loss_with_load,
+        )
+    }
+}
+
 /// Tasks that are submitted again and again.
 #[derive(Clone, Debug)]
 pub struct Round {
@@ -88,6 +117,8 @@ pub struct Round {
     deadline_within: Option<Duration>,
     content: String,
     remarks: Vec<String>,
+    /// The round has no moment up to this one.
+    changed: Option<UtcTime>,
 }
 
 impl Round {
@@ -99,14 +130,46 @@ impl Round {
         let read = |(k, table): (usize, &RoundTable)| {
             let round = match settings.rounds[..k].iter().any(|other| other.name == table.name) {
                 true => Err(Wrong::new("name", "is that of another round")),
-                false => Round::read(table, settings, map),
+                false => {
+                    let bytes = fs::read(&table.tasks).map_err(|error| error.to_string());
+                    Round::read(table, bytes, &Terms::of(settings), map)
+                }
             };
             round.map_err(|wrong| wrong.within(format_args!("round[{k}]")))
         };
         settings.rounds.iter().enumerate().map(read).collect()
     }
 
-    fn read(table: &RoundTable, settings: &Settings, map: Option<&SiteMap>) -> Result<Round, Wrong> {
+    /// Reads each round in the `values` of the fleet's settings. `map` has their [places](parts::with_places).
+    pub fn in_values<'a>(
+        values: &'a Values,
+        terms: &'a Terms,
+        map: Option<&'a SiteMap>,
+    ) -> impl Iterator<Item = Result<Round, Wrong>> + 'a {
+        let read = move |name, item: &Item| {
+            let written = parts::table(item).and_then(|written| parts::round(name, written));
+            let (table, tasks) = written.map_err(|error| Wrong::new(format!("round.{name}"), error))?;
+            Round::read(&table, Ok(tasks.into_bytes()), terms, map)
+                .map_err(|wrong| wrong.within(format_args!("round.{name}")))
+        };
+        parts::all(values, Section::Round).map(move |(name, item)| read(name, item))
+    }
+
+    /// Leaves out the moments up to the round's last change in `settings`. Otherwise a new round would catch up on a time
+    /// before it was there, and a changed one could run again under other ids.
+    #[must_use]
+    pub fn since_last_change(mut self, settings: &FleetSettings) -> Self {
+        let revision = settings.last_change(&Key::Site(Section::Round, self.name.clone()));
+        self.changed = revision.map(|revision| revision.at);
+        self
+    }
+
+    fn read(
+        table: &RoundTable,
+        tasks: Result<Vec<u8>, String>,
+        terms: &Terms,
+        map: Option<&SiteMap>,
+    ) -> Result<Round, Wrong> {
         names::id(&table.name).map_err(|error| Wrong::new("name", error))?;
         if table.name.len() > NAME {
             return Err(Wrong::new(
@@ -115,26 +178,32 @@ impl Round {
             ));
         }
         let catch_up = span("catch_up", table.catch_up.unwrap_or(CATCH_UP))?;
-        let (least, most) = (LEAST_CATCH_UP, settings.config.remember / 2);
+        let (least, most) = (LEAST_CATCH_UP, terms.remember / 2);
         if !(least..=most).contains(&catch_up) {
             let message = format!("must be from {least:?} to {most:?}, which is half of timing.remember");
             return Err(Wrong::new("catch_up", message));
         }
         let within = |key, seconds: Option<f64>| seconds.map(|seconds| span(key, seconds)).transpose();
-        let found = read_tasks(table, settings, map)
-            .map_err(|error| Wrong::new("tasks", format_args!("{}: {error}", table.tasks.display())))?;
-        let (lines, file) = (found.good, table.tasks.display());
+        let file = match table.tasks.as_os_str().is_empty() {
+            true => String::new(),
+            false => format!("{}: ", table.tasks.display()),
+        };
+        let found = tasks
+            .and_then(|bytes| read_tasks(&bytes, terms, map))
+            .map_err(|error| Wrong::new("tasks", format_args!("{file}{error}")))?;
+        let lines = found.good;
         let round = Round {
+            changed: None,
             remarks: found
                 .remarks
                 .iter()
-                .map(|remark| format!("{file}: {remark}"))
+                .map(|remark| format!("{file}{remark}"))
                 .collect(),
             content: content(table, catch_up, &lines),
             name: table.name.clone(),
             catch_up,
             missed: table.missed,
-            moments: Moments::new(&table.when, &table.except, settings.zone.clone())?,
+            moments: Moments::new(&table.when, &table.except, terms.zone.clone())?,
             labels: lines
                 .iter()
                 .map(|(_, task)| (task.id(), names::label(task.id())))
@@ -233,7 +302,9 @@ impl Round {
 
 impl Timetable for Round {
     fn latest(&self, at: UtcTime) -> Option<UtcTime> {
-        self.moments.latest(at)
+        self.moments
+            .latest(at)
+            .filter(|moment| Some(*moment) > self.changed)
     }
 
     fn tasks(&self, moment: UtcTime) -> Vec<Task> {
@@ -254,17 +325,12 @@ fn content(table: &RoundTable, catch_up: Duration, lines: &[(usize, Task)]) -> S
 }
 
 /// Returns the tasks of a round's file, each with its line.
-fn read_tasks(
-    table: &RoundTable,
-    settings: &Settings,
-    map: Option<&SiteMap>,
-) -> Result<tasks::Found, String> {
-    let bytes = fs::read(&table.tasks).map_err(|error| error.to_string())?;
+fn read_tasks(bytes: &[u8], terms: &Terms, map: Option<&SiteMap>) -> Result<tasks::Found, String> {
     // Rows without an id must get the same one on every orchestrator.
     let mut ids = NewIds::from(TaskId::from_u128(1));
-    let today = moment::Calendar::today(settings.zone.clone());
-    let found = tasks::read_placed(&bytes, None, &mut ids, &today, &mut |task| {
-        tasks::default_on_loss(task, settings.on_loss_with_load);
+    let today = moment::Calendar::today(terms.zone.clone());
+    let found = tasks::read_placed(bytes, None, &mut ids, &today, &mut |task| {
+        tasks::default_on_loss(task, terms.on_loss_with_load);
         places::resolve(task, map)
     });
     if let Some(bad) = found.bad.first() {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::layers::{self, Item, Key, Parameters, Values};
-use super::{SettingsError, built_in, canaries, invalid, stages};
+use super::{SettingsError, built_in, canaries, invalid, site, stages};
 use crate::config::Config;
 use crate::ids::RobotId;
 use crate::store::{MAX_VALUE, WriteError};
@@ -26,6 +26,8 @@ const ROLLBACK_BYTES: usize = 2 * NOTE + 64;
 
 /// Items to set, and with `None` to remove.
 type Edits = Vec<(Key, Option<Item>)>;
+/// Turns an edit into the form that the document has, or back.
+type Convert = fn((Key, Option<Item>)) -> (Key, Option<Item>);
 
 /// The settings of a fleet, with their latest versions.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -95,6 +97,13 @@ impl Change {
     pub fn replace(&mut self, before: &Values, after: &Values) {
         self.edits.extend(edits(before, after));
     }
+
+    /// Returns what this change makes of `values`.
+    pub fn applied_to(&self, values: &Values) -> Values {
+        let mut values = values.clone();
+        edit(&mut values, &self.edits);
+        values
+    }
 }
 
 impl FleetSettings {
@@ -129,6 +138,12 @@ impl FleetSettings {
     /// Returns the revision that made `version`, if the history still has it.
     pub fn revision(&self, version: u64) -> Option<&Revision> {
         self.history.iter().find(|revision| revision.version == version)
+    }
+
+    /// Returns the latest revision that has changed `key`, if the history still has it.
+    pub fn last_change(&self, key: &Key) -> Option<&Revision> {
+        let changes = |revision: &&Revision| revision.undo.iter().any(|(changed, _)| changed == key);
+        self.history.iter().rfind(changes)
     }
 
     /// Returns the version that `change` has made. `None` if it has not taken effect, or the history no longer has it.
@@ -256,13 +271,16 @@ impl FleetSettings {
             request: change.request,
             undo: edits(&next.values, &self.values),
         });
+        if change.stage.is_some() {
+            site::check_unstaged(&self.values, &next.values)?;
+        }
         next.check_stage()?;
         next.trim(room.saturating_sub(if change.stage.is_some() { ROLLBACK_BYTES } else { 0 }))?;
         Ok(next)
     }
 
     fn check(&self, change: &Change) -> Result<(), SettingsError> {
-        let bytes = encode(&self.values).len();
+        let bytes = encode(&converted(&self.values, site::pack)).len();
         if bytes > VALUE_BYTES {
             return Err(WriteError::TooLarge {
                 bytes,
@@ -325,7 +343,19 @@ impl FleetSettings {
 
     /// Encodes the settings as the value of their [document](super::DOCUMENT).
     pub fn encode(&self) -> Vec<u8> {
-        encode(self)
+        encode(&self.converted(site::pack))
+    }
+
+    fn converted(&self, convert: Convert) -> Self {
+        let mut history = self.history.clone();
+        for revision in &mut history {
+            revision.undo = revision.undo.drain(..).map(convert).collect();
+        }
+        FleetSettings {
+            values: converted(&self.values, convert),
+            history,
+            oldest: self.oldest,
+        }
     }
 
     /// Decodes the value of the document.
@@ -334,7 +364,7 @@ impl FleetSettings {
     /// If the bytes are damaged, or of a later format.
     pub fn decode(bytes: &[u8]) -> Result<Self, SettingsError> {
         match postcard::take_from_bytes(bytes) {
-            Ok(((FORMAT, settings), [])) => Ok(settings),
+            Ok(((FORMAT, settings), [])) => Ok(Self::converted(&settings, site::unpack)),
             _ => Err(SettingsError::Unreadable),
         }
     }
@@ -342,6 +372,13 @@ impl FleetSettings {
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(value, alloc::vec![FORMAT]).expect("settings are serialisable")
+}
+
+fn converted(values: &Values, convert: Convert) -> Values {
+    let edits = values
+        .iter()
+        .map(|(key, item)| convert((key.clone(), Some(item.clone()))));
+    edits.filter_map(|(key, item)| Some((key, item?))).collect()
 }
 
 fn edits(before: &Values, after: &Values) -> Edits {

@@ -7,7 +7,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Parameter, SettingsError, Value, built_in, invalid};
+use super::{Parameter, Section, SettingsError, Value, built_in, invalid};
 use crate::ids::RobotId;
 
 /// Longest name of a parameter or a group, in bytes.
@@ -28,7 +28,7 @@ pub enum Layer {
     Robot(RobotId),
 }
 
-/// Names an [`Item`] of the same variant.
+/// Names an [`Item`] of the same variant, or a part of the site.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Key {
@@ -38,6 +38,8 @@ pub enum Key {
     Members(String),
     /// The value of this parameter in one layer.
     Value(Layer, String),
+    /// A part of the site, by its name. The item is a [text](Value::Text) that the application reads.
+    Site(Section, String),
 }
 
 /// What the settings have under a [`Key`].
@@ -75,6 +77,7 @@ impl fmt::Display for Key {
             Key::Parameter(name) => write!(f, "parameter.{name}"),
             Key::Members(group) => write!(f, "members.{group}"),
             Key::Value(layer, name) => write!(f, "{layer}.{name}"),
+            Key::Site(section, name) => write!(f, "{}.{name}", section.name()),
         }
     }
 }
@@ -173,7 +176,7 @@ pub(super) fn check(all: &Values) -> Result<(), SettingsError> {
 }
 
 fn check_item(all: &Values, key: &Key, item: &Item) -> Result<(), String> {
-    let (Key::Parameter(name) | Key::Members(name) | Key::Value(_, name)) = key;
+    let (Key::Parameter(name) | Key::Members(name) | Key::Value(_, name) | Key::Site(_, name)) = key;
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
     if !(1..=NAME).contains(&name.len()) || !name.chars().all(is_allowed) {
         return Err(format!(
@@ -185,7 +188,7 @@ fn check_item(all: &Values, key: &Key, item: &Item) -> Result<(), String> {
             Err("is built in: set it without a declaration".into())
         }
         (Key::Parameter(_), Item::Parameter(parameter)) => parameter.check(),
-        (Key::Members(_), Item::Members(_)) => Ok(()),
+        (Key::Members(_), Item::Members(_)) | (Key::Site(..), Item::Value(Value::Text(_))) => Ok(()),
         (Key::Value(layer, _), _) if *layer != Layer::Fleet && built_in::is_fleet_wide(name) => {
             Err(format!("is the same for all robots: set fleet.{name}"))
         }

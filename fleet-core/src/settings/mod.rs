@@ -9,6 +9,8 @@
 //! rolls it back if one of them becomes unhealthy, or is `promote_timeout` seconds late. A version can be staged only if
 //! its group runs each value that it changes.
 //!
+//! The settings also have parts of the site: see [`Section`]. These are for all robots, and cannot be staged.
+//!
 //! The parameter `speed` limits a robot's speed: see [`Parameters::speed_limit`].
 //!
 //! # Example
@@ -33,6 +35,7 @@ pub(crate) mod built_in;
 mod canaries;
 mod history;
 mod layers;
+mod site;
 mod stages;
 mod trial;
 mod value;
@@ -41,6 +44,7 @@ use alloc::string::String;
 
 pub use history::{Change, FleetSettings, Revision};
 pub use layers::{Item, Key, Layer, Parameters, Values, differences};
+pub use site::Section;
 pub(crate) use trial::{Trial, Verdict};
 pub use value::{Parameter, Value};
 

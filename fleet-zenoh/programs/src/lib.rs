@@ -46,6 +46,7 @@ pub mod router;
 pub mod say;
 pub mod scheduler;
 pub mod setup;
+mod site;
 pub mod stop;
 mod traces;
 pub mod update;

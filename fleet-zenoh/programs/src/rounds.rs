@@ -1,15 +1,19 @@
-//! Recurring work of a site: the orchestrator that leads submits the rounds of its settings.
+//! Recurring work of a site: the orchestrator that leads submits the rounds of its files and of the fleet's settings.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::recurring::Recurring;
+use fleet_core::settings::FleetSettings;
 use fleet_core::{Node, Turn, UtcTime};
 pub(crate) use fleet_site::rounds::Round;
+use fleet_site::rounds::Terms;
 use fleet_site::settings::Settings;
 use fleet_zenoh::Handle;
 use ring::digest;
 use tracing::{info, warn};
+
+use crate::site::Site;
 
 /// The time between two looks at the calendar.
 const LOOK: Duration = Duration::from_secs(1);
@@ -52,7 +56,16 @@ fn summary(rounds: &[Round]) -> String {
 pub(crate) struct Rounds {
     /// Only the node's thread locks them.
     rounds: Vec<Arc<Mutex<Running>>>,
+    of_fleet: Arc<Mutex<OfFleet>>,
     looked: Instant,
+}
+
+/// The rounds in one version of the fleet's settings.
+struct OfFleet {
+    version: u64,
+    rounds: Vec<Running>,
+    terms: Terms,
+    site: Site,
 }
 
 struct Running {
@@ -62,15 +75,15 @@ struct Running {
 }
 
 impl Rounds {
-    pub(crate) fn new(rounds: Vec<Round>) -> Self {
-        let start = |round: Round| {
-            let (catch_up, missed) = (round.catch_up(), round.missed());
-            Arc::new(Mutex::new(Running {
-                recurring: Recurring::new(round, catch_up, missed),
-                warned: None,
-            }))
-        };
+    pub(crate) fn new(rounds: Vec<Round>, settings: &Settings, site: Site) -> Self {
+        let start = |round| Arc::new(Mutex::new(Running::new(round)));
         Rounds {
+            of_fleet: Arc::new(Mutex::new(OfFleet {
+                version: 0,
+                rounds: Vec::new(),
+                terms: Terms::of(settings),
+                site,
+            })),
             rounds: rounds.into_iter().map(start).collect(),
             looked: Instant::now(),
         }
@@ -86,10 +99,46 @@ impl Rounds {
             // A node that is too busy now catches up at the next look.
             let _ = node.post(move |turn| round.lock().unwrap_or_else(PoisonError::into_inner).submit(turn));
         }
+        let of_fleet = self.of_fleet.clone();
+        let _ = node.post(move |turn| {
+            // In the same turn, so that a round that was removed is not submitted once more.
+            let mut of_fleet = of_fleet.lock().unwrap_or_else(PoisonError::into_inner);
+            of_fleet.follow(turn.node.fleet_settings());
+            of_fleet.rounds.iter_mut().for_each(|round| round.submit(turn));
+        });
+    }
+}
+
+impl OfFleet {
+    fn follow(&mut self, settings: &FleetSettings) {
+        if std::mem::replace(&mut self.version, settings.version()) == settings.version() {
+            return;
+        }
+        let map = self.site.map_of_files();
+        let map = map.map(|map| fleet_site::parts::with_places(&map, settings.values()));
+        self.rounds.clear();
+        for round in Round::in_values(settings.values(), &self.terms, map.as_ref()) {
+            match round {
+                Ok(round) if self.site.has_round_in_files(round.name()) => warn!(
+                    "settings: round.{}: the round of this name in the file runs in its place",
+                    round.name()
+                ),
+                Ok(round) => self.rounds.push(Running::new(round.since_last_change(settings))),
+                Err(wrong) => warn!("settings: {wrong}; this round does not run"),
+            }
+        }
     }
 }
 
 impl Running {
+    fn new(round: Round) -> Self {
+        let (catch_up, missed) = (round.catch_up(), round.missed());
+        Running {
+            recurring: Recurring::new(round, catch_up, missed),
+            warned: None,
+        }
+    }
+
     fn submit(&mut self, turn: &mut Turn<'_>) {
         for round in self.recurring.submit_due(turn, turn.utc()) {
             let (name, moment) = (self.recurring.timetable().name(), round.moment);

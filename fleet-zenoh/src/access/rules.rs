@@ -159,6 +159,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/configure/{id}",
         "ask/free/{id}",
         "ask/floor/{id}",
+        "ask/place/{id}",
     ],
 )];
 

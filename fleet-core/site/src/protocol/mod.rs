@@ -43,7 +43,7 @@ pub use question::{Question, Verb};
 pub use resources::{Free, Freed, Held, Hold, Resource, ResourceUse, ResourceUser};
 pub use robot::{Link, RobotState, RobotStatus};
 pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
-pub use settings::{Configure, GetSettings, SettingsState, Stored};
+pub use settings::{AddPlace, Configure, GetSettings, SettingsState, Stored};
 pub use status::{DroppedFrames, GetStatus, Status, TaskCounts};
 pub use task::{Award, Bid, Declined, Explanation, StopResult, TaskPage, TaskState};
 pub use traffic::{ChangeFloor, ClosedRegion, Delay, FloorHolder, GetTraffic, Traffic};

@@ -64,10 +64,12 @@ pub enum Verb {
     Traffic,
     /// Starts grants of floor, removes a robot from it, or closes or opens a part of it.
     Floor,
+    /// Adds a named place.
+    Place,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 19] = [
+    const ALL: [(Verb, &str); 20] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -87,6 +89,7 @@ impl Verb {
         (Verb::Clear, "clear"),
         (Verb::Traffic, "traffic"),
         (Verb::Floor, "floor"),
+        (Verb::Place, "place"),
     ];
 
     /// Returns the name of the verb in keys.

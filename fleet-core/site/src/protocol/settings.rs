@@ -88,7 +88,47 @@ impl Question for Configure {
     }
 }
 
-/// The answer to [`Configure`].
+/// Adds a named place, as a new version of the settings. To repeat the order changes nothing.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct AddPlace {
+    /// 1 to 64 ASCII letters, digits, `-` and `_`.
+    pub name: String,
+    /// Metres, in the coordinates of the level.
+    pub x: f64,
+    /// Metres, in the coordinates of the level.
+    pub y: f64,
+    /// The level of the map; by default the first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<String>,
+    /// The reason, for the history of the settings.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+}
+
+impl AddPlace {
+    /// Creates the order for a place on the first level.
+    pub fn new(name: impl Into<String>, x: f64, y: f64) -> Self {
+        AddPlace {
+            name: name.into(),
+            x,
+            y,
+            level: None,
+            why: None,
+        }
+    }
+}
+
+impl Question for AddPlace {
+    type Answer = Stored;
+
+    fn verb(&self) -> Verb {
+        Verb::Place
+    }
+}
+
+/// The answer to [`Configure`] and to [`AddPlace`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]

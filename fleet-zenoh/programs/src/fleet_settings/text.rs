@@ -5,7 +5,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use fleet_core::RobotId;
-use fleet_core::settings::{Item, Key, Layer, Value, Values};
+use fleet_core::settings::{Item, Key, Layer, Section, Value, Values};
 use fleet_site::fleet_settings::{Tables, item};
 use toml::Value as Toml;
 
@@ -93,6 +93,9 @@ pub(crate) fn robot(name: &str) -> Result<RobotId, String> {
 pub(crate) fn key(text: &str) -> Result<Key, String> {
     let (section, name) = text.trim().rsplit_once('.').unwrap_or(("fleet", text.trim()));
     let name = name.to_owned();
+    if let Some(section) = Section::named(section) {
+        return Ok(Key::Site(section, name));
+    }
     Ok(match (section, section.split_once('.')) {
         ("parameter", _) => Key::Parameter(name),
         ("members", _) => Key::Members(name),
@@ -101,7 +104,7 @@ pub(crate) fn key(text: &str) -> Result<Key, String> {
         (_, Some(("robot", id))) => Key::Value(Layer::Robot(robot(id.trim_matches('"'))?), name),
         _ => {
             return Err(
-                "write NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP or parameter.NAME".into(),
+                "write NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP, parameter.NAME, place.NAME or round.NAME".into(),
             );
         }
     })
@@ -132,8 +135,11 @@ pub(crate) fn from_value(value: &Value) -> Toml {
     }
 }
 
-pub(crate) fn from_item(item: &Item) -> Toml {
+pub(crate) fn from_item(key: &Key, item: &Item) -> Toml {
     match item {
+        Item::Value(value) if matches!(key, Key::Site(..)) => {
+            fleet_site::parts::table(item).unwrap_or_else(|_| from_value(value))
+        }
         Item::Value(value) => from_value(value),
         Item::Members(robots) => robots
             .iter()

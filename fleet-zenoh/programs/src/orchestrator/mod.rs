@@ -27,6 +27,7 @@ use crate::requests::{self, Identity, RequestServer};
 use crate::ros2::Topics;
 use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
+use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{holds, names, node, say, scheduler};
 use network::Network;
@@ -78,7 +79,12 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     }
     let monitoring = Monitoring::start(settings, Program::Orchestrator, Some(id), tls)?;
     let network = Network::open(settings, &link, id, map, stop)?;
+    let site = Site::default();
+    site.set_map(map.cloned());
+    site.set_rounds(rounds.iter().map(|round| round.name().to_owned()).collect());
+    let rounds = Rounds::new(rounds, settings, site.clone());
     let mut orchestrator = Orchestrator {
+        site,
         settings,
         id,
         map,
@@ -97,7 +103,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map(|topics| topics.start(session, node.runner.handle(), health))
         .transpose()?;
 
-    let yields = orchestrator.work(&mut node, &page, Rounds::new(rounds), &mut reading, stop);
+    let yields = orchestrator.work(&mut node, &page, rounds, &mut reading, stop);
     drop((page, topics));
     orchestrator.end(node, yields, stop)
 }
@@ -106,7 +112,9 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
 struct Orchestrator<'a> {
     settings: &'a Settings,
     id: NodeId,
+    /// The map of the files. `site` has it with the places of the fleet's settings.
     map: Option<&'a SiteMap>,
+    site: Site,
     rules: Option<SiteRules>,
     tls: Option<&'a Tls>,
     history: SharedHistory,
@@ -139,7 +147,7 @@ impl Orchestrator<'_> {
             .network
             .transport(Seat::node(fleet.clone(), self.id), access.revoked.clone())?;
         let opening = requests::opening(self.records.scribe.clone())
-            .with_map(self.map.cloned())
+            .with_site(self.site.clone())
             .with_traffic(self.rules.clone())
             .with_on_loss(self.settings.on_loss_with_load)
             .with_health(self.monitoring.board());

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::TimeZone;
-use fleet_maps::SiteMap;
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
 use serde_json::Value;
@@ -13,6 +12,7 @@ use zenoh::query::Query;
 use super::audit::Scribe;
 use crate::ask::Refusal;
 use crate::links::Neighbours;
+use crate::site::Site;
 use crate::{Wrong, names, say};
 
 /// How long the node may take to answer.
@@ -39,7 +39,7 @@ pub struct Identity {
 /// The orchestrator that a request server answers for.
 pub(super) struct Context {
     pub(super) me: Identity,
-    pub(super) map: Option<SiteMap>,
+    pub(super) site: Site,
     pub(super) traffic: Option<SiteRules>,
     pub(super) on_loss_with_load: fleet_core::OnLoss,
     pub(super) node: Handle,

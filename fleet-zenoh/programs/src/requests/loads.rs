@@ -25,7 +25,7 @@ pub(super) fn clear(context: &Context, order: &Clear) -> Result<Cleared, Refusal
     })?;
     let cleared = cleared
         .ok_or_else(|| Refusal::for_now("the orchestrator that leads must do this, and none is there"))?;
-    let describe = |load: &Commitment| StrandedLoad::of(load, context.map.as_ref());
+    let describe = |load: &Commitment| StrandedLoad::of(load, context.site.map().as_ref());
     let mut answer = Cleared::default();
     answer.cleared = cleared.iter().map(describe).collect();
     Ok(answer)

@@ -13,6 +13,7 @@ mod resources;
 mod rests;
 mod rollout;
 mod settings;
+mod site;
 mod traffic;
 mod views;
 mod waiting;
@@ -34,6 +35,7 @@ use zenoh::{Session, Wait};
 
 use crate::ask::{self, QUESTION, Refusal};
 use crate::health::Board;
+use crate::site::Site;
 use crate::{Wrong, node};
 pub use audit::Scribe;
 use audit::{Outcome, reply};
@@ -64,11 +66,13 @@ pub struct Inbox {
     /// Questions that wait to be read.
     questions: Arc<AtomicUsize>,
     scribe: Scribe,
+    site: Site,
 }
 
 impl Inbox {
     /// Passes an event of the node to the request server. Never blocks: if the queue is full, news is counted and dropped.
     pub fn tell(&self, event: &Event, turn: &Turn<'_>) {
+        self.site.follow(event, turn.node);
         if news::is_news(event) && turn.leads() {
             let why = match event {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
@@ -111,7 +115,6 @@ impl Inbox {
 pub struct Opening {
     inbox: Inbox,
     health: Board,
-    map: Option<SiteMap>,
     traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
@@ -151,10 +154,10 @@ pub fn opening(scribe: Scribe) -> Opening {
             lost,
             questions,
             scribe,
+            site: Site::default(),
         },
         from,
         halts,
-        map: None,
         traffic: None,
         on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
@@ -165,7 +168,14 @@ impl Opening {
     /// Lets tasks name the places and levels of this map.
     #[must_use]
     pub fn with_map(self, map: Option<SiteMap>) -> Self {
-        Opening { map, ..self }
+        self.inbox.site.set_map(map);
+        self
+    }
+
+    /// Makes the server keep `site` up to date, and use it.
+    pub(crate) fn with_site(mut self, site: Site) -> Self {
+        self.inbox.site = site;
+        self
     }
 
     /// Lets the server answer for traffic control, and refuse stops that the roadmap lacks.
@@ -217,7 +227,7 @@ impl Opening {
         ];
         let context = Arc::new(Context {
             me,
-            map: self.map,
+            site: self.inbox.site,
             traffic: self.traffic,
             on_loss_with_load: self.on_loss_with_load,
             node,
@@ -344,6 +354,7 @@ impl Worker {
                 let last = &mut self.last_rollout_command;
                 reply(query, &rollout::update(context, caller, parse(json()?)?, last)?);
             }
+            Verb::Place => reply(query, &settings::add_place(context, caller, &parse(json()?)?)?),
             Verb::Settings => reply(query, &settings::state(context)?),
             Verb::Configure => reply(query, &settings::configure(context, caller, parse(json()?)?)?),
             _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),

@@ -92,7 +92,7 @@ impl Publishers {
         {
             return self.told.clear();
         }
-        let map = context.map.clone();
+        let map = context.site.map();
         let robots = context.ask(move |turn| {
             let members = turn.leads().then(|| turn.node.members()).into_iter().flatten();
             let states = members.map(|member| {

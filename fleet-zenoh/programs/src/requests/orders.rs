@@ -25,7 +25,7 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     for task in &mut order.tasks {
         fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
     }
-    let mut tasks = read(order, &today(context)?, context.map.as_ref())?;
+    let mut tasks = read(order, &today(context)?, context.site.map().as_ref())?;
     let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
     if let Some(rules) = &context.traffic {
         tasks.retain(|task| {
@@ -35,7 +35,7 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
             is_served
         });
     }
-    let on_map = |task: &Task| (task.clone(), context.map.clone());
+    let on_map = |task: &Task| (task.clone(), context.site.map());
     let taken = context.ask_each(
         &tasks.iter().map(on_map).collect::<Vec<_>>(),
         |turn, (task, map)| {

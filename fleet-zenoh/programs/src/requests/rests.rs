@@ -27,7 +27,7 @@ pub(super) fn rest(
     order: Pause,
     admit: impl FnOnce(&[RobotId]) -> Result<(), Wrong> + Send + 'static,
 ) -> Result<Paused, Refusal> {
-    let (map, rest) = (context.map.clone(), verb != Verb::Resume);
+    let (map, rest) = (context.site.map(), verb != Verb::Resume);
     let group = Group::of(&order);
     let tasks = task_ids(&order.tasks.unwrap_or_default());
     let mut robots = robot_ids(&order.robots.unwrap_or_default());
@@ -83,7 +83,7 @@ pub(super) fn reopen(context: &Context, order: &Reopen) -> Result<Reopened, Refu
         let is_reopened = |task| answer.reopened.contains(&names::task(task));
         load.task().is_some_and(is_reopened) && !load.load().amounts().is_empty()
     });
-    let describe = |load| StrandedLoad::of(load, context.map.as_ref());
+    let describe = |load| StrandedLoad::of(load, context.site.map().as_ref());
     answer.stranded = loads.iter().map(describe).collect();
     Ok(answer)
 }

@@ -1,11 +1,13 @@
 //! Questions and orders about the settings of the fleet and its access list.
 
-use fleet_core::settings::{Change, SettingsError};
+use fleet_core::settings::{Change, FleetSettings, Key, Section, SettingsError};
 use fleet_core::store::{Document, WriteError};
-use fleet_site::protocol::{Configure, SettingsState, Stored, Verb};
+use fleet_site::parts;
+use fleet_site::protocol::{AddPlace, Configure, SettingsState, Stored, Verb};
 use fleet_zenoh::Turn;
 
 use super::context::{Context, leads};
+use super::site;
 use crate::ask::Refusal;
 use crate::{Wrong, access, names};
 
@@ -25,7 +27,7 @@ pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Re
         Configure::Change(mut change) => {
             caller.clone_into(&mut change.who);
             let what = format!("settings after version {}: {}", change.expected, change.why);
-            (what, context.ask(move |turn| change_settings(turn, &change))?)
+            (what, store(context, &present(context)?, change)?)
         }
         Configure::Access(signed) => {
             let list = context.scribe.list.clone();
@@ -36,12 +38,80 @@ pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Re
         }
         _ => return Err(Wrong::new("", "this orchestrator does not know the order: upgrade it").into()),
     };
+    answer(context, caller, Verb::Configure, &what, progress)
+}
+
+pub(super) fn add_place(context: &Context, caller: &str, order: &AddPlace) -> Result<Stored, Refusal> {
+    let (settings, name) = (present(context)?, &order.name);
+    let mut table = toml::Table::from_iter([("x".into(), order.x.into()), ("y".into(), order.y.into())]);
+    table.extend(order.level.clone().map(|level| ("level".into(), level.into())));
+    let item = parts::item(Section::Place, name, table.into()).map_err(|error| Wrong::new("", error))?;
+    let key = Key::Site(Section::Place, name.clone());
+    let progress = match (settings.values().get(&key), settings.stage()) {
+        (Some(there), _) if *there == item => {
+            let revision = settings.last_change(&key);
+            Ok(Progress::Stored(
+                revision.map_or(settings.version(), |it| it.version),
+            ))
+        }
+        // Another orchestrator may lack the latest version.
+        _ if !context.ask(|turn| leads(turn))? => Ok(Progress::Waiting),
+        (Some(_), _) => Err(format!(
+            "{key}: is somewhere else already: choose another name, or move it with fleetctl settings set"
+        )),
+        (None, Some(group)) => Err(format!(
+            "a change of the settings is staged to {group}: promote it or roll it back first"
+        )),
+        (None, None) => {
+            let mut change = Change::new(&settings, caller, order.why.as_deref().unwrap_or("a new place"));
+            change.set(key, item);
+            store(context, &settings, change)?
+        }
+    };
+    answer(
+        context,
+        caller,
+        Verb::Place,
+        &format!("{name} at ({}, {})", order.x, order.y),
+        progress,
+    )
+}
+
+fn present(context: &Context) -> Result<FleetSettings, Refusal> {
+    context.ask(|turn| turn.node.fleet_settings().clone())
+}
+
+/// The site is checked on this thread, so that the node need not wait for it.
+fn store(
+    context: &Context,
+    settings: &FleetSettings,
+    change: Change,
+) -> Result<Result<Progress, String>, Refusal> {
+    if settings.version() < change.expected {
+        return Ok(Ok(Progress::Waiting));
+    }
+    if let Some(before) = settings.values_at(change.expected) {
+        let remember = context.ask(|turn| turn.node.config().remember)?;
+        if let Err(wrong) = site::check(context, &before, &change.applied_to(&before), remember) {
+            return Ok(Err(wrong.to_string()));
+        }
+    }
+    context.ask(move |turn| change_settings(turn, &change))
+}
+
+fn answer(
+    context: &Context,
+    caller: &str,
+    verb: Verb,
+    what: &str,
+    progress: Result<Progress, String>,
+) -> Result<Stored, Refusal> {
     match progress {
         Ok(Progress::Stored(version)) => return Ok(Stored::new(version)),
         Ok(Progress::Waiting) => {}
-        Ok(Progress::Begun) => context.scribe.changed(caller, Verb::Configure, Ok(&what)),
+        Ok(Progress::Begun) => context.scribe.changed(caller, verb, Ok(what)),
         Err(why) => {
-            context.scribe.changed(caller, Verb::Configure, Err(&why));
+            context.scribe.changed(caller, verb, Err(&why));
             return Err(Wrong::new("", why).into());
         }
     }
@@ -56,7 +126,7 @@ fn change_settings(turn: &mut Turn<'_>, change: &Change) -> Result<Progress, Str
         return Ok(Progress::Stored(version));
     }
     // All orchestrators get the order, and would outbid each other.
-    if !turn.leads() || settings.version() < change.expected {
+    if !turn.leads() {
         return Ok(Progress::Waiting);
     }
     match turn.change_settings(change) {

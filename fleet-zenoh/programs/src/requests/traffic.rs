@@ -32,7 +32,7 @@ enum Progress {
 }
 
 pub(super) fn show(context: &Context) -> Result<Traffic, Refusal> {
-    let map = map(context)?;
+    let map = &map(context)?;
     let (floor, leads) = context.ask(|turn| (turn.node.floor(turn.now), leads(turn)))?;
     let mut traffic = Traffic::of(&floor.ok_or_else(no_control)?, map);
     traffic.leads = leads;
@@ -52,7 +52,7 @@ pub(super) fn change(
             .changed(caller, Verb::Floor, Err(&wrong.to_string()));
         Refusal::from(wrong)
     };
-    let map = map(context).map_err(refuse)?;
+    let map = &map(context).map_err(refuse)?;
     let order = question.order(map).map_err(refuse)?;
     begun.0.retain(|(_, came)| came.elapsed() < ABANDONED);
     let is_repeated = begun.0.iter().any(|(other, _)| *other == order);
@@ -144,8 +144,8 @@ fn explain(error: FloorError, question: &ChangeFloor) -> Wrong {
 }
 
 /// The map, if the fleet has traffic control.
-fn map(context: &Context) -> Result<&SiteMap, Wrong> {
-    let map = context.traffic.as_ref().and(context.map.as_ref());
+fn map(context: &Context) -> Result<SiteMap, Wrong> {
+    let map = context.traffic.as_ref().and(context.site.map());
     map.ok_or_else(no_control)
 }
 

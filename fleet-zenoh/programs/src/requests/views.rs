@@ -82,7 +82,7 @@ pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<
 
 /// The fleet in one answer.
 pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) -> Result<Status, Refusal> {
-    let map = context.map.clone();
+    let map = context.site.map();
     let mut status = context.ask(move |turn| {
         let mut status = Status::of(turn.node, turn.now, map.as_ref());
         status.leads = leads(turn);
@@ -156,7 +156,7 @@ fn seen(turn: &Turn<'_>, record: &TaskRecord) -> Seen {
 }
 
 fn stranded(context: &Context) -> Result<Vec<StrandedLoad>, Refusal> {
-    let map = context.map.clone();
+    let map = context.site.map();
     context.ask(move |turn| StrandedLoad::all(turn.node, map.as_ref()))
 }
 
@@ -166,7 +166,7 @@ fn described(
     loads: &[StrandedLoad],
     health: &Board,
 ) -> TaskState {
-    let mut state = TaskState::of(record, waits.as_ref(), context.map.as_ref());
+    let mut state = TaskState::of(record, waits.as_ref(), context.site.map().as_ref());
     let task = Some(names::task(record.task.id()));
     state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
     if let Some(waits) = waits {

@@ -57,7 +57,9 @@ pub(super) fn values(settings: &FleetSettings, version: u64, values: &Values, js
     let stage = settings
         .revision(version)
         .and_then(|revision| revision.stage.as_ref());
-    let items = values.iter().map(|(key, item)| (show_key(key), from_item(item)));
+    let items = values
+        .iter()
+        .map(|(key, item)| (show_key(key), from_item(key, item)));
     if json {
         return show::as_json(&Version {
             version,
@@ -68,7 +70,7 @@ pub(super) fn values(settings: &FleetSettings, version: u64, values: &Values, js
     outln!("# version {version}");
     stage.iter().for_each(|group| outln!("stage = {group:?}"));
     for (key, item) in values {
-        outln!("{} = {}", named_key(key), from_item(item));
+        outln!("{} = {}", named_key(key), from_item(key, item));
     }
 }
 
@@ -92,9 +94,9 @@ pub(super) fn parameters(parameters: &Parameters, json: bool) {
 pub(super) fn diff(before: &Values, after: &Values) {
     for (key, old, new) in differences(before, after) {
         old.iter()
-            .for_each(|item| outln!("- {} = {}", named_key(key), from_item(item)));
+            .for_each(|item| outln!("- {} = {}", named_key(key), from_item(key, item)));
         new.iter()
-            .for_each(|item| outln!("+ {} = {}", named_key(key), from_item(item)));
+            .for_each(|item| outln!("+ {} = {}", named_key(key), from_item(key, item)));
     }
 }
 
@@ -102,8 +104,8 @@ pub(super) fn difference_list(before: &Values, after: &Values) -> Vec<Difference
     differences(before, after)
         .map(|(key, old, new)| Difference {
             key: show_key(key),
-            before: old.map(from_item),
-            after: new.map(from_item),
+            before: old.map(|item| from_item(key, item)),
+            after: new.map(|item| from_item(key, item)),
         })
         .collect()
 }

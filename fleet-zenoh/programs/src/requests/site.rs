@@ -1,0 +1,39 @@
+//! Checks the parts of the site in a change of the settings. Only an orchestrator is sure to have the map.
+
+use fleet_core::settings::{Key, Values, differences};
+use fleet_site::parts;
+use fleet_site::rounds::{Round, Terms};
+
+use super::context::Context;
+use crate::Wrong;
+
+/// Checks the site of the values `after` a change. `remember` is that of the witnesses.
+pub(super) fn check(
+    context: &Context,
+    before: &Values,
+    after: &Values,
+    remember: std::time::Duration,
+) -> Result<(), Wrong> {
+    // A part that no longer fits the files must not hold up a limit of the speed.
+    if !differences(before, after).any(|(key, ..)| matches!(key, Key::Site(..))) {
+        return Ok(());
+    }
+    let map = context.site.map_of_files();
+    let places: Vec<_> = parts::places(after, map.as_ref()).collect::<Result<_, _>>()?;
+    for (name, point) in &places {
+        if let Some(rules) = &context.traffic {
+            let wrong = |error| Wrong::new(format!("place.{name}"), error);
+            rules.check_stop((*point).into()).map_err(wrong)?;
+        }
+    }
+    let map = map.map(|map| map.with_places(places));
+    let terms = Terms::new(context.me.zone.clone(), remember, context.on_loss_with_load);
+    for round in Round::in_values(after, &terms, map.as_ref()) {
+        let round = round?;
+        if context.site.has_round_in_files(round.name()) {
+            let message = "the orchestrators' files have a round of this name: choose another";
+            return Err(Wrong::new(format!("round.{}", round.name()), message));
+        }
+    }
+    Ok(())
+}
