@@ -44,7 +44,7 @@ pub fn read(path: &Path, keys: &Keys, mut each: impl FnMut(Line)) -> Result<Vec<
     if parts.is_empty() {
         return Err(unreadable(
             path,
-            "has no event log: start the orchestrator with --events",
+            "has no event log: name the data folder of an orchestrator that ran without --events=false",
         ));
     }
     let gaps = parts

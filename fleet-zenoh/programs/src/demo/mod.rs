@@ -306,9 +306,6 @@ fn settings(args: &DemoFlags, robots: usize, fleet: &str) -> Result<(String, Vec
     let endpoints = children::endpoints(if args.tls { "tls" } else { "tcp" }, listening)?;
     let common = &args.common;
     let mut text = format!("fleet = {fleet:?}\nsize = {robots}\n");
-    if args.update {
-        text += "events.log = true\n";
-    }
     for (key, choice) in [
         (
             "strategy",

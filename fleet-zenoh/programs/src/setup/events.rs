@@ -13,11 +13,11 @@ use crate::{Wrong, keys};
 const MIN_KEEP: u64 = 1 << 20;
 
 /// The table `[events]` of a settings file.
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct EventsTable {
-    /// Whether orchestrators write the event log.
+    /// Whether orchestrators write the event log. By default they do.
     pub log: bool,
     /// Whether orchestrators also record their inputs for a replay.
     pub record: bool,
@@ -29,11 +29,23 @@ pub struct EventsTable {
     pub otlp: Option<String>,
 }
 
+impl Default for EventsTable {
+    fn default() -> Self {
+        EventsTable {
+            log: true,
+            record: false,
+            keep: None,
+            keep_recordings: None,
+            otlp: None,
+        }
+    }
+}
+
 /// Flags of an orchestrator for its event log.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Events and traces", about = None)]
 pub struct EventsArgs {
-    /// Write an event log into the data folder, for `fleetctl report` and `fleetctl events`
+    /// Write an event log into the data folder, for `fleetctl report` and `fleetctl events` [default: true]
     #[arg(long, env = "FLEET_EVENTS", value_name = "BOOL", value_parser = BoolishValueParser::new())]
     #[arg(num_args = 0..=1, default_missing_value = "true")]
     events: Option<bool>,
