@@ -212,7 +212,18 @@ fn an_observer_that_submits_and_an_operator_under_another_name_get_no_answer() {
         answers(&anna, "fleet/blue/ask/submit/anna") == 1
     });
     for verb in [
-        "submit", "cancel", "drain", "reopen", "pause", "resume", "halt", "free", "clear", "floor", "place",
+        "submit",
+        "cancel",
+        "drain",
+        "reopen",
+        "pause",
+        "resume",
+        "halt",
+        "free",
+        "clear",
+        "floor",
+        "place",
+        "acknowledge",
     ] {
         let key = format!("fleet/blue/ask/{verb}/eve");
         assert_eq!(answers(&eve, &key), 0, "{verb}");

@@ -1,15 +1,17 @@
 //! The answer to a query of the page, and what a program adds to it from sources other than its node.
 
-use fleet_core::Travel;
+use std::collections::BTreeSet;
+
 use fleet_core::health::{Level, Status};
+use fleet_core::{Point, Travel};
 use fleet_site::protocol::{Health, HealthSummary, Link, NodeHealth, to_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::reasons::Reason;
 use crate::schedule::{self, Visit};
-use crate::shapes::{Cell, Check, Fleet, Robot, RobotHealth, Task, TaskList, Unwell};
-use crate::{Names, Query};
+use crate::shapes::{Cell, Check, Fleet, Robot, RobotHealth, Task, TaskList, TaskRow, Unwell, position};
+use crate::{Acknowledgements, Causes, Day, Names, Query};
 
 /// The answer to a [`Query`]. Each method leaves an answer as it is that it does not concern.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -23,6 +25,7 @@ pub(crate) enum Shape {
     Tasks(TaskList),
     Task(Box<Task>),
     Robot(Box<Robot>),
+    Day(Day),
     /// There is no such task or robot.
     Unknown,
 }
@@ -36,6 +39,7 @@ impl Answer {
             Query::Tasks(_) => Deserialize::deserialize(json).map(Shape::Tasks),
             Query::Task(_) => Deserialize::deserialize(json).map(Shape::Task),
             Query::Robot(_) => Deserialize::deserialize(json).map(Shape::Robot),
+            Query::Day => Deserialize::deserialize(json).map(Shape::Day),
         };
         shape.ok().map(Answer)
     }
@@ -85,6 +89,74 @@ impl Answer {
                 }));
             }
             _ => {}
+        }
+    }
+
+    /// Returns the causes of the alerts, if this is an overview that this program has made. Add the health first.
+    pub fn causes(&self) -> Causes {
+        let Shape::Fleet(fleet) = &self.0 else {
+            return Causes::default();
+        };
+        // The page makes the alerts of health and of updates itself, under the same ids.
+        let mut causes = fleet.causes.clone();
+        for program in fleet.health.iter().flatten() {
+            for check in &program.checks {
+                let level = to_json(&check.level);
+                let id = format!("check:{}:{}", check.name, level.as_str().unwrap_or_default());
+                causes.add(&id, &program.node);
+            }
+        }
+        if let Some(rollout) = &fleet.rollout {
+            if rollout.stage == "stopped" {
+                causes.add("update-stopped", &rollout.version);
+            }
+            let stuck = rollout.robots.iter().filter(|(_, state)| state == "stuck");
+            stuck.for_each(|(robot, _)| causes.add("update-stuck", robot));
+        }
+        causes
+    }
+
+    /// Adds who has acknowledged the alerts of an overview. Add the health first.
+    pub fn add_acknowledgements(&mut self, acknowledgements: &Acknowledgements) {
+        let causes = self.causes();
+        if let Shape::Fleet(fleet) = &mut self.0 {
+            fleet.acknowledged = acknowledgements.shown(&causes);
+        }
+    }
+
+    /// Adds to an overview the named places that the [`Site`](crate::Site) lacks.
+    pub fn add_places<'a>(&mut self, places: impl Iterator<Item = (&'a str, Point)>) {
+        if let Shape::Fleet(fleet) = &mut self.0 {
+            let place = |(name, point): (&str, Point)| (name.to_owned(), position(point.into()));
+            fleet.places = places.map(place).collect();
+        }
+    }
+
+    /// Fills the gaps in the figures of the last day from another server's answer.
+    pub fn add_day(&mut self, other: Answer) {
+        if let (Shape::Day(day), Shape::Day(other)) = (&mut self.0, other.0) {
+            day.join(other);
+        }
+    }
+
+    /// Adds to a task, or to a list of tasks, when they will end. `schedule` returns the schedule of the robot of a name.
+    pub fn add_ends(&mut self, names: &dyn Names, mut schedule: impl FnMut(&str) -> Option<Vec<Visit>>) {
+        let rows = match &mut self.0 {
+            Shape::Tasks(list) => &mut list.rows[..],
+            Shape::Task(task) => std::slice::from_mut(&mut task.row),
+            _ => return,
+        };
+        let owner = |row: &TaskRow| {
+            let is_owned = ["held", "running"].contains(&row.phase.as_str());
+            row.robot.clone().filter(|_| is_owned)
+        };
+        for robot in rows.iter().filter_map(owner).collect::<BTreeSet<_>>() {
+            let visits = schedule(&robot).unwrap_or_default();
+            for row in rows.iter_mut().filter(|row| owner(row).as_ref() == Some(&robot)) {
+                row.end = names
+                    .task_id(&row.name)
+                    .and_then(|task| schedule::end(&visits, task));
+            }
         }
     }
 

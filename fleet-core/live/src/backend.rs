@@ -92,6 +92,8 @@ pub enum Query {
     Task(String),
     /// All about the robot of this name.
     Robot(String),
+    /// The figures of the last day.
+    Day,
 }
 
 /// Which tasks to list.

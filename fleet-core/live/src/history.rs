@@ -1,12 +1,13 @@
-//! The recent past of a fleet, which a node does not keep: auctions and events.
+//! The recent past of a fleet, which a node does not keep: auctions, events and figures.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use fleet_core::output::{Awarded, Reopened};
-use fleet_core::{Decline, Event, Phase, RobotId, TaskId, Terms, UtcTime};
+use fleet_core::{Decline, Event, Node, Phase, RobotId, TaskId, Terms, Time, UtcTime};
 use fleet_site::protocol::reopening;
 
 use crate::Names;
+use crate::day::{Day, Tally};
 use crate::shapes::{self, Decliners, Happening};
 
 /// The history keeps this many auctions. One takes about 1 KB, however large the fleet is.
@@ -16,13 +17,14 @@ const ROBOTS: usize = 10;
 /// The overview lists this many auctions, and this many events.
 const LATEST: usize = 8;
 
-/// The latest auctions and events. Its memory is bounded.
+/// The latest auctions and events, and the figures of the last day. Its memory is bounded.
 #[derive(Debug, Default)]
 pub struct History {
     auctions: BTreeMap<TaskId, Auction>,
     /// The tasks of these auctions, oldest first.
     order: VecDeque<TaskId>,
     events: VecDeque<(UtcTime, Event)>,
+    tally: Tally,
 }
 
 #[derive(Debug)]
@@ -39,6 +41,23 @@ pub(crate) struct Auction {
 }
 
 impl History {
+    /// Creates a history that goes on from the figures of an earlier run.
+    pub fn after(day: Day) -> Self {
+        let mut history = History::default();
+        history.tally.day = day;
+        history
+    }
+
+    /// Adds to the figures what has happened since the last call. Call this once a second, with a witness.
+    pub fn count(&mut self, node: &Node, now: Time, utc: UtcTime) {
+        self.tally.look(node, now, utc);
+    }
+
+    /// Returns the figures of the last day.
+    pub const fn day(&self) -> &Day {
+        &self.tally.day
+    }
+
     /// Notes an event of a node, if the page shows such events.
     pub fn note(&mut self, at: UtcTime, event: &Event) {
         match event {

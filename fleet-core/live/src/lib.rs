@@ -6,9 +6,11 @@
 //!
 //! A [`run`] that has ended is told as a [`report`], a page that needs no server.
 
+mod acknowledgements;
 mod answer;
 pub mod assets;
 mod backend;
+mod day;
 mod history;
 pub mod http;
 mod origin;
@@ -21,8 +23,10 @@ mod shapes;
 mod site;
 mod view;
 
+pub use acknowledgements::{Acknowledgements, Causes};
 pub use answer::{Answer, add_reason, add_route, add_schedule, robot_to_ask};
 pub use backend::{Backend, Credentials, Names, Query, TaskFilter, User};
+pub use day::Day;
 pub use history::History;
 pub use origin::url;
 pub use reasons::{Reason, Reasons};

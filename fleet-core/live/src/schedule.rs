@@ -44,6 +44,12 @@ pub(crate) fn planned(visits: &[Visit], names: &dyn Names) -> Vec<PlannedStop> {
     visits.iter().take(VISITS).map(stop).collect()
 }
 
+/// When the last visit for `task` ends. `None` also if the schedule was cut, and may have more.
+pub(crate) fn end(visits: &[Visit], task: TaskId) -> Option<f64> {
+    let last = visits.iter().rposition(|visit| visit.task == task)?;
+    (last + 1 < VISITS).then(|| visits[last].end)
+}
+
 /// The shortest way along `stops`.
 pub(crate) fn route(from: Position, stops: impl Iterator<Item = Position>, travel: &mut dyn Travel) -> Route {
     let places: Vec<Place> = [from]

@@ -7,8 +7,10 @@ use std::collections::BTreeMap;
 
 use fleet_core::health::{Level, Restriction};
 use fleet_core::{Drain, Place, Priority, Strategy};
-use fleet_site::protocol::{Link, ResourceUse, present};
+use fleet_site::protocol::{Acknowledged, Link, ResourceUse, present};
 use serde::{Deserialize, Serialize};
+
+use crate::Causes;
 
 /// x and y. A numbered place has none.
 pub(crate) type Position = Option<[f64; 2]>;
@@ -53,6 +55,11 @@ pub(crate) struct Fleet {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) floor: Option<Floor>,
     pub(crate) alerts: Vec<Alert>,
+    /// All robots, tasks and programs of the alerts. Only the server that has made the view knows them.
+    #[serde(skip)]
+    pub(crate) causes: Causes,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) acknowledged: Vec<Acknowledged>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) stranded: Vec<Stranded>,
     /// The tasks that wait for a person, after their robots have begun them.
@@ -63,6 +70,12 @@ pub(crate) struct Fleet {
     /// The state of each robot, and why it stands. This is no column of `robots`: earlier builds could not read that.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) conditions: BTreeMap<String, (String, Option<String>)>,
+    /// The heading of each of the `robots`, in degrees.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) headings: Vec<i16>,
+    /// The named places that the map's files lack. They change while the page is open.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) places: Vec<(String, Position)>,
     pub(crate) next_stops: Vec<NextStop>,
     pub(crate) auctions: Vec<Auction>,
     pub(crate) events: Vec<Happening>,
@@ -123,6 +136,9 @@ pub(crate) struct Stranded {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Alert {
+    /// What an acknowledgement calls it. Earlier builds have none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) id: String,
     pub(crate) level: String,
     pub(crate) text: String,
     pub(crate) kind: String,
@@ -235,6 +251,14 @@ pub(crate) struct TaskRow {
     pub(crate) robot: Option<String>,
     pub(crate) submitted: f64,
     pub(crate) due: Option<f64>,
+    /// The first stop, if there are several, and the last one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) from: Position,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) to: Position,
+    /// When its robot plans to have done it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) end: Option<f64>,
     pub(crate) waits: Option<String>,
     pub(crate) failure: Option<String>,
     pub(crate) auction: Option<Auction>,

@@ -2,6 +2,8 @@
 
 use fleet_core::travel::{Cell, GridMap};
 use fleet_core::{Config, Point, Terms};
+use fleet_maps::SiteMap;
+use fleet_site::events::Map;
 use serde::Serialize;
 
 use crate::shapes::{Position, position};
@@ -22,6 +24,8 @@ pub struct Site {
     map: Option<Floor>,
     places: Vec<(String, Position)>,
     levels: Vec<Level>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    radius: Option<f64>,
 }
 
 /// The picture of the floor.
@@ -31,7 +35,7 @@ struct Floor {
     cell: f64,
     columns: u32,
     left: f64,
-    /// A `.` for each free cell, and a `#` for each other one.
+    /// A `.` for each free cell, a `k` for each one in a keep-out area, and a `#` for each other one.
     rows: Vec<String>,
 }
 
@@ -40,6 +44,9 @@ struct Level {
     from: f64,
     name: String,
     shift: f64,
+    /// As `shift`, for y.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rise: Option<f64>,
 }
 
 impl Site {
@@ -67,12 +74,36 @@ impl Site {
 
     /// Sets the picture of the floor, with its lower left corner.
     pub fn set_floor(&mut self, grid: &GridMap, corner: Point) {
-        let cell = |column, row| {
-            if grid.is_free(Cell { column, row }) {
-                '.'
-            } else {
-                '#'
-            }
+        self.paint(grid, None, corner);
+    }
+
+    /// Sets the floor, the keep-out areas, the places, the levels and the radius of robots from a map. The positions of the
+    /// fleet count from `origin` on that map. At a site that is (0, 0).
+    pub fn set_map(&mut self, map: &SiteMap, origin: Point) {
+        let moved = |point: Point| Point::new(point.x() - origin.x(), point.y() - origin.y());
+        let (grid, corner) = map.sketch();
+        self.paint(&grid, Some(&map.sketch_of_keep_out()), moved(corner));
+        self.set_places(map.places().map(|(name, point)| (name, moved(point))));
+        let level = |(name, from, shift): (String, f64, f64)| Level {
+            name,
+            from: from - origin.x(),
+            shift: shift - origin.x(),
+            rise: Some(-origin.y()).filter(|rise| *rise != 0.0),
+        };
+        self.levels = Map::levels(map).into_iter().map(level).collect();
+        self.radius = self.radius.or(map.radius());
+    }
+
+    /// Sets the radius of the disc around a robot, in metres. The page draws it as the footprint.
+    pub fn set_radius(&mut self, radius: f64) {
+        self.radius = Some(radius);
+    }
+
+    fn paint(&mut self, grid: &GridMap, keep_out: Option<&GridMap>, corner: Point) {
+        let cell = |column, row| match (Cell { column, row }) {
+            cell if grid.is_free(cell) => '.',
+            cell if keep_out.is_some_and(|keep_out| !keep_out.is_free(cell)) => 'k',
+            _ => '#',
         };
         let row = |row| {
             (0..grid.width())
@@ -100,6 +131,7 @@ impl Site {
             name: name.to_owned(),
             from,
             shift,
+            rise: None,
         });
     }
 

@@ -13,6 +13,7 @@
 
 #![forbid(unsafe_code)]
 
+mod alerts;
 pub mod answers;
 pub mod ask;
 pub mod body;

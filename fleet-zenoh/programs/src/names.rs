@@ -15,3 +15,24 @@ pub fn in_certificate(role: Role, name: &str) -> Result<String, NameError> {
         false => Ok(name.to_owned()),
     }
 }
+
+/// The names that people see, for the live page.
+pub(crate) struct Shown;
+
+impl fleet_live::Names for Shown {
+    fn task(&self, task: fleet_core::TaskId) -> String {
+        shown(task.uuid().as_u128())
+    }
+
+    fn node(&self, node: NodeId) -> String {
+        shown(node.uuid().as_u128())
+    }
+
+    fn task_id(&self, name: &str) -> Option<fleet_core::TaskId> {
+        id(name).ok().map(fleet_core::TaskId::from_u128)
+    }
+
+    fn robot_id(&self, name: &str) -> Option<fleet_core::RobotId> {
+        id(name).ok().map(fleet_core::RobotId::from_u128)
+    }
+}

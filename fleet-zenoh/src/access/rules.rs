@@ -160,6 +160,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/free/{id}",
         "ask/floor/{id}",
         "ask/place/{id}",
+        "ask/acknowledge/{id}",
     ],
 )];
 

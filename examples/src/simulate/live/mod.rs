@@ -72,8 +72,13 @@ pub(super) fn run(
     let config = choices.setup(scenario).config;
     let mut site = fleet_live::Site::new(&scenario.name, "simulator", &config, orders::VERBS);
     site.set_speed(args.page.speed);
-    if let Some(grid) = scenario.floor.map() {
-        site.set_floor(grid, Point::new(0.0, 0.0));
+    if let Some(radius) = input.control.radius() {
+        site.set_radius(radius);
+    }
+    match (&input.site, scenario.floor.map()) {
+        (Some(known), _) => site.set_map(known.map(), known.corner()),
+        (None, Some(grid)) => site.set_floor(grid, Point::default()),
+        (None, None) => {}
     }
     let (jobs, inbox) = mpsc::channel();
     let _server = serve(&args.page, Simulated { site, jobs })?;

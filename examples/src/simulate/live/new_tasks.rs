@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::{RobotId, Task, TaskId};
+use fleet_core::{Point, RobotId, Task, TaskId};
 use fleet_live::Names;
+use fleet_maps::SiteMap;
 use fleet_site::tasks::{self, Context};
 use serde_json::Value;
 
@@ -24,6 +25,25 @@ impl Context for Known<'_> {
             .robot_id(name)
             .ok_or_else(|| format!("there is no robot {name}"))
     }
+}
+
+/// Replaces named places, and positions on a level, by positions on the floor. Those count from `origin` on the map.
+pub(super) fn resolve(written: &mut [Value], map: &SiteMap, origin: Point) -> Result<(), String> {
+    for (k, task) in written.iter_mut().enumerate() {
+        let mut on_map = task.clone();
+        tasks::places::resolve(&mut on_map, Some(map))
+            .map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?;
+        let stops = task.get_mut("stops").and_then(Value::as_array_mut);
+        for (k, stop) in stops.into_iter().flatten().enumerate() {
+            let found = &on_map["stops"][k];
+            let is_of_map = !(stop["site"].is_null() && stop["level"].is_null());
+            if let (true, Some(x), Some(y)) = (is_of_map, found["x"].as_f64(), found["y"].as_f64()) {
+                *stop = found.clone();
+                (stop["x"], stop["y"]) = ((x - origin.x()).into(), (y - origin.y()).into());
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Returns the tasks with their names, predecessors first. Their ids follow the `last` one in use.

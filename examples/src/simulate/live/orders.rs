@@ -10,7 +10,15 @@ use serde_json::Value;
 
 use super::world::World;
 
-pub(super) const VERBS: &[&str] = &["submit", "cancel", "pause", "resume", "reopen", "drain"];
+pub(super) const VERBS: &[&str] = &[
+    "submit",
+    "cancel",
+    "pause",
+    "resume",
+    "reopen",
+    "drain",
+    "acknowledge",
+];
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -31,6 +39,7 @@ struct Robots {
 pub(super) fn carry_out(world: &mut World, verb: &str, order: Value) -> Result<Value, String> {
     match verb {
         "submit" => world.submit(&read::<Tasks<Value>>(order)?.tasks),
+        "acknowledge" => return world.acknowledge(&read(order)?),
         "drain" => drain(world, &read(order)?),
         _ => read::<Tasks<String>>(order)?
             .tasks

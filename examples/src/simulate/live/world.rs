@@ -1,12 +1,14 @@
 //! The simulation, with the names and the history that the page needs.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use fleet_core::sim::updates::Updates;
 use fleet_core::sim::{Happening, Observer, Sim, Wish};
-use fleet_core::{Event, NodeId, RobotId, TaskId, Time, Travel, UtcTime};
-use fleet_live::{History, Names, Query, Reasons, View};
+use fleet_core::{Event, Node, NodeId, Point, RobotId, TaskId, Time, Travel, UtcTime};
+use fleet_live::{Acknowledgements, Answer, History, Names, Query, Reasons, View};
+use fleet_maps::SiteMap;
+use fleet_site::protocol::{Acknowledge, to_json};
 use serde_json::Value;
 
 use super::new_tasks;
@@ -17,6 +19,8 @@ use crate::simulate::run::Failure;
 
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;
+/// The simulated time between two counts of the figures.
+const COUNT: Duration = Duration::from_secs(2);
 
 pub(super) struct World {
     sim: Sim,
@@ -26,6 +30,10 @@ pub(super) struct World {
     reasons: BTreeMap<NodeId, Reasons>,
     tasks: BTreeMap<TaskId, String>,
     nodes: BTreeMap<NodeId, String>,
+    /// The map of a site, and the origin of the floor on it.
+    map: Option<(SiteMap, Point)>,
+    acknowledgements: Acknowledgements,
+    next_count: Time,
 }
 
 #[derive(Default)]
@@ -58,6 +66,12 @@ impl World {
             sim,
             routes: setup(Some(ROUTE_CACHE)).travel,
             reasons: BTreeMap::new(),
+            map: input
+                .site
+                .as_ref()
+                .map(|site| (site.map().clone(), site.corner())),
+            acknowledgements: Acknowledgements::default(),
+            next_count: Time::ZERO,
             listener: Listener {
                 shown: scenario.deployment.config.witnesses.first().copied(),
                 ..Listener::default()
@@ -95,26 +109,47 @@ impl World {
                     .note(&event, node, &mut *self.routes);
             }
         }
+        if self.sim.now() >= self.next_count {
+            self.count();
+        }
         goes_on
+    }
+
+    /// Counts the figures, and ends acknowledgements with their causes.
+    fn count(&mut self) {
+        let sim = &self.sim;
+        self.next_count = sim.now() + COUNT;
+        let Ok(node) = leader(sim) else { return };
+        let history = &mut self.listener.history;
+        history.count(node, sim.clock_of(node.id()), calendar(sim.now()));
+        if !self.acknowledgements.is_empty() {
+            let causes = self.look(node, &Query::Fleet).causes();
+            self.acknowledgements.keep_only(&causes);
+        }
+    }
+
+    fn look(&self, node: &Node, query: &Query) -> Answer {
+        let (now, utc) = (self.sim.clock_of(node.id()), calendar(self.sim.now()));
+        View::new(node, now, utc, &self.listener.history, self).look(query)
+    }
+
+    pub(super) fn acknowledge(&mut self, order: &Acknowledge) -> Result<Value, String> {
+        let causes = self.look(leader(&self.sim)?, &Query::Fleet).causes();
+        let now = calendar(self.now());
+        Ok(to_json(&self.acknowledgements.add(order, "page", now, &causes)?))
     }
 
     /// Answers with what the leader knows, as a site does. So a robot that is cut off stays where it was last heard.
     pub(super) fn view(&mut self, query: &Query) -> Result<Value, String> {
         let sim = &self.sim;
-        let witnesses = sim
-            .nodes()
-            .filter(|node| node.config().witnesses.contains(&node.id()));
-        let node = witnesses.min_by_key(|node| !node.leads(sim.clock_of(node.id())));
-        let node = node.ok_or("all simulated witnesses are down")?;
+        let node = leader(sim)?;
         self.listener.shown = Some(node.id());
-        let mut view = View::new(
-            node,
-            sim.clock_of(node.id()),
-            calendar(sim.now()),
-            &self.listener.history,
-            self,
-        )
-        .look(query);
+        let mut view = self.look(node, query);
+        view.add_acknowledgements(&self.acknowledgements);
+        view.add_ends(self, |name| {
+            let id = self.robot_id(name)?.node();
+            sim.nodes().find(|node| node.id() == id).map(fleet_live::schedule)
+        });
         if let Some(id) = view.responsive_robot().and_then(|name| self.robot_id(name))
             && let Some(robot) = sim.nodes().find(|node| node.id() == id.node())
         {
@@ -134,7 +169,11 @@ impl World {
 
     /// Submits tasks that are written as for a site, up to the first that is refused.
     pub(super) fn submit(&mut self, written: &[Value]) -> Result<(), String> {
-        for (name, task) in new_tasks::read(written, self, self.tasks.keys().next_back())? {
+        let mut written = written.to_vec();
+        if let Some((map, origin)) = &self.map {
+            new_tasks::resolve(&mut written, map, *origin)?;
+        }
+        for (name, task) in new_tasks::read(&written, self, self.tasks.keys().next_back())? {
             let id = task.id();
             self.listener.refusal = None;
             self.sim.add_task(task, &mut self.listener);
@@ -191,6 +230,15 @@ impl Observer for Listener {
             _ => {}
         }
     }
+}
+
+/// The witness that leads, or else the first one.
+fn leader(sim: &Sim) -> Result<&Node, &'static str> {
+    let witnesses = sim
+        .nodes()
+        .filter(|node| node.config().witnesses.contains(&node.id()));
+    let node = witnesses.min_by_key(|node| !node.leads(sim.clock_of(node.id())));
+    node.ok_or("all simulated witnesses are down")
 }
 
 /// The calendar of a simulation starts with its clock.

@@ -123,6 +123,15 @@ impl Control {
         matches!(self, Control::Grant(..))
     }
 
+    /// The radius of a body, if the run knows one.
+    pub(super) fn radius(&self) -> Option<f64> {
+        match self {
+            Control::None => None,
+            Control::Count(radius) => Some(*radius),
+            Control::Grant(rules, _) => Some(rules.body_radius()),
+        }
+    }
+
     /// Prepares `sim`, before its first step.
     pub(super) fn start(&self, mut sim: Sim) -> Result<Sim, SetupError> {
         match self {

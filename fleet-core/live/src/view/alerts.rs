@@ -3,69 +3,83 @@
 use std::collections::BTreeMap;
 
 use fleet_core::ledger::{Commitment, TaskRecord};
-use fleet_core::{Ability, Condition, RobotId, TaskId, Waiting};
+use fleet_core::{Ability, Condition, NodeId, RobotId, TaskId, Waiting};
 
 use super::View;
+use crate::acknowledgements::CAUSES;
 use crate::shapes::{Alert, Stranded, position};
+use crate::{Causes, Names};
 
 /// An alert names this many robots or tasks, and counts the others.
 const NAMED: usize = 5;
 
 impl View<'_> {
     /// One alert for each kind of trouble, so that a failed access point does not bury the others.
-    pub(super) fn alerts(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> Vec<Alert> {
-        let (node, names) = (self.node, self.names);
-        let me = |is: bool| is.then(|| node.id());
-        let of_nodes =
-            |level, text, nodes: Vec<_>| alert(level, text, "node", nodes, |node| names.node(node));
-        let of_tasks = |text, tasks: Vec<&TaskRecord>| {
-            alert("WARN", text, "task", tasks, |record| names.task(record.task.id()))
+    pub(super) fn alerts(
+        &self,
+        active: &[&TaskRecord],
+        conditions: &[(RobotId, Condition)],
+    ) -> (Vec<Alert>, Causes) {
+        let node = self.node;
+        let me = |is: bool| Subjects::Nodes(Vec::from_iter(is.then(|| node.id())));
+        let tasks = |records: Vec<&TaskRecord>| {
+            Subjects::Tasks(records.iter().map(|record| record.task.id()).collect())
         };
-        let of_robots = |level, text, is: fn(&Condition) -> bool| {
-            let robots = conditions.iter().filter(|(_, condition)| is(condition)).collect();
-            alert(level, text, "robot", robots, |(robot, _)| names.robot(*robot))
+        let robots = |is: fn(&Condition) -> bool| {
+            let found = conditions.iter().filter(|(_, condition)| is(condition));
+            Subjects::Robots(found.map(|(robot, _)| *robot).collect())
         };
         let is_late = |record: &&TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
-        let alerts = [
-            of_nodes(
-                "ERROR",
-                "Hears no majority, so no task is accepted",
-                Vec::from_iter(me(!node.hears_majority())),
-            ),
-            of_nodes(
-                "ERROR",
-                "Kept out of the fleet, see its log",
-                Vec::from_iter(me(node.kept_out().is_some())),
-            ),
-            of_nodes("WARN", "Silent orchestrators", node.silent_witnesses().collect()),
-            of_robots("WARN", "Silent robots", |it| {
-                matches!(it, Condition::Silent { .. })
-            }),
-            of_robots("WARN", "Halted robots", |it| {
-                matches!(it, Condition::Halting | Condition::Halted)
-            }),
-            of_robots("WARN", "Blocked robots", |it| matches!(it, Condition::Blocked(_))),
-            of_robots("ERROR", "Robots with an empty battery", |it| {
-                *it == Condition::Empty
-            }),
-            alert(
-                "WARN",
-                "Tasks that wait for a person",
-                "task",
-                self.committed().collect(),
-                |task| names.task(task),
-            ),
-            alert(
-                "WARN",
-                "Robots with a stranded load",
-                "robot",
-                self.loaded(),
-                |robot| names.robot(robot),
-            ),
-            of_tasks("No robot has what these tasks need", self.impossible(active)),
-            of_tasks("Overdue tasks", active.iter().copied().filter(is_late).collect()),
-        ];
-        alerts.into_iter().flatten().collect()
+        let (mut alerts, mut causes) = (Vec::new(), Causes::default());
+        let mut add = |id: &str, level: &str, text: &str, subjects: Subjects| {
+            let (kind, total, mut names) = subjects.named(self.names);
+            names.iter().for_each(|name| causes.add(id, name));
+            names.truncate(NAMED);
+            alerts.extend((total > 0).then(|| Alert {
+                id: id.to_owned(),
+                level: level.to_owned(),
+                text: text.to_owned(),
+                kind: kind.to_owned(),
+                names,
+                total,
+            }));
+        };
+        add(
+            "no-majority",
+            "ERROR",
+            "Hears no majority, so no task is accepted",
+            me(!node.hears_majority()),
+        );
+        add(
+            "kept-out",
+            "ERROR",
+            "Kept out of the fleet, see its log",
+            me(node.kept_out().is_some()),
+        );
+        let silent = Subjects::Nodes(node.silent_witnesses().collect());
+        add("silent-orchestrator", "WARN", "Silent orchestrators", silent);
+        let silent = robots(|it| matches!(it, Condition::Silent { .. }));
+        add("silent", "WARN", "Silent robots", silent);
+        let halted = robots(|it| matches!(it, Condition::Halting | Condition::Halted));
+        add("halted", "WARN", "Halted robots", halted);
+        let blocked = robots(|it| matches!(it, Condition::Blocked(_)));
+        add("blocked", "WARN", "Blocked robots", blocked);
+        let empty = robots(|it| *it == Condition::Empty);
+        add("empty", "ERROR", "Robots with an empty battery", empty);
+        let committed = Subjects::Tasks(self.committed().collect());
+        add("needs-person", "WARN", "Tasks that wait for a person", committed);
+        let loaded = Subjects::Robots(self.loaded());
+        add("stranded", "WARN", "Robots with a stranded load", loaded);
+        let impossible = tasks(self.impossible(active));
+        add(
+            "impossible",
+            "WARN",
+            "No robot has what these tasks need",
+            impossible,
+        );
+        let late = tasks(active.iter().copied().filter(is_late).collect());
+        add("overdue", "WARN", "Overdue tasks", late);
+        (alerts, causes)
     }
 
     /// The begun tasks that have left their robots, and that no other robot gets.
@@ -111,21 +125,23 @@ impl View<'_> {
     }
 }
 
-/// An alert about `subjects`, if there are any.
-fn alert<T>(
-    level: &str,
-    text: &str,
-    kind: &str,
-    subjects: Vec<T>,
-    name: impl Fn(T) -> String,
-) -> Option<Alert> {
-    let total = subjects.len();
-    let names: Vec<String> = subjects.into_iter().take(NAMED).map(name).collect();
-    (total > 0).then(|| Alert {
-        level: level.to_owned(),
-        text: text.to_owned(),
-        kind: kind.to_owned(),
-        names,
-        total,
-    })
+/// Who or what has one kind of trouble.
+enum Subjects {
+    Nodes(Vec<NodeId>),
+    Robots(Vec<RobotId>),
+    Tasks(Vec<TaskId>),
+}
+
+impl Subjects {
+    /// Their kind, their number, and the names of those that can be acknowledged.
+    fn named(self, names: &dyn Names) -> (&'static str, usize, Vec<String>) {
+        fn first<T>(all: Vec<T>, name: impl Fn(T) -> String) -> Vec<String> {
+            all.into_iter().take(CAUSES).map(name).collect()
+        }
+        match self {
+            Subjects::Nodes(all) => ("node", all.len(), first(all, |node| names.node(node))),
+            Subjects::Robots(all) => ("robot", all.len(), first(all, |robot| names.robot(robot))),
+            Subjects::Tasks(all) => ("task", all.len(), first(all, |task| names.task(task))),
+        }
+    }
 }

@@ -49,6 +49,7 @@ impl<'a> View<'a> {
                 .robot(name)
                 .map(Box::new)
                 .map_or(Shape::Unknown, Shape::Robot),
+            Query::Day => Shape::Day(self.history.day().clone()),
         })
     }
 
@@ -72,6 +73,7 @@ impl<'a> View<'a> {
         let conditions: Vec<(RobotId, Condition)> = ids
             .filter_map(|robot| Some((robot, self.node.condition(self.now, robot)?)))
             .collect();
+        let (alerts, causes) = self.alerts(&active, &conditions);
         Fleet {
             now: self.utc.as_secs_f64(),
             from: self.names.node(self.node.id()),
@@ -85,12 +87,14 @@ impl<'a> View<'a> {
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
             floor: self.floor(),
-            alerts: self.alerts(&active, &conditions),
+            alerts,
+            causes,
             stranded: self.stranded(),
             committed: self.committed().map(|task| self.names.task(task)).collect(),
             rollout: self.rollout(),
             robots: self.robots(&active),
             conditions: self.conditions(&conditions),
+            headings: self.headings(),
             next_stops: self.next_stops(active),
             auctions: self.history.latest_auctions(self.names),
             events: self.history.latest_events(self.names),

@@ -32,6 +32,11 @@ impl View<'_> {
         self.node.members().map(row).collect()
     }
 
+    pub(super) fn headings(&self) -> Vec<i16> {
+        let degrees = |member: &Member| member.robot().pose().heading().to_degrees().rem_euclid(360.0) as i16;
+        self.node.members().map(degrees).collect()
+    }
+
     /// The word and the sentence for each robot.
     pub(super) fn conditions(
         &self,

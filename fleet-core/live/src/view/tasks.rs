@@ -80,6 +80,12 @@ impl View<'_> {
             robot: state.robot.map(|robot| self.names.robot(robot)),
             submitted: record.submitted.as_secs_f64(),
             due: task.due().map(UtcTime::as_secs_f64),
+            from: match task.stops() {
+                [first, _, ..] => position(first.place),
+                _ => None,
+            },
+            to: task.stops().last().and_then(|last| position(last.place)),
+            end: None,
             waits: waits.map(|why| self.describe(&why)),
             failure,
             auction: self.auction(record).map(|auction| auction.brief(self.names)),

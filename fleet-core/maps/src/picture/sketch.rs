@@ -19,6 +19,22 @@ const LANE: f64 = 0.25;
 impl SiteMap {
     /// Returns a picture of all levels in which floors and lanes are free cells, and the point of its lower left corner.
     pub fn sketch(&self) -> (GridMap, Point) {
+        self.sketch_where(|ground| matches!(ground, Ground::Free | Ground::Margin))
+    }
+
+    /// Returns a picture like [`sketch`](Self::sketch), in which only the keep-out areas are blocked cells.
+    pub fn sketch_of_keep_out(&self) -> GridMap {
+        self.sketch_where(|ground| ground != Ground::KeepOut).0
+    }
+
+    /// Returns the radius in metres that robots keep from walls, if the map has one.
+    pub fn radius(&self) -> Option<f64> {
+        let levels = self.network().layout.levels.iter();
+        let mut radii = levels.filter_map(|level| Some(level.grid.as_ref()?.radius));
+        radii.find(|radius| *radius >= 0.01)
+    }
+
+    fn sketch_where(&self, is_free: fn(Ground) -> bool) -> (GridMap, Point) {
         let Network { layout, plane, .. } = self.network();
         let low = Point::new((plane.low.x() - BORDER).floor(), (plane.low.y() - BORDER).floor());
         let high = plane.point(Spot {
@@ -65,10 +81,7 @@ impl SiteMap {
             }
         }
         let picture = GridMap::from_fn(width as u32, height as u32, |cell| {
-            matches!(
-                pixels[cell.row as usize * width + cell.column as usize],
-                Ground::Free | Ground::Margin
-            )
+            is_free(pixels[cell.row as usize * width + cell.column as usize])
         });
         let picture = picture.expect("it has few cells");
         (picture.clone().with_cell_size(size).unwrap_or(picture), low)

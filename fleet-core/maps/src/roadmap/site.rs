@@ -56,11 +56,7 @@ impl SiteMap {
         let layout = &network.layout;
         let grids = layout.levels.iter().enumerate();
         let grids = grids.filter_map(|(level, content)| Some((level, content.grid.as_ref()?)));
-        let own = grids
-            .clone()
-            .map(|(_, grid)| grid.radius)
-            .find(|own| *own >= 0.01);
-        let radius = radius.or(own).unwrap_or(RADIUS);
+        let radius = radius.or(self.radius()).unwrap_or(RADIUS);
         let mut builder = RoadmapBuilder::new(radius).map_err(|invalid| invalid.to_string())?;
         let count: usize = grids.clone().map(|(_, grid)| grid.ground.len()).sum();
         if count > CELLS {

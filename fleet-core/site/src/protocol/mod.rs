@@ -16,6 +16,7 @@
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 
+mod alerts;
 mod health;
 mod json;
 mod loads;
@@ -31,6 +32,7 @@ mod status;
 mod task;
 mod traffic;
 
+pub use alerts::{Acknowledge, Acknowledged};
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
 pub use loads::{Clear, Cleared, StrandedLoad};

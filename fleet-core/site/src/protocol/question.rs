@@ -66,10 +66,12 @@ pub enum Verb {
     Floor,
     /// Adds a named place.
     Place,
+    /// Acknowledges an alert.
+    Acknowledge,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 20] = [
+    const ALL: [(Verb, &str); 21] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -90,6 +92,7 @@ impl Verb {
         (Verb::Traffic, "traffic"),
         (Verb::Floor, "floor"),
         (Verb::Place, "place"),
+        (Verb::Acknowledge, "acknowledge"),
     ];
 
     /// Returns the name of the verb in keys.

@@ -12,6 +12,7 @@ use crate::map::RobotMap;
 #[derive(Clone, Debug)]
 pub struct Simulated {
     place: Place,
+    heading: f64,
     speed: f64,
     /// The speed without a limit.
     top_speed: f64,
@@ -43,6 +44,7 @@ impl Simulated {
     pub fn new(robot: &Robot, charging_time: Duration, now: Instant) -> Self {
         Simulated {
             place: robot.pose().place,
+            heading: robot.pose().heading(),
             speed: robot.speed(),
             top_speed: robot.speed(),
             battery: robot.battery().copied(),
@@ -158,7 +160,13 @@ impl Body for Simulated {
         let doing = match self.doing {
             Act::Nothing => Doing::Finished,
             Act::Driving | Act::Working(_) if flat => Doing::Failed("the battery is empty".into()),
-            Act::Driving => self.drive_for(seconds),
+            Act::Driving => {
+                let (from, doing) = (self.place.point(), self.drive_for(seconds));
+                if let Some((from, to)) = from.zip(self.place.point()).filter(|(from, to)| from != to) {
+                    self.heading = (to.y() - from.y()).atan2(to.x() - from.x());
+                }
+                doing
+            }
             Act::Working(left) if left > passed => {
                 self.doing = Act::Working(left - passed);
                 Doing::Busy
@@ -196,7 +204,7 @@ impl Body for Simulated {
     }
 
     fn pose(&self) -> Pose {
-        self.place.into()
+        Pose::new(self.place, self.heading)
     }
 
     fn rides_lifts(&self) -> bool {

@@ -22,14 +22,14 @@ pub use crate::deprecated::entry::run_orchestrator as run;
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner, SiteMap};
 use crate::node::{Calendar, Running};
-use crate::page::{Page, Peers, SharedHistory, Views};
+use crate::page::{Page, Peers, Schedules, Views};
 use crate::requests::{self, Identity, RequestServer};
 use crate::ros2::Topics;
 use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
-use crate::{holds, names, node, say, scheduler};
+use crate::{alerts, holds, names, node, say, scheduler};
 use network::Network;
 use observers::Observers;
 use reading::Reading;
@@ -93,7 +93,6 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         monitoring,
         records,
         network,
-        history: SharedHistory::default(),
     };
     let mut node = orchestrator.start_node(restored, clock)?;
     let _presence = orchestrator.watch(&node)?;
@@ -117,7 +116,6 @@ struct Orchestrator<'a> {
     site: Site,
     rules: Option<SiteRules>,
     tls: Option<&'a Tls>,
-    history: SharedHistory,
     monitoring: Monitoring,
     network: Network,
     records: Records,
@@ -160,7 +158,7 @@ impl Orchestrator<'_> {
             folder: restored.folder,
             counters: self.monitoring.counters(),
             board: self.monitoring.board(),
-            history: self.history.clone(),
+            history: self.records.figures.history(),
             log: self.records.events.queue(),
             spans: self.records.tracer.clone().map(OrchestratorSpans::new),
             access,
@@ -214,11 +212,13 @@ impl Orchestrator<'_> {
         let views = Views {
             id: self.id,
             node: node.runner.handle(),
-            history: self.history.clone(),
+            history: self.records.figures.history(),
             board: self.monitoring.board(),
             links: self.network.neighbours.clone(),
             map: self.map.cloned(),
             peers: Peers::new(&self.network.session, &self.settings.fleet),
+            site: self.site.clone(),
+            schedules: Schedules::default(),
         };
         let revoked = self.records.scribe.list.revoked.clone();
         Page::start(
@@ -242,6 +242,7 @@ impl Orchestrator<'_> {
     ) -> bool {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
+        let mut alerts = alerts::Keeper::new(self.monitoring.board());
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
             thread::sleep(LOOK);
             let boot = node.joined.load(Ordering::Relaxed);
@@ -256,6 +257,8 @@ impl Orchestrator<'_> {
             self.records.events.tick_if_due(&handle, &self.monitoring.board());
             node.reader.say(&handle);
             node.holds.keep(&handle);
+            alerts.keep(&handle);
+            self.records.figures.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
             if reading.keep(&handle, is_ready) {

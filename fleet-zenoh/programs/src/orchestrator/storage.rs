@@ -14,6 +14,7 @@ use crate::events::Events;
 use crate::folder::Folder;
 use crate::map::{self, SiteMap};
 use crate::node::Disk;
+use crate::page::Figures;
 use crate::reports::Reports;
 use crate::requests::Scribe;
 use crate::setup::Settings;
@@ -36,6 +37,7 @@ pub(super) struct Restored {
 /// Event log, traces, audit, and the reports that send the audit elsewhere.
 pub(super) struct Records {
     pub(super) events: Events,
+    pub(super) figures: Figures,
     pub(super) tracer: Option<Tracer>,
     pub(super) audit: Audit,
     pub(super) scribe: Scribe,
@@ -57,6 +59,12 @@ pub(super) fn open(
     let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     let (boot, entries) = (kept.boot, kept.entries.len());
     let events = Events::start(settings, &name, map)?;
+    let figures = Figures::open(
+        settings
+            .event_log(&name)?
+            .as_ref()
+            .map(|log| log.folder.as_path()),
+    );
     let node = events.coordinator(settings.config.clone(), id, boot);
     let mut node = node::restored(node, kept.entries, clock())?;
     node.set_map(map::hash(map));
@@ -84,6 +92,7 @@ pub(super) fn open(
         restored,
         Records {
             events,
+            figures,
             tracer,
             audit,
             scribe,
@@ -97,6 +106,7 @@ impl Records {
     /// Writes and sends what still waits.
     pub(super) fn close(mut self) {
         self.names.save();
+        self.figures.save();
         self.events.close();
         self.tracer.iter().for_each(Tracer::close);
         if let Some(reports) = self.reports {

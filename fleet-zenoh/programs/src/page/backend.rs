@@ -3,10 +3,8 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use fleet_core::{Euclidean, Travel};
+use fleet_core::{Euclidean, Point, Travel};
 use fleet_live::{Backend, Credentials, Query, Site, User};
-use fleet_maps::SiteMap;
-use fleet_site::events::Map;
 use fleet_site::protocol::Verb;
 use serde_json::Value;
 
@@ -16,7 +14,20 @@ use crate::names;
 use crate::setup::Settings;
 
 const ORDERS: &[&str] = &[
-    "submit", "cancel", "pause", "resume", "reopen", "drain", "halt", "clear",
+    "submit",
+    "cancel",
+    "pause",
+    "resume",
+    "reopen",
+    "drain",
+    "halt",
+    "clear",
+    "hold",
+    "free",
+    "floor",
+    "acknowledge",
+    "charge",
+    "place",
 ];
 /// The name in the audit if there are no certificates.
 const CALLER: &str = "page";
@@ -47,9 +58,12 @@ impl Orchestrator {
             ORDERS,
         );
         site.set_size(settings.size);
+        if let Some(radius) = settings.traffic.as_ref().and_then(|traffic| traffic.radius) {
+            site.set_radius(radius);
+        }
         let mut routes: Box<dyn Travel + Send> = Box::new(Euclidean);
         if let Some(map) = &views.map {
-            add_map(&mut site, map);
+            site.set_map(map, Point::default());
             routes = Box::new(map.travel().with_cache_bytes(ROUTE_CACHE));
         }
         Orchestrator {
@@ -59,15 +73,6 @@ impl Orchestrator {
             login,
             directory,
         }
-    }
-}
-
-fn add_map(site: &mut Site, map: &SiteMap) {
-    let (grid, corner) = map.sketch();
-    site.set_floor(&grid, corner);
-    site.set_places(map.places());
-    for (level, from, shift) in Map::levels(map) {
-        site.add_level(&level, from, shift);
     }
 }
 

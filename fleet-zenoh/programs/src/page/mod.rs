@@ -13,6 +13,7 @@
 mod backend;
 mod certificate;
 mod directory;
+mod figures;
 mod login;
 mod peers;
 mod schedule;
@@ -31,10 +32,11 @@ use crate::say;
 use crate::setup::Settings;
 use backend::Orchestrator;
 use directory::Directory;
+pub(crate) use figures::Figures;
 use login::Login;
 pub(crate) use peers::Peers;
 use peers::Responder;
-pub(crate) use schedule::{ScheduleServer, SharedReasons};
+pub(crate) use schedule::{ScheduleServer, Schedules, SharedReasons};
 pub(crate) use views::{SharedHistory, Views};
 
 /// Whether and where an orchestrator serves the page.

@@ -1,19 +1,24 @@
-//! The schedule of a robot. Heartbeats do not carry it, so the orchestrator asks the robot that a user has selected.
+//! The schedule of a robot. Heartbeats do not carry it, so the orchestrator asks the robots whose tasks a page shows.
 //! The same key serves the robot's reason for a task, so that the access rules of earlier builds let it pass.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use fleet_core::{Event, RobotId, TaskId, Turn};
 use fleet_live::{Reason, Reasons, Visit};
 use fleet_site::protocol::to_json;
 use fleet_zenoh::{FleetId, Handle};
-use zenoh::Session;
+use zenoh::{Session, Wait};
 
-use super::peers::{Peers, Responder};
+use super::peers::{self, Peers, Responder};
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(1);
+/// For the list of tasks, a robot is asked at most this often, however many pages are open.
+const REFRESH: Duration = Duration::from_secs(5);
+/// An older schedule is dropped.
+const STALE: Duration = Duration::from_secs(15);
 
 /// Why this robot has its tasks. Only the node's thread locks it.
 #[derive(Clone, Default)]
@@ -52,6 +57,46 @@ impl ScheduleServer {
         };
         let _responder = Peers::new(session, fleet).serve(&format!("schedule/{robot}"), answer)?;
         Ok(ScheduleServer { _responder })
+    }
+}
+
+/// The schedules that robots have sent lately.
+#[derive(Clone, Default)]
+pub(crate) struct Schedules(Arc<Mutex<BTreeMap<RobotId, Recent>>>);
+
+struct Recent {
+    asked: Instant,
+    answer: Option<(Instant, Vec<Visit>)>,
+}
+
+impl Schedules {
+    /// Returns the latest schedule of `robot`. Asks for a new one if that is due, and does not wait for it.
+    pub(super) fn recent(&self, peers: &Peers, robot: RobotId) -> Option<Vec<Visit>> {
+        let mut all = self.lock();
+        all.retain(|_, recent| recent.asked.elapsed() < STALE);
+        let is_due = all
+            .get(&robot)
+            .is_none_or(|recent| recent.asked.elapsed() >= REFRESH);
+        let asked = Instant::now();
+        let recent = all.entry(robot).or_insert(Recent { asked, answer: None });
+        let answer = recent.answer.clone().filter(|(at, _)| at.elapsed() < STALE);
+        if is_due {
+            recent.asked = asked;
+            drop(all);
+            let schedules = self.clone();
+            let take = move |reply| {
+                if let (Some(visits), Some(recent)) = (peers::read(&reply), schedules.lock().get_mut(&robot))
+                {
+                    recent.answer = Some((Instant::now(), visits));
+                }
+            };
+            let _ = peers.query(&format!("schedule/{robot}")).callback(take).wait(); // asked again soon
+        }
+        answer.map(|(_, visits)| visits)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<RobotId, Recent>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

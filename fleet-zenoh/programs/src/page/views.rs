@@ -1,38 +1,47 @@
 //! Views of the fleet, from the orchestrator that knows most.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use fleet_core::health::Level;
-use fleet_core::{Event, NodeId, RobotId, TaskId, Turn};
-use fleet_live::{Answer, History, Names, Query, Reason, View};
+use fleet_core::{Event, NodeId, Turn};
+use fleet_live::{Acknowledgements, Answer, Day, History, Names, Query, Reason, View};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::Health;
 use fleet_zenoh::Handle;
 
 use super::peers::{Peers, Responder};
-use super::schedule;
+use super::schedule::{self, Schedules};
+use crate::alerts;
 use crate::health::Board;
 use crate::links::{self, Neighbours};
-use crate::names;
+use crate::names::{self, Shown};
+use crate::site::Site;
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
 
-/// The history of this orchestrator. Only the node's thread locks it.
-#[derive(Clone, Default)]
+/// The history of this orchestrator.
+#[derive(Clone)]
 pub(crate) struct SharedHistory(Arc<Mutex<History>>);
 
+/// A view as the node's thread makes it.
+struct Draft(Answer, Acknowledgements);
+
 impl SharedHistory {
+    pub(super) fn after(day: Day) -> Self {
+        SharedHistory(Arc::new(Mutex::new(History::after(day))))
+    }
+
     pub(crate) fn note(&self, event: &Event, turn: &Turn<'_>) {
         self.lock().note(turn.utc(), event);
     }
 
-    fn view(&self, turn: &Turn<'_>, query: &Query) -> Answer {
-        View::new(turn.node, turn.now, turn.utc(), &self.lock(), &SiteNames).look(query)
+    fn view(&self, turn: &Turn<'_>, query: &Query) -> Draft {
+        let view = View::new(turn.node, turn.now, turn.utc(), &self.lock(), &Shown).look(query);
+        Draft(view, alerts::acknowledgements(turn.node).unwrap_or_default())
     }
 
-    fn lock(&self) -> MutexGuard<'_, History> {
+    pub(super) fn lock(&self) -> MutexGuard<'_, History> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -46,7 +55,9 @@ pub(crate) struct Views {
     pub(crate) board: Board,
     pub(crate) links: Neighbours,
     pub(crate) map: Option<SiteMap>,
+    pub(crate) site: Site,
     pub(crate) peers: Peers,
+    pub(crate) schedules: Schedules,
 }
 
 impl Views {
@@ -77,6 +88,24 @@ impl Views {
         let mut view = best.map_or_else(|| self.own(query), Ok)?;
         // An earlier leader may have held the auction.
         let mut others = heard.into_iter().filter(|node| Some(*node) != leader);
+        if *query == Query::Day {
+            // The leader may have been down for a part of the day.
+            for node in others.by_ref() {
+                let other = if node == id {
+                    self.own(query).ok()
+                } else {
+                    self.of(node, query)
+                };
+                other.into_iter().for_each(|other| view.add_day(other));
+            }
+        }
+        if let (Query::Fleet, Some(files), Some(present)) = (query, &self.map, self.site.map()) {
+            let known: BTreeSet<&str> = files.places().map(|(name, _)| name).collect();
+            view.add_places(present.places().filter(|(name, _)| !known.contains(name)));
+        }
+        view.add_ends(&Shown, |robot| {
+            self.schedules.recent(&self.peers, Shown.robot_id(robot)?)
+        });
         while view.lacks_auction()
             && let Some(node) = others.next()
         {
@@ -84,9 +113,9 @@ impl Views {
                 .into_iter()
                 .for_each(|other| view.add_auction(other));
         }
-        let robot = view.responsive_robot().and_then(|name| SiteNames.robot_id(name));
+        let robot = view.responsive_robot().and_then(|name| Shown.robot_id(name));
         if let Some(visits) = robot.and_then(|robot| schedule::ask(&self.peers, robot)) {
-            view.add_schedule(&visits, &SiteNames);
+            view.add_schedule(&visits, &Shown);
         }
         if let Some(reason) = self.reason(query, &view) {
             view.add_reason(&reason);
@@ -97,8 +126,8 @@ impl Views {
     /// Asks the robot of a task that no auction explains.
     fn reason(&self, query: &Query, view: &Answer) -> Option<Reason> {
         let Query::Task(task) = query else { return None };
-        let robot = SiteNames.robot_id(view.robot_to_ask()?)?;
-        schedule::ask_reason(&self.peers, robot, SiteNames.task_id(task)?)
+        let robot = Shown.robot_id(view.robot_to_ask()?)?;
+        schedule::ask_reason(&self.peers, robot, Shown.task_id(task)?)
     }
 
     fn of(&self, orchestrator: NodeId, query: &Query) -> Option<Answer> {
@@ -115,19 +144,15 @@ impl Views {
     }
 
     /// Adds the health reports and the quality of links, which the node does not know.
-    fn with_health(&self, query: &Query, mut view: Answer) -> Answer {
-        let named = |mut health: Health| {
-            health
-                .nodes
-                .iter_mut()
-                .for_each(|node| node.node = names::readable(&node.node));
-            health
-        };
+    fn with_health(&self, query: &Query, Draft(mut view, acknowledgements): Draft) -> Answer {
         match query {
-            Query::Fleet => view.add_health(&named(self.board.answer(|_, level| level != Level::Ok))),
+            Query::Fleet => {
+                view.add_health(&alerts::unwell(&self.board));
+                view.add_acknowledgements(&acknowledgements);
+            }
             Query::Robot(name) => {
                 let known = names::id(name).map(names::name).unwrap_or_default();
-                view.add_health(&named(self.board.answer(|node, _| node == known)));
+                view.add_health(&alerts::readable(self.board.answer(|node, _| node == known)));
             }
             _ => {}
         }
@@ -145,25 +170,5 @@ impl Views {
     ) -> Result<R, String> {
         let answer = self.node.ask(question).wait(NODE);
         answer.map_err(|error| format!("the orchestrator is busy: {error}"))
-    }
-}
-
-struct SiteNames;
-
-impl Names for SiteNames {
-    fn task(&self, task: TaskId) -> String {
-        names::shown(task.uuid().as_u128())
-    }
-
-    fn node(&self, node: NodeId) -> String {
-        names::shown(node.uuid().as_u128())
-    }
-
-    fn task_id(&self, name: &str) -> Option<TaskId> {
-        names::id(name).ok().map(TaskId::from_u128)
-    }
-
-    fn robot_id(&self, name: &str) -> Option<RobotId> {
-        names::id(name).ok().map(RobotId::from_u128)
     }
 }

@@ -172,7 +172,13 @@ impl Scribe {
         // A client repeats these until a majority has stored them. `changed` writes each down once.
         let is_repeated = matches!(
             verb,
-            Verb::Hold | Verb::Free | Verb::Update | Verb::Configure | Verb::Floor | Verb::Place
+            Verb::Hold
+                | Verb::Free
+                | Verb::Update
+                | Verb::Configure
+                | Verb::Floor
+                | Verb::Place
+                | Verb::Acknowledge
         );
         (verb.is_order() && !is_repeated).then(|| (verb.name(), self.who(caller)))
     }

@@ -1,5 +1,6 @@
 //! The request server of an orchestrator: threads beside the node's that answer what people ask, and tell the news.
 
+mod alerts;
 mod audit;
 mod checks;
 mod context;
@@ -344,6 +345,10 @@ impl Worker {
             ),
             Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
             Verb::Free => reply(query, &resources::free(context, caller, parse(json()?)?)?),
+            Verb::Acknowledge => {
+                let order = parse(json()?)?;
+                reply(query, &alerts::acknowledge(context, caller, order, &self.health)?);
+            }
             Verb::Traffic => reply(query, &traffic::show(context)?),
             Verb::Floor => {
                 let begun = &mut self.floor_orders;

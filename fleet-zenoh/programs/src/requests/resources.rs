@@ -19,7 +19,7 @@ const LONGEST: u64 = 86_400;
 const SLACK: f64 = 3.0;
 /// A node asks for at most so many holds.
 const HOLDS: usize = 256;
-const NOT_STORED: &str =
+pub(super) const NOT_STORED: &str =
     "no majority of the orchestrators has stored the order yet, and it may still take effect";
 
 /// How far an order has come. The caller asks again until it is done, so the server keeps no state.
