@@ -75,6 +75,8 @@ test("the keyboard leads to a task, its bids, and its robot's schedule", async (
 test("a silent robot is shown where it was last, with for how long", async () => {
   await page.click("#alerts >> text=wreck");
   await page.shows("#inspector", /Silent \d+ (s|min).*Last seen at1.5, 19.5/);
+  await page.locator("#alerts [data-key=silent]").getByText("Acknowledge").click();
+  await page.shows("#alerts [data-key=silent]", "Acknowledged by page");
 });
 
 test("a task named like a script stays text, says why it waits, and can be paused and cancelled", async () => {
@@ -160,7 +162,10 @@ test("resources show who holds them and who waits", async () => {
   await lifts.shows('#resources [data-key="charger-1"]', "Held by");
   await lifts.shows('#resources [data-key="charger-1"]', "Waiting:");
   await lifts.shows('#resources [data-key="bay"]', "of 2");
-  await lifts.shows("#table", /robot \S+ waits for \S+, held by/);
+  await lifts.shows("#table", /Robot waits for \S+, held by/);
+  await lifts.shows("#levels", /ground \d+upper \d+All/);
+  await lifts.button("Last day").click();
+  await lifts.shows("#day", /Busy [1-9].*Waiting [1-9]/);
   await lifts.button("Robots").click();
   await lifts.shows("#table", /Waiting.*Waits for /);
 });

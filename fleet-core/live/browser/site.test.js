@@ -118,7 +118,7 @@ test("an observer may not cancel", async () => {
   const screen = await open(`${urls[2]}/#token=${token("screen")}&task=mail`);
   await screen.shows("#inspector .bid");
   assert.doesNotMatch(screen.url(), /token/);
-  assert.equal(await screen.getByRole("button", { name: /Cancel|Pause|New task/ }).count(), 0);
+  assert.equal(await screen.getByRole("button", { name: /Cancel|Pause|New task|New place|Halt all|Resume all|Acknowledge/ }).count(), 0);
   assert.equal((await api("order/cancel", { tasks: ["mail"] }, token("screen"))).status, 403);
   await audited("observer.screen", "cancel", false);
   await screen.close();

@@ -22,11 +22,16 @@ pub(crate) const SCRIPT: &str = files!(
     "state.js",
     "update.js",
     "connection.js",
+    "levels.js",
     "map.js",
+    "labels.js",
     "traffic.js",
     "overview.js",
+    "alerts.js",
+    "day.js",
     "tables.js",
     "inspector.js",
     "orders.js",
+    "forms.js",
     "main.js"
 );

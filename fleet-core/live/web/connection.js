@@ -16,22 +16,24 @@ function storedToken(token) {
   }
 }
 
+const problemText = ({ field, message }) => (field ? `${field}: ${message}` : message);
+
 // An error has a `status` if the server has answered.
 async function request(path, body, patience = LONGEST_PATIENCE) {
   const headers = { "content-type": "application/json" };
   if (connection.token) headers.authorization = `Bearer ${encodeURIComponent(connection.token)}`;
-  const response = await fetch(`${connection.server}/api/${path}`, {
+  const response = await fetch(`${connection.server}/${path}`, {
     method: body ? "POST" : "GET", body: JSON.stringify(body), headers, credentials: "include", signal: AbortSignal.timeout(patience),
   });
   if (response.ok) return response.json();
   const { error } = await response.json().catch(() => ({ error: response.statusText }));
-  throw Object.assign(new Error(error), { status: response.status });
+  throw Object.assign(new Error(error.message ? problemText(error) : error), { status: response.status });
 }
 
 async function loadSite() {
-  const { site, user } = await request("site", undefined, connection.patience);
+  const { site, user } = await request("api/site", undefined, connection.patience);
   if (connection.server !== location.origin && site.fleet !== data.fleet) throw new Error("another fleet answers there");
-  Object.assign(data, site);
+  Object.assign(data, { radius: null }, site, { placesOfMap: site.places });
   state.user = user;
   connection.hasSite = true;
   takeFloor();
@@ -40,7 +42,7 @@ async function loadSite() {
 async function loadFleet() {
   if (!connection.hasSite) await loadSite();
   const began = performance.now();
-  takeFleet(await request("view", "fleet", connection.patience));
+  takeFleet(await request("api/view", "fleet", connection.patience));
   if (connection.failures && connection.heard) toast(`Reconnected, through ${data.server}.`);
   Object.assign(connection, { failures: 0, heard: Date.now(), patience: clamp(3 * (performance.now() - began), PATIENCE, LONGEST_PATIENCE) });
 }
@@ -80,7 +82,7 @@ function renderConnection() {
 
 // Shows nothing but the form, until there is another token.
 async function signIn(why) {
-  for (const id of ["fleet", "new-task", "sign-out", "outage"]) $(id).hidden = true;
+  for (const id of ["fleet", "fleet-orders", "new-task", "sign-out", "outage"]) $(id).hidden = true;
   $("connection").className = "chip";
   update($("connection"), "Signed out");
   update($("login-error"), connection.token ? `${capital(why)}.` : "");
@@ -97,7 +99,7 @@ function useToken(token) {
 }
 
 // Returns a function that loads the answer to `query()` if the query is new or the answer is old, and drops late answers.
-function loader(query, take) {
+function loader(query, take, fresh = 1.5 * PERIOD) {
   let last = { key: null };
   return async (force) => {
     const key = JSON.stringify([connection.server, query()]);
@@ -105,8 +107,8 @@ function loader(query, take) {
     const own = { key, freshUntil: Infinity };
     last = own;
     // `follow` notices a server that fails.
-    const answer = query() && await request("view", query()).catch(() => undefined);
-    own.freshUntil = performance.now() + 1.5 * PERIOD;
+    const answer = query() && await request("api/view", query()).catch(() => undefined);
+    own.freshUntil = performance.now() + fresh;
     if (own === last && answer !== undefined) take(answer);
   };
 }

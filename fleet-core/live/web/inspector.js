@@ -15,14 +15,14 @@ function select(kind, name) {
   if (!document.activeElement.closest(".inspector")) focusBefore = document.activeElement;
   Object.assign(state, { selected: kind ? { kind, name } : null, detail: undefined });
   history.replaceState(null, "", kind ? `#${new URLSearchParams({ [kind]: name })}` : location.pathname);
-  form.hidden = true;
+  form.hidden = placeForm.hidden = true;
   if (!state.fleet) return;
   loadDetail(true);
   render();
   $("side").scrollTop = 0;
   (kind ? $("inspector") : focusBefore)?.focus({ preventScroll: true });
   const at = (kind === "robot" ? state.robots.get(name) : state.stops.find((stop) => stop.name === name))?.at;
-  if (at && !isInSight(at)) [mapView.x, mapView.y] = at;
+  if (at) bringIntoSight(at);
 }
 
 function renderInspector() {
@@ -60,7 +60,7 @@ function taskDetails(task) {
     facts({
       Robot: task.robot && robotLink(task.robot), "Only for": task.only_for && robotLink(task.only_for),
       Submitted: moment(task.submitted), Release: task.release > task.submitted + 1 && moment(task.release),
-      Due: moment(task.due), Deadline: moment(task.deadline),
+      "Expected end": task.end && moment(task.end), Due: moment(task.due), Deadline: moment(task.deadline),
       After: taskLinks(task.after), Team: taskLinks(task.team), "Failed tries": task.failures, Note: task.note,
       ...Object.fromEntries(task.stops.flatMap(stop)),
     }),
@@ -95,6 +95,7 @@ function robotDetails(detail) {
     ...strandedLoads((load) => load.robot === robot.name),
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),
+      Heading: robot.at && robot.heading !== undefined && `${robot.heading}°`,
       "Top speed": `${number(detail.speed)} m/s`, Abilities: detail.abilities.filter((ability) => !isAction(ability)).join(", "),
       Actions: detail.abilities.filter(isAction).map((ability) => ability.slice(OF_ACTION.length)).join(", "),
       Link: linkText(detail.link), Tasks: taskLinks(detail.tasks),

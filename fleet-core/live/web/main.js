@@ -5,9 +5,10 @@ function render() {
   renderConnection();
   if (!state.fleet || !state.user) return;
   $("fleet").hidden = false;
-  for (const part of [renderOverview, renderMap, renderTable, renderInspector]) part();
+  for (const part of [renderOverview, renderMap, renderTable, renderDay, renderInspector]) part();
   if (connection.failures) return;
   loadTasks();
+  loadDay();
   loadDetail();
 }
 
@@ -23,7 +24,7 @@ function readHash() {
 document.addEventListener("keydown", (event) => {
   if ($("confirm").open) return;
   if (event.key === "Escape") select();
-  if (event.key === "/" && !event.target.closest("input, textarea")) {
+  if (event.key === "/" && !$("find").hidden && !event.target.closest("input, textarea")) {
     event.preventDefault();
     $("find").focus();
   }
@@ -32,6 +33,6 @@ window.addEventListener("hashchange", readHash);
 startTheme();
 startMap();
 startTables();
-startOrders();
+startForms();
 readHash();
 startConnection();

@@ -7,14 +7,6 @@ const reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)");
 const symbolScale = () => (window.innerWidth < 2400 ? 1 : window.innerWidth / 1920);
 let isFitted = false;
 
-function takeFloor() {
-  walls = null;
-  if (!data.map) return;
-  const { left, bottom, columns, rows, cell } = data.map;
-  Object.assign(area, { left, bottom, right: left + columns * cell, top: bottom + rows.length * cell });
-  if (mapView.zoom === 1) fitMap();
-}
-
 // An open floor grows to hold everything. Only "Fit" shrinks it, so that the picture stands still.
 function growFloor() {
   const places = [...state.robots.values(), ...state.stops, ...(state.detail?.stops ?? [])].map(({ at }) => at).concat(data.chargers).filter(Boolean);
@@ -45,18 +37,23 @@ function drawMap(context, width, height) {
   const scale = symbolScale();
   context.scale(scale, scale);
   scaleMap(width / scale, height / scale);
+  context.save();
+  clipToLevel(context);
   drawGround(context);
+  drawKeepOut(context);
   drawResources(context, state.fleet?.resources ?? []);
   drawTraffic(context);
-  drawScale(context, mapView.width / 2, mapView.height);
-  drawPlaces(context);
+  context.fillStyle = colours.muted;
+  for (const [, [x, y]] of data.places) context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
   const size = state.stops.length > 200 || width < 500 ? 3.5 : 5;
   const stamp = stamper(context, size);
   for (const { priority, isOwned, at } of state.stops) {
     stamp(`${priority} ${isOwned}`, at, (pen) => drawTask(pen, priority, !isOwned, 0, 0, size));
   }
   for (const leg of state.detail?.route ?? []) drawRoute(context, leg);
-  drawStops(context, (form.hidden ? state.detail?.stops?.map(({ at }) => at) ?? [] : draftPlaces()).filter(Boolean));
+  drawStops(context, (isPicking() ? draftPlaces() : state.detail?.stops?.map(({ at }) => at) ?? []).filter(Boolean));
+  context.restore();
+  drawScale(context, mapView.width / 2, mapView.height);
   drawRobots(context);
 }
 
@@ -84,38 +81,65 @@ function drawRobots(context) {
   const now = performance.now();
   const isCrowded = state.robots.size > 120;
   const radius = Math.min(Math.round((isCrowded || mapView.width < 500 ? 4 : 6) * Math.sqrt(mapView.zoom)), 9);
-  const stamp = stamper(context, radius);
-  const [chosen, labels, silent, others, showsNames] = [[], [], [], [], $("names").checked];
+  const shown = [];
   for (const robot of state.robots.values()) {
     const at = shownPlace(robot, now);
+    if (!at || !isShown(at)) continue;
     if (at !== robot.at) changed();
-    if (!at || !isInSight(at)) continue;
-    const isChosen = isSelected("robot", robot.name) || state.detail?.robot === robot.name;
-    // Paths move more smoothly, so a small fleet gets them.
-    if (isChosen || !isCrowded) drawRobot(context, robot.symbol, toX(at[0]), toY(at[1]), radius, isChosen);
-    else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
-    const warning = warningOf(robot);
-    const label = [warning ? `${robot.name} · ${warning}` : robot.name, toX(at[0]) + radius + 7, toY(at[1])];
-    if (isChosen || showsNames) (isChosen ? chosen : labels).push(label);
-    else if (warning) (robot.silence === null ? others : silent).push(label);
+    shown.push({ robot, at, x: toX(at[0]), y: toY(at[1]), isChosen: isSelected("robot", robot.name) || state.detail?.robot === robot.name });
   }
-  // More would hide the map. Zooming in brings them back.
-  drawNames(context, readable(context, [chosen, silent.length <= 30 ? silent : [], others.length <= 10 ? others : [], labels].flat(), radius));
+  drawFootprints(context, shown, radius);
+  drawLabels(context, shown, radius);
+  drawHeadings(context, shown, radius);
+  const stamp = stamper(context, radius);
+  for (const { robot, at, x, y, isChosen } of shown) {
+    // Paths move more smoothly, so a small fleet gets them.
+    if (isChosen || !isCrowded) drawRobot(context, robot.symbol, x, y, radius, isChosen);
+    else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
+  }
+  for (const { robot, x, y } of shown) if (robot.health) drawBadge(context, LEVELS[robot.health].colour, x - radius, y - radius);
 }
 
-// Moves a label to the left of its robot at the edge of the map, and drops a label that would overlap an earlier one.
-function readable(context, labels, radius) {
-  const kept = [];
-  for (const [text, right, y] of labels) {
-    const { width } = context.measureText(text);
-    const x = right + width > mapView.width ? right - width - 2 * (radius + 7) : right;
-    if (kept.every((other) => Math.abs(other.y - y) > 12 || x > other.x + other.width || other.x > x + width)) kept.push({ text, x, y, width });
+// The disc that a robot takes up, to scale, where that is larger than its dot.
+function drawFootprints(context, shown, dot) {
+  const radius = data.radius * mapView.scale;
+  if (radius <= dot + 1) return;
+  context.globalAlpha = 0.22;
+  for (const { robot, x, y } of shown) {
+    context.fillStyle = colours[robot.symbol];
+    context.beginPath();
+    context.arc(x, y, radius, 0, 7);
+    context.fill();
   }
-  return kept.map(({ text, x, y }) => [text, x, y]);
+  context.globalAlpha = 1;
+}
+
+// A tip that points where the robot faces.
+function drawHeadings(context, shown, radius) {
+  for (const { robot: { heading, symbol }, x, y } of shown.filter(({ robot }) => robot.heading !== undefined)) {
+    context.fillStyle = colours[symbol];
+    context.beginPath();
+    for (const [turn, length] of [[-55, radius], [0, 2 * radius], [55, radius]]) {
+      const angle = ((heading + turn) * Math.PI) / 180;
+      context.lineTo(x + length * Math.cos(angle), y - length * Math.sin(angle));
+    }
+    context.fill();
+  }
+}
+
+// A small triangle: a health check is not OK.
+function drawBadge(context, colour, x, y) {
+  Object.assign(context, { fillStyle: colours[colour], strokeStyle: colours.surface, lineWidth: 1 });
+  context.beginPath();
+  for (const [dx, dy] of [[0, -5], [4.5, 3], [-4.5, 3]]) context.lineTo(x + dx, y + dy);
+  context.closePath();
+  context.fill();
+  context.stroke();
 }
 
 function renderMap() {
   growFloor();
+  renderLevels();
   const robots = [...state.robots.values()];
   const totals = new Map(["idle", "travelling", "working"].map((condition) => [condition, 0]));
   for (const { condition } of robots) totals.set(condition, (totals.get(condition) ?? 0) + 1);
@@ -124,8 +148,10 @@ function renderMap() {
   update($("legend"),
     [...totals].sort(([a], [b]) => order(a) - order(b)).map(item),
     legendItem("normal", "diamond", "Open task"), legendItem("normal", "diamond hollow", "Held or running"),
-    data.chargers.length ? legendItem("to_charger", "box", "Charger") : null);
-  const isOutside = ({ at }) => at && (at[0] < area.left || at[0] > area.right || at[1] < area.bottom || at[1] > area.top);
+    data.chargers.length ? legendItem("to_charger", "box", "Charger") : null,
+    keepOut ? legendItem("critical", "hatch", "Keep out") : null,
+    robots.some(({ health }) => health) ? legendItem("high", "triangle", "Health") : null);
+  const isOutside = ({ at }) => at && data.map && !isWithin(wholeMap(), at);
   const missing = [
     [robots.filter(({ at }) => !at).length + Math.max(data.size - robots.length, 0), "robot", "without a position"],
     [robots.filter(isOutside).length, "robot", "outside the map"],
@@ -140,7 +166,7 @@ function nearest(things, placeOf, px, py) {
   let best = { gap: 14 };
   for (const thing of things) {
     const at = placeOf(thing);
-    const gap = at ? Math.hypot(toX(at[0]) - px, toY(at[1]) - py) : Infinity;
+    const gap = at && isShown(at) ? Math.hypot(toX(at[0]) - px, toY(at[1]) - py) : Infinity;
     if (gap < best.gap) best = { thing, gap };
   }
   return best.thing;
@@ -154,16 +180,18 @@ function mapHit(px, py) {
 }
 
 function hoverMap(px, py) {
-  const hit = form.hidden && mapHit(px, py);
-  mapCanvas.style.cursor = hit ? "pointer" : form.hidden ? "" : "crosshair";
+  const hit = !isPicking() && mapHit(px, py);
+  mapCanvas.style.cursor = hit ? "pointer" : isPicking() ? "crosshair" : "";
   return hit && `${hit.name}\n${hit.text}`;
 }
 
 function clickMap(px, py) {
   const hit = mapHit(px, py);
-  if (form.hidden) return select(hit?.kind, hit?.name);
+  if (!isPicking()) return select(hit?.kind, hit?.name);
   const point = [mapView.x + (px - mapView.width / 2) / mapView.scale, mapView.y - (py - mapView.height / 2) / mapView.scale];
-  addStop(nearest(data.places, ([, at]) => at, px, py)?.[1] ?? point);
+  if (!isShown(point)) return;
+  if (form.hidden) enter(placeForm.at, pointText(point));
+  else enter(form.stops, `${form.stops.value.trim()}\n${placeText(nearest(data.places, ([, at]) => at, px, py)?.[1] ?? point)}`.trim());
 }
 
 function startMap() {

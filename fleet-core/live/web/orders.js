@@ -1,6 +1,5 @@
 // What an operator can do. The orders are those of the JSON interface.
 
-const form = $("task-form");
 let toastTimer;
 
 function toast(text) {
@@ -20,12 +19,15 @@ function ask(question, consequence, choices = {}) {
   return new Promise((resolve) => { $("confirm").onclose = () => resolve($("confirm").returnValue); });
 }
 
+// While a fleet is upgraded, the page may have changed to a server that has only the earlier route.
+const post = (verb, order) => request(`v1/orders/${verb}`, order).catch((error) => (error.status === 404 ? request(`api/order/${verb}`, order) : Promise.reject(error)));
+
 // Returns why the order was not carried out, or nothing.
 async function send(verb, order) {
   try {
-    const { refused = [], done = [], failed = [], ended = [] } = await request(`order/${verb}`, order);
+    const { refused = [], done = [], failed = [], ended = [] } = await post(verb, order);
     if (done.length + failed.length + ended.length) return "This task has ended already.";
-    return refused.map(({ field, message }) => (field ? `${field}: ${message}` : message)).join("; ");
+    return refused.map(problemText).join("; ");
   } catch (error) {
     return error.status ? error.message : "No answer. The order may or may not have arrived. It is safe to give it again.";
   } finally {
@@ -35,17 +37,17 @@ async function send(verb, order) {
 }
 
 // `confirm` resolves to more fields of the order, or to nothing if the operator goes back.
-function orderButton(text, verb, order, confirm = () => ({})) {
-  const subject = order.robot ?? (order.tasks ?? order.robots)[0];
+function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${order.robot ?? (order.tasks ?? order.robots)[0]}`) {
   const click = async () => {
     const more = await confirm();
     if (!more) return;
-    toast(`${text} ${subject}: sending…`);
+    toast(`${what}: sending…`);
     const problem = await send(verb, { ...order, ...more });
-    toast(problem ? "" : `${text} ${subject}: accepted.`);
-    if (problem) ask(`${text} ${subject}: not confirmed`, problem);
+    toast(problem ? "" : `${what}: accepted.`);
+    if (problem) ask(`${what}: not confirmed`, problem);
   };
-  return mayOrder(verb) ? el("button", { type: "button", class: verb === "cancel" && "danger", disabled: connection.failures > 0, click }, text) : null;
+  const isDrastic = verb === "cancel" || order.all;
+  return mayOrder(verb) ? el("button", { type: "button", class: isDrastic && "danger", "data-key": what, disabled: connection.failures > 0, click }, text) : null;
 }
 
 const sure = (question, consequence, yes) => async () => await ask(question, consequence, { yes }) && {};
@@ -64,15 +66,42 @@ function taskButtons(task) {
 const loadText = ({ robot, task, load, certain, at }) =>
   `${robot} ${certain ? "carries" : "may carry"} the load of ${task ?? "finished tasks"} (${load.join(", ")}), at ${placeText(at)}`;
 
+function clearButton({ robot, task }) {
+  const confirm = sure(`Is the load off ${robot}?`, "The robot gets its room back, and does not go on with the task.", "Clear the load");
+  return orderButton("Clear load", "clear", { robot, task }, confirm);
+}
+
 // The stranded loads that `fit`, each with the button that clears it.
 function strandedLoads(fit) {
-  const row = (load) => {
-    const confirm = sure(`Is the load off ${load.robot}?`, "The robot gets its room back, and does not go on with the task.", "Clear the load");
-    return el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`),
-      actions(orderButton("Clear load", "clear", { robot: load.robot, task: load.task }, confirm)));
-  };
+  const row = (load) => el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`), actions(clearButton(load)));
   return (state.fleet.stranded ?? []).filter(fit).map(row);
 }
+
+const isHalted = (robot) => robot.halt.startsWith("halt");
+
+// "Resume all" names its robots, so that it spares one that somebody halts meanwhile.
+function fleetButtons() {
+  const robots = [...state.robots.values()].filter(isHalted).map(({ name }) => name);
+  const halt = sure("Halt all robots?", "They stand still and keep their tasks. This is no emergency stop.", "Halt them");
+  const resume = sure(`Let ${plural(robots.length, "halted robot")} move again?`, "Check that nobody is in their way.", "Resume them");
+  return [
+    robots.length ? orderButton("Resume all", "resume", { robots }, resume, "Resume all") : null,
+    orderButton("Halt all", "halt", { all: true }, halt, "Halt all"),
+  ];
+}
+
+// A hold ends when a person says so. The place of a silent robot is kept until a person has looked.
+function resourceButtons({ name: resource, holders }) {
+  const button = ({ robot, watched }) => {
+    const confirm = sure(`Is ${robot} out of ${resource}?`, "The next robot drives in at once.", "It is out");
+    if (watched) return orderButton(`Release for ${robot}`, "hold", { resource, robot, seconds: 0 }, confirm, `Release ${resource} for ${robot}`);
+    const answers = state.robots.get(robot)?.silence === null;
+    return answers ? null : orderButton(`Free from ${robot}`, "free", { resource, robot }, confirm, `Free ${resource} from ${robot}`);
+  };
+  return actions(...holders.map(button));
+}
+
+const openButton = (name) => orderButton("Open", "floor", { open: name }, sure(`Open ${name}?`, "Robots drive there again.", "Open it"), `Open ${name}`);
 
 function robotButtons(robot) {
   const order = { robots: [robot.name] };
@@ -82,82 +111,13 @@ function robotButtons(robot) {
     return how && { how };
   };
   const resume = sure(`Let ${robot.name} move again?`, "Check that nobody is in its way.", "Resume");
+  const remove = sure(`Is ${robot.name} off the floor?`, "Other robots will drive through the place where it was.", "It is off the floor");
+  const answers = robot.silence === null;
   return actions(
+    answers && mayOrder("submit") ? el("button", { type: "button", click: () => openTaskForm(robot.name) }, "Send to…") : null,
+    answers && robot.battery !== null ? orderButton("Charge", "charge", order) : null,
+    !answers && state.fleet.floor ? orderButton("Free its floor", "floor", { remove: robot.name }, remove, `Free the floor of ${robot.name}`) : null,
     robot.drain ? orderButton("Return to service", "drain", { ...order, undo: true }) : orderButton("Drain", "drain", order, drain),
-    robot.halt.startsWith("halt") ? orderButton("Resume", "resume", order, resume) : orderButton("Halt", "halt", order),
+    isHalted(robot) ? orderButton("Resume", "resume", order, resume) : orderButton("Halt", "halt", order),
     mayOrder("halt") ? note("Halt is no emergency stop.") : null);
-}
-
-function draftStops() {
-  return form.stops.value.split("\n").map((line) => line.trim()).filter(Boolean).map((line) => {
-    const [, x, y, level] = line.match(/^(-?\d+(?:\.\d+)?)[\s,;]+(-?\d+(?:\.\d+)?)(?:\s*,\s*(.+))?$/) ?? [];
-    return x ? { x: Number(x), y: Number(y), level } : { site: line };
-  });
-}
-
-// An empty line is a stop without an action. The orchestrator reads the parameters.
-function draftActions() {
-  const lines = form.actions.value.trim() ? form.actions.value.trimEnd().split("\n") : [];
-  return lines.map((line) => {
-    const [, action, parameters] = line.trim().match(/^(\S+)\s*(.*)$/) ?? [];
-    return { action, parameters };
-  });
-}
-
-function draftPlaces() {
-  const shift = (level) => data.levels.find(({ name }) => name === level)?.shift ?? 0;
-  return draftStops().map(({ site, x, y, level }) => (site ? data.places.find(([name]) => name === site)?.[1] : [x + shift(level), y]));
-}
-
-function addStop(at) {
-  form.stops.value = `${form.stops.value.trim()}\n${placeText(at)}`.trim();
-  form.stops.dispatchEvent(new Event("input", { bubbles: true }));
-}
-
-// The task of the form. It is kept until the form changes, so that a second try is the same task, with the same due time.
-let draft = null;
-
-async function submitDraft() {
-  const work = draftActions();
-  if (work.length > draftStops().length) return update($("form-error"), "There are more actions than stops.");
-  draft ??= {
-    id: form.task.value.trim(), priority: form.priority.value, note: form.note.value,
-    stops: draftStops().map((stop, k) => ({ ...stop, ...work[k], service: Number(form.service.value) })),
-    needs: form.needs.value.split(/[\s,;]+/).filter(Boolean),
-    due: form.due.value ? Math.round(state.fleet.now + form.due.value * 60) : undefined,
-  };
-  const task = draft;
-  const unknown = task.stops.findIndex(({ site, level }) => (site && !data.places.length) || (level && !data.levels.length));
-  form.send.disabled = true;
-  const problem = unknown < 0 ? await send("submit", { tasks: [task] }) : `Stop ${unknown + 1}: write x, y in metres, as 4.5, 12`;
-  form.send.disabled = false;
-  update($("form-error"), problem.replace("tasks[0].", "").replace(/^id:/, "Name:").replace(/^stops\[(\d+)\][.\w]*/, (_, k) => `Stop ${Number(k) + 1}`));
-  if (problem) return;
-  toast(`${task.id} is submitted.`);
-  select("task", task.id);
-}
-
-function openForm() {
-  select();
-  form.reset();
-  draft = null;
-  update($("form-error"));
-  form.task.value = `task-${Date.now().toString(36)}`;
-  form.hidden = false;
-  $("map-panel").scrollIntoView();
-  form.task.select();
-}
-
-function startOrders() {
-  form.priority.append(...priorityOptions("normal"));
-  $("new-task").addEventListener("click", openForm);
-  form.discard.addEventListener("click", () => select());
-  form.addEventListener("input", () => {
-    draft = null;
-    changed();
-  });
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    submitDraft();
-  });
 }

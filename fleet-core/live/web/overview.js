@@ -17,6 +17,9 @@ function renderHead() {
   update($("user"), state.user.name ? `${state.user.name}, ${state.user.may_order ? "operator" : "observer"}` : "");
   $("sign-out").hidden = !connection.token;
   $("new-task").hidden = !mayOrder("submit");
+  $("new-place").hidden = !mayOrder("place") || !data.map;
+  $("fleet-orders").hidden = false;
+  update($("fleet-orders"), fleetButtons());
 }
 
 function renderFigures() {
@@ -27,41 +30,6 @@ function renderFigures() {
   update($("figures"),
     figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Open", open, false, submitted ? el("small", {}, ` and ${count(submitted)} submitted`) : null),
     figure("Held", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
-}
-
-// One alert for each check and level, however many nodes have it.
-function healthAlerts() {
-  const alerts = new Map();
-  for (const { node, checks } of state.fleet.health ?? []) {
-    const kind = state.robots.has(node) ? "robot" : "node";
-    for (const { name, level, message } of checks) {
-      const key = `${kind} ${name} ${level}`;
-      const { names = [], total = 0, detail = message } = alerts.get(key) ?? {};
-      alerts.set(key, { level, kind, text: name === "report" ? "Health reports have stopped" : `Check “${name}”`, detail, names: [...names, node].slice(0, 5), total: total + 1 });
-    }
-  }
-  return alerts.values();
-}
-
-// Only an operator can end these two states.
-function rolloutAlerts() {
-  const { rollout } = state.fleet;
-  const alert = (text, kind, all) => ({ level: "ERROR", text, kind, names: all.slice(0, 5), total: all.length });
-  return [
-    alert("An update has stopped", "node", rollout?.stage === "stopped" ? [rollout.version] : []),
-    alert("Stuck in an update", "robot", robotsInUpdate("stuck")),
-  ].filter(({ total }) => total > 0);
-}
-
-function renderAlerts() {
-  const [load] = state.fleet.stranded ?? [];
-  const withLoad = (alert) => (load && alert.text === "Robots with a stranded load" ? { ...alert, detail: loadText(load) } : alert);
-  const alerts = [...state.fleet.alerts.map(withLoad), ...healthAlerts(), ...rolloutAlerts()].sort((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank);
-  const item = ({ level, text, kind, names: subjects, total, detail }) => el("li", { swatch: LEVELS[level].colour, "data-key": text },
-    el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects, total, linkTo(kind)), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : null);
-  update($("alerts"), alerts.map(item));
-  update($("alerts-title"), alerts.length ? plural(alerts.length, "alert") : mark("work", "round", "No alerts"));
-  document.title = `${alerts.length ? `(${alerts.length}) ` : ""}${data.fleet}`;
 }
 
 const robotsInUpdate = (step) => (state.fleet.rollout?.robots ?? []).filter(([, other]) => other === step).map(([name]) => name);
@@ -110,5 +78,5 @@ function renderLogs() {
 function renderResources() {
   const { resources = [] } = state.fleet;
   $("resources-panel").hidden = resources.length === 0;
-  update($("resources"), resources.map(resourceItem));
+  update($("resources"), resources.map((resource) => resourceItem(resource, resourceButtons(resource))));
 }

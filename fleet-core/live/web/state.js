@@ -1,7 +1,7 @@
 // The state of the page: the server's last answers and the selection. Also the functions that format this state.
 
 const data = {}; // the site: it changes only with the server
-const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, selected: null, detail: undefined };
+const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined };
 
 // The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
 const CONDITIONS = {
@@ -17,16 +17,17 @@ const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.include
 function takeFleet(fleet) {
   const health = new Map(fleet.health?.map((node) => [node.node, node.level]));
   const updates = new Map(fleet.rollout?.robots);
-  const robot = ([name, at, activity, silence, battery, tasks, drain, halt]) => {
+  const robot = ([name, at, activity, silence, battery, tasks, drain, halt], k) => {
     // A leader of an earlier build sends no conditions.
     const [condition, why] = fleet.conditions?.[name] ?? [silence !== null ? "silent" : halt === "free" ? activity : halt];
     const symbol = symbolOf(condition);
     const hindrances = { drain, halt, health: health.get(name), update: updates.get(name) };
-    return [name, { name, at, condition, why, symbol, silence, battery, tasks, ...hindrances, glide: glideTo(state.robots.get(name), at) }];
+    return [name, { name, at, heading: fleet.headings?.[k], condition, why, symbol, silence, battery, tasks, ...hindrances, glide: glideTo(state.robots.get(name), at) }];
   };
   // Silent robots come last, so that no other robot covers them on the map.
   state.robots = new Map(fleet.robots.map(robot).sort(([, a], [, b]) => (a.silence !== null) - (b.silence !== null)));
   state.stops = fleet.next_stops.map(([name, at, priority, isOwned]) => ({ name, at, priority, isOwned }));
+  data.places = [...data.placesOfMap, ...(fleet.places ?? [])];
   state.fleet = fleet;
 }
 
@@ -34,6 +35,11 @@ const robotName = (name) => name;
 const linkTo = (kind) => (name) => (kind === "node" ? name : link(name, () => select(kind, name)));
 const robotLink = linkTo("robot");
 const taskLink = linkTo("task");
+// Long names often differ only at their ends. So where room is short, their middle gives way.
+const TAIL = 6;
+const squeezed = (name) => el("span", { class: "squeezed", title: name }, [[0, -TAIL], [-TAIL]].map((part) => el("span", {}, [...name].slice(...part).join(""))));
+const squeezedLink = (kind, name) => link(squeezed(name), () => select(kind, name), { "aria-label": name });
+const shortened = (name, most = 20) => ([...name].length > most ? [...name].toSpliced(most - TAIL - 1, [...name].length - most + 1, "…").join("") : name);
 const mark = (colour, shape, text) => el("span", { class: "mark" }, swatch(colour, shape), text);
 const priorityMark = (task) => mark(task.priority, "diamond", capital(task.priority));
 const shapeOf = (symbol) => SYMBOLS[symbol] ?? "round";
@@ -51,8 +57,7 @@ function remarks(robot) {
   ].filter(Boolean);
 }
 
-// The state of a robot if it needs attention, or else its first remark.
-const warningOf = (robot) => (["waiting", "halted", "broken", "cut_off", "low"].includes(robot.symbol) ? activityText(robot) : remarks(robot)[0]);
+const stands = (robot) => ["waiting", "halted", "broken", "cut_off", "low"].includes(robot.symbol);
 const reasonText = (task) => task.failure ?? task.waits;
 
 function roughly(seconds) {

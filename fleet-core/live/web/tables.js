@@ -1,28 +1,43 @@
 // The lists of tasks and robots. The server filters and sorts the tasks, since there may be very many.
 
 const list = { kind: "task", page: 0 };
+const TABS = { task: "show-tasks", robot: "show-robots", day: "show-day" };
 const ROBOTS_A_PAGE = 25;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
-// The title of a column, its cell, and whether a phone shows it.
+// The title of a column, its cell, and whether a phone shows it. The style sheet has the widths.
 const COLUMNS = {
   task: [
-    ["Task", ({ name }) => taskLink(name), true],
+    ["Task", (task) => el("span", { class: "mark" }, priorityDiamond(task), squeezedLink("task", task.name)), true],
     ["State", phaseText, true],
-    ["Priority", priorityMark],
+    ["Robot", ({ robot }) => robot && squeezedLink("robot", robot)],
+    ["From", ({ from }) => placeCell(from)],
+    ["To", ({ to }) => placeCell(to), true],
+    ["Ends", endCell, true],
     ["Due", dueCell],
-    ["Robot", ({ robot }) => robot && robotLink(robot)],
-    ["Why", (task) => capital(reasonText(task) ?? (task.auction ? awardText(task.auction) : "")), true],
+    ["Remark", (task) => remarkCell(capital(reasonText(task)?.replace(`its robot ${task.robot}`, "robot") ?? ""))],
   ],
   robot: [
-    ["Robot", ({ name }) => robotLink(name), true],
+    ["Robot", ({ name }) => squeezedLink("robot", name), true],
     ["State", robotMark, true],
-    ["Battery", ({ battery }) => percent(battery)],
+    ["Battery", ({ battery }) => percent(battery), true],
     ["Tasks", ({ tasks }) => tasks],
-    ["Position", ({ at }) => at && placeText(at)],
-    ["Remarks", (robot) => remarks(robot).join(" · "), true],
+    ["Position", ({ at }) => placeCell(at)],
+    ["Remark", (robot) => remarkCell(remarks(robot).join(" · "))],
   ],
 };
+
+const placeCell = (at) => at && el("span", { title: placeText(at) }, placeText(at));
+const remarkCell = (text) => el("span", { title: text }, text);
+
+function priorityDiamond({ priority }) {
+  const text = `${capital(priority)} priority`;
+  return el("span", { class: "swatch diamond", swatch: priority, role: "img", title: text, "aria-label": text });
+}
+
+function endCell({ end, due }) {
+  return end && el("span", { class: due !== null && end > due && "late", title: fromNow(end) }, clock(end));
+}
 
 function dueCell(task) {
   return task.due === null || hasEnded(task) ? null : el("span", { class: task.due < state.fleet.now && "late" }, fromNow(task.due));
@@ -43,7 +58,7 @@ const loadTasks = loader(taskQuery, (tasks) => {
 // Robots in trouble come first.
 function robotPage() {
   const text = $("find").value.trim().toLowerCase();
-  const trouble = (robot) => (robot.silence === null ? Number(Boolean(warningOf(robot))) : 2);
+  const trouble = (robot) => (robot.silence === null ? Number(stands(robot) || remarks(robot).length > 0) : 2);
   const found = [...state.robots.values()].filter((robot) => `${robot.name} ${activityText(robot)} ${remarks(robot)}`.toLowerCase().includes(text));
   found.sort((a, b) => trouble(b) - trouble(a) || byName(a.name, b.name));
   const pages = Math.max(Math.ceil(found.length / ROBOTS_A_PAGE), 1);
@@ -53,15 +68,16 @@ function robotPage() {
 
 function renderTable() {
   const { kind } = list;
-  const content = kind === "task" ? state.tasks : robotPage();
+  const content = kind === "robot" ? robotPage() : kind === "task" && state.tasks;
   if (!content) return;
   const { rows, total, page, pages } = content;
+  const columns = COLUMNS[kind].filter(([title]) => title !== "Due" || rows.some(({ due }) => due !== null));
   const row = (item) => {
     const click = (event) => { if (!event.target.closest("button")) select(kind, item.name); };
-    const cells = COLUMNS[kind].map(([, cell, isMajor]) => el("td", { class: !isMajor && "minor" }, cell(item)));
+    const cells = columns.map(([, cell, isMajor]) => el("td", { class: !isMajor && "minor" }, cell(item)));
     return el("tr", { "data-key": item.name, class: isSelected(kind, item.name) && "selected", click }, cells);
   };
-  const titles = COLUMNS[kind].map(([title, , isMajor]) => el("th", { scope: "col", class: !isMajor && "minor" }, title));
+  const titles = columns.map(([title, , isMajor]) => el("th", { scope: "col", class: !isMajor && "minor", "data-key": `${kind} ${title}` }, title));
   const none = el("tr", {}, el("td", { colspan: 3, class: "note" }, `No ${kind} matches.`));
   update($("table"), el("thead", {}, el("tr", {}, titles)), el("tbody", {}, total ? rows.map(row) : none));
   update($("page-text"), plural(total, kind), pages > 1 ? `, page ${page + 1} of ${pages}` : "");
@@ -72,7 +88,9 @@ function renderTable() {
 function showList(kind, page) {
   if (kind !== list.kind) $("find").value = "";
   Object.assign(list, { kind, page });
-  for (const one of Object.keys(COLUMNS)) $(`show-${one}s`).setAttribute("aria-pressed", one === kind);
+  for (const [one, id] of Object.entries(TABS)) $(id).setAttribute("aria-pressed", one === kind);
+  $("day").hidden = kind !== "day";
+  $("table").hidden = $("find").hidden = $("pager").hidden = kind === "day";
   $("by-phase").hidden = $("by-priority").hidden = kind !== "task";
   $("table").parentElement.scrollTop = 0;
   render();
@@ -82,6 +100,6 @@ const priorityOptions = (chosen) => PRIORITIES.map((name) => el("option", { valu
 
 function startTables() {
   $("by-priority").append(...priorityOptions());
-  for (const kind of Object.keys(COLUMNS)) $(`show-${kind}s`).addEventListener("click", () => showList(kind, 0));
+  for (const [kind, id] of Object.entries(TABS)) $(id).addEventListener("click", () => showList(kind, 0));
   for (const id of ["find", "by-phase", "by-priority"]) $(id).addEventListener("input", () => showList(list.kind, 0));
 }

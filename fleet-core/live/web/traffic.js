@@ -32,6 +32,6 @@ function renderTraffic() {
     robotLink(robot), other ? [" waits for ", robotLink(other)] : ` ${why ?? "waits"}`, " ", el("small", {}, `(${roughly(seconds)})`));
   update($("traffic"),
     el("li", { "data-key": "all" }, `${count(ways.length)} with a granted way, ${count(waits.length)} waiting`),
-    closures.map(([name]) => el("li", { "data-key": `closure ${name}` }, mark("broken", "box", `${name} is closed`))),
+    closures.map(([name]) => el("li", { "data-key": `closure ${name}` }, mark("broken", "box", `${name} is closed`), " ", openButton(name))),
     waits.slice(0, WAITS_SHOWN).map(wait));
 }

@@ -1,6 +1,7 @@
 // The map: where the robots and the open tasks are at the moment shown.
 
 const area = mapArea();
+const wallsLeft = () => area.left;
 const counters = {};
 
 function mapArea() {
@@ -182,4 +183,15 @@ function startMap() {
     else if (hit.kind === "robot") selectRobot(hit.index);
     else selectTask(hit.index);
   });
+}
+
+function drawPlaces(context) {
+  const places = data.places.filter(([, at]) => isInSight(at));
+  context.fillStyle = colours.muted;
+  [context.textAlign, context.textBaseline] = ["center", "top"];
+  for (const [name, [x, y]] of places) {
+    context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
+    if (places.length <= 40) context.fillText(name, toX(x), toY(y) + 9);
+  }
+  drawNames(context, data.levels.map(({ name, from }) => [name, toX(from) + 8, Math.max(toY(area.top), 0) + 12]));
 }

@@ -20,7 +20,7 @@ function startResources() {
   painters.push(() => {
     const resources = resourcesAt(shown.t);
     const text = JSON.stringify(resources);
-    if (text !== last) $("resources").replaceChildren(...resources.map(resourceItem));
+    if (text !== last) $("resources").replaceChildren(...resources.map((resource) => resourceItem(resource)));
     last = text;
   });
 }

@@ -41,6 +41,7 @@ function el(tag, attributes = {}, ...children) {
     if (name === "click") element.onclick = value;
     else if (name === "swatch") element.style.setProperty("--swatch", `var(--${value})`);
     else if (name === "share") element.style.width = `${value * 100}%`;
+    else if (name === "rise") element.style.height = `${value * 100}%`;
     else element.setAttribute(name, value === true ? "" : value);
   }
   element.append(...children.flat().filter((child) => child !== null && child !== undefined));

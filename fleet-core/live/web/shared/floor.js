@@ -1,4 +1,4 @@
-// The floor: its view, its gestures, and the symbols on it. The page defines `area`, and `map`, `chargers`, `places` and `levels` in `data`.
+// The floor: its view, its gestures, and the symbols on it. The page defines `area`, `wallsLeft()`, and `map`, `chargers`, `places` and `levels` in `data`.
 
 const SYMBOLS = { broken: "cross", cut_off: "ring" };
 const mapCanvas = $("map");
@@ -16,9 +16,9 @@ function wallPicture() {
   pen.fillStyle = colours.wall;
   rows.forEach((row, y) => {
     for (let x = 0; x < row.length; x += 1) {
-      if (row[x] === ".") continue;
+      if (row[x] !== "#") continue;
       const from = x;
-      while (x + 1 < row.length && row[x + 1] !== ".") x += 1;
+      while (x + 1 < row.length && row[x + 1] === "#") x += 1;
       pen.fillRect(from, y, x - from + 1, 1);
     }
   });
@@ -57,8 +57,8 @@ function scaleMap(width, height) {
 function drawGround(context) {
   if (data.map) {
     context.imageSmoothingEnabled = mapView.scale * data.map.cell < 1;
-    const [w, h] = [(area.right - area.left) * mapView.scale, (area.top - area.bottom) * mapView.scale];
-    context.drawImage(wallPicture(), toX(area.left), toY(area.top), w, h);
+    const [w, h] = [data.map.columns * data.map.cell * mapView.scale, (area.top - area.bottom) * mapView.scale];
+    context.drawImage(wallPicture(), toX(wallsLeft()), toY(area.top), w, h);
   }
   context.strokeStyle = colours.line;
   context.strokeRect(toX(area.left) + 0.5, toY(area.top) + 0.5, (area.right - area.left) * mapView.scale - 1, (area.top - area.bottom) * mapView.scale - 1);
@@ -151,14 +151,14 @@ function drawRobot(context, state, x, y, radius, chosen) {
   }
 }
 
-// Names go on top of all robots.
-function drawNames(context, labels) {
+// Text with a rim, so that it can be read on walls.
+function drawNames(context, labels, colour = colours.ink) {
   context.textAlign = "left";
   context.textBaseline = "middle";
   context.strokeStyle = colours.floor;
   context.lineWidth = 3;
   context.lineJoin = "round";
-  context.fillStyle = colours.ink;
+  context.fillStyle = colour;
   for (const [text, x, y] of labels) {
     context.strokeText(text, x, y);
     context.fillText(text, x, y);
@@ -217,21 +217,12 @@ function steerMap(hover, click) {
 
 const isInSight = ([x, y]) => toX(x) >= 0 && toX(x) <= mapView.width && toY(y) >= 0 && toY(y) <= mapView.height;
 
-function drawPlaces(context) {
-  const places = data.places.filter(([, at]) => isInSight(at));
-  context.fillStyle = colours.muted;
-  [context.textAlign, context.textBaseline] = ["center", "top"];
-  for (const [name, [x, y]] of places) {
-    context.fillRect(toX(x) - 1.5, toY(y) - 1.5, 3, 3);
-    if (places.length <= 40) context.fillText(name, toX(x), toY(y) + 9);
-  }
-  drawNames(context, data.levels.map(({ name, from }) => [name, toX(from) + 8, Math.max(toY(area.top), 0) + 12]));
-}
-
 const placeName = (at) => data.places.find(([, [x, y]]) => x === at[0] && y === at[1])?.[0];
+
+const levelAt = (at) => data.levels.findLast(({ from }) => from <= at[0]);
 
 // A point in the coordinates of its level.
 function pointText(at) {
-  const level = data.levels.findLast(({ from }) => from <= at[0]);
-  return [(at[0] - (level?.shift ?? 0)).toFixed(1), at[1].toFixed(1), level?.name].filter(Boolean).join(", ");
+  const level = levelAt(at);
+  return [(at[0] - (level?.shift ?? 0)).toFixed(1), (at[1] - (level?.rise ?? 0)).toFixed(1), level?.name].filter(Boolean).join(", ");
 }

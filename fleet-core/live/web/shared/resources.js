@@ -21,7 +21,8 @@ function drawResources(context, resources) {
   context.restore();
 }
 
-function resourceItem(resource) {
+// `buttons` are the orders that a page has for the resource.
+function resourceItem(resource, buttons = null) {
   const { name, kind, capacity, holders, waiting } = resource;
   const who = ({ robot, watched }) => (watched ? `${robot} (watched)` : robotLink(robot));
   const turn = (user) => (user.turn_in ? ` (about ${span(user.turn_in)} more)` : "");
@@ -29,5 +30,5 @@ function resourceItem(resource) {
   const more = waiting.length > QUEUE_SHOWN ? ` and ${waiting.length - QUEUE_SHOWN} more` : null;
   return el("li", { "data-key": name },
     el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind}, ${holders.length} of ${capacity}`)),
-    line("Held by", holders, null), line("Waiting:", waiting.slice(0, QUEUE_SHOWN), more));
+    line("Held by", holders, null), line("Waiting:", waiting.slice(0, QUEUE_SHOWN), more), buttons);
 }
