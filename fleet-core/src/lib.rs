@@ -173,7 +173,7 @@ pub use ledger::Phase;
 pub use load::Load;
 pub use message::Drain;
 pub use node::turn::Turn;
-pub use node::{Node, Report, ReportError};
+pub use node::{ChargeError, Node, Report, ReportError};
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]
 pub use old_names::Panel;

@@ -7,8 +7,8 @@ use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::trial::{COVERED_ENERGY, Coverage, run_storm};
 use fleet_core::sim::{Arrivals, Doing, Happening, Observer, Scale, Setup, Sim, Storm};
 use fleet_core::{
-    BatterySpec, Config, Decline, Euclidean, Event, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec,
-    Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime,
+    BatterySpec, ChargeError, Config, Decline, Euclidean, Event, NodeId, Phase, Place, Point, Robot, RobotId,
+    RobotSpec, Scheduling, Stop, Strategy, Task, TaskId, TaskSpec, Time, UtcTime,
 };
 
 use crate::planted::search;
@@ -262,5 +262,53 @@ fn storms_find_a_drive_under_a_failed_check_and_a_forgotten_way_back() {
         search(bug, promise, |seed| {
             run_storm(&Storm::draw(seed, SMALL).with_resources()).violation
         });
+    }
+}
+
+/// Sends robot 1 to charge at 10 s, and runs for two minutes. By then the robot works at task 1 and holds task 2.
+fn send_to_charge(config: Config, robot: RobotSpec) -> (Result<bool, ChargeError>, Seen) {
+    let timed = [(0, 1), (5, 2)].map(|(second, id)| {
+        let mut spec = task(id, &[10.0]);
+        spec.stops[0].service = Duration::from_secs(15);
+        (Duration::from_secs(second), Task::new(spec).unwrap())
+    });
+    let (witness, id) = (config.witnesses[0], robot.id);
+    let robots = vec![Robot::new(robot).unwrap()];
+    let mut setup = Setup::new(config, Box::new(Euclidean), robots, Arrivals::Timed(timed.into()));
+    setup.charging_time = Duration::from_secs(60);
+    let (mut sim, mut seen, mut answer) = (Sim::new(setup).unwrap(), Seen::default(), Ok(false));
+    sim.run(Time::from_secs(10), &mut seen);
+    while answer == Ok(false) {
+        let order = sim.at_witness(witness, &mut seen, |turn| turn.send_to_charge(id));
+        answer = order.unwrap();
+        sim.run(sim.now() + Duration::from_millis(50), &mut seen);
+    }
+    assert!(sim.run(Time::from_secs(120), &mut seen), "{seen:?}");
+    (answer, seen)
+}
+
+#[test]
+fn a_robot_that_is_sent_to_charge_does_so_between_its_begun_task_and_the_next() {
+    for config in configs(&[0.0]) {
+        let (answer, seen) = send_to_charge(config, robot(0.0, 0.6, 0.0));
+        assert_eq!(answer, Ok(true));
+        let [first, second] = [1, 2].map(|id| seen.times(Doing::Working(TaskId::from_u128(id))));
+        let charging = seen.times(Doing::Charging);
+        assert_eq!((first.len(), charging.len()), (1, 1), "{seen:?}");
+        assert!(first[0] < charging[0] && charging[0] < second[0], "{seen:?}");
+        assert!(seen.levels.iter().any(|level| *level >= 899_000), "{seen:?}");
+    }
+}
+
+#[test]
+fn a_robot_that_cannot_charge_or_need_not_says_so_and_works_on() {
+    let plain = RobotSpec::new(RobotId::from_u128(1), at(0.0));
+    for (chargers, robot, why) in [
+        (&[0.0][..], plain, ChargeError::NoBattery),
+        (&[], robot(0.0, 0.6, 0.0), ChargeError::NoCharger),
+        (&[0.0], robot(0.0, 1.0, 0.0), ChargeError::Full),
+    ] {
+        let (answer, seen) = send_to_charge(configs(chargers).next().unwrap(), robot);
+        assert_eq!((answer, seen.times(Doing::Charging)), (Err(why), vec![]));
     }
 }

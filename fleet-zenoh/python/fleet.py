@@ -185,6 +185,10 @@ class Fleet:
         """Takes robots out of service, or back into it. `how` is `finish`, `reassign` or `cancel`."""
         return self.ask("drain", {"robots": list(robots), "all": everyone, "how": how, "undo": undo})
 
+    def charge(self, robots: Iterable[str]) -> Json:
+        """Sends robots to charge. Each finishes the task that it has begun, charges, and then works again."""
+        return self.ask("charge", {"robots": list(robots)})
+
     def pause(self, **whom: Any) -> Json:
         """Lets `tasks` rest, and robots stand still: `robots`, those with `abilities`, those in `region`, or `all=True`."""
         return self.order("pause", whom)
@@ -595,6 +599,7 @@ def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
     submit.add_argument("--retry", metavar="ID", help="the first id that an earlier run made: submits the same tasks")
     for verb, text in (("cancel", "call tasks off"), ("reopen", "let others have tasks of lost robots")):
         commands.add_parser(verb, help=text).add_argument("tasks", nargs="+", metavar="TASK")
+    commands.add_parser("charge", help="send robots to charge").add_argument("robots", nargs="+", metavar="ROBOT")
     drain = commands.add_parser("drain", help="take robots out of service, or back into it")
     drain.add_argument("robots", nargs="*", metavar="ROBOT")
     drain.add_argument("--all", action="store_true", help="all robots")
@@ -634,6 +639,7 @@ def perform(fleet: Fleet, given: argparse.Namespace) -> int:
         "cancel": lambda: fleet.cancel(given.tasks),
         "reopen": lambda: fleet.reopen(given.tasks),
         "drain": lambda: fleet.drain(given.robots, everyone=given.all, how=given.how, undo=given.undo),
+        "charge": lambda: fleet.charge(given.robots),
         "pause": lambda: fleet.pause(**whom),
         "resume": lambda: fleet.resume(**whom),
         "halt": lambda: fleet.halt(**whom),

@@ -25,6 +25,7 @@ pub(super) struct Extensions {
     pub(super) not_stored: BTreeMap<&'static str, String>,
     pub(super) settings: super::settings::LiveSettings,
     pub(super) updates: super::updates::Updates,
+    pub(super) charge_orders: super::charge::ChargeOrders,
 }
 
 impl Extensions {
@@ -85,6 +86,7 @@ impl Parts<'_> {
             Some(crate::movement::KIND) => {
                 self.handle_movement(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(super::charge::KIND) => self.handle_charge(from, wire::decode_extension(frame, limit)?, cx),
             _ => return Err(FrameError::Damaged),
         }
         Ok(())

@@ -14,6 +14,7 @@
 mod allocator;
 mod calendar;
 mod change;
+pub(crate) mod charge;
 mod clocks;
 mod commitments;
 mod dispatch;
@@ -62,7 +63,7 @@ pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
 use robot::RobotRole;
-pub use robot::{Report, ReportError};
+pub use robot::{ChargeError, Report, ReportError};
 
 use crate::allocate::custom::CustomAllocator;
 use crate::bandwidth::Limiter;

@@ -52,6 +52,7 @@ pub(super) enum Input<'a> {
     ClearLoad(Time, RobotId, Option<TaskId>),
     Movement,
     Floor(Time, crate::movement::FloorOrder),
+    Charge(Time, RobotId),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -7,9 +7,10 @@ use super::happening::{Happening, Observer};
 use super::mishap::Wish;
 use super::submissions::Submission;
 use super::world::{Sim, SimEvent};
-use crate::ids::TaskId;
+use crate::ids::{NodeId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::node::Node;
+use crate::node::turn::Turn;
 use crate::strategy::SubmitError;
 use crate::task::Task;
 
@@ -97,6 +98,20 @@ impl Sim {
         } else if matters {
             self.agenda.enter(self.now + PATIENCE, SimEvent::LookAgain(what));
         }
+    }
+
+    /// Makes calls at the witness `id` now, and returns their result. `None` if no such witness is up and awake.
+    pub fn at_witness<R>(
+        &mut self,
+        id: NodeId,
+        observer: &mut dyn Observer,
+        calls: impl FnOnce(&mut Turn<'_>) -> R,
+    ) -> Option<R> {
+        let mut witnesses = self.witnesses.iter().copied();
+        let witness = witnesses.find(|slot| self.slots[*slot].node.id() == id)?;
+        self.with(witness, observer, |node, now, travel| {
+            calls(&mut node.turn(now, travel))
+        })
     }
 
     /// Gives an order now, as a [`Command`](super::Command) of the setup does. The `observer` learns when a witness

@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
+use crate::node::charge;
 use crate::wire::{self, FrameError};
 use crate::{movement, resource, rollout, store};
 
@@ -18,6 +19,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(commitment::KIND) => extension::<CommitmentMessage>(frame),
         Some(movement::KIND) => extension::<movement::Message>(frame),
         Some(rollout::KIND) => extension::<rollout::Message>(frame),
+        Some(charge::KIND) => extension::<charge::ChargeMessage>(frame),
         _ => wire::decode(frame, usize::MAX).map(message),
     };
     text.unwrap_or_else(|error| error.to_string())

@@ -161,6 +161,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/floor/{id}",
         "ask/place/{id}",
         "ask/acknowledge/{id}",
+        "ask/charge/{id}",
     ],
 )];
 

@@ -17,6 +17,7 @@
 //! ```
 
 mod alerts;
+mod charge;
 mod health;
 mod json;
 mod loads;
@@ -33,6 +34,7 @@ mod task;
 mod traffic;
 
 pub use alerts::{Acknowledge, Acknowledged};
+pub use charge::{Charge, Charging};
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
 pub use loads::{Clear, Cleared, StrandedLoad};

@@ -422,7 +422,7 @@ fn name(key: impl Into<String>, text: &str) -> Result<String, Wrong> {
 }
 
 /// A list of at least one name.
-fn listed(fields: &Fields<'_>, key: &str) -> Result<Vec<String>, Wrong> {
+pub(super) fn listed(fields: &Fields<'_>, key: &str) -> Result<Vec<String>, Wrong> {
     let list = fields.texts(key)?;
     check_count(key, list.len(), "ids")?;
     let item = |(k, text)| name(format!("{key}[{k}]"), text);

@@ -68,10 +68,12 @@ pub enum Verb {
     Place,
     /// Acknowledges an alert.
     Acknowledge,
+    /// Sends robots to charge.
+    Charge,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 21] = [
+    const ALL: [(Verb, &str); 22] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -93,6 +95,7 @@ impl Verb {
         (Verb::Floor, "floor"),
         (Verb::Place, "place"),
         (Verb::Acknowledge, "acknowledge"),
+        (Verb::Charge, "charge"),
     ];
 
     /// Returns the name of the verb in keys.

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use ordered_float::OrderedFloat;
+use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
 use crate::context::Context;
@@ -30,12 +31,42 @@ const LOOK: Duration = Duration::from_millis(500);
 /// A pose that changes by fewer metres from one look to the next is that of a standing robot.
 const JITTER: f64 = 0.02;
 
+/// Why a robot is not [sent to charge](crate::Node::send_to_charge).
+// Frames carry this enum, so new variants come last.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, thiserror::Error)]
+#[non_exhaustive]
+pub enum ChargeError {
+    /// This node is no witness, or does not take part in the fleet yet.
+    #[error("this node is no witness, or is starting: ask another one, or again in a moment")]
+    NotReady,
+    /// The robot has not reported to this witness.
+    #[error("it has not reported here")]
+    Unknown,
+    /// The robot does not answer. It may still have got the order.
+    #[error("it does not answer: it is out of reach, or runs an earlier build")]
+    Silent,
+    /// The robot reports no battery.
+    #[error("it has no battery")]
+    NoBattery,
+    /// The settings name no charger.
+    #[error("the site has no charger: add `chargers`, or a resource of the kind `charger`")]
+    NoCharger,
+    /// The robot may use none of the chargers, or has no way to them.
+    #[error("it has no way to a charger that it may use")]
+    NoWay,
+    /// The battery is at [`charge_to`](crate::Config::charge_to) or above.
+    #[error("its battery is at `charge_to` already")]
+    Full,
+}
+
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Charging {
     /// Whether the robot waits for a charger, drives to one, or charges.
     is_on: bool,
     /// Whether its charger is a resource, which it must hold first.
     is_shared: bool,
+    /// Whether people have sent the robot to charge. It takes no task until it has charged.
+    is_ordered: bool,
     /// The charge that the robot takes now, or as soon as it is idle: it lacked the charge for a task, or had to leave its
     /// charger.
     want: Option<Want>,
@@ -102,6 +133,26 @@ impl Charging {
         self.is_on
     }
 
+    pub(super) const fn is_ordered(&self) -> bool {
+        self.is_ordered
+    }
+
+    /// People send the robot to charge, as soon as it is idle.
+    pub(super) fn order(&mut self, robot: &Robot, cx: &mut Context<'_>) -> Result<(), ChargeError> {
+        let battery = robot.battery().ok_or(ChargeError::NoBattery)?;
+        if cx.config.chargers.is_empty() && resource::chargers(&cx.config.resources).next().is_none() {
+            return Err(ChargeError::NoCharger);
+        }
+        if !self.has_charger(robot, cx) {
+            return Err(ChargeError::NoWay);
+        }
+        if battery.level() >= self.target(cx.config) {
+            return Err(ChargeError::Full);
+        }
+        self.is_ordered = true;
+        Ok(())
+    }
+
     /// Whether the robot waits for a charger that is a resource, drives to one, or charges there.
     pub(super) const fn needs_resource(&self) -> bool {
         self.is_on && self.is_shared
@@ -162,7 +213,7 @@ impl Charging {
             return false;
         };
         let (level, target) = (battery.level(), self.target(cx.config));
-        if !(level < cx.config.charge_below.0 || for_update || self.want.is_some()) {
+        if !(level < cx.config.charge_below.0 || for_update || self.is_ordered || self.want.is_some()) {
             return false;
         }
         let choices = self.choices(robot, cx);
@@ -173,7 +224,7 @@ impl Charging {
             battery.level_after(battery.energy(metres, metres / robot.speed())) < target
         };
         let Some(nearest) = choices.first().filter(gains) else {
-            self.want = None;
+            (self.want, self.is_ordered) = (None, false);
             return false;
         };
         self.is_shared = choices.iter().any(|choice| choice.name.is_some());
@@ -194,7 +245,7 @@ impl Charging {
 
     /// The robot has the charge that it needs.
     pub(super) fn end(&mut self) {
-        (self.is_on, self.want, self.failures) = (false, None, 0);
+        (self.is_on, self.is_ordered, self.want, self.failures) = (false, false, None, 0);
         self.failed.clear();
     }
 
@@ -207,9 +258,10 @@ impl Charging {
     pub(super) fn fail(&mut self, now: Time) {
         if core::mem::take(&mut self.is_on) {
             let charger = self.charger();
-            // When all have failed, they take turns again.
+            // When all have failed, they take turns again. An order must not keep the robot from work for ever.
             if charger.is_some_and(|charger| self.failed.contains(&charger)) {
                 self.failed.clear();
+                self.is_ordered = false;
             }
             self.failed.extend(charger);
             self.rests_until = now + FIRST_PAUSE * (1 << self.failures);

@@ -35,6 +35,7 @@ mod tasks;
 mod team;
 mod work;
 
+pub use charging::ChargeError;
 pub(super) use heartbeat::Leader;
 pub use report::{Report, ReportError};
 pub(super) use role::RobotRole;

@@ -68,7 +68,7 @@ pub(super) fn in_schedule(
 /// Why the robot takes no task at all, if so.
 pub(super) fn why_closed(work: &Work, service: &Service) -> Option<Decline> {
     if service.takes_tasks() {
-        work.charging().is_on().then_some(Decline::Charging)
+        (work.charging().is_on() || work.charging().is_ordered()).then_some(Decline::Charging)
     } else {
         Some(Decline::NotTaking)
     }

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 
 use super::bidder::Bidder;
+use super::charging::ChargeError;
 use super::choose::Chooser;
 use super::heartbeat::{Heartbeats, Leader};
 use super::report::{Report, ReportError};
@@ -227,6 +228,12 @@ impl RobotRole {
     fn hand_over_waiting(&mut self, cx: &mut Context<'_>) {
         let waiting = self.work.tasks().select(|held| !held.has_begun());
         self.work.forfeit_all(waiting, &Forfeit::Drained, cx);
+    }
+
+    pub(crate) fn go_to_charge(&mut self, cx: &mut Context<'_>) -> Result<(), ChargeError> {
+        self.work.order_charge(cx)?;
+        self.work.steer(&self.service, cx);
+        Ok(())
     }
 
     /// The coordinator's plan gives these tasks to this robot, in this order.

@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::charging::{Charging, Want};
+use super::charging::{ChargeError, Charging, Want};
 use super::commitments::Commitments;
 use super::fences::Fences;
 use super::motion::Motion;
@@ -561,6 +561,13 @@ impl Work {
     /// The robot lacks the charge for a task. It charges as soon as it is idle.
     pub(super) fn want_charge(&mut self, want: Want) {
         self.charging.set_wanted(Some(want));
+    }
+
+    /// People send the robot to charge. It gives back the tasks that it has not begun.
+    pub(super) fn order_charge(&mut self, cx: &mut Context<'_>) -> Result<(), ChargeError> {
+        self.charging.order(&self.robot, cx)?;
+        self.forfeit_all(self.tasks.select(|held| !held.has_begun()), &Forfeit::Battery, cx);
+        Ok(())
     }
 
     /// The robot charges before it does anything else. It keeps its tasks.

@@ -74,6 +74,14 @@ pub(crate) enum Command {
     },
     /// Take robots out of service, or back into it
     Drain(Drain),
+    /// Send robots to charge
+    ///
+    /// Each finishes the task that it has begun, and gives back the others. It charges to `charge_to`, and then works again.
+    Charge {
+        /// The robots to send
+        #[arg(required = true, value_name = "ROBOT")]
+        robots: Vec<String>,
+    },
     /// Update the robots group by group, while the fleet works
     #[command(subcommand)]
     Rollout(super::rollout::Rollout),

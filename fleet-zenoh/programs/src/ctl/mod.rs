@@ -25,7 +25,7 @@ mod watch;
 
 use std::process::ExitCode;
 
-use fleet_site::protocol::{Cancel, Explain, GetStatus, Received};
+use fleet_site::protocol::{Cancel, Charge, Explain, GetStatus, Received};
 use serde_json::Value;
 
 use args::CommandLine;
@@ -112,6 +112,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
     match &args.verb {
         Command::Cancel { tasks } => cancel(&asker()?, tasks, json),
         Command::Certs(command) => certs::run(command, args),
+        Command::Charge { robots } => charge(&asker()?, robots, json),
         Command::Clear { robot, task } => loads::clear(&asker()?, robot, task.as_deref(), json),
         Command::Completions { shell } => {
             args::completions(*shell);
@@ -163,6 +164,16 @@ fn cancel(asker: &Asker, tasks: &[String], json: bool) -> Result<(), Failure> {
         }
     });
     show::refusals(&answer.refused)
+}
+
+fn charge(asker: &Asker, robots: &[String], json: bool) -> Result<(), Failure> {
+    show::answer(&asker.ask(&Charge::new(robots.to_vec()))?, json, |answer| {
+        answer
+            .robots
+            .iter()
+            .for_each(|robot| outln!("{robot} goes to charge"));
+    });
+    Ok(())
 }
 
 fn explain(asker: &Asker, task: &str, json: bool) -> Result<(), Failure> {

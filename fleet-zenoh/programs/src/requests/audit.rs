@@ -4,7 +4,7 @@
 
 use fleet_core::TaskId;
 use fleet_site::protocol::{
-    Cancelled, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json,
+    Cancelled, Charging, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -27,6 +27,7 @@ pub(super) enum Outcome {
     Reopened(Reopened),
     Cleared(Cleared),
     Paused(Paused),
+    Charging(Charging),
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -130,6 +131,7 @@ impl Scribe {
                     to_json(&answer.how).as_str().unwrap_or("back into service"),
                 );
             }
+            Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
             Outcome::Cleared(answer) => {
                 for load in &answer.cleared {
                     self.allowed_with(&who, verb, &load.to_string());

@@ -2,6 +2,7 @@
 
 mod alerts;
 mod audit;
+mod charge;
 mod checks;
 mod context;
 mod halts;
@@ -26,7 +27,9 @@ use std::thread::{self, JoinHandle};
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Cancel, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb};
+use fleet_site::protocol::{
+    Cancel, Charge, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb,
+};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
 use serde::de::DeserializeOwned;
@@ -318,6 +321,13 @@ impl Worker {
                 let drained = orders::drain(context, Drain::read(&json()?)?)?;
                 scribe.answer(query, &Outcome::Drained(drained));
             }
+            Verb::Charge => match charge::charge(context, &Charge::read(&json()?)?)? {
+                (going, None) => scribe.answer(query, &Outcome::Charging(going)),
+                (going, Some(wrong)) => {
+                    scribe.answered(query, &Outcome::Charging(going));
+                    return Err(wrong.into());
+                }
+            },
             Verb::Clear => {
                 let cleared = loads::clear(context, &Clear::read(&json()?)?)?;
                 scribe.answer(query, &Outcome::Cleared(cleared));

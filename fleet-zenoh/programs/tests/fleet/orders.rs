@@ -169,3 +169,38 @@ fn a_paused_task_rests_and_the_audit_knows_who_ordered_it() {
         err(&output)
     );
 }
+
+#[test]
+fn a_robot_that_is_sent_to_charge_finishes_its_task_first_and_then_works_again() {
+    let settings = "chargers = [[0, 0]]\nrobot.charging_time = 4.0\n\
+        robot.battery = { capacity = 1e6, level = 0.5, per_metre = 1.0, per_second = 0.0 }\n";
+    let fleet = Fleet::with("sent-to-charge", 1, settings);
+    let tasks = r#"{"id": "begun", "stops": [{"x": 5, "y": 0, "service": 3}]}
+        {"id": "next", "stops": [{"x": 6, "y": 0, "service": 600}], "after": ["begun"]}"#;
+    assert!(fleet.ctl_with(&["submit"], tasks).status.success());
+    until("it has begun", || {
+        (fleet.task("begun").0 == "running").then_some(())
+    });
+    // A halt keeps the robot at this task for as long as the order takes.
+    assert!(fleet.ctl(&["halt", "robot-1"]).status.success());
+    let output = fleet.ctl(&["charge", "robot-1", "nobody"]);
+    let said = "nobody: it has not reported here; the others go to charge";
+    assert!(
+        output.status.code() == Some(1) && err(&output).contains(said),
+        "{}",
+        err(&output)
+    );
+    assert_eq!(
+        out(&fleet.ctl(&["charge", "robot-1"])),
+        "robot-1 goes to charge\n"
+    );
+    assert!(fleet.ctl(&["resume", "--robot", "robot-1"]).status.success());
+
+    until("it works again", || {
+        (fleet.task("next").0 == "running").then_some(())
+    });
+    assert_eq!(fleet.task("begun").0, "done");
+    until("it has charged before", || {
+        (fleet.json(&["status"])[0]["robots"][0]["battery"].as_f64() > Some(0.85)).then_some(())
+    });
+}
