@@ -6,11 +6,18 @@
 //! **No round runs twice.** The ids of its tasks follow from its moment, and witnesses ignore an id that they know. They
 //! know it for [`remember`](crate::Config::remember), and no round is submitted later than half of that. The other
 //! half allows for wrong calendars. So a restart or a new leader needs no stored progress.
+//!
+//! Rounds that [skip while the last one is open](Recurring::skipping_overlap) are the exception. A majority stores each
+//! such decision first, so every leader goes by it.
+
+mod gate;
 
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
+
+use gate::{Decision, Gate};
 
 use crate::ids::TaskId;
 use crate::ledger::TaskState;
@@ -44,7 +51,7 @@ pub enum Missed {
     All,
 }
 
-/// A round that a witness has tried to submit.
+/// A round that a witness has tried to submit, or has skipped.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Submitted {
@@ -52,6 +59,9 @@ pub struct Submitted {
     pub moment: UtcTime,
     /// The tasks that the witness refused. It tries them again at each call, until the round is too late.
     pub refused: Vec<(TaskId, SubmitError)>,
+    /// If the round is [skipped](Recurring::skipping_overlap): when the round was due that is still open. Only the
+    /// witness that has decided so tells of it, and only once.
+    pub skipped_for: Option<UtcTime>,
 }
 
 /// Submits the rounds of one timetable.
@@ -62,6 +72,8 @@ pub struct Recurring<T> {
     missed: Missed,
     /// The latest round, once it and those before it need nothing more. This only saves work.
     complete: Option<UtcTime>,
+    /// Only if rounds skip while the last one is open.
+    gate: Option<Gate>,
 }
 
 impl<T: Timetable> Recurring<T> {
@@ -72,7 +84,19 @@ impl<T: Timetable> Recurring<T> {
             catch_up,
             missed,
             complete: None,
+            gate: None,
         }
+    }
+
+    /// Makes a round skip if a task of the last round that ran has not ended. A skipped round is never submitted.
+    ///
+    /// `name` tells this timetable from the others of the fleet: give the same short one at every witness. A round is
+    /// submitted one call after it was decided, and the timetables of a fleet take turns at deciding. Allow for that
+    /// in `catch_up`.
+    #[must_use]
+    pub fn skipping_overlap(mut self, name: &str) -> Self {
+        self.gate = Some(Gate::new(name.into()));
+        self
     }
 
     /// Returns the timetable.
@@ -82,19 +106,35 @@ impl<T: Timetable> Recurring<T> {
 
     /// Submits the rounds that are due at `now` and that this node does not know, if it leads a majority.
     pub fn submit_due(&mut self, turn: &mut Turn<'_>, now: UtcTime) -> Vec<Submitted> {
+        let stored = self.gate.as_mut().and_then(|gate| gate.take_stored(turn.node));
+        let skipped = stored.filter(|decision| decision.ran != decision.decided);
+        let mut submitted = Vec::from_iter(skipped.map(|decision| Submitted {
+            moment: decision.decided,
+            refused: Vec::new(),
+            skipped_for: Some(decision.ran),
+        }));
         // A witness that is cut off would keep its rounds, and bring them all when the link is back.
         if !turn.leads() || !turn.node.hears_majority() {
-            return Vec::new();
+            return submitted;
         }
         let due = self.due(now, self.catch_up.min(turn.node.config().remember / 2));
-        let (mut submitted, mut is_complete) = (Vec::new(), true);
+        let last = self.gate.as_ref().and_then(|gate| gate.last(turn.node));
+        let mut is_complete = true;
         for moment in due.iter().rev().copied() {
             let mut tasks = self.timetable.tasks(moment);
             let state = |task: &Task| turn.node.state(task.id());
             // A former leader may have submitted a part of the round.
             let has_begun = tasks.iter().any(|task| state(task).is_some());
-            if self.missed == Missed::Latest && moment != due[0] && !has_begun {
+            let runs = has_begun || last.is_some_and(|last| last.ran == moment);
+            if self.missed == Missed::Latest && moment != due[0] && !runs {
                 continue;
+            }
+            if self.gate.is_some() && !runs {
+                if last.is_some_and(|last| last.covers(moment, now, self.catch_up)) {
+                    continue;
+                }
+                self.decide(moment, last, turn);
+                break;
             }
             is_complete &= tasks
                 .iter()
@@ -110,10 +150,25 @@ impl<T: Timetable> Recurring<T> {
                 submitted.push(Submitted {
                     moment,
                     refused: refused.collect(),
+                    skipped_for: None,
                 });
             }
         }
         submitted
+    }
+
+    /// Decides whether the round at `moment` runs.
+    fn decide(&mut self, moment: UtcTime, last: Option<Decision>, turn: &mut Turn<'_>) {
+        let is_open = |task: &Task| {
+            turn.node
+                .state(task.id())
+                .is_some_and(|state| !state.phase.is_terminal())
+        };
+        let open = last.filter(|last| self.timetable.tasks(last.ran).iter().any(is_open));
+        let (ran, decided) = (open.map_or(moment, |last| last.ran), moment);
+        if let Some(gate) = &mut self.gate {
+            gate.store(Decision { ran, decided }, turn);
+        }
     }
 
     /// Returns the moments of the rounds that may need to be submitted, the latest first.

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use fleet_core::recurring::{Missed, Timetable};
+use fleet_core::recurring::{Missed, Recurring, Timetable};
 use fleet_core::settings::{FleetSettings, Item, Key, Section, Values};
 use fleet_core::{OnLoss, Task, TaskId, TaskSpec, UtcTime};
 use fleet_files::moment::{self, TimeZone};
@@ -24,6 +24,8 @@ const NAME: usize = 24;
 const CATCH_UP: f64 = 60.0;
 /// The least `catch_up`: an orchestrator looks at the calendar once a second.
 const LEAST_CATCH_UP: Duration = Duration::from_secs(2);
+/// The same for a round that may skip: it is submitted a look after it was decided, and such rounds take turns.
+const LEAST_CATCH_UP_TO_SKIP: Duration = Duration::from_secs(10);
 /// The most tasks of a round.
 const TASKS: usize = 1_000;
 
@@ -59,6 +61,18 @@ impl Moments {
     }
 }
 
+/// What a round does while a task of the last one has not ended.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Overlap {
+    /// The round is submitted.
+    #[default]
+    Allow,
+    /// The round is left out.
+    Skip,
+}
+
 /// A `[[round]]` of the settings file. Times are in seconds.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -71,6 +85,8 @@ pub struct RoundTable {
     catch_up: Option<f64>,
     #[serde(default)]
     missed: Missed,
+    #[serde(default)]
+    overlap: Overlap,
     due_within: Option<f64>,
     deadline_within: Option<f64>,
 }
@@ -109,6 +125,7 @@ pub struct Round {
     name: String,
     catch_up: Duration,
     missed: Missed,
+    overlap: Overlap,
     moments: Moments,
     tasks: Vec<Task>,
     /// What each task is called in the ids of its copies.
@@ -178,7 +195,11 @@ impl Round {
             ));
         }
         let catch_up = span("catch_up", table.catch_up.unwrap_or(CATCH_UP))?;
-        let (least, most) = (LEAST_CATCH_UP, terms.remember / 2);
+        let least = match table.overlap {
+            Overlap::Allow => LEAST_CATCH_UP,
+            Overlap::Skip => LEAST_CATCH_UP_TO_SKIP,
+        };
+        let most = terms.remember / 2;
         if !(least..=most).contains(&catch_up) {
             let message = format!("must be from {least:?} to {most:?}, which is half of timing.remember");
             return Err(Wrong::new("catch_up", message));
@@ -203,6 +224,7 @@ impl Round {
             name: table.name.clone(),
             catch_up,
             missed: table.missed,
+            overlap: table.overlap,
             moments: Moments::new(&table.when, &table.except, terms.zone.clone())?,
             labels: lines
                 .iter()
@@ -242,6 +264,21 @@ impl Round {
     /// Returns what happens to a round that is later than that.
     pub const fn missed(&self) -> Missed {
         self.missed
+    }
+
+    /// Returns what the round does while its last one is open.
+    pub const fn overlap(&self) -> Overlap {
+        self.overlap
+    }
+
+    /// Returns what submits this round at a witness.
+    pub fn into_recurring(self) -> Recurring<Round> {
+        let (name, catch_up, missed, overlap) = (self.name.clone(), self.catch_up, self.missed, self.overlap);
+        let recurring = Recurring::new(self, catch_up, missed);
+        match overlap {
+            Overlap::Allow => recurring,
+            Overlap::Skip => recurring.skipping_overlap(&name),
+        }
     }
 
     /// Returns when the round is due.
@@ -321,7 +358,12 @@ fn content(table: &RoundTable, catch_up: Duration, lines: &[(usize, Task)]) -> S
     let except: BTreeSet<String> = table.except.iter().map(date_text).collect();
     let tasks: BTreeMap<TaskId, &Task> = lines.iter().map(|(_, task)| (task.id(), task)).collect();
     let limits = (catch_up, table.missed, table.due_within, table.deadline_within);
-    serde_json::to_string(&(&table.name, when, except, limits, tasks)).expect("plain data")
+    let content = serde_json::to_string(&(&table.name, when, except, limits, tasks)).expect("plain data");
+    // Without the key, earlier builds must come to the same text.
+    match table.overlap {
+        Overlap::Allow => content,
+        Overlap::Skip => content + "skip",
+    }
 }
 
 /// Returns the tasks of a round's file, each with its line.

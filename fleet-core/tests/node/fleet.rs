@@ -18,8 +18,8 @@ use crate::node::witnesses::Hand;
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-/// The kind of the frames that carry commitments.
-const COMMITMENTS: u8 = 68;
+/// The kinds of the frames that carry documents and commitments.
+const EXTENSIONS: [u8; 2] = [65, 68];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;
@@ -43,8 +43,8 @@ pub(crate) struct Fleet {
     /// Tasks that never two robots may act on at a time: looked at after everything that happens.
     pub(crate) exclusive: Vec<u128>,
     pub(crate) queue: VecDeque<(NodeId, NodeId, Message)>,
-    /// The frames with commitments that are on their way.
-    commitments: VecDeque<(NodeId, NodeId, std::sync::Arc<[u8]>)>,
+    /// The frames of those kinds that are on their way.
+    extensions: VecDeque<(NodeId, NodeId, std::sync::Arc<[u8]>)>,
     /// Whether a message gets lost.
     pub(crate) lose: Lose,
     /// Every message with its addressee, lost ones included: for saying them again much later.
@@ -95,7 +95,7 @@ impl Fleet {
             exclusive: Vec::new(),
             config,
             queue: VecDeque::new(),
-            commitments: VecDeque::new(),
+            extensions: VecDeque::new(),
             lose: Box::new(|_, _, _| false),
             sent: Vec::new(),
             said: Vec::new(),
@@ -167,7 +167,7 @@ impl Fleet {
     /// Delivers one message; `false` if there is none.
     pub(crate) fn step(&mut self) -> bool {
         (0..self.nodes.len()).for_each(|k| self.collect(k));
-        if let Some((from, to, frame)) = self.commitments.pop_front() {
+        if let Some((from, to, frame)) = self.extensions.pop_front() {
             self.deliver_frame(from, to, &frame);
             return true;
         }
@@ -202,11 +202,11 @@ impl Fleet {
                     self.told.push((self.now, from, event));
                 }
                 // Such a frame holds no `Message`. It is lost if an empty release would be.
-                Output::Send(outgoing) if outgoing.frame[1] == COMMITMENTS => {
+                Output::Send(outgoing) if EXTENSIONS.contains(&outgoing.frame[1]) => {
                     if let Destination::Node(to) = outgoing.to
                         && !(self.lose)(from, to, &Message::Release(Vec::new()))
                     {
-                        self.commitments.push_back((from, to, outgoing.frame));
+                        self.extensions.push_back((from, to, outgoing.frame));
                     }
                 }
                 Output::Send(outgoing) => {

@@ -30,6 +30,8 @@ impl Timetable for EveryTenSeconds {
 struct Site {
     fleet: Fleet,
     rule: (Duration, Missed),
+    /// If rounds skip while the last one is open: the seconds of those that a witness has said to be skipped.
+    skipped: Option<Vec<f64>>,
     /// By witness and restart count, as a restart loses them.
     rounds: BTreeMap<(NodeId, u32), Recurring<EveryTenSeconds>>,
 }
@@ -41,6 +43,7 @@ impl Site {
         Site {
             fleet,
             rule: (Duration::from_secs(catch_up), missed),
+            skipped: None,
             rounds: BTreeMap::new(),
         }
     }
@@ -50,12 +53,18 @@ impl Site {
             let now = self.fleet.now;
             for node in self.fleet.nodes.iter_mut().filter(|node| node.body().is_none()) {
                 let rounds = self.rounds.entry((node.id(), self.fleet.boots[&node.id()]));
-                let rounds =
-                    rounds.or_insert_with(|| Recurring::new(EveryTenSeconds, self.rule.0, self.rule.1));
-                rounds.submit_due(
+                let new = Recurring::new(EveryTenSeconds, self.rule.0, self.rule.1);
+                let rounds = rounds.or_insert(match self.skipped {
+                    Some(_) => new.skipping_overlap("ten"),
+                    None => new,
+                });
+                let told = rounds.submit_due(
                     &mut node.turn(now, &mut Euclidean),
                     UtcTime::from_micros(now.as_micros() as i64),
                 );
+                for round in told.iter().filter(|round| round.skipped_for.is_some()) {
+                    self.skipped.as_mut().unwrap().push(round.moment.as_secs_f64());
+                }
             }
             self.fleet.run(1.0);
         }
@@ -123,5 +132,22 @@ fn each_round_runs_once_while_witnesses_restart_and_are_cut_off() {
                 .all(|(task, robot)| task % 2 == 0 || *robot == 2),
             "seed {seed}"
         );
+    }
+}
+
+#[test]
+fn a_round_skips_while_the_last_one_is_open_and_no_later_leader_submits_it() {
+    for missed in [Missed::Latest, Missed::All] {
+        let mut site = Site::new(60, missed);
+        site.skipped = Some(Vec::new());
+        // Task 111 is only for this robot.
+        site.fleet.leave(2);
+        site.run_until(133);
+        assert!(site.fleet.cancel(111));
+        site.fleet.crash(CHIEF);
+        site.fleet.join(robot(2, 0.0), 2);
+        site.run_until(149);
+        assert_eq!(site.done(), [110, 140, 141], "{missed:?}");
+        assert_eq!(site.skipped, Some(vec![120.0, 130.0]), "{missed:?}");
     }
 }

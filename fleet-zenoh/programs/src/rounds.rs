@@ -132,9 +132,8 @@ impl OfFleet {
 
 impl Running {
     fn new(round: Round) -> Self {
-        let (catch_up, missed) = (round.catch_up(), round.missed());
         Running {
-            recurring: Recurring::new(round, catch_up, missed),
+            recurring: round.into_recurring(),
             warned: None,
         }
     }
@@ -142,6 +141,10 @@ impl Running {
     fn submit(&mut self, turn: &mut Turn<'_>) {
         for round in self.recurring.submit_due(turn, turn.utc()) {
             let (name, moment) = (self.recurring.timetable().name(), round.moment);
+            if let Some(open) = round.skipped_for {
+                info!("round {name} of {moment} is skipped: that of {open} is still open");
+                continue;
+            }
             match round.refused.first() {
                 None => info!("round {name} of {moment} is submitted"),
                 Some((_, error)) if self.warned < Some(moment) => {

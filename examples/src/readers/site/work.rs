@@ -9,7 +9,7 @@ use fleet_core::{Ability, Place, Task, TaskId, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
-use fleet_site::rounds::Round;
+use fleet_site::rounds::{Overlap, Round};
 use fleet_site::tasks::places::{self, Written};
 use fleet_site::tasks::{self, NewIds};
 use fleet_site::{Wrong, names};
@@ -166,6 +166,12 @@ impl Work {
         let (start, before) = (self.start, self.entries.len());
         for (k, round) in rounds.iter().enumerate() {
             let origin = file.origin(&format!("round[{k}]"));
+            if round.overlap() == Overlap::Skip {
+                let name = round.name();
+                self.notes.push(format!(
+                    "round {name} never skips here: `overlap` is not simulated"
+                ));
+            }
             for moment in round
                 .moments()
                 .since(start)
