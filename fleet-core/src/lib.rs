@@ -173,7 +173,7 @@ pub use ledger::Phase;
 pub use load::Load;
 pub use message::Drain;
 pub use node::turn::Turn;
-pub use node::{ChargeError, Node, Report, ReportError};
+pub use node::{ChangeError, ChangeId, ChargeError, Node, Report, ReportError};
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]
 pub use old_names::Panel;
@@ -186,7 +186,7 @@ pub use robot::{Battery, BatterySpec, Robot, RobotSpec};
 pub use standing::{Standing, Urgency};
 pub use stop_result::StopResult;
 pub use strategy::SubmitError;
-pub use task::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskSpec};
+pub use task::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskChange, TaskSpec};
 pub use time::{Time, UtcTime};
 pub use transport::{MemoryNetwork, MemoryTransport, Transport};
 pub use travel::{Euclidean, Travel};

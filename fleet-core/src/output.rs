@@ -14,6 +14,7 @@ use crate::allocate::PlanRequest;
 use crate::bid::{Bid, Decline};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::{Entry, Phase};
 use crate::message::{Forfeit, Message};
 use crate::objective::Cost;
@@ -268,6 +269,9 @@ pub enum Event {
     /// This witness ignores a robot, because it does not keep to the grants of [traffic control](crate::movement). It
     /// runs an earlier build, or a loop without an [`Executor`](crate::drive::Executor). Take it off the floor.
     RobotRefused(RobotId),
+    /// This witness has learned that people have [changed](crate::Node::change_task) this task. Its record has the new
+    /// values.
+    TaskChanged(TaskId),
 }
 
 /// Why a node is kept out of the fleet.
@@ -461,6 +465,10 @@ impl Outbox {
             self.outputs
                 .push_back(Output::Send(Outgoing { to, class, frame }));
         }
+    }
+
+    pub(crate) fn send_change(&mut self, to: NodeId, message: &ChangeMessage) {
+        self.send_extension(Destination::Node(to), Class::Control, change::KIND, message);
     }
 
     pub(crate) fn next_own_extension(&mut self) -> Option<Arc<[u8]>> {

@@ -43,6 +43,7 @@ mod search_parts;
 mod search_reasons;
 mod settings;
 mod sim;
+mod task_change;
 mod transport;
 mod travel;
 mod turn;

@@ -7,6 +7,7 @@ mod awards;
 mod backlog;
 mod bandwidth;
 mod calendar;
+mod changes;
 mod chaos;
 mod choice;
 mod commands;

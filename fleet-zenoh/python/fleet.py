@@ -173,6 +173,13 @@ class Fleet:
         """Calls tasks off, by their names or ids."""
         return self.ask("cancel", {"tasks": list(tasks)})
 
+    def change(self, task: str, /, **values: Any) -> Json:
+        """Changes `priority`, `release`, `due`, `deadline` or `robot` of a task that has not begun. `None` removes a value.
+
+        After a good answer, the task is never done with the old values.
+        """
+        return self.ask("change", {**values, "id": task})
+
     def reopen(self, tasks: Iterable[str]) -> Json:
         """Lets others have tasks that wait for their lost robot."""
         return self.ask("reopen", {"tasks": list(tasks)})
@@ -580,6 +587,14 @@ def region(text: str) -> list[float]:
     return numbers
 
 
+def key_and_value(text: str) -> tuple[str, str | None]:
+    """Reads `KEY=VALUE` of the command line. An empty value is `None`."""
+    key, equals, value = text.partition("=")
+    if not equals:
+        raise argparse.ArgumentTypeError("write KEY=VALUE, such as priority=high")
+    return key, value or None
+
+
 def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
     """What was asked for."""
     parser = argparse.ArgumentParser(
@@ -599,6 +614,9 @@ def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
     submit.add_argument("--retry", metavar="ID", help="the first id that an earlier run made: submits the same tasks")
     for verb, text in (("cancel", "call tasks off"), ("reopen", "let others have tasks of lost robots")):
         commands.add_parser(verb, help=text).add_argument("tasks", nargs="+", metavar="TASK")
+    change = commands.add_parser("change", help="change a task that has not begun")
+    change.add_argument("task")
+    change.add_argument("values", nargs="+", type=key_and_value, metavar="KEY=VALUE", help="KEY= removes a value")
     commands.add_parser("charge", help="send robots to charge").add_argument("robots", nargs="+", metavar="ROBOT")
     drain = commands.add_parser("drain", help="take robots out of service, or back into it")
     drain.add_argument("robots", nargs="*", metavar="ROBOT")
@@ -637,6 +655,7 @@ def perform(fleet: Fleet, given: argparse.Namespace) -> int:
     does: dict[str, Callable[[], Any]] = {
         "submit": lambda: fleet.submit(with_ids(read(given.file), given.retry)),
         "cancel": lambda: fleet.cancel(given.tasks),
+        "change": lambda: fleet.change(given.task, **dict(given.values)),
         "reopen": lambda: fleet.reopen(given.tasks),
         "drain": lambda: fleet.drain(given.robots, everyone=given.all, how=given.how, undo=given.undo),
         "charge": lambda: fleet.charge(given.robots),

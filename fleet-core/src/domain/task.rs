@@ -1,7 +1,9 @@
 //! Tasks: what has to be done, where, when and by whom.
 
+mod change;
 mod encoding;
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::ToString;
@@ -13,9 +15,12 @@ use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+pub use change::TaskChange;
+
 use crate::ability::{Abilities, Ability};
 use crate::action::Action;
 use crate::details::Details;
+use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
@@ -242,12 +247,13 @@ impl TaskSpec {
 /// # Ok::<(), fleet_core::Invalid>(())
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Task(TaskSpec, Option<Arc<Details>>);
+pub struct Task(TaskSpec, Option<Arc<Details>>, Option<Box<Epoch>>);
 
-/// Only the plain fields count. Witnesses compare hashes, also with builds that know no names and actions.
+/// Only the plain fields and a revision count. Witnesses compare hashes, also with builds that know no names and actions.
 impl Hash for Task {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.0.hash(state);
+        self.2.iter().for_each(|revision| revision.hash(state));
     }
 }
 
@@ -263,7 +269,7 @@ impl Task {
         at_most("note", spec.note.len(), limits::NOTE_BYTES)?;
         check_others("after", &spec.after, limits::AFTER, spec.id)?;
         check_team(&spec)?;
-        Ok(Task(spec, None))
+        Ok(Task(spec, None, None))
     }
 
     /// Returns the id of the task.
@@ -373,6 +379,7 @@ impl Task {
             + (self.after().len() + self.team().len()) * 17
             + self.note().len()
             + self.1.as_deref().map_or(0, Details::size_bound)
+            + self.2.as_ref().map_or(0, |_| 64)
     }
 
     /// Returns the plain fields, so that you can change some and check them again. They lack the name and the actions:
@@ -457,13 +464,9 @@ impl Task {
     /// The task as an earlier build knows it.
     pub(crate) fn without_details(task: &Arc<Task>) -> Arc<Task> {
         match task.has_details() {
-            true => Arc::new(Task(task.0.clone(), None)),
+            true => Arc::new(Task(task.0.clone(), None, task.2.clone())),
             false => task.clone(),
         }
-    }
-
-    pub(crate) fn has_spec_of(&self, other: &Task) -> bool {
-        self.0 == other.0
     }
 
     /// Whether both are the same task, of which one may have come through an earlier build.
@@ -471,11 +474,13 @@ impl Task {
         self.has_spec_of(other) && (self.1 == other.1 || self.1.is_none() || other.1.is_none())
     }
 
-    /// Gives `task` the details of `other`, the same task, if it has none. Returns whether it did.
+    /// Gives `task` what `other`, the same task, has besides: details, or a later revision. Returns whether it did.
     pub(crate) fn complete(task: &mut Arc<Task>, other: &Arc<Task>) -> bool {
-        let is_more = other.has_details() && !task.has_details();
+        let is_more = other.2 > task.2 || (other.has_details() && !task.has_details());
         if is_more {
-            task.clone_from(other);
+            let later = if other.2 > task.2 { other } else { &*task };
+            let details = task.1.clone().or_else(|| other.1.clone());
+            *task = Arc::new(Task(later.0.clone(), details, later.2.clone()));
         }
         is_more
     }
@@ -485,7 +490,7 @@ impl Task {
         spec.needs
             .extend(details.actions.iter().map(|(_, action)| action.need()));
         let details = (!details.is_empty()).then(|| Arc::new(details));
-        Ok(Task(Task::new(spec)?.0, details))
+        Ok(Task(Task::new(spec)?.0, details, None))
     }
 
     /// The plain fields without the needs of the actions, and the details.

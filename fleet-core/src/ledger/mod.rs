@@ -38,6 +38,7 @@
 //! This is stronger than exclusion alone needs: witnesses never report two ends of one task. That holds even if a task
 //! was cancelled on one side of a split while it was finished on the other.
 
+pub(crate) mod change;
 mod claimant;
 pub(crate) mod commitment;
 mod commitments;

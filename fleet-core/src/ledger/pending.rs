@@ -3,6 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use super::ruling::Ruling;
 use super::store::{Known, Ledger};
 use super::{Effect, Entry, Witness};
 use crate::epoch::Epoch;
@@ -185,6 +186,7 @@ impl Witness {
         };
         let (after, order) = (record.state.clone(), record.order);
         let (other_content, ordered) = (before.task != record.task, before.order != order);
+        let is_revised = before.task.revision() != record.task.revision();
         let before = before.state;
         if other_content {
             self.store(Entry::Record(record));
@@ -206,7 +208,13 @@ impl Witness {
             self.changed(task, Some(before), after);
             self.stir(task, now, false);
         }
-        if ordered {
+        if is_revised {
+            // The reason to fail may have been the old deadline.
+            let fails = |ruling: &Ruling| matches!(ruling.wish, Phase::Failed(_));
+            self.rulings
+                .retain(|other, ruling| *other != task || !fails(ruling));
+        }
+        if ordered || is_revised {
             self.emit(Effect::Ordered(task));
         }
     }

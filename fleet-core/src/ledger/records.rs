@@ -162,6 +162,9 @@ impl Witness {
             (promise.fresh, promise.former) = (true, false);
         }
         let after = *promise;
+        if lease {
+            self.ledger.note_grant(task, to, epoch);
+        }
         if (before.epoch, before.to, before.owner) != (after.epoch, after.to, after.owner) {
             self.store(Entry::Promise {
                 task,
@@ -247,6 +250,9 @@ impl Witness {
             robot: Some(robot).filter(|_| done),
         };
         self.release(robot.node(), task, epoch);
+        if !done {
+            self.ledger.note_return(task, robot.node(), epoch);
+        }
         self.change(task, now, |record| record.state.join(&state));
         Said::Kept
     }

@@ -139,8 +139,9 @@ impl Witness {
         pause(retry, tries, seed as u64 ^ (seed >> 64) as u64)
     }
 
-    /// What this witness says to a decision of `from`, which may be itself: the end that it has taken, if any.
-    fn vote(
+    /// What this witness says to a decision of `from`, which may be itself: the end that it has taken, if any. If
+    /// a changed task is to end and has not, it is the state in which the change has left the task.
+    pub(super) fn vote(
         &mut self,
         from: NodeId,
         task: TaskId,
@@ -156,6 +157,7 @@ impl Witness {
             return Err(if ended { Refusal::Ended } else { Refusal::Unknown });
         };
         let (state, promise) = (known.record.state.clone(), known.promise);
+        let revision = known.record.task.revision().filter(|_| end);
         if state.settled {
             return Err(Refusal::Ended);
         }
@@ -168,7 +170,11 @@ impl Witness {
         }
         // A displaced owner may act until its lease runs out: others wait for that, whoever is promised what.
         self.promise(task, epoch, from, None);
-        Ok(Some(state).filter(|state| state.phase.is_terminal()))
+        let changed = revision.map(|epoch| TaskState {
+            epoch,
+            ..TaskState::open()
+        });
+        Ok(Some(state).filter(|state| state.phase.is_terminal()).or(changed))
     }
 
     pub(super) fn on_prepare(&mut self, from: NodeId, task: TaskId, epoch: Epoch, end: bool, now: Time) {
@@ -201,8 +207,18 @@ impl Witness {
         let Some(ruling) = self.rulings.get_mut(&task).filter(|ruling| ruling.epoch == epoch) else {
             return;
         };
+        let revision = self
+            .ledger
+            .get(task)
+            .and_then(|known| known.record.task.revision());
+        let is_news = |state: &TaskState| !state.phase.is_terminal() && Some(state.epoch) > revision;
         match promise {
+            // No task fails by a deadline that people have moved.
+            Ok(Some(state)) if is_news(&state) && matches!(ruling.wish, Phase::Failed(_)) => {
+                self.send(from, Between::Ask(alloc::vec![task]));
+            }
             Ok(taken) => {
+                let taken = taken.filter(|state| state.phase.is_terminal());
                 ruling.taken = ruling.taken.take().max(taken);
                 self.vote_counted(from, task, epoch, now);
             }

@@ -70,6 +70,8 @@ pub struct Known {
     pub promise: Promise,
     /// When it was settled here.
     pub(super) ended: Option<Time>,
+    /// The robots that were granted the task and have not given it back, each with its latest epoch.
+    pub(super) takers: BTreeMap<NodeId, Epoch>,
 }
 
 /// What is left of a task that ended a while ago.
@@ -147,12 +149,14 @@ impl Ledger {
     pub(super) fn insert(&mut self, record: TaskRecord, now: Time) {
         let task = record.task.id();
         let promise = self.known.get(&task).map_or(Promise::NONE, |known| known.promise);
+        let takers = self.known.get(&task).map(|known| known.takers.clone());
         self.note(task, |ledger| {
             let ended = record.state.settled.then_some(now);
             let known = Known {
                 record,
                 promise,
                 ended,
+                takers: takers.unwrap_or_default(),
             };
             ledger.known.insert(task, known);
         });
@@ -172,6 +176,7 @@ impl Ledger {
             let changed = change(&mut known.record);
             if known.record.state.settled {
                 known.ended.get_or_insert(now);
+                known.takers.clear();
             }
             changed
         })
@@ -225,6 +230,21 @@ impl Ledger {
 
     pub(super) fn promise_mut(&mut self, task: TaskId) -> Option<&mut Promise> {
         self.known.get_mut(&task).map(|known| &mut known.promise)
+    }
+
+    pub(super) fn note_grant(&mut self, task: TaskId, robot: NodeId, epoch: Epoch) {
+        if let Some(known) = self.known.get_mut(&task).filter(|known| known.ended.is_none()) {
+            known.takers.insert(robot, epoch);
+        }
+    }
+
+    /// `robot` has left `task` undone, and never goes on with it under `epoch` or an earlier one.
+    pub(super) fn note_return(&mut self, task: TaskId, robot: NodeId, epoch: Epoch) {
+        if let Some(known) = self.known.get_mut(&task) {
+            known
+                .takers
+                .retain(|taker, taken| *taker != robot || *taken > epoch);
+        }
     }
 
     pub(super) fn promises_mut(&mut self) -> impl Iterator<Item = &mut Promise> {

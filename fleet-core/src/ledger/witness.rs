@@ -65,7 +65,7 @@ pub enum Effect {
     },
     /// A task with other content was submitted at another witness under this id.
     Conflict(TaskId),
-    /// People's order for this task has changed.
+    /// People's order for this task has changed, or they have changed the task.
     Ordered(TaskId),
 }
 
@@ -186,6 +186,9 @@ impl Witness {
                     (promise.epoch, promise.to) = (epoch, to);
                     promise.owner = lease.then_some((to, epoch)).or(promise.owner);
                 }
+                if lease {
+                    self.ledger.note_grant(task, to, epoch);
+                }
             }
             Entry::Buried { task, state } => self.ledger.leave_tombstone(task, state, Time::ZERO),
             Entry::Result(result) => drop(self.ledger.join_result(&result)),
@@ -210,7 +213,10 @@ impl Witness {
         });
         let records = self.ledger.iter().flat_map(|(task, known)| {
             let Promise { epoch, to, owner, .. } = known.promise;
-            let lease = owner.map(|(to, epoch)| Entry::Promise {
+            // The last lease is the one that may still run.
+            let former = known.takers.iter().map(|(robot, epoch)| (*robot, *epoch));
+            let former = former.filter(move |taker| Some(*taker) != owner);
+            let leases = former.chain(owner).map(move |(to, epoch)| Entry::Promise {
                 task,
                 epoch,
                 to,
@@ -223,7 +229,8 @@ impl Witness {
                 to,
                 lease: false,
             });
-            [Some(Entry::Record(known.record.clone())), lease, promise]
+            let record = Entry::Record(known.record.clone());
+            core::iter::once(record).chain(leases).chain(promise)
         });
         let results = self.ledger.iter().flat_map(|(task, _)| self.ledger.results(task));
         // One of the two, so that a journal is never empty, which after a restart would mean that it is lost.
@@ -234,7 +241,7 @@ impl Witness {
         };
         core::iter::once(lost)
             .chain(tombstones)
-            .chain(records.flatten())
+            .chain(records)
             .chain(results.cloned().map(Entry::Result))
     }
 

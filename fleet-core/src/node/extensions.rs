@@ -26,6 +26,7 @@ pub(super) struct Extensions {
     pub(super) settings: super::settings::LiveSettings,
     pub(super) updates: super::updates::Updates,
     pub(super) charge_orders: super::charge::ChargeOrders,
+    pub(super) changes: super::task_change::Changes,
 }
 
 impl Extensions {
@@ -51,6 +52,7 @@ impl Extensions {
             .chain(self.resources.next_timeout())
             .chain(self.updates.next_timeout())
             .chain(self.movement.next_timeout())
+            .chain(self.changes.next_timeout())
             .min()
     }
 }
@@ -87,6 +89,9 @@ impl Parts<'_> {
                 self.handle_movement(from, wire::decode_extension(frame, limit)?, cx)
             }
             Some(super::charge::KIND) => self.handle_charge(from, wire::decode_extension(frame, limit)?, cx),
+            Some(crate::ledger::change::KIND) => {
+                self.handle_change(from, wire::decode_extension(frame, limit)?, cx)
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -100,6 +105,8 @@ impl Parts<'_> {
             }
         }
         self.step_resources(is_admitted, cx);
+        let coordinator = self.coordinator.as_ref().filter(|_| is_admitted);
+        self.extensions.changes.step(coordinator, cx);
         if !is_admitted {
             return;
         }

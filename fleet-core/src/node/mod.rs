@@ -42,6 +42,7 @@ mod robot;
 mod scheduler;
 mod settings;
 mod store;
+mod task_change;
 mod traffic;
 mod trial;
 pub(crate) mod turn;
@@ -64,6 +65,7 @@ use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
 use robot::RobotRole;
 pub use robot::{ChargeError, Report, ReportError};
+pub use task_change::{ChangeError, ChangeId};
 
 use crate::allocate::custom::CustomAllocator;
 use crate::bandwidth::Limiter;

@@ -53,6 +53,7 @@ pub(super) enum Input<'a> {
     Movement,
     Floor(Time, crate::movement::FloorOrder),
     Charge(Time, RobotId),
+    Change(Time, TaskId, crate::task::TaskChange),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

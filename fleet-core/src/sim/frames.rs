@@ -4,6 +4,7 @@ use std::fmt::Debug;
 
 use serde::de::DeserializeOwned;
 
+use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
 use crate::node::charge;
@@ -19,6 +20,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(commitment::KIND) => extension::<CommitmentMessage>(frame),
         Some(movement::KIND) => extension::<movement::Message>(frame),
         Some(rollout::KIND) => extension::<rollout::Message>(frame),
+        Some(change::KIND) => extension::<ChangeMessage>(frame),
         Some(charge::KIND) => extension::<charge::ChargeMessage>(frame),
         _ => wire::decode(frame, usize::MAX).map(message),
     };

@@ -18,8 +18,8 @@ use crate::node::witnesses::Hand;
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-/// The kinds of the frames that carry documents and commitments.
-const EXTENSIONS: [u8; 2] = [65, 68];
+/// The kinds of the frames that carry documents, commitments and changes of tasks.
+const EXTENSIONS: [u8; 3] = [65, 68, 74];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;

@@ -162,6 +162,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/place/{id}",
         "ask/acknowledge/{id}",
         "ask/charge/{id}",
+        "ask/change/{id}",
     ],
 )];
 

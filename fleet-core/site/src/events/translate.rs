@@ -106,6 +106,7 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
                 names.robot(*robot)
             ),
         ),
+        Event::TaskChanged(task) => (false, format!("{} is changed", names.task(*task))),
         Event::Drained(robot) => (false, format!("{} is drained", names.robot(*robot))),
         _ => return None,
     };

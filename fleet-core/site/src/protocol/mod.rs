@@ -17,6 +17,7 @@
 //! ```
 
 mod alerts;
+mod change;
 mod charge;
 mod health;
 mod json;
@@ -34,6 +35,7 @@ mod task;
 mod traffic;
 
 pub use alerts::{Acknowledge, Acknowledged};
+pub use change::{ChangeTask, Moment, TaskChanged};
 pub use charge::{Charge, Charging};
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};

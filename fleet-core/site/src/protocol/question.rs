@@ -70,10 +70,12 @@ pub enum Verb {
     Acknowledge,
     /// Sends robots to charge.
     Charge,
+    /// Changes a task that has not begun.
+    Change,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 22] = [
+    const ALL: [(Verb, &str); 23] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -96,6 +98,7 @@ impl Verb {
         (Verb::Place, "place"),
         (Verb::Acknowledge, "acknowledge"),
         (Verb::Charge, "charge"),
+        (Verb::Change, "change"),
     ];
 
     /// Returns the name of the verb in keys.

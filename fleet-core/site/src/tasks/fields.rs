@@ -101,7 +101,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The name of a task or robot. Some programs write one of digits as a number.
-    pub(super) fn name(&self, field: &str) -> Result<Option<Cow<'a, str>>, Wrong> {
+    pub(crate) fn name(&self, field: &str) -> Result<Option<Cow<'a, str>>, Wrong> {
         match self.get(field).and_then(digits) {
             Some(name) => Ok(Some(name)),
             None => self

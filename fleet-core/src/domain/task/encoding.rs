@@ -2,7 +2,8 @@
 //!
 //! In JSON and other text, name and actions are two more keys. A binary format has no room for more fields. There the
 //! task names itself at the end of `after`, which no plain task may, and `note` holds the details and the note. So an
-//! earlier build refuses such a task, and never takes it for a plain one.
+//! earlier build refuses such a task, and never takes it for a plain one. The revision of a changed task follows the
+//! note there, and text does not have it.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,6 +14,7 @@ use super::{Alone, Assurance, OnLoss, Priority, Stop, Task, TaskSpec};
 use crate::ability::Abilities;
 use crate::action::Action;
 use crate::details::Details;
+use crate::epoch::Epoch;
 use crate::ids::TaskId;
 use crate::invalid::Invalid;
 use crate::time::UtcTime;
@@ -82,32 +84,44 @@ impl Read {
     }
 }
 
-fn pack(spec: &TaskSpec, details: &Details) -> Result<TaskSpec, postcard::Error> {
-    let mut packed = spec.clone();
+fn pack(Task(spec, details, revision): &Task) -> Result<TaskSpec, postcard::Error> {
+    let (mut packed, none) = (spec.clone(), Details::default());
     packed.after.push(spec.id);
-    packed.note = postcard::to_extend(&(details, &spec.note), Vec::new())?;
+    packed.note = postcard::to_extend(&(details.as_deref().unwrap_or(&none), &spec.note), Vec::new())?;
+    if let Some(revision) = revision {
+        packed.note = postcard::to_extend(revision, packed.note)?;
+    }
     Ok(packed)
 }
 
 fn unpack(mut spec: TaskSpec) -> Result<Task, Invalid> {
     if spec.after.last() == Some(&spec.id)
-        && let Ok(((details, note), [])) = postcard::take_from_bytes::<(Details, Vec<u8>)>(&spec.note)
-        && !details.is_empty()
+        && let Ok(((details, note), rest)) = postcard::take_from_bytes::<(Details, Vec<u8>)>(&spec.note)
+        && let Some(revision) = read_revision(rest)
+        && (revision.is_some() || !details.is_empty())
     {
         spec.after.pop();
         spec.note = note;
-        return Task::detailed(spec, details);
+        return Ok(Task::detailed(spec, details)?.with_revision(revision));
     }
     Task::new(spec)
+}
+
+/// `None` if the bytes are neither empty nor a revision.
+fn read_revision(bytes: &[u8]) -> Option<Option<Epoch>> {
+    match postcard::take_from_bytes(bytes) {
+        Ok((revision, [])) => Some(Some(revision)),
+        _ => bytes.is_empty().then_some(None),
+    }
 }
 
 impl Serialize for Task {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let spec = &self.0;
         match self.1.as_deref() {
-            None => spec.serialize(to),
+            None if self.2.is_none() || to.is_human_readable() => spec.serialize(to),
             Some(details) if to.is_human_readable() => Written { spec, details }.serialize(to),
-            Some(details) => pack(spec, details).map_err(ser::Error::custom)?.serialize(to),
+            _ => pack(self).map_err(ser::Error::custom)?.serialize(to),
         }
     }
 }

@@ -10,6 +10,7 @@ use super::work::Work;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
+use crate::ledger::change::ChangeMessage;
 use crate::message::{Heard, Heartbeat, Message};
 use crate::time::Time;
 use crate::transport::Class;
@@ -92,6 +93,7 @@ impl Heartbeats {
         self.is_stranger = false;
         let (ask, free) = (work.begin_heartbeat(cx), work.free(cx));
         let (robot, tasks) = (work.robot(), work.tasks());
+        show_revisions(tasks, cx);
         let news = work.news().pending();
         let ordered = tasks.iter().filter(|held| held.order().number > 0);
         let heartbeat = Message::Heartbeat(Heartbeat {
@@ -169,6 +171,19 @@ impl Heartbeats {
             && !awaits_more
         {
             self.next = self.next.max(asked + cx.config.heartbeat);
+        }
+    }
+}
+
+/// Witnesses grant a changed task only to a robot that shows that it has the new values.
+fn show_revisions(tasks: &Tasks, cx: &mut Context<'_>) {
+    let claimed = tasks.iter().filter(|held| !tasks.was_granted(held.id()));
+    let changed = claimed.filter_map(|held| Some((held.id(), held.epoch(), held.task().revision()?)));
+    let changed: Vec<_> = changed.collect();
+    if !changed.is_empty() {
+        let message = ChangeMessage::Holds(changed);
+        for witness in tasks.quorum().all() {
+            cx.out.send_change(*witness, &message);
         }
     }
 }

@@ -224,6 +224,13 @@ impl RobotRole {
         }
     }
 
+    /// Gives back a task that people want to change. Returns `false` if the robot has begun it.
+    pub(crate) fn return_for_change(&mut self, task: TaskId, epoch: Epoch, cx: &mut Context<'_>) -> bool {
+        let is_returned = self.work.return_for_change(task, epoch, cx);
+        self.steer_and_claim(cx);
+        is_returned
+    }
+
     /// Gives back the tasks that the robot has not begun.
     fn hand_over_waiting(&mut self, cx: &mut Context<'_>) {
         let waiting = self.work.tasks().select(|held| !held.has_begun());

@@ -263,6 +263,24 @@ impl Work {
         }
     }
 
+    /// People want to change a task that the robot was granted under `epoch`. Returns whether it has not begun it.
+    pub(super) fn return_for_change(&mut self, task: TaskId, epoch: Epoch, cx: &mut Context<'_>) -> bool {
+        let held = self.tasks.get(task);
+        let is_done = matches!(self.news.pending_of(task), Some((_, News::Done)))
+            || self
+                .commitments
+                .iter()
+                .any(|one| one.task() == Some(task) && one.is_done());
+        if is_done || held.is_some_and(Held::has_begun) || self.commitments.keep(task) {
+            return false;
+        }
+        if held.is_some_and(|held| held.epoch() <= epoch) {
+            self.forfeit(task, Forfeit::Displaced, cx);
+        }
+        self.fence(task, epoch, cx);
+        true
+    }
+
     pub(super) fn forfeit_all(&mut self, tasks: Vec<TaskId>, why: &Forfeit, cx: &mut Context<'_>) {
         for task in tasks {
             self.forfeit(task, why.clone(), cx);

@@ -163,6 +163,7 @@ impl Coordinator {
         let barring = barring.filter(|_| facts.tasks.get(task).is_some());
         let granted = match (same_edition, barring) {
             (true, Some(barring)) => Err(Refusal::Taken(barring.report.epoch)),
+            (true, None) if facts.waits_for_change(claim) => Err(Refusal::Later),
             (true, None) => match facts.witness.claim(from.node(), task, epoch, now) {
                 Err(Refusal::Later)
                     if leased

@@ -82,6 +82,7 @@ impl Facts {
         let owned = record.state.phase.is_owned();
         let robot = record.state.robot.filter(|_| owned);
         let mut row = Row::new(robot.map(|robot| (robot, record.state.epoch)));
+        row.changing.revision = record.task.revision();
         for fellow in record.task.team() {
             self.witness.ask_for(*fellow);
         }
@@ -171,6 +172,7 @@ impl Facts {
         let waits = record.order.stops()
             || row.waiting_for > 0
             || row.apart.is_some()
+            || row.changing.until.is_some()
             || self.is_committed(task)
             || self.witness.is_ruling(task);
         free && possible && !waits

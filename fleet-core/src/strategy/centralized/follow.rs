@@ -144,7 +144,7 @@ impl Coordinator {
     }
 
     /// Nobody is to get it for now.
-    fn withdraw(&mut self, task: TaskId, cx: &mut Context<'_>) {
+    pub(super) fn withdraw(&mut self, task: TaskId, cx: &mut Context<'_>) {
         self.market.take_back(task, &self.facts, cx);
         self.horizon.see_gone(task, &self.facts, cx);
     }
@@ -264,9 +264,29 @@ impl Coordinator {
         }
     }
 
+    /// If the task was changed, forgets all that was worked out from its old values.
+    fn see_revision(&mut self, task: TaskId, cx: &mut Context<'_>) {
+        let facts = &mut self.facts;
+        let Some(revision) = facts.record(task).and_then(|record| record.task.revision()) else {
+            return;
+        };
+        let is_stored = facts.witness.awaits_change(task, revision);
+        let changing = facts.tasks.get_mut(task).map(|row| &mut row.changing);
+        let Some(changing) = changing.filter(|changing| changing.revision < Some(revision)) else {
+            return;
+        };
+        (changing.revision, changing.is_stored, changing.until) = (Some(revision), is_stored, None);
+        cx.out.event(Event::TaskChanged(task));
+        self.ranges.forget(task);
+        self.withdraw(task, cx);
+        self.see_deadline(task, cx);
+        self.see_predecessors(task);
+    }
+
     /// People ordered something of it.
     fn ordered(&mut self, task: TaskId, cx: &mut Context<'_>) {
         self.posts.note(task);
+        self.see_revision(task, cx);
         let order = self
             .facts
             .record(task)

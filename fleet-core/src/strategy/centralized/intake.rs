@@ -57,6 +57,8 @@ pub enum SubmitError {
 
 impl Coordinator {
     pub(crate) fn submit(&mut self, task: Task, cx: &mut Context<'_>) -> Result<(), SubmitError> {
+        // It may be the copy of a changed task of another fleet.
+        let task = task.with_revision(None);
         let (id, facts) = (task.id(), &self.facts);
         // One that robots tell what it has forgotten writes new tasks down meanwhile: the others know if one is not
         // new.

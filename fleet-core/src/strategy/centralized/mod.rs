@@ -25,13 +25,14 @@
 //! |---|---|
 //! | `facts`, `tasks`, `team`, `services`, `condition`, `post` | what is known of tasks, teams and robots |
 //! | `pipeline` | passes on what one stage returns to the next |
-//! | `intake`, `orders`, `claims`, `commitments`, `recall` | the inputs: what people, robots and other witnesses say |
+//! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall` | the inputs: what people, robots and other witnesses say |
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `waiting` | why a task waits |
 //!
 //! This file takes the calls of the node and the timers.
 
 mod audience;
+mod changes;
 mod claims;
 mod commitments;
 mod condition;
@@ -354,6 +355,7 @@ impl Coordinator {
             Timer::Services => self.tell_services(cx),
             Timer::Commitments => self.see_commitments(cx),
             Timer::Halts => self.repeat_halts(cx),
+            Timer::Changing(task) => self.end_changing(task, cx),
             Timer::Team(task) => self.see_team(task, cx),
         }
     }

@@ -140,7 +140,21 @@ impl Shortlists {
             }
             (sent.digest, sent.rivals) = (digest, rivals(*node, &listed));
             sent.send_sign(*node, facts, cx);
+            send_changed(*node, &listed, facts, cx);
         }
+    }
+}
+
+/// Sends the content of the open tasks that people have changed. A node does not ask for content that it has.
+fn send_changed(to: NodeId, list: &[&Listed], facts: &Facts, cx: &mut Context<'_>) {
+    let changed = list.iter().filter(|one| one.is_open && one.is_changed);
+    let postings = changed.filter_map(|one| facts.posting(one.posting.task));
+    let bytes = |posting: &Posting| {
+        Posting::BYTES + posting.content.as_ref().map_or(0, |(task, _)| task.size_bound())
+    };
+    for tasks in cx.config.limits.batches(postings, bytes) {
+        cx.out
+            .send(to, Class::Control, Message::Tasks { tasks, scope: None });
     }
 }
 
@@ -154,6 +168,7 @@ struct Listed {
     posting: Posting,
     digest: u64,
     is_open: bool,
+    is_changed: bool,
     readers: Vec<NodeId>,
 }
 
@@ -199,11 +214,12 @@ impl Listed {
     /// Returns `None` for a task that has ended or is not accepted.
     fn of(task: TaskId, facts: &Facts) -> Option<Self> {
         let mut posting = facts.posting(task)?;
-        posting.content = None;
+        let (content, _) = posting.content.take()?;
         (!posting.state.phase.is_terminal()).then(|| Listed {
             digest: fingerprint(&posting),
             posting,
             is_open: facts.is_free(task),
+            is_changed: content.revision().is_some(),
             readers: Vec::new(),
         })
     }

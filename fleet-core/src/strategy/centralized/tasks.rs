@@ -27,8 +27,22 @@ pub(super) struct Row {
     pub(super) since: Since,
     /// Why it will be open again.
     pub(super) why: Option<Reopened>,
+    pub(super) changing: Changing,
     /// Robots that failed at it, and until when others are to have it.
     failed: BTreeMap<RobotId, Time>,
+}
+
+/// What a coordinator keeps of the changes of one task.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub(super) struct Changing {
+    /// The revision that the plan and the market go by.
+    pub(super) revision: Option<Epoch>,
+    /// Whether that revision came under this witness's promise, so that its vote counts.
+    pub(super) is_stored: bool,
+    /// Until then no further robot gets the task. Robots would take it again faster than a change can pass.
+    pub(super) until: Option<Time>,
+    /// The epoch of the latest claim whose robot has shown its revision, and that revision.
+    pub(super) shown: Option<(Epoch, Epoch)>,
 }
 
 /// From when on heartbeats must name a task.

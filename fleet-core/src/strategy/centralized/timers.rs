@@ -26,6 +26,8 @@ pub(super) enum Timer {
     Halts,
     /// Share the commitments with the other witnesses, and look for stranded loads.
     Commitments,
+    /// Offer a task again whose change has not come.
+    Changing(TaskId),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

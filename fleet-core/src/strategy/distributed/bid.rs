@@ -187,6 +187,9 @@ impl Distributed {
     /// Sees whether the robot may bid for a task.
     fn look_at(&mut self, task: TaskId, robot: &mut dyn Robot, cx: &mut Context<'_>) {
         let post = self.board.get(task);
+        if self.bidding.see_revision(task, post) {
+            self.consensus.close(task);
+        }
         let free = self.bidding.see_task(task, post, cx.now.time);
         let content = post.filter(|_| free).and_then(|post| post.content()).cloned();
         let may =

@@ -27,6 +27,8 @@ pub(super) struct Bidding {
     failed: BTreeMap<TaskId, (Time, u32)>,
     /// Epochs that it was told of.
     floors: BTreeMap<TaskId, Epoch>,
+    /// The revisions of the changed tasks, as the robot has looked at them.
+    revisions: BTreeMap<TaskId, Epoch>,
     /// Since when it knows tasks to be open, whether it rests from them or not.
     opened: BTreeMap<TaskId, Time>,
     /// Tasks that have ended, as a witness said, whatever is heard of them under this epoch.
@@ -123,6 +125,19 @@ impl Bidding {
     /// A witness said that a task has ended, which is known here under `epoch`.
     pub(super) fn end(&mut self, task: TaskId, epoch: Epoch) {
         self.over.insert(task, epoch);
+    }
+
+    /// Returns whether people have changed a task since the last call.
+    pub(super) fn see_revision(&mut self, task: TaskId, post: Option<&Post>) -> bool {
+        let Some(revision) = post.filter(|post| !post.has_ended()).and_then(Post::revision) else {
+            self.revisions.remove(&task);
+            return false;
+        };
+        let is_new = self.revisions.insert(task, revision) != Some(revision);
+        if is_new {
+            self.rests.remove(&task);
+        }
+        is_new
     }
 
     /// Takes note of how a task stands. Returns whether it is open, and the robot neither claims it nor rests from it.

@@ -3,7 +3,7 @@
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::hash::Hash;
+use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
 use crate::config::Config;
@@ -29,7 +29,21 @@ pub(super) struct Post {
     doubted: Option<Epoch>,
 }
 
+/// Without a revision it has the hash of its first part, as in earlier builds.
+struct Said<T>(T, Option<Epoch>);
+
+impl<T: Hash> Hash for Said<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
+        self.1.iter().for_each(|revision| revision.hash(state));
+    }
+}
+
 impl Post {
+    pub(super) fn revision(&self) -> Option<Epoch> {
+        self.content.as_ref()?.0.revision()
+    }
+
     /// The task, and when it was submitted, once that is known.
     pub(super) fn content(&self) -> Option<&(Arc<Task>, UtcTime)> {
         self.content.as_ref()
@@ -95,7 +109,8 @@ impl Post {
     fn said(&self) -> impl Hash + use<> {
         let submitted = self.content.as_ref().map(|(_, submitted)| *submitted);
         let flags = (self.ready, self.lapsed, self.begun);
-        (submitted, self.state.clone(), self.order, flags)
+        let said = (submitted, self.state.clone(), self.order, flags);
+        Said(said, self.revision())
     }
 
     fn join(&mut self, other: &Posting) -> bool {

@@ -233,7 +233,9 @@ impl Distributed {
     /// that one alone tells them.
     pub(crate) fn post(&mut self, posting: &Posting, leader: Option<NodeId>, cx: &Context<'_>) {
         let limit = cx.config.limits.tasks;
-        let news = self.board.get(posting.task).is_none();
+        let revision = posting.content.as_ref().and_then(|(task, _)| task.revision());
+        let known = self.board.get(posting.task);
+        let news = known.is_none_or(|post| post.revision() < revision);
         if self.board.join(posting, cx.now.time, limit) == Heard::New {
             let other = leader.filter(|leader| *leader != self.me && self.neighbours.are_many());
             if !other.is_some_and(|leader| self.is_heard_by_all(leader)) {

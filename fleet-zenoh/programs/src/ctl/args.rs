@@ -72,6 +72,10 @@ pub(crate) enum Command {
         #[arg(required = true, value_name = "TASK")]
         tasks: Vec<String>,
     },
+    /// Change the priority, the times or the robot of a task that has not begun
+    ///
+    /// A robot that has the task gives it back first. After "is changed", the task is never done with the old values.
+    Change(super::change::Change),
     /// Take robots out of service, or back into it
     Drain(Drain),
     /// Send robots to charge

@@ -3,6 +3,7 @@
 mod args;
 mod asker;
 mod certs;
+mod change;
 mod deprecated;
 mod drain;
 mod events;
@@ -112,6 +113,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
     match &args.verb {
         Command::Cancel { tasks } => cancel(&asker()?, tasks, json),
         Command::Certs(command) => certs::run(command, args),
+        Command::Change(change) => change::run(&change.order()?, &asker()?, json),
         Command::Charge { robots } => charge(&asker()?, robots, json),
         Command::Clear { robot, task } => loads::clear(&asker()?, robot, task.as_deref(), json),
         Command::Completions { shell } => {

@@ -4,7 +4,8 @@
 
 use fleet_core::TaskId;
 use fleet_site::protocol::{
-    Cancelled, Charging, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, Verb, to_json,
+    Cancelled, ChangeTask, Charging, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, TaskChanged,
+    Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -28,6 +29,8 @@ pub(super) enum Outcome {
     Cleared(Cleared),
     Paused(Paused),
     Charging(Charging),
+    /// `None` until the change is confirmed.
+    Changed(Option<Box<TaskChanged>>),
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -132,6 +135,12 @@ impl Scribe {
                 );
             }
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
+            Outcome::Changed(None) => {}
+            Outcome::Changed(Some(answer)) => {
+                let task = to_json(&answer.changed);
+                let values = ChangeTask::KEYS.map(|key| format!("{key} = {}", task[key]));
+                self.allowed(&who, verb, &answer.changed.id, &values.join(", "));
+            }
             Outcome::Cleared(answer) => {
                 for load in &answer.cleared {
                     self.allowed_with(&who, verb, &load.to_string());

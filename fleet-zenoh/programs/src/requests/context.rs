@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
-use fleet_files::moment::TimeZone;
+use fleet_files::moment::{Calendar, TimeZone};
+use fleet_files::recurrence::Timestamp;
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
 use serde_json::Value;
@@ -98,6 +99,13 @@ fn wait<R>(answer: Answer<R>) -> Result<R, Refusal> {
 /// that they may stop another orchestrator. A node that is still joining does not know yet what it has forgotten.
 pub(super) fn leads(turn: &Turn<'_>) -> bool {
     turn.leads() && turn.node.is_ready()
+}
+
+/// The day by the fleet's calendar. That of this machine may be wrong.
+pub(super) fn today(context: &Context) -> Result<Calendar, Refusal> {
+    let now = Timestamp::from_microsecond(context.ask(|turn| turn.utc())?.as_micros());
+    let now = now.map_err(|error| Wrong::new("", format_args!("the fleet's calendar is wrong: {error}")))?;
+    Ok(Calendar::at(context.me.zone.clone(), now))
 }
 
 pub(super) fn busy() -> Refusal {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fleet_core::{Node, Task, TaskId};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{self, to_json};
+use fleet_site::protocol::{self, ChangeTask, to_json};
 use serde_json::Value;
 
 use crate::names;
@@ -44,8 +44,12 @@ pub(super) fn name_in_use(node: &Node, new: &Task, map: Option<&SiteMap>) -> Str
             more - 3
         ),
     };
+    let can_change = |found: &String| ChangeTask::KEYS.iter().any(|key| found.starts_with(key));
     let advice = match record.state.phase.is_terminal() {
         true => "That one has ended: take another id".to_owned(),
+        false if !found.is_empty() && found.iter().all(can_change) => {
+            format!("To change that task, run fleetctl change {name} KEY=VALUE")
+        }
         false => {
             format!("To change that task, run fleetctl cancel {name}, and submit the new one with another id")
         }

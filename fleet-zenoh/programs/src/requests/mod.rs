@@ -2,6 +2,7 @@
 
 mod alerts;
 mod audit;
+mod change;
 mod charge;
 mod checks;
 mod context;
@@ -28,7 +29,7 @@ use std::thread::{self, JoinHandle};
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
-    Cancel, Charge, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb,
+    Cancel, ChangeTask, Charge, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb,
 };
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
@@ -47,7 +48,7 @@ pub use context::Identity;
 use context::{Context, busy, read};
 use news::Publishers;
 use views::Auctions;
-use waiting::{LOOK, Waitlist};
+use waiting::{LOOK, Taken, Waitlist};
 
 /// Events that wait to be told.
 const ROOM: usize = 8_192;
@@ -316,6 +317,10 @@ impl Worker {
             Verb::Cancel => {
                 let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
                 self.waitlist.add(scribe, query, taken)?;
+            }
+            Verb::Change => {
+                let (task, begun) = change::change(context, &ChangeTask::read(&json()?)?)?;
+                self.waitlist.add(scribe, query, Taken::of_change(task, begun))?;
             }
             Verb::Drain => {
                 let drained = orders::drain(context, Drain::read(&json()?)?)?;

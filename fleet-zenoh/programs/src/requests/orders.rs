@@ -6,14 +6,13 @@ use std::sync::Arc;
 use fleet_core::ledger::{Phase, TaskRecord};
 use fleet_core::{Node, RobotId, SubmitError, Task};
 use fleet_files::moment::Calendar;
-use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
 use fleet_site::traffic::SiteRules;
 use serde_json::Value;
 
 use super::audit::Outcome;
-use super::context::{Context, robot_ids, task_ids};
+use super::context::{Context, robot_ids, task_ids, today};
 use super::mistakes::{name_in_use, no_task};
 use super::waiting::{Taken, Want};
 use crate::ask::Refusal;
@@ -138,7 +137,7 @@ pub(super) fn drain(context: &Context, order: Drain) -> Result<Drained, Refusal>
 
 /// How a task that is submitted again has ended, or will end, since it was first submitted.
 fn ending(node: &Node, task: &Task) -> Option<Phase> {
-    let called_off = |record: &TaskRecord| record.order.cancelled && *record.task == *task;
+    let called_off = |record: &TaskRecord| record.order.cancelled && record.task.stems_from(task);
     let phase = &node.state(task.id())?.phase;
     match phase.is_terminal() {
         true => Some(phase.clone()),
@@ -155,13 +154,6 @@ fn ended(phase: &Phase) -> String {
         Phase::Failed(reason) => format!("this task has failed ({reason})"),
         _ => "this task was called off".to_owned(),
     }
-}
-
-/// The day by the fleet's calendar. That of this machine may be wrong.
-fn today(context: &Context) -> Result<Calendar, Refusal> {
-    let now = Timestamp::from_microsecond(context.ask(|turn| turn.utc())?.as_micros());
-    let now = now.map_err(|error| Wrong::new("", format_args!("the fleet's calendar is wrong: {error}")))?;
-    Ok(Calendar::at(context.me.zone.clone(), now))
 }
 
 fn read(order: Submit, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {

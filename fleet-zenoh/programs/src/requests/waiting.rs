@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use fleet_core::{NodeId, Task, TaskId, ledger::Phase};
-use fleet_site::protocol::RefusedTask;
+use fleet_core::{ChangeError, ChangeId, NodeId, Task, TaskId, ledger::Phase};
+use fleet_site::protocol::{self, RefusedTask, TaskChanged};
 use zenoh::query::Query;
 
 use super::audit::{Outcome, Scribe};
+use super::change;
 use super::context::{Context, busy};
 use super::mistakes::name_in_use;
 use crate::ask::{self, Refusal};
@@ -28,6 +29,8 @@ pub(super) enum Want {
     Accepted(Arc<Task>),
     /// That the task has ended.
     Ended,
+    /// That this change of the task is confirmed.
+    Changed(ChangeId),
 }
 
 /// An order that the node has taken.
@@ -38,11 +41,22 @@ pub(super) struct Taken {
     pub(super) answer: Outcome,
 }
 
+impl Taken {
+    pub(super) fn of_change(task: TaskId, change: ChangeId) -> Self {
+        Taken {
+            left: BTreeMap::from([(task, Want::Changed(change))]),
+            answer: Outcome::Changed(None),
+        }
+    }
+}
+
 /// A question, and what it still waits for.
 struct Waiting {
     query: Query,
     left: BTreeMap<TaskId, Want>,
     answer: Outcome,
+    /// Why the order has failed as a whole.
+    refusal: Option<Refusal>,
     until: Instant,
 }
 
@@ -53,6 +67,10 @@ enum Seen {
     /// Another task has the id.
     Conflict(String),
     Ended(Phase),
+    Changed(Arc<Task>),
+    Refused(Refusal),
+    /// The change has ended, and may have taken effect.
+    Unconfirmed(Refusal),
 }
 
 /// The questions whose answers come later.
@@ -83,6 +101,7 @@ impl Waitlist {
             query,
             left,
             answer,
+            refusal: None,
             until,
         });
         Ok(())
@@ -114,7 +133,7 @@ impl Waitlist {
         for waiting in &mut self.waiting {
             for _ in 0..waiting.left.len() {
                 let Some((task, seen)) = seen.next() else { break };
-                waiting.see(task, seen);
+                waiting.see(task, seen, context);
             }
         }
         let scribe = &context.scribe;
@@ -125,7 +144,15 @@ impl Waitlist {
 fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
     let record = node.record(task);
     match (want, record) {
-        (Want::Accepted(content), Some(record)) if record.task != content => {
+        (Want::Changed(id), _) => match node.change_outcome(id) {
+            None => Seen::NotYet,
+            Some(Ok(changed)) => Seen::Changed(changed),
+            Some(Err(error @ ChangeError::Unconfirmed)) => {
+                Seen::Unconfirmed(change::refusal(node, task, error))
+            }
+            Some(Err(error)) => Seen::Refused(change::refusal(node, task, error)),
+        },
+        (Want::Accepted(content), Some(record)) if !record.task.stems_from(&content) => {
             Seen::Conflict(name_in_use(node, &content, None))
         }
         (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
@@ -140,7 +167,7 @@ fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
 }
 
 impl Waiting {
-    fn see(&mut self, task: TaskId, seen: Seen) {
+    fn see(&mut self, task: TaskId, seen: Seen, context: &Context) {
         let name = names::task(task);
         match (&mut self.answer, seen) {
             (_, Seen::NotYet) => return,
@@ -151,6 +178,15 @@ impl Waiting {
             (Outcome::Cancelled(answer), Seen::Ended(Phase::Cancelled)) => answer.cancelled.push(name),
             (Outcome::Cancelled(answer), Seen::Ended(Phase::Done)) => answer.done.push(name),
             (Outcome::Cancelled(answer), Seen::Ended(Phase::Failed(_))) => answer.failed.push(name),
+            (Outcome::Changed(answer), Seen::Changed(changed)) => {
+                let answer: &mut TaskChanged = answer.get_or_insert_default();
+                answer.changed = protocol::Task::of(&changed, context.site.map().as_ref());
+            }
+            (_, Seen::Refused(refusal)) => self.refusal = Some(refusal),
+            (_, Seen::Unconfirmed(refusal)) => {
+                context.scribe.late(&self.query, [task].into_iter());
+                self.refusal = Some(refusal);
+            }
             _ => {}
         }
         self.left.remove(&task);
@@ -158,7 +194,9 @@ impl Waiting {
 
     /// Answers if there is nothing left, or no time. `silent` are the orchestrators that this one does not hear, if it hears no majority.
     fn is_over(&self, scribe: &Scribe, silent: &[NodeId]) -> bool {
-        if self.left.is_empty() {
+        if let Some(refusal) = &self.refusal {
+            scribe.refuse(&self.query, refusal);
+        } else if self.left.is_empty() {
             scribe.answer(&self.query, &self.answer);
         } else if Instant::now() >= self.until {
             scribe.answered(&self.query, &self.answer);

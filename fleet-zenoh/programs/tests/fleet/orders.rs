@@ -204,3 +204,54 @@ fn a_robot_that_is_sent_to_charge_finishes_its_task_first_and_then_works_again()
         (fleet.json(&["status"])[0]["robots"][0]["battery"].as_f64() > Some(0.85)).then_some(())
     });
 }
+
+#[test]
+fn a_changed_task_is_done_with_its_new_values_and_a_begun_one_is_refused() {
+    let fleet = Fleet::secured("changes", 2);
+    let task =
+        r#"{"id": "t", "stops": [{"x": 1, "y": 0, "service": 600}], "release": 4e9, "robot": "robot-1"}"#;
+    assert!(fleet.ctl_with(&["submit"], task).status.success());
+    let refused = |args: &[&str], code, said: &str| {
+        let output = fleet.ctl(args);
+        let (status, error) = (output.status.code(), err(&output));
+        assert!(
+            status == Some(code) && error.contains(said),
+            "{status:?}: {error}"
+        );
+    };
+    refused(&["change", "t", "note=x"], 2, "note: is unknown");
+    refused(&["change", "u", "priority=low"], 1, "there is no task u");
+    refused(&["change", "t", "robot=nobody"], 1, "robot: names nobody");
+    refused(&["change", "t", "due=2090-01-01T12:00"], 1, "release time");
+    let bob = fleet.certs("bob");
+    refused(
+        &["--certs", &bob, "change", "t", "priority=low"],
+        3,
+        "bob is an observer",
+    );
+
+    let change = ["change", "t", "priority=high", "robot=robot-2", "release="];
+    until("it is changed", || {
+        (out(&fleet.ctl(&change)) == "t is changed\n").then_some(())
+    });
+    until("it has begun", || (fleet.task("t").0 == "running").then_some(()));
+    assert_eq!(fleet.task("t").1.as_deref(), Some("robot-2"));
+    // A client that has missed the answer to its submission.
+    assert!(fleet.ctl_with(&["submit"], task).status.success());
+    refused(
+        &["change", "t", "priority=low"],
+        1,
+        "t cannot be changed: robot-2 has begun it",
+    );
+    let audit = fleet.folder.join("data/orchestrator-1.audit.jsonl");
+    until("the change is written down", || {
+        let text = fs::read_to_string(&audit).unwrap_or_default();
+        let parts = [
+            r#""change""#,
+            "operator.anna",
+            r#"priority = \"high\", release = null"#,
+        ];
+        let is_it = |line: &str| parts.iter().all(|part| line.contains(part));
+        text.lines().any(is_it).then_some(())
+    });
+}

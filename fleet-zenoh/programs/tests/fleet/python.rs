@@ -57,8 +57,10 @@ fn a_program_in_python_orders_an_action_and_reads_its_result() {
         let mut command = python("python-action", &fleet.endpoint);
         json(&fed(command.args(["--timeout", "20"]).args(arguments), input))
     };
-    let task = r#"{"id": "a", "stops": [{"x": 5, "y": 5, "action": "pick", "parameters": {"count": 2}}]}"#;
+    let task = r#"{"id": "a", "stops": [{"x": 5, "y": 5, "action": "pick", "parameters": {"count": 2}}], "release": 4e9}"#;
     assert_eq!(ask(&["submit", "-"], task)["accepted"][0], "a");
+    let changed = ask(&["change", "a", "priority=high", "release="], "");
+    assert_eq!(changed["changed"]["priority"], "high");
     crate::processes::until("it is done", || (fleet.task("a").0 == "done").then_some(()));
     assert_eq!(
         ask(&["explain", "a"], "")["results"][0]["text"],

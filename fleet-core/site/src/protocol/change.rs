@@ -1,0 +1,149 @@
+//! The order that changes a task that has not begun.
+
+use fleet_core::{Priority, TaskChange};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::json::{present, to_json};
+use super::question::{Question, Verb};
+use crate::tasks::json::Task;
+use crate::tasks::{Context, Fields};
+use crate::{Wrong, names};
+
+/// A moment, as people write it in a task.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum Moment {
+    /// Seconds since 1970.
+    Seconds(f64),
+    /// A text such as `2026-12-18T14:00`. Without a zone it is of the site's.
+    Text(String),
+}
+
+/// Changes a task that has not begun. A key that is missing keeps its value, and `null` removes it.
+///
+/// A good answer is a promise: the task is never done with the old values.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct ChangeTask {
+    /// The name of the task.
+    pub id: String,
+    /// How important the task is. `null` stands for `normal`.
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub priority: Option<Option<Priority>>,
+    /// Work must not begin before this moment.
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub release: Option<Option<Moment>>,
+    /// Work should end by this moment.
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub due: Option<Option<Moment>>,
+    /// After this moment the task is worthless.
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub deadline: Option<Option<Moment>>,
+    /// The only robot that may do the task.
+    #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    pub robot: Option<Option<String>>,
+}
+
+impl ChangeTask {
+    /// The keys of a task that can be changed.
+    pub const KEYS: [&str; 5] = ["priority", "release", "due", "deadline", "robot"];
+
+    /// Creates the order for the task of this name. Set at least one of its other fields.
+    pub fn new(id: &str) -> Self {
+        ChangeTask {
+            id: id.to_owned(),
+            ..ChangeTask::default()
+        }
+    }
+
+    /// Reads the order as an orchestrator does.
+    ///
+    /// # Errors
+    /// Names the first key that is unknown or wrong.
+    pub fn read(value: &Value) -> Result<Self, Wrong> {
+        let fields = Fields::of(value)?;
+        fields.only(&[&["id"], &Self::KEYS[..]].concat())?;
+        let name = |key| {
+            let name = fields.name(key)?;
+            let checked = name.map(|name| names::id(&name).map(|_| name.into_owned()));
+            checked.transpose().map_err(|error| Wrong::new(key, error))
+        };
+        let moment = |key| {
+            let moment = fields.get(key).map(Moment::deserialize).transpose();
+            let wrong = |_| {
+                Wrong::new(
+                    key,
+                    "must be seconds since 1970, a moment as \"2026-12-18T14:00\", or null",
+                )
+            };
+            Ok::<_, Wrong>(value.get(key).and(Some(moment.map_err(wrong)?)))
+        };
+        let order = ChangeTask {
+            id: name("id")?.ok_or_else(|| Wrong::new("id", "is missing"))?,
+            priority: value.get("priority").and(Some(fields.choice("priority")?)),
+            release: moment("release")?,
+            due: moment("due")?,
+            deadline: moment("deadline")?,
+            robot: value.get("robot").and(Some(name("robot")?)),
+        };
+        if order == ChangeTask::new(&order.id) {
+            let keys = Self::KEYS.join(", ");
+            return Err(Wrong::new(
+                "",
+                format_args!("names nothing to change: give one of {keys}"),
+            ));
+        }
+        Ok(order)
+    }
+
+    /// Returns the change for the library. `context` says what its names and moments stand for.
+    ///
+    /// # Errors
+    /// Names the first key whose value stands for nothing.
+    pub fn resolve(&self, context: &dyn Context) -> Result<TaskChange, Wrong> {
+        let mut change = TaskChange::new();
+        if let Some(priority) = self.priority {
+            change = change.priority(priority.unwrap_or_default());
+        }
+        let moment = |key, moment: &Option<Moment>| {
+            let read = moment
+                .as_ref()
+                .map(|moment| context.moment(key, &to_json(moment)));
+            read.transpose().map_err(|error| Wrong::new(key, error))
+        };
+        if let Some(release) = &self.release {
+            change = change.release(moment("release", release)?);
+        }
+        if let Some(due) = &self.due {
+            change = change.due(moment("due", due)?);
+        }
+        if let Some(deadline) = &self.deadline {
+            change = change.deadline(moment("deadline", deadline)?);
+        }
+        if let Some(robot) = &self.robot {
+            let robot = robot.as_ref().map(|name| context.robot(name)).transpose();
+            change = change.robot(robot.map_err(|error| Wrong::new("robot", error))?);
+        }
+        Ok(change)
+    }
+}
+
+impl Question for ChangeTask {
+    type Answer = TaskChanged;
+
+    fn verb(&self) -> Verb {
+        Verb::Change
+    }
+}
+
+/// The answer to [`ChangeTask`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct TaskChanged {
+    /// The task with its new values.
+    pub changed: Task,
+}
