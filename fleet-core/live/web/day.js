@@ -14,9 +14,10 @@ function summed(periods) {
   const sum = Object.fromEntries(SUMS.map((key) => [key, periods.reduce((all, period) => all + period[key], 0)]));
   const ratio = (part, whole) => (whole > 0 ? part / whole : 0);
   const time = USES.reduce((all, [key]) => all + sum[key], 0);
+  // One task in the first second of a bar is no rate.
   return {
     ...sum, longest: Math.max(0, ...periods.map(({ longest }) => longest)), wait: ratio(sum.waited, sum.begun),
-    hourly: (key) => ratio(3600 * sum[key], sum.seconds), share: (key) => ratio(sum[key], time),
+    hourly: (key) => (3600 * sum[key]) / Math.max(sum.seconds, 60), share: (key) => ratio(sum[key], time),
   };
 }
 

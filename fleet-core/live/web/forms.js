@@ -67,7 +67,7 @@ async function submitPlace() {
   placeForm.send.disabled = true;
   const problem = await send("place", { name, x, y, level, why: placeForm.why.value.trim() || undefined });
   placeForm.send.disabled = false;
-  update($("place-error"), capital(problem));
+  update($("place-error"), capital(problem.replace(`place.${name}: `, "")));
   if (problem) return;
   toast(`${name} is added.`);
   select();

@@ -60,7 +60,7 @@ function taskDetails(task) {
     facts({
       Robot: task.robot && robotLink(task.robot), "Only for": task.only_for && robotLink(task.only_for),
       Submitted: moment(task.submitted), Release: task.release > task.submitted + 1 && moment(task.release),
-      "Expected end": task.end && moment(task.end), Due: moment(task.due), Deadline: moment(task.deadline),
+      "Expected end": endText(task), Due: moment(task.due), Deadline: moment(task.deadline),
       After: taskLinks(task.after), Team: taskLinks(task.team), "Failed tries": task.failures, Note: task.note,
       ...Object.fromEntries(task.stops.flatMap(stop)),
     }),

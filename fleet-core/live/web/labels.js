@@ -31,15 +31,15 @@ function drawLabels(context, shown, radius) {
 
 const few = (labels, kind) => (labels.length <= MOST_LABELS[kind] ? labels : []);
 
-// Those of the robots that are selected or stand, and the others.
+// Those of the robots that are selected or need a person, and the others. A robot in a queue goes on by itself.
 function robotLabels(shown, radius) {
   const gap = Array(2).fill(2 * radius + 2);
-  const labels = (fits, withState = true) => shown.filter(fits).map(({ robot, x, y, isChosen }) => (
-    { text: `${shortened(robot.name)}${withState && stands(robot) ? ` · ${activityText(robot)}` : ""}`, x, y, gap, isNeeded: isChosen }));
-  const silent = few(labels(({ robot, isChosen }) => !isChosen && robot.silence !== null), "silent");
-  const standing = few(labels(({ robot, isChosen }) => !isChosen && robot.silence === null && stands(robot)), "standing");
-  const isLeft = ({ robot, isChosen }) => !isChosen && !(robot.silence === null ? stands(robot) && standing.length : silent.length);
-  return [[...labels(({ isChosen }) => isChosen), ...silent, ...standing], $("names").checked ? labels(isLeft, false) : []];
+  const label = (withState) => ({ robot, x, y, isChosen }) => (
+    { text: `${shortened(robot.name)}${withState && stands(robot) ? ` · ${activityText(robot)}` : ""}`, x, y, gap, isNeeded: isChosen });
+  const silent = few(shown.filter(({ robot }) => robot.silence !== null), "silent");
+  const standing = few(shown.filter(({ robot }) => robot.silence === null && stands(robot) && !robot.condition.startsWith("waiting")), "standing");
+  const urgent = new Set([...shown.filter(({ isChosen }) => isChosen), ...silent, ...standing]);
+  return [[...urgent].map(label(true)), $("names").checked ? shown.filter((one) => !urgent.has(one)).map(label(false)) : []];
 }
 
 function levelLabels() {

@@ -89,7 +89,6 @@ function drawRobots(context) {
     shown.push({ robot, at, x: toX(at[0]), y: toY(at[1]), isChosen: isSelected("robot", robot.name) || state.detail?.robot === robot.name });
   }
   drawFootprints(context, shown, radius);
-  drawLabels(context, shown, radius);
   drawHeadings(context, shown, radius);
   const stamp = stamper(context, radius);
   for (const { robot, at, x, y, isChosen } of shown) {
@@ -98,6 +97,7 @@ function drawRobots(context) {
     else stamp(robot.symbol, at, (pen) => drawRobot(pen, robot.symbol, 0, 0, radius, false));
   }
   for (const { robot, x, y } of shown) if (robot.health) drawBadge(context, LEVELS[robot.health].colour, x - radius, y - radius);
+  drawLabels(context, shown, radius);
 }
 
 // The disc that a robot takes up, to scale, where that is larger than its dot.

@@ -58,6 +58,9 @@ function remarks(robot) {
 }
 
 const stands = (robot) => ["waiting", "halted", "broken", "cut_off", "low"].includes(robot.symbol);
+// The plan of a robot does not know for how long it will stand.
+const isHeldUp = (task) => state.robots.has(task.robot) && stands(state.robots.get(task.robot));
+const endText = (task) => task.end && (isHeldUp(task) ? `${clock(task.end)} or later` : `${clock(task.end)}, ${fromNow(task.end)}`);
 const reasonText = (task) => task.failure ?? task.waits;
 
 function roughly(seconds) {

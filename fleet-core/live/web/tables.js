@@ -27,7 +27,7 @@ const COLUMNS = {
   ],
 };
 
-const placeCell = (at) => at && el("span", { title: placeText(at) }, placeText(at));
+const placeCell = (at) => at && el("span", { title: placeText(at) }, placeName(at) ?? pointText(at, 0));
 const remarkCell = (text) => el("span", { title: text }, text);
 
 function priorityDiamond({ priority }) {
@@ -35,8 +35,9 @@ function priorityDiamond({ priority }) {
   return el("span", { class: "swatch diamond", swatch: priority, role: "img", title: text, "aria-label": text });
 }
 
-function endCell({ end, due }) {
-  return end && el("span", { class: due !== null && end > due && "late", title: fromNow(end) }, clock(end));
+function endCell(task) {
+  const { end, due } = task;
+  return end && el("span", { class: due !== null && end > due && "late", title: endText(task) }, clock(end), isHeldUp(task) ? "+" : null);
 }
 
 function dueCell(task) {

@@ -222,7 +222,7 @@ const placeName = (at) => data.places.find(([, [x, y]]) => x === at[0] && y === 
 const levelAt = (at) => data.levels.findLast(({ from }) => from <= at[0]);
 
 // A point in the coordinates of its level.
-function pointText(at) {
+function pointText(at, digits = 1) {
   const level = levelAt(at);
-  return [(at[0] - (level?.shift ?? 0)).toFixed(1), (at[1] - (level?.rise ?? 0)).toFixed(1), level?.name].filter(Boolean).join(", ");
+  return [(at[0] - (level?.shift ?? 0)).toFixed(digits), (at[1] - (level?.rise ?? 0)).toFixed(digits), level?.name].filter(Boolean).join(", ");
 }

@@ -25,9 +25,9 @@ function drawResources(context, resources) {
 function resourceItem(resource, buttons = null) {
   const { name, kind, capacity, holders, waiting } = resource;
   const who = ({ robot, watched }) => (watched ? `${robot} (watched)` : robotLink(robot));
-  const turn = (user) => (user.turn_in ? ` (about ${span(user.turn_in)} more)` : "");
-  const line = (label, users, rest) => (users.length ? el("div", {}, el("small", {}, label), users.flatMap((user, i) => [i ? ", " : " ", who(user), turn(user)]), rest) : null);
-  const more = waiting.length > QUEUE_SHOWN ? ` and ${waiting.length - QUEUE_SHOWN} more` : null;
+  const turn = (user) => (user.turn_in ? el("small", {}, ` about ${span(user.turn_in).replace(".0 s", " s")} more`) : null);
+  const line = (label, users, rest) => (users.length ? el("div", { class: "users" }, el("small", {}, label), " ", el("div", {}, users.map((user) => el("div", {}, who(user), turn(user))), rest)) : null);
+  const more = waiting.length > QUEUE_SHOWN ? `and ${waiting.length - QUEUE_SHOWN} more` : null;
   return el("li", { "data-key": name },
     el("span", { class: "mark" }, swatch(resourceColour(resource)), el("b", {}, name), el("small", {}, `${kind}, ${holders.length} of ${capacity}`)),
     line("Held by", holders, null), line("Waiting:", waiting.slice(0, QUEUE_SHOWN), more), buttons);
