@@ -10,7 +10,7 @@ const RESOURCES = `resources = [
   { name = "lift-south", kind = "lift", stops = ["south-0", "south-1"] },
   { name = "bay", kind = "bay", capacity = 2, regions = [[36, 10, 40, 15]] },
   { name = "charger-1", kind = "charger", stops = [{ x = 1.5, y = 6.5 }] },
-  { name = "charger-2", kind = "charger", stops = [{ x = 1.5, y = 18.5 }] },
+  { name = "charger-2", kind = "charger", stops = [{ x = 1.5, y = 20.5 }] },
 ]`;
 
 // Writes the map `building.toml`. Its levels are 41 by 25 metres.

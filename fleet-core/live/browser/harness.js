@@ -71,7 +71,9 @@ async function open(url, settings = {}) {
   page.setDefaultTimeout(PATIENCE);
   page.on("pageerror", (error) => pageErrors.push(error.stack));
   page.on("console", (message) => /Content Security Policy/.test(message.text()) && pageErrors.push(message.text()));
-  page.shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+  page.shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor().catch(async (error) => {
+    throw new Error(`${selector} does not show ${hasText}, but ${JSON.stringify(await page.locator(`${selector}, dialog[open]`).allTextContents())}`, { cause: error });
+  });
   page.button = (name) => page.getByRole("button", { name, exact: true }).first();
   page.select = (what) => page.evaluate((hash) => { location.hash = hash; }, String(new URLSearchParams(what)));
   await page.goto(url);

@@ -1,0 +1,147 @@
+// What an operator does on the page of a site, in a building of two levels.
+
+const assert = require("node:assert/strict");
+const fs = require("node:fs");
+const { after, before, test } = require("node:test");
+const { RESOURCES, startFleet, writeBuilding } = require("./building");
+const { file, finish, fleetctl, open, start, submit, until } = require("./harness");
+
+const LONG = "humanoid-line-a-07";
+let site, traffic, page;
+
+// Where a point of the shown level is on the canvas. With its border, a level is 45 by 29 metres.
+async function pixelOf(x, y) {
+  const { width, height } = await page.locator("#map").boundingBox();
+  const scale = Math.min(width / 45, height / 29);
+  return { x: width / 2 + (x - 20.5) * scale, y: height / 2 - (y - 12.5) * scale };
+}
+const clickMap = async (x, y) => page.click("#map", { position: await pixelOf(x, y) });
+
+async function confirm(tab, button, answer) {
+  await tab.button(button).click();
+  await tab.button(answer).click();
+}
+
+before(async () => {
+  writeBuilding();
+  [site, traffic] = await Promise.all([
+    startFleet("plant", `on_loss_with_load = "ask"\n${RESOURCES}`, {
+      cart: "at = [4.5, 8.5]\nspeed = 5\nbattery = { capacity = 3.6e6, level = 0.6 }",
+      mule: "at = [33.5, 12.5]\nspeed = 5\ncapacity = [10]",
+      [LONG]: 'site = "store"',
+    }),
+    startFleet("lanes", "[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 1", { tug: 'site = "goods-in"' }),
+  ]);
+  page = await open(site.url);
+  await page.shows("#figures", "Robots3");
+});
+after(finish);
+
+test("the map shows one level, and follows the selection to another", async () => {
+  await page.shows("#levels", /ground 2mezzanine 1All/);
+  await page.shows("#legend", "Keep out");
+  await page.button("mezzanine 1").click();
+  await clickMap(20.5, 12.5);
+  await page.shows("#inspector h2", LONG);
+  await page.select({ robot: "cart" });
+  await page.shows("#levels [aria-pressed=true]", "ground");
+});
+
+test("a robot is sent to a place by a click, and faces the way that it went", async () => {
+  await page.button("Send to…").click();
+  await clickMap(4.7, 12.3);
+  await page.button("Submit").click();
+  await page.shows("#inspector", /Done.*Only forcart.*Stop 1goods-in/);
+  await page.select({ robot: "cart" });
+  await page.shows("#inspector", /Positiongoods-in.*Heading90°/);
+});
+
+test("a robot is sent to charge", async () => {
+  await page.button("Charge").click();
+  await page.shows("#resources [data-key=charger-1]", "Held by cart");
+});
+
+test("a place is put on the map, and a task goes there", async () => {
+  await page.button("mezzanine 1").click();
+  await page.button("New place").click();
+  await page.fill("[name=place]", "<b>desk</b>");
+  await clickMap(20.5, 16.5);
+  await page.button("Add the place").click();
+  await page.shows("#place-error", /^A name has .*letters/);
+  await page.fill("[name=place]", "desk");
+  await page.button("Add the place").click();
+  await page.shows("#toast", "desk is added");
+  assert.match(site.ctl("settings", "get"), /desk.*mezzanine/);
+  await submit(page, { task: "mail", robot: LONG, stops: "store\ndesk", service: "600" });
+  await page.shows("#table [data-key=mail]", new RegExp(`${LONG}storedesk\\d\\d:\\d\\d:\\d\\d`));
+  await page.shows("#inspector", /Expected end[\d:]+, in (19|20) min/);
+});
+
+test("all robots are halted, and an acknowledgement lasts as long as the trouble", async () => {
+  const other = await open(site.url);
+  await confirm(page, "Halt all", "Halt them");
+  await page.shows("#legend", /Halted\s*3/);
+  await page.shows("#inspector", /Expected end[\d:]+ or later/);
+  await page.locator("#alerts [data-key=halted]").getByText("Acknowledge").click();
+  await other.shows("#alerts [data-key=halted]", "Acknowledged by page");
+  await confirm(page, "Resume all", "Resume them");
+  await other.locator("#alerts [data-key=halted]").waitFor({ state: "detached" });
+  await until("the leader forgets it", async () => {
+    site.ctl("halt", "mule");
+    await other.shows("#alerts [data-key=halted]", "mule");
+    const isNew = !(await other.textContent("#alerts [data-key=halted]")).includes("Acknowledged");
+    site.ctl("resume", "--robot", "mule");
+    await other.locator("#alerts [data-key=halted]").waitFor({ state: "detached" });
+    return isNew;
+  });
+  await other.close();
+});
+
+test("a hold is released", async () => {
+  site.hold("lift-north", "porter");
+  await confirm(page, "Release for porter", "It is out");
+  await page.shows("#resources [data-key=lift-north]", "0 of 1");
+});
+
+test("the load and the place of a lost robot are freed", async () => {
+  await submit(page, { task: "pallet", robot: "mule", stops: "truck\npacking", load: "5", service: "600" });
+  await page.shows("#inspector .chip", "Running");
+  await page.shows("#resources [data-key=bay]", "Held by mule");
+  assert.equal(await page.button("Free from mule").count(), 0);
+  await site.robots.mule.end("SIGKILL");
+  await page.shows("#alerts", /mule (carries|may carry) the load of pallet \(5\)/);
+  await page.locator("#alerts").getByText("Clear load").click();
+  await page.button("Clear the load").click();
+  await page.locator("#alerts [data-key=stranded]").waitFor({ state: "detached" });
+  await confirm(page, "Free from mule", "It is out");
+  await page.shows("#resources [data-key=bay]", "0 of 2");
+});
+
+test("closed floor is opened, and the floor of a lost robot is freed", async () => {
+  const tab = await open(`${traffic.url}/#robot=tug`);
+  await until("the robot holds floor", () => /grants have started.*tug/s.test(traffic.ctl("traffic")));
+  traffic.ctl("traffic", "close", "spill", "24,7", "26,10");
+  await traffic.robots.tug.end("SIGKILL");
+  await confirm(tab, "Open", "Open it");
+  await tab.shows("#toast", "Open spill: accepted");
+  await until("the robot counts as lost", async () => {
+    await confirm(tab, "Free its floor", "It is off the floor");
+    await tab.shows("#toast, dialog[open]", /tug: accepted|may still move/);
+    if (!await tab.isVisible("#confirm")) return true;
+    await tab.button("Go back").click();
+  });
+  assert.doesNotMatch(traffic.ctl("traffic"), /spill|tug/);
+  await tab.close();
+});
+
+test("the figures of the last day outlast a restart, and the event log was on", async () => {
+  const figures = /1 done and 0 failed.*The longest of 3 waits.*Busy [1-9]/;
+  await page.button("Last day").click();
+  await page.shows("#day", figures);
+  assert.equal(await site.orchestrator.end("SIGTERM"), 0);
+  fleetctl("report", "plant", "--out", "day.html");
+  assert.match(fs.readFileSync(file("day.html"), "utf8"), /pallet/);
+  page = await open(await start("orchestrator", "--config", "plant.toml", "--http", "0").url());
+  await page.button("Last day").click();
+  await page.shows("#day", figures);
+});
