@@ -3,20 +3,40 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { once } = require("node:events");
+const { RESOURCES, startFleet, writeBuilding } = require("./building");
 const { file, finish, freePorts, open, send, simulate, sleep, startCommand } = require("./harness");
 
 const ROOT = path.resolve(__dirname, "../../..");
 const image = (name) => path.join(ROOT, "docs/src/images", name);
 
+async function reach(url, time) {
+  while (JSON.parse((await send(`${url}/api/view`, "fleet")).text).now < time) await sleep(300);
+}
+
+// Playwright has no WebP, which needs a third of the bytes.
+async function shoot(page, name, clip) {
+  await sleep(1000); // the map is painted in a later frame
+  const chromium = await page.context().newCDPSession(page);
+  const { data } = await chromium.send("Page.captureScreenshot", { format: "webp", quality: 80, clip });
+  fs.writeFileSync(image(name), data, "base64");
+}
+
+// On a desktop, and two screens of a phone.
+async function shootBoth(page, name, forPhone) {
+  await shoot(page, `${name}.webp`);
+  await page.keyboard.press("Escape");
+  await page.setViewportSize({ width: 390, height: 1400 });
+  await forPhone?.();
+  await shoot(page, `${name}-phone.webp`);
+  await page.close();
+}
+
 // The bundled warehouse, while some robots are cut off.
 async function warehouse() {
   const url = await simulate("--speed", "3").url();
-  const reach = async (time) => {
-    while (JSON.parse((await send(`${url}/api/view`, "fleet")).text).now < time) await sleep(300);
-  };
-  await reach(540);
+  await reach(url, 540);
   const page = await open(url, { viewport: { width: 1440, height: 960 } });
-  await reach(607);
+  await reach(url, 607);
   await page.locator("#auctions .link").first().dispatchEvent("click");
   await page.shows("#inspector .bid");
   await page.screenshot({ path: image("live.png") });
@@ -41,14 +61,66 @@ async function site() {
   await page.check("#names");
   await page.shows("#inspector", "waits for door");
   await page.shows("#alerts-title", "1 alert");
-  // Playwright has no WebP, which needs a third of the bytes.
-  const chromium = await page.context().newCDPSession(page);
-  const { data } = await chromium.send("Page.captureScreenshot", { format: "webp", quality: 80 });
-  fs.writeFileSync(image("live-site.webp"), data, "base64");
+  await shoot(page, "live-site.webp");
+}
+
+// Five robots with long names, as programs, on two levels.
+async function few() {
+  writeBuilding();
+  const robot = (at, level) => `${at}\ncapacity = [10]\nbattery = { capacity = 3.6e6, level = ${level} }`;
+  const { url, ctl, hold } = await startFleet("north-plant", RESOURCES, {
+    "pallet-mover-hall-a-01": robot("at = [4.5, 8.5]", 0.9), "pallet-mover-hall-a-02": robot("at = [24.5, 16.5]", 0.7),
+    "pallet-mover-hall-a-03": robot("at = [16.5, 4.5]", 0.8), "tug-7": robot("at = [3.5, 18.5]", 0.22), "humanoid-line-a-07": robot('site = "store"', 0.6),
+  });
+  ctl("halt", "pallet-mover-hall-a-03");
+  hold("bay", "forklift");
+  const places = ["goods-in", "packing", "truck", "returns-and-repairs-counter", "store"];
+  const task = (_, k) => `WMS-2026-12-26-000${417 + k},${places[k % 5]},${places[(k + 2) % 5]},5,4,${k % 4 ? "normal" : "high"}\n`;
+  fs.writeFileSync(file("orders.csv"), `id,site,to_site,load,service,priority\n${Array.from({ length: 12 }, task).join("")}`);
+  ctl("submit", "orders.csv");
+  await sleep(15_000);
+  const page = await open(`${url}/#robot=pallet-mover-hall-a-02`);
+  await page.check("#names");
+  await page.shows("#inspector .log");
+  await shootBoth(page, "live-few");
+}
+
+function simulateBuilding(robots, tasks, seconds, more = "") {
+  writeBuilding();
+  fs.writeFileSync(file("plant.toml"), `
+    name = "north-plant"
+    map = "building.toml"
+    ${RESOURCES}
+    zones.shelves = [[5, 4, 33, 21]]
+    robots = [{ name = "pallet-mover-hall-a", count = ${robots}, at = "shelves", speed = 1.2 }]
+    tasks = [{ name = "WMS-2026-12-26", count = ${tasks}, kind = "delivery", from = "shelves", to = "shelves", service = [10.0, 30.0], arrivals = { uniform = ${seconds} } }]
+    ${more}`);
+  return simulate("plant.toml", "--radius", "0.4", "--speed", String(seconds / 10));
+}
+
+// 200 simulated robots on two levels.
+async function many() {
+  const simulator = simulateBuilding(200, 60, 30, 'breakdown = [{ robot = "pallet-mover-hall-a-17", at = 10.0 }]');
+  const url = await simulator.url();
+  await reach(url, 30);
+  const page = await open(url);
+  await page.shows("#table .link");
+  await shootBoth(page, "live-many", () => page.locator("#levels button").nth(1).click());
+  await simulator.end("SIGKILL");
+}
+
+// The figures of five simulated robots.
+async function day() {
+  const url = await simulateBuilding(5, 130, 5400).url();
+  await reach(url, 4500);
+  const page = await open(url);
+  await page.button("Last day").click();
+  await page.shows("#day", "done and");
+  await shoot(page, "live-day.webp", { ...await page.locator("#lists").boundingBox(), scale: 1 });
 }
 
 async function main() {
-  const pictures = { warehouse, site };
+  const pictures = { warehouse, site, few, many, day };
   for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(pictures)) await pictures[name]();
 }
 
