@@ -4,10 +4,11 @@ const NAMED = 5;
 // The server notes an acknowledgement for at most so many robots or tasks of one alert.
 const CAUSES = 1000;
 
-// One alert for each check and level, however many programs have it.
+// One alert for each check and level, however many programs have it. It names robots first.
 function healthAlerts() {
   const alerts = new Map();
-  for (const { node, checks } of state.fleet.health ?? []) {
+  const programs = (state.fleet.health ?? []).toSorted((a, b) => state.robots.has(b.node) - state.robots.has(a.node));
+  for (const { node, checks } of programs) {
     for (const { name, level, message } of checks) {
       const id = `check:${name}:${level}`;
       const text = name === "report" ? "Health reports have stopped" : `Check “${name}”`;
