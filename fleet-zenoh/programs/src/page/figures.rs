@@ -26,9 +26,9 @@ pub(crate) struct Figures {
 }
 
 impl Figures {
-    /// Goes on from the figures in the `folder` of the event log.
+    /// Goes on from the figures beside the `folder` of the event log. In that, all files are encrypted.
     pub(crate) fn open(folder: Option<&Path>) -> Self {
-        let file = folder.map(|folder| folder.join("day.json"));
+        let file = folder.map(|folder| folder.with_extension("day.json"));
         let day = file.as_ref().and_then(|file| match read(file) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
                 warn!(
