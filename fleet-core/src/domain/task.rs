@@ -469,11 +469,6 @@ impl Task {
         }
     }
 
-    /// Whether both are the same task, of which one may have come through an earlier build.
-    pub(crate) fn matches(&self, other: &Task) -> bool {
-        self.has_spec_of(other) && (self.1 == other.1 || self.1.is_none() || other.1.is_none())
-    }
-
     /// Gives `task` what `other`, the same task, has besides: details, or a later revision. Returns whether it did.
     pub(crate) fn complete(task: &mut Arc<Task>, other: &Arc<Task>) -> bool {
         let is_more = other.2 > task.2 || (other.has_details() && !task.has_details());

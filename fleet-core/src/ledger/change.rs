@@ -80,8 +80,7 @@ impl Witness {
         for (robot, epoch) in returned {
             self.ledger.note_return(task, *robot, *epoch);
         }
-        let takers = self.ledger.get(task)?.takers.iter().take(self.rules.batch);
-        let takers: Vec<_> = takers.map(|(robot, epoch)| (*robot, *epoch)).collect();
+        let takers: Vec<_> = self.ledger.takers(task).take(self.rules.batch).collect();
         if !takers.is_empty() {
             return Some(Vote::Granted(takers));
         }
@@ -106,7 +105,9 @@ impl Witness {
         let known = self.ledger.get(task).filter(|_| self.is_ready());
         known.is_some_and(|known| {
             let state = &known.record.state;
-            let is_untouched = known.takers.is_empty() && state.epoch <= epoch && !state.phase.is_terminal();
+            let is_untouched = self.ledger.takers(task).next().is_none()
+                && state.epoch <= epoch
+                && !state.phase.is_terminal();
             known.promise.epoch == epoch && is_untouched
         })
     }

@@ -70,8 +70,6 @@ pub struct Known {
     pub promise: Promise,
     /// When it was settled here.
     pub(super) ended: Option<Time>,
-    /// The robots that were granted the task and have not given it back, each with its latest epoch.
-    pub(super) takers: BTreeMap<NodeId, Epoch>,
 }
 
 /// What is left of a task that ended a while ago.
@@ -94,6 +92,9 @@ pub struct Ledger {
     needed: BTreeMap<TaskId, u32>,
     /// Of the known tasks that have any.
     results: BTreeMap<TaskId, Results>,
+    /// For the tasks that are not settled: the robots that were granted them and have not given them back, each with its
+    /// latest epoch.
+    takers: BTreeMap<TaskId, BTreeMap<NodeId, Epoch>>,
 }
 
 impl Ledger {
@@ -149,14 +150,12 @@ impl Ledger {
     pub(super) fn insert(&mut self, record: TaskRecord, now: Time) {
         let task = record.task.id();
         let promise = self.known.get(&task).map_or(Promise::NONE, |known| known.promise);
-        let takers = self.known.get(&task).map(|known| known.takers.clone());
         self.note(task, |ledger| {
             let ended = record.state.settled.then_some(now);
             let known = Known {
                 record,
                 promise,
                 ended,
-                takers: takers.unwrap_or_default(),
             };
             ledger.known.insert(task, known);
         });
@@ -176,7 +175,6 @@ impl Ledger {
             let changed = change(&mut known.record);
             if known.record.state.settled {
                 known.ended.get_or_insert(now);
-                known.takers.clear();
             }
             changed
         })
@@ -196,6 +194,9 @@ impl Ledger {
             before.iter().for_each(|record| self.need(&record.task, false));
             after.iter().for_each(|record| self.need(&record.task, true));
             self.sums.set(task, after.as_ref());
+        }
+        if self.has_ended(task) {
+            self.takers.remove(&task);
         }
         self.ended = match (had_ended, self.has_ended(task)) {
             (false, true) => self.ended.wrapping_add(task.scrambled()),
@@ -232,18 +233,25 @@ impl Ledger {
         self.known.get_mut(&task).map(|known| &mut known.promise)
     }
 
+    /// The robots that were granted `task` and have not given it back, each with its latest epoch.
+    pub(super) fn takers(&self, task: TaskId) -> impl Iterator<Item = (NodeId, Epoch)> + '_ {
+        let takers = self.takers.get(&task).into_iter().flatten();
+        takers.map(|(robot, epoch)| (*robot, *epoch))
+    }
+
     pub(super) fn note_grant(&mut self, task: TaskId, robot: NodeId, epoch: Epoch) {
-        if let Some(known) = self.known.get_mut(&task).filter(|known| known.ended.is_none()) {
-            known.takers.insert(robot, epoch);
+        if !self.has_ended(task) {
+            self.takers.entry(task).or_default().insert(robot, epoch);
         }
     }
 
     /// `robot` has left `task` undone, and never goes on with it under `epoch` or an earlier one.
     pub(super) fn note_return(&mut self, task: TaskId, robot: NodeId, epoch: Epoch) {
-        if let Some(known) = self.known.get_mut(&task) {
-            known
-                .takers
-                .retain(|taker, taken| *taker != robot || *taken > epoch);
+        if let Some(takers) = self.takers.get_mut(&task) {
+            takers.retain(|taker, taken| *taker != robot || *taken > epoch);
+            if takers.is_empty() {
+                self.takers.remove(&task);
+            }
         }
     }
 

@@ -213,15 +213,17 @@ impl Witness {
         });
         let records = self.ledger.iter().flat_map(|(task, known)| {
             let Promise { epoch, to, owner, .. } = known.promise;
-            // The last lease is the one that may still run.
-            let former = known.takers.iter().map(|(robot, epoch)| (*robot, *epoch));
-            let former = former.filter(move |taker| Some(*taker) != owner);
-            let leases = former.chain(owner).map(move |(to, epoch)| Entry::Promise {
+            let grant = move |(to, epoch)| Entry::Promise {
                 task,
                 epoch,
                 to,
                 lease: true,
-            });
+            };
+            // A grant before its record names a robot that has had the task, and holds no lease.
+            let former = self
+                .ledger
+                .takers(task)
+                .filter(move |taker| Some(*taker) != owner);
             let promised = epoch > owner.map_or(Epoch::ZERO, |(_, owned)| owned);
             let promise = promised.then_some(Entry::Promise {
                 task,
@@ -230,7 +232,11 @@ impl Witness {
                 lease: false,
             });
             let record = Entry::Record(known.record.clone());
-            core::iter::once(record).chain(leases).chain(promise)
+            former
+                .map(grant)
+                .chain([record])
+                .chain(owner.map(grant))
+                .chain(promise)
         });
         let results = self.ledger.iter().flat_map(|(task, _)| self.ledger.results(task));
         // One of the two, so that a journal is never empty, which after a restart would mean that it is lost.

@@ -118,6 +118,11 @@ impl Task {
         Task(self.0, self.1, revision.map(Box::new))
     }
 
+    /// Whether both are the same task, of which one may have come through an earlier build.
+    pub(crate) fn matches(&self, other: &Task) -> bool {
+        self.has_spec_of(other) && (self.1 == other.1 || self.1.is_none() || other.1.is_none())
+    }
+
     /// Whether both have the same plain fields, but for those that people may have changed.
     pub(crate) fn has_spec_of(&self, other: &Task) -> bool {
         if self.2 == other.2 {
