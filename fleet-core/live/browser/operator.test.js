@@ -4,7 +4,7 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const { after, before, test } = require("node:test");
 const { RESOURCES, startFleet, writeBuilding } = require("./building");
-const { file, finish, fleetctl, open, start, submit, until } = require("./harness");
+const { file, finish, fleetctl, open, sleep, start, submit, until } = require("./harness");
 
 const LONG = "humanoid-line-a-07";
 let site, traffic, page;
@@ -142,6 +142,8 @@ test("the figures of the last day outlast a restart, and the event log was on", 
   fleetctl("report", "plant", "--out", "day.html");
   assert.match(fs.readFileSync(file("day.html"), "utf8"), /pallet/);
   page = await open(await start("orchestrator", "--config", "plant.toml", "--http", "0").url());
+  await page.shows("#table [data-key=mail]", "Running");
+  await sleep(2000); // the orchestrator counts once a second
   await page.button("Last day").click();
   await page.shows("#day", figures);
 });

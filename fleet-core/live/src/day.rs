@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::ledger::TaskRecord;
-use fleet_core::{Condition, Node, Phase, TaskId, Time, UtcTime};
+use fleet_core::{Condition, Epoch, Node, Phase, TaskId, Time, UtcTime};
 use serde::{Deserialize, Serialize};
 
 /// The seconds of one period.
@@ -90,7 +90,10 @@ impl Tally {
                 period.count_task(record, had_begun, utc);
             }
             if !phase.is_terminal() {
-                active.push((id, had_begun == Some(true) || matches!(phase, Phase::Running(_))));
+                // A journal does not tell whether an owner had begun. Its wait must not count twice.
+                let may_have_begun = passed.is_none() && record.state.epoch > Epoch::ZERO;
+                let has_begun = had_begun == Some(true) || matches!(phase, Phase::Running(_));
+                active.push((id, has_begun || may_have_begun));
             }
         }
         self.active = active.into_iter().collect();
