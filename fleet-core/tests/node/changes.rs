@@ -44,8 +44,13 @@ fn a_changed_task_goes_to_its_new_robot_and_no_award_of_the_old_values_is_grante
         Message::Award(award) => Some(award.clone()),
         _ => None,
     });
-    // Nobody gets the task with its new values for now.
-    fleet.lose = Box::new(|_, _, message| matches!(message, Message::Announce(_) | Message::Award(_)));
+    // Nobody gets the task with its new values for now, and no robot is called off.
+    fleet.lose = Box::new(|_, _, message| {
+        matches!(
+            message,
+            Message::Announce(_) | Message::Award(_) | Message::Cancel { .. }
+        )
+    });
     let changed = change(&mut fleet, CHIEF, urgent().robot(Some(robot_id(2)))).unwrap();
     assert_eq!(
         (changed.priority(), changed.robot()),
@@ -65,6 +70,11 @@ fn a_changed_task_goes_to_its_new_robot_and_no_award_of_the_old_values_is_grante
         }),
     );
     fleet.run(1.0);
+    let is_claimed = |(_, message): &(NodeId, Message)| match message {
+        Message::Heartbeat(beat) => beat.claims.iter().any(|claim| claim.epoch == epoch),
+        _ => false,
+    };
+    assert!(fleet.said.iter().any(is_claimed));
     assert!(!fleet.permit_of(1, 1));
 
     fleet.lose = Box::new(|_, _, _| false);
