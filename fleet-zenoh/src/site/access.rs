@@ -1,28 +1,31 @@
 //! Takes over the access list that `fleetctl certs publish` gives to a working fleet.
 //!
-//! Zenoh fixes its rules when a session opens. So the program itself ignores revoked holders, and writes the list to
+//! Zenoh fixes its rules when a session opens. So the program itself ignores revoked holders, admits new ones where Zenoh has
+//! no say, and writes the list to
 //! `access.json` for its next start. If the folder of the certificate is read-only, the data folder keeps the list for its
 //! revocations.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
 use fleet_core::{Event, Node, UtcTime};
 use tracing::{info, warn};
 
 use crate::access::SignedAccess;
-use crate::certs::files;
+use crate::certs::{Identity, files};
 use crate::{Access, Blocklist, Tls};
 
 /// The name of the signed list in the store.
 pub const DOCUMENT: &str = "shared/access";
 
-/// The certificates that a program started with, and the holders that were revoked since. Clones share the latter.
+/// The certificates that a program started with, and what was published since. Clones share the latter.
 #[derive(Clone, Default, Debug)]
 pub struct AccessList {
     tls: Option<Tls>,
     data: Option<PathBuf>,
+    valid: Arc<Mutex<Option<Access>>>,
     /// The holders that were revoked since the start.
     pub revoked: Blocklist,
 }
@@ -31,6 +34,7 @@ impl AccessList {
     /// Starts with the list that `tls` has.
     pub fn new(tls: Option<Tls>) -> Self {
         AccessList {
+            valid: Arc::new(Mutex::new(tls.as_ref().map(|tls| tls.access.clone()))),
             tls,
             data: None,
             revoked: Blocklist::default(),
@@ -42,6 +46,19 @@ impl AccessList {
     pub fn with_data(mut self, data: &Path) -> Self {
         self.data = Some(data.to_owned());
         self
+    }
+
+    /// Returns the first valid certificate that `fits`, also if it was published after the start.
+    pub fn holder(&self, fits: impl Fn(&Identity) -> bool) -> Option<Identity> {
+        let valid = self.valid();
+        let mut holders = valid.iter().flat_map(Access::live);
+        holders
+            .find(|holder| fits(holder) && !self.revoked.blocks(holder.id()))
+            .cloned()
+    }
+
+    fn valid(&self) -> MutexGuard<'_, Option<Access>> {
+        self.valid.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Checks that the authority has signed a list.
@@ -62,17 +79,27 @@ impl AccessList {
 
     fn adopt(&self, tls: &Tls, signed: &[u8]) -> Result<(), String> {
         let list = self.verify(signed)?;
-        list.revoked_holders(&tls.access)
-            .for_each(|id| self.revoked.block(id));
+        let file = tls.authority.with_file_name("access.json");
+        if let Some(valid) = self.valid().as_mut() {
+            list.revoked_holders(valid).for_each(|id| self.revoked.block(id));
+            // A list from before the file may have a certificate that was revoked in between.
+            let is_newer = is_older(&file, &list).unwrap_or(false);
+            let holders = list
+                .still_valid(valid)
+                .chain(list.access.live().filter(|_| is_newer));
+            *valid = Access::new(valid.fleet().clone(), holders.cloned());
+        }
         let new = list
             .access
             .live()
             .filter(|identity| tls.access.holder(&identity.to_string()).is_none());
         match new.count() {
             0 => info!("access list: that of {} is in force", list.signed),
-            count => warn!("access list: restart this program to admit new certificates: {count}"),
+            count => warn!(
+                "access list: new certificates: {count}. They get in over HTTP, and through a router that has read the new \
+                 access.json. For a direct link to this program, restart it"
+            ),
         }
-        let file = tls.authority.with_file_name("access.json");
         let saved = save(&list, &file);
         // A file that seems newer need not be: Kubernetes writes the same one anew for each pod.
         if let Some(data) = self.data.as_ref().filter(|_| !matches!(saved, Ok(true))) {
@@ -85,9 +112,13 @@ impl AccessList {
     }
 }
 
+fn is_older(path: &Path, list: &SignedAccess) -> std::io::Result<bool> {
+    Ok(UtcTime::from(fs::metadata(path)?.modified()?) < list.signed)
+}
+
 /// Replaces the file, unless people have put a newer one there. Returns whether it did.
 fn save(list: &SignedAccess, path: &Path) -> Result<bool, Box<dyn std::error::Error>> {
-    let is_older = UtcTime::from(fs::metadata(path)?.modified()?) < list.signed;
+    let is_older = is_older(path, list)?;
     if is_older {
         list.access.write(path)?;
         // The next list is then compared by the authority's clock, and not by this machine's.

@@ -16,7 +16,8 @@ use crate::setup::{Common, Settings};
 use crate::{names, node};
 
 const DAY: u64 = 86_400;
-const ADMIT: &str = "to admit it, copy the new access.json to the other programs, and restart them";
+const ADMIT: &str = "to admit it, run fleetctl certs publish. That is enough for HTTP. For Zenoh, also restart the \
+    programs that it connects to, with the new access.json";
 
 /// The arguments of `fleetctl certs`.
 #[derive(clap::Args, Clone)]

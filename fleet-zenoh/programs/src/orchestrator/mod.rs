@@ -216,16 +216,15 @@ impl Orchestrator<'_> {
             board: self.monitoring.board(),
             links: self.network.neighbours.clone(),
             map: self.map.cloned(),
-            peers: Peers::new(&self.network.session, &self.settings.fleet),
             site: self.site.clone(),
+            peers: Peers::new(&self.network.session, &self.settings.fleet),
             schedules: Schedules::default(),
         };
-        let revoked = self.records.scribe.list.revoked.clone();
         Page::start(
             self.settings,
             views,
             self.tls,
-            revoked,
+            self.records.scribe.list.clone(),
             self.records.audit.clone(),
         )
     }

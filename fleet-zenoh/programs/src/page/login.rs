@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use axum::http::Uri;
 use fleet_live::{Credentials, User};
+use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, AuditRecord};
-use fleet_zenoh::certs::Role;
-use fleet_zenoh::{Blocklist, Tls};
+use fleet_zenoh::certs::{Identity, Role};
 use ring::digest::{SHA256, digest};
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, UnixTime};
@@ -18,6 +18,7 @@ use rustls::{RootCertStore, ServerConfig};
 
 use super::certificate::Certificate;
 use super::token::{self, read_pem};
+use crate::access::AccessList;
 use crate::node;
 
 /// The audit gets the same refusal once in this time, so that a stranger cannot fill it.
@@ -43,7 +44,7 @@ struct Proof {
 
 pub(super) struct Login {
     tls: Tls,
-    revoked: Blocklist,
+    list: AccessList,
     verifier: Arc<dyn ClientCertVerifier>,
     proofs: Mutex<BTreeMap<Fingerprint, Proof>>,
     audit: Audit,
@@ -52,13 +53,13 @@ pub(super) struct Login {
 }
 
 impl Login {
-    pub(super) fn new(tls: &Tls, revoked: Blocklist, audit: Audit) -> Result<Self, String> {
+    pub(super) fn new(tls: &Tls, list: AccessList, audit: Audit) -> Result<Self, String> {
         let mut roots = RootCertStore::empty();
         roots.add(read_pem(&tls.authority)?).map_err(unfit)?;
         let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), default_provider().into());
         Ok(Login {
             tls: tls.clone(),
-            revoked,
+            list,
             // A browser without a certificate shows a token after the handshake.
             verifier: verifier.allow_unauthenticated().build().map_err(unfit)?,
             proofs: Mutex::default(),
@@ -139,12 +140,12 @@ impl Login {
         read().ok_or("the certificate has expired, or is not of this fleet")
     }
 
-    /// Runs for each request, so that a revocation takes effect at once.
+    /// Runs for each request, so that a published list takes effect at once.
     fn user(&self, common_name: &str) -> Result<User, &'static str> {
-        let holder = self.tls.access.holder(common_name);
-        let holder = holder.filter(|holder| !self.revoked.blocks(holder.id()));
+        let named: Option<Identity> = common_name.parse().ok();
+        let holder = self.list.holder(|holder| Some(holder) == named.as_ref());
         let holder =
-            holder.ok_or("the certificate is revoked, or newer than this orchestrator's access.json")?;
+            holder.ok_or("the certificate is revoked, or newer than this orchestrator's access.json: see fleetctl certs publish")?;
         match holder.role() {
             Role::Operator => Ok(User::new(holder.id(), true)),
             Role::Observer => Ok(User::new(holder.id(), false)),

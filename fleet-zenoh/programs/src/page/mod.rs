@@ -24,8 +24,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use fleet_live::http::{self, Server};
+use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
-use fleet_zenoh::{Blocklist, Tls};
 use tracing::warn;
 
 use crate::say;
@@ -64,7 +64,7 @@ impl Page {
         settings: &Settings,
         views: Views,
         tls: Option<&Tls>,
-        revoked: Blocklist,
+        list: crate::access::AccessList,
         audit: Audit,
     ) -> Result<Self, String> {
         let (args, peers, id) = (&settings.page, views.peers.clone(), views.id);
@@ -72,7 +72,7 @@ impl Page {
         let Some(address) = args.http else {
             return Ok(Page { server: None, _views });
         };
-        let login = tls.map(|tls| Login::new(tls, revoked, audit)).transpose()?;
+        let login = tls.map(|tls| Login::new(tls, list, audit)).transpose()?;
         let https = login.as_ref().map(Login::https).transpose()?;
         let directory = Arc::new(Directory::new(peers, id, &settings.config.witnesses));
         let router = fleet_live::router(Arc::new(Orchestrator::new(

@@ -197,7 +197,8 @@ impl Scribe {
     /// `<role>.<id>` of the list; an id has one role. Without certificates it is what the caller says.
     fn who(&self, caller: &str) -> String {
         let mut live = self.access.iter().flat_map(Access::live);
-        match live.find(|holder| holder.id() == caller) {
+        let first = live.find(|holder| holder.id() == caller).cloned();
+        match first.or_else(|| self.list.holder(|holder| holder.id() == caller)) {
             Some(holder) => format!("{}.{caller}", holder.role()),
             None => caller.to_owned(),
         }

@@ -277,6 +277,15 @@ fn about_fleet(event: &Event, turn: &Turn<'_>) -> Option<Line> {
             "changes of the leader",
             "no orchestrator that leads is heard",
         ),
+        Event::WitnessSilent(node) if turn.node.unanswered().any(|silent| silent == *node) => {
+            let text = format!(
+                "{} is silent, and has never answered: it is down, or the link to it is. Or, with certificates, the \
+                 access.json at the other end of the link lacks {}: a program reads that when it starts",
+                names::node(*node),
+                names::node(turn.node.id())
+            );
+            line(Level::WARN, "orchestrators that fell silent", text)
+        }
         Event::WitnessSilent(node) => {
             let text = format!(
                 "{} is silent: it is down, or the link to it is",

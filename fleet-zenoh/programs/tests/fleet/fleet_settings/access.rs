@@ -2,13 +2,15 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Stdio;
 use std::time::{Duration, SystemTime};
 
 use fleet_zenoh::Tls;
 use fleet_zenoh::certs::Authority;
+use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
 use super::fails;
-use crate::processes::{Fleet, until};
+use crate::processes::{Fleet, Process, program, until};
 
 #[test]
 fn a_renewed_certificate_works_and_a_revoked_one_stops_working_without_a_restart() {
@@ -136,4 +138,111 @@ fn an_orchestrator_shows_a_renewed_certificate_without_a_restart() {
         1,
         "{said}"
     );
+}
+
+#[test]
+fn a_new_person_and_a_new_robot_get_in_while_the_orchestrator_runs() {
+    let mut fleet = Fleet::secured("new-holders", 0);
+    let (folder, authority) = (fleet.folder.clone(), fleet.folder.join("authority"));
+    let certs = |fleet: &Fleet, more: &[&str]| {
+        fleet.json(&[&["certs", "--authority", authority.to_str().unwrap()], more].concat());
+    };
+    let copy_list = |to: &str| {
+        fs::copy(
+            authority.join("access.json"),
+            folder.join(format!("certs/{to}/access.json")),
+        )
+    };
+    let start = |name: &str, holder: &str, settings: String| {
+        let file = folder.join(format!("{holder}.toml"));
+        let common = format!("fleet = 'new-holders'\ntls.folder = 'certs/{holder}'\ndata = 'data'\n");
+        fs::write(&file, common + &settings).unwrap();
+        let log = fs::File::create(file.with_extension("log")).unwrap();
+        let mut command = program(name);
+        command.current_dir(&folder);
+        command
+            .arg("--config")
+            .arg(file)
+            .stdout(Stdio::null())
+            .stderr(log);
+        Process(command.env("FLEET_HTTP", "127.0.0.1:0").spawn().unwrap())
+    };
+    let said = |holder: &str, words: &str| {
+        until(words, || {
+            let log = fs::read_to_string(folder.join(format!("{holder}.log"))).ok()?;
+            Some(log.split_once(words)?.1.split_once('\n')?.0.to_owned())
+        })
+    };
+    certs(
+        &fleet,
+        &[
+            "issue",
+            "router",
+            "hub",
+            "--host=127.0.0.1",
+            "--into",
+            &fleet.certs("hub"),
+        ],
+    );
+    copy_list("orchestrator-1").unwrap();
+    copy_list("anna").unwrap();
+    // The router takes the orchestrator's address, and all others are its clients.
+    fleet.orchestrator = None;
+    let listen = format!("link.listen = [{:?}]", fleet.endpoint);
+    let client = format!("link.mode = 'client'\nlink.connect = [{:?}]\n", fleet.endpoint);
+    fs::write(
+        folder.join("fleet.toml"),
+        format!("fleet = 'new-holders'\n{client}"),
+    )
+    .unwrap();
+    let start_router = || start("router", "hub", listen.clone());
+    let router = start_router();
+    let settings = format!("orchestrator = 'orchestrator-1'\n{client}");
+    fleet.orchestrator = Some(start("orchestrator", "orchestrator-1", settings));
+    let url = said("orchestrator-1", "live page: ");
+
+    for (role, name) in [("operator", "carol"), ("robot", "robot-9")] {
+        certs(&fleet, &["issue", role, name, "--into", &fleet.certs(name)]);
+    }
+    let token = fleet.json(&["token", "--certs", &fleet.certs("carol")])["token"].take();
+    let is_carol_in = || {
+        let root = Certificate::from_pem(&fs::read(authority.join("authority.pem")).unwrap()).unwrap();
+        let tls = TlsConfig::builder()
+            .unversioned_rustls_crypto_provider(rustls::crypto::ring::default_provider().into())
+            .root_certs(RootCerts::new_with_certs(&[root]));
+        let agent = ureq::config::Config::builder()
+            .tls_config(tls.build())
+            .proxy(None)
+            .build()
+            .new_agent();
+        let request = agent.get(format!("{}/api/site", url.trim().trim_end_matches('/')));
+        match request
+            .header("Authorization", format!("Bearer {}", token.as_str().unwrap()))
+            .call()
+        {
+            Err(ureq::Error::StatusCode(401)) => false,
+            answer => answer.unwrap().status().is_success(),
+        }
+    };
+    assert!(!is_carol_in());
+    certs(&fleet, &["publish"]);
+    until("carol is in", || is_carol_in().then_some(()));
+
+    let _robot = start("robot", "robot-9", format!("robot.id = 'robot-9'\n{client}"));
+    said(
+        "robot-9",
+        "access.json at the other end of the link lacks robot-9",
+    );
+    drop(router);
+    copy_list("hub").unwrap();
+    let _router = start_router();
+    said("robot-9", "orchestrator-1 is heard again");
+    until("the robot is in", || (fleet.alive() == 1).then_some(()));
+
+    certs(&fleet, &["revoke", "operator", "carol"]);
+    certs(&fleet, &["revoke", "robot", "robot-9"]);
+    certs(&fleet, &["publish"]);
+    until("both are out", || {
+        (fleet.alive() == 0 && !is_carol_in()).then_some(())
+    });
 }
