@@ -41,6 +41,7 @@ WHOLE = [
     "placement.md",
     "resources.md",
     "rounds.md",
+    "site-changes.md",
     "spool.md",
     "traffic.md",
     "updates.md",

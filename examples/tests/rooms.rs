@@ -53,10 +53,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/site/src",
         &[
-            "wrong names fleet_settings",
+            "wrong names",
             "traffic",
             "tasks resources events",
-            "rounds settings protocol",
+            "rounds settings protocol fleet_settings parts",
         ],
     ),
     (
@@ -96,7 +96,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-zenoh/programs/src",
         &[
             "access answers choices folder keys names node out stop",
-            "ask fleet_settings holds say tasks",
+            "ask fleet_settings holds say site tasks",
             "links realtime rounds",
             "setup settings body health map metrics page placement requests ros2 update",
             "cli events reports traces log",

@@ -272,6 +272,9 @@ pub enum Event {
     /// This witness has learned that people have [changed](crate::Node::change_task) this task. Its record has the new
     /// values.
     TaskChanged(TaskId),
+    /// This witness ignores a robot, because it does not know the resources in the [settings of the fleet](crate::settings).
+    /// It runs an earlier build, or the settings do not reach it. It is heard again as soon as it knows them.
+    RobotOutdated(RobotId),
 }
 
 /// Why a node is kept out of the fleet.

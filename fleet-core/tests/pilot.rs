@@ -1,5 +1,6 @@
 //! A pilot moves its body only when that is safe.
 
+mod new_resources;
 mod rig;
 mod safety;
 mod traffic;

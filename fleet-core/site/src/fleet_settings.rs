@@ -32,6 +32,7 @@ pub struct Tables {
     robot: BTreeMap<String, Table>,
     place: Table,
     round: Table,
+    resource: Table,
 }
 
 #[derive(Deserialize)]
@@ -68,7 +69,11 @@ impl Tables {
         add("parameter", self.parameter, &Key::Parameter)?;
         add("members", self.members, &Key::Members)?;
         add("fleet", self.fleet, &|name| Key::Value(Layer::Fleet, name))?;
-        for (section, table) in [(Section::Place, self.place), (Section::Round, self.round)] {
+        for (section, table) in [
+            (Section::Place, self.place),
+            (Section::Round, self.round),
+            (Section::Resource, self.resource),
+        ] {
             add(section.name(), table, &|name| Key::Site(section, name))?;
         }
         for (group, table) in self.group {

@@ -3,6 +3,7 @@
 //! Each is kept as people wrote it: an inline table of TOML, with the names and coordinates of the map's levels.
 
 use fleet_core::Point;
+use fleet_core::resource::Resource;
 use fleet_core::settings::{Item, Key, Section, Value, Values};
 use fleet_maps::SiteMap;
 use serde::Deserialize;
@@ -10,6 +11,7 @@ use serde::de::DeserializeOwned;
 use toml::{Table, Value as Toml};
 
 use crate::Wrong;
+use crate::resources::{self, ResourceTable};
 use crate::rounds::RoundTable;
 
 /// A named place, as it is written.
@@ -35,6 +37,7 @@ pub fn item(section: Section, name: &str, written: Toml) -> Result<Item, String>
             table.into()
         }
         Section::Round => round(name, written.clone()).map(|_| written)?,
+        Section::Resource => resource(name, written.clone()).map(|_| written)?,
         _ => written,
     };
     Ok(Item::Value(Value::Text(written.to_string())))
@@ -93,12 +96,33 @@ fn point(name: &str, item: &Item, map: Option<&SiteMap>) -> Result<Point, String
     Ok(point)
 }
 
+/// Places the resources of `values` on `map`, which has their [places](with_places).
+///
+/// # Errors
+/// Names the first field that is wrong.
+pub fn resources(values: &Values, map: Option<&SiteMap>) -> Result<Vec<Resource>, Wrong> {
+    let place = |(name, item)| {
+        let key = format!("resource.{name}");
+        let table = table(item).and_then(|written| resource(name, written));
+        resources::place_one(&key, &table.map_err(|error| Wrong::new(&key, error))?, &map)
+    };
+    all(values, Section::Resource).map(place).collect()
+}
+
+fn resource(name: &str, written: Toml) -> Result<ResourceTable, String> {
+    read(named(name, written)?.into())
+}
+
 /// Returns the table of a round, and what its task file would hold.
 pub(crate) fn round(name: &str, written: Toml) -> Result<(RoundTable, String), String> {
     let mut table = named(name, written)?;
     let tasks = match table.insert("tasks".into(), "".into()) {
         Some(Toml::Array(tasks)) => serde_json::to_string(&tasks).map_err(|error| error.to_string())?,
-        _ => return Err(r#"tasks: write the tasks here, as [{ id = "look", site = "gate" }]"#.into()),
+        _ => {
+            return Err(
+                r#"tasks: write the tasks here, as [{ id = "look", stops = [{ site = "gate" }] }]"#.into(),
+            );
+        }
     };
     Ok((read(table.into())?, tasks))
 }

@@ -73,30 +73,36 @@ pub fn place<F: Floor>(
     tables: &[ResourceTable<F::Spot, F::Abilities>],
     floor: &F,
 ) -> Result<Vec<Resource>, Wrong> {
-    let mut resources = Vec::new();
-    for (k, table) in tables.iter().enumerate() {
-        let (key, level) = (format!("resources[{k}]"), table.level.as_deref());
-        if level.is_some() {
-            floor.check_level(&format!("{key}.level"))?;
-        }
-        let mut resource = Resource::new(&table.name, table.kind);
-        resource.capacity = table.capacity.unwrap_or(1);
-        resource.users = floor.abilities(&format!("{key}.abilities"), &table.abilities)?;
-        for (k, name) in table.robots.iter().enumerate() {
-            let robot = floor.robot(&format!("{key}.robots[{k}]"), name)?;
-            resource.users.insert(Ability::of_robot(robot));
-        }
-        for (k, corners) in table.regions.iter().enumerate() {
-            let region = floor.region(&format!("{key}.regions[{k}]"), corners, level)?;
-            resource.regions.push(region);
-        }
-        for (k, spot) in table.stops.iter().enumerate() {
-            let stop = floor.stop(&format!("{key}.stops[{k}]"), spot, level)?;
-            resource.stops.push(stop.into());
-        }
-        resources.push(resource);
+    let place = |(k, table)| place_one(&format!("resources[{k}]"), table, floor);
+    tables.iter().enumerate().map(place).collect()
+}
+
+/// Places the resource that is written under `key`.
+pub(crate) fn place_one<F: Floor>(
+    key: &str,
+    table: &ResourceTable<F::Spot, F::Abilities>,
+    floor: &F,
+) -> Result<Resource, Wrong> {
+    let level = table.level.as_deref();
+    if level.is_some() {
+        floor.check_level(&format!("{key}.level"))?;
     }
-    Ok(resources)
+    let mut resource = Resource::new(&table.name, table.kind);
+    resource.capacity = table.capacity.unwrap_or(1);
+    resource.users = floor.abilities(&format!("{key}.abilities"), &table.abilities)?;
+    for (k, name) in table.robots.iter().enumerate() {
+        let robot = floor.robot(&format!("{key}.robots[{k}]"), name)?;
+        resource.users.insert(Ability::of_robot(robot));
+    }
+    for (k, corners) in table.regions.iter().enumerate() {
+        let region = floor.region(&format!("{key}.regions[{k}]"), corners, level)?;
+        resource.regions.push(region);
+    }
+    for (k, spot) in table.stops.iter().enumerate() {
+        let stop = floor.stop(&format!("{key}.stops[{k}]"), spot, level)?;
+        resource.stops.push(stop.into());
+    }
+    Ok(resource)
 }
 
 /// The floor of a settings file: the site's map, or an open plane without one.

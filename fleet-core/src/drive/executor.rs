@@ -69,6 +69,8 @@ pub struct Executor<B: Body> {
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
     lacks_path: bool,
+    /// How often the resources of the node had changed at its last reply.
+    resource_changes: u64,
     /// What traffic control allowed last. `None` in a fleet without it.
     way: Option<Way>,
     /// Whether that may have changed since.
@@ -100,6 +102,7 @@ impl<B: Body> Executor<B> {
             is_unsafe: false,
             grant: None,
             lacks_path: false,
+            resource_changes: 0,
             way: None,
             is_way_stale: false,
             lines: Lines::default(),
@@ -391,6 +394,11 @@ impl<B: Body> Executor<B> {
                 (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
             },
             is_still: !self.may_roll,
+            drive: match self.stage {
+                Stage::Drive { to, .. } => Some(to),
+                _ => None,
+            },
+            resource_changes: self.resource_changes,
         };
         let Some((mut reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
             // The query may still run, and suspend the robot.
@@ -403,6 +411,7 @@ impl<B: Body> Executor<B> {
         (self.lacks_path, self.is_load_open) = (reply.lacks_path, reply.is_load_open);
         self.set_doubt(reply.doubt);
         self.set_way(reply.way.take());
+        self.follow_resources(&reply);
         if let (Goal::Task(job), None) = (&mut self.goal, reply.doubt) {
             job.permitted = now;
         }
@@ -421,6 +430,18 @@ impl<B: Body> Executor<B> {
             _ => {}
         }
         self.way = way;
+    }
+
+    /// The node's last answer on the way may be for other resources than it has now.
+    fn follow_resources(&mut self, reply: &Reply) {
+        if core::mem::replace(&mut self.resource_changes, reply.resource_changes) == reply.resource_changes {
+            return;
+        }
+        match self.stage {
+            Stage::Drive { .. } if reply.is_drive_barred => self.halt(),
+            Stage::Rest | Stage::Wait(_) => self.stage = Stage::Ask,
+            _ => {}
+        }
     }
 
     fn has_lost_resource(&self, reply: &Reply) -> bool {
@@ -543,7 +564,7 @@ impl<B: Body> Executor<B> {
         }
         self.body.drive(to);
         let grant = self.grant;
-        (self.stage, self.may_roll) = (Stage::Drive { is_last, grant }, true);
+        (self.stage, self.may_roll) = (Stage::Drive { to, is_last, grant }, true);
     }
 
     /// The body has no command, and traffic control allows `way`.

@@ -101,6 +101,9 @@ pub(super) struct Query {
     /// What the robot wants of the floor if nothing is in doubt, and whether the body neither drives nor brakes.
     pub(super) intent: Intent,
     pub(super) is_still: bool,
+    /// Where the body drives to, and how often the resources had changed at the last reply.
+    pub(super) drive: Option<Place>,
+    pub(super) resource_changes: u64,
 }
 
 /// What the node allows at present.
@@ -124,6 +127,9 @@ pub(super) struct Reply {
     /// `None` without traffic control.
     pub(super) way: Option<Way>,
     pub(super) is_goal_taken: bool,
+    pub(super) resource_changes: u64,
+    /// Whether the resources have changed, and the drive now needs one that the robot does not hold.
+    pub(super) is_drive_barred: bool,
 }
 
 impl Query {
@@ -144,6 +150,10 @@ impl Query {
         };
         reply.way = turn.node.way(turn.now, posture, turn.travel);
         reply.is_goal_taken = turn.node.is_goal_taken();
+        let drive = self
+            .drive
+            .filter(|_| reply.resource_changes != self.resource_changes);
+        reply.is_drive_barred = drive.is_some_and(|to| !turn.node.holds_way_to(turn.now, to, turn.travel));
         (reply, result)
     }
 
@@ -207,6 +217,8 @@ impl Query {
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
             way: None,
             is_goal_taken: false,
+            resource_changes: node.resource_changes(),
+            is_drive_barred: false,
         }
     }
 }

@@ -31,8 +31,12 @@ pub(super) enum Stage {
     Ask,
     /// The node has told the body to wait, and is asked again at this time.
     Wait(Time),
-    /// The body drives, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
-    Drive { is_last: bool, grant: Option<u64> },
+    /// The body drives `to` a place, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
+    Drive {
+        to: Place,
+        is_last: bool,
+        grant: Option<u64>,
+    },
     /// The body follows the lines of its granted way. It was told of this epoch of resources.
     Follow { grant: Option<u64> },
     /// The body is at its stop and may not begin, for this reason, until about this time.

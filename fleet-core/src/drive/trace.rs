@@ -164,6 +164,9 @@ impl<'a> Line<'a> {
             Event::RobotRefused(robot) => {
                 Line::error("the robot does not keep to traffic control, and gets no tasks").robot(*robot)
             }
+            Event::RobotOutdated(robot) => {
+                Line::error("the robot lacks the resources of the settings, and gets no tasks").robot(*robot)
+            }
             Event::RobotJoined(robot) => Line::info("the robot has joined").robot(*robot),
             Event::RobotLost(robot) => Line::warn("the robot is lost").robot(*robot),
             Event::Awarded(awarded) => {

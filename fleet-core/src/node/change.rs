@@ -57,6 +57,6 @@ impl Node {
             .as_ref()
             .is_some_and(|coordinator| coordinator.can_complete_change(now))
             && self.extensions.store.is_handed_over(&self.config)
-            && self.extensions.resources.can_complete_change(&self.config)
+            && self.extensions.resources.can_complete_change(self.config())
     }
 }

@@ -1,6 +1,7 @@
 //! Lends a node's parts to one input, and lets each of them do what follows from it.
 
 use super::{Node, Parts};
+use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::message::{Compare, Heartbeat, Message};
@@ -10,6 +11,15 @@ use crate::travel::Travel;
 use crate::urgency::PriorityScheme;
 
 impl Node {
+    /// Returns the settings that this node uses at present, with the built-in parameters and the resources of the
+    /// [fleet's settings](crate::settings).
+    pub const fn config(&self) -> &Config {
+        match &self.live_config {
+            Some(config) => config,
+            None => &self.config,
+        }
+    }
+
     pub(super) fn with<R>(
         &mut self,
         now: Time,
@@ -105,7 +115,8 @@ impl Parts<'_> {
                 }
             }
             Message::Hello { boot, .. } | Message::Heartbeat(Heartbeat { boot, .. })
-                if !self.extensions.movement.admits(from.robot(), boot, cx) => {}
+                if !self.extensions.movement.admits(from.robot(), boot, cx)
+                    || !self.knows_resources(from.robot(), boot, cx) => {}
             Message::Hello { .. }
             | Message::Heartbeat(_)
             | Message::Bids(_)

@@ -130,7 +130,7 @@ use crate::wire;
 pub struct Node {
     id: NodeId,
     config: Config,
-    /// `config` with the built-in parameters, once the fleet has settings.
+    /// `config` with the built-in parameters and the added resources, once the fleet has settings.
     live_config: Option<Box<Config>>,
     calendar: Calendar,
     /// The calendars of the other nodes.
@@ -246,6 +246,7 @@ impl Node {
             self.count_from(last.saturating_add(1));
         }
         self.extensions.recover(&mut entries);
+        self.recover_settings();
         self.remembers = !entries.is_empty();
         if let Some(robot) = &mut self.robot
             && robot.recover(&entries)
@@ -317,15 +318,6 @@ impl Node {
     /// Returns the id of this node in the network.
     pub const fn id(&self) -> NodeId {
         self.id
-    }
-
-    /// Returns the settings that this node uses at present, with the built-in parameters of the
-    /// [fleet's settings](crate::settings).
-    pub const fn config(&self) -> &Config {
-        match &self.live_config {
-            Some(config) => config,
-            None => &self.config,
-        }
     }
 
     /// Returns the robot on this node, as the node knows it. `None` if the node has no robot.
@@ -466,7 +458,7 @@ impl Node {
             Some(robot) => {
                 let moved = robot.moved(pose);
                 // Without resources, a robot without a pose is in nobody's way.
-                if moved.is_ok() || !self.config.resources.is_empty() {
+                if moved.is_ok() || !self.config().resources.is_empty() {
                     self.extensions.resources.note_pose(moved.is_ok());
                 }
                 moved

@@ -27,7 +27,7 @@ pub(super) struct LiveSettings {
     pub(super) evidence: Option<Evidence>,
     parameters: Arc<Parameters>,
     strategy: Option<Strategy>,
-    /// Whether the node has yet to apply `parameters` to its `Config`.
+    /// Whether the node has yet to apply `parameters` and the resources to its `Config`.
     has_changed: bool,
     /// Whether the node's robot was unhealthy after the last input.
     pub(super) is_ill: bool,
@@ -44,12 +44,33 @@ impl Node {
     /// Derives the settings in use from the node's own, which stay as they are because nodes compare them when they meet.
     /// Call this after each change of either.
     pub(super) fn refresh_config(&mut self) {
-        let parameters = &self.extensions.settings.parameters;
-        self.live_config = (parameters.version() > 0).then(|| {
+        let (parameters, placed) = (
+            &self.extensions.settings.parameters,
+            self.fleet_settings().placed(),
+        );
+        let live = (parameters.version() > 0 || placed.version > 0).then(|| {
             let mut config = Box::new(self.config.clone());
             (parameters.iter()).for_each(|(name, value)| built_in::apply(&mut config, name, value));
+            crate::resource::extend(&mut config.resources, &placed.resources);
             config
         });
+        let [before, after] = [&self.live_config, &live].map(|it| it.as_deref().unwrap_or(&self.config));
+        self.extensions
+            .resources
+            .change(&before.resources, &after.resources);
+        self.live_config = live;
+    }
+
+    /// Takes the settings from the journal before the first input: a witness drops its records of bodies in resources that it lacks.
+    pub(super) fn recover_settings(&mut self) {
+        if let Some(Ok(settings)) = self
+            .document(DOCUMENT)
+            .map(Document::value)
+            .map(FleetSettings::decode)
+        {
+            self.extensions.settings.settings = settings;
+            self.refresh_config();
+        }
     }
 
     /// Returns the latest settings of the fleet that this node knows.
@@ -73,6 +94,9 @@ impl Node {
     ///
     /// # Errors
     /// If the change is not valid, is for another version, or this node cannot write now. Nothing has changed then.
+    ///
+    /// A resource cannot be removed or changed while it is held for a watched robot, or a robot stands in it without a lease.
+    /// Under [traffic control](crate::movement) none can be added or changed.
     pub fn change_settings(
         &mut self,
         now: Time,
@@ -83,12 +107,15 @@ impl Node {
             .document(DOCUMENT)
             .map(Document::value)
             .map(FleetSettings::decode);
-        let next = present.transpose()?.unwrap_or_default().changed_within(
+        let present = present.transpose()?.unwrap_or_default();
+        let next = present.changed_within(
             change,
             self.calendar.at(now).utc,
             crate::store::room(&self.config),
         )?;
         next.check_against(&self.config)?;
+        present.check_placed(change)?;
+        self.check_resources(now, present.resources(), next.resources())?;
         Ok(self.write_document(now, DOCUMENT, change.expected, next.encode(), travel)?)
     }
 }
@@ -127,6 +154,7 @@ impl Parts<'_> {
             (live.parameters, live.has_changed) = (Arc::new(parameters), true);
             cx.out.event(Event::Parameters(live.parameters.clone()));
         }
+        live.has_changed |= live.settings.placed() != settings.placed();
         // A robot that fell ill in an earlier stage of the same values has no excuse in the next.
         let is_blamed = |evidence: &Evidence| evidence.blames(self.id.robot());
         let is_same =

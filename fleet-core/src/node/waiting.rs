@@ -26,7 +26,7 @@ impl Node {
         let why = self
             .coordinator
             .as_ref()?
-            .why_waiting(task, queue, moment, &self.config);
+            .why_waiting(task, queue, moment, self.config());
         let goes_on = matches!(
             why,
             None | Some(Waiting::Planned { .. } | Waiting::RobotCharging(_))
@@ -61,7 +61,7 @@ impl Node {
         let (queue, now) = (self.extensions.resources.queue(), self.calendar.at(now));
         self.coordinator
             .as_ref()?
-            .condition(robot, queue, now, &self.config)
+            .condition(robot, queue, now, self.config())
     }
 
     /// Says who holds the resources that `robot` waits for. If some of them are full, only those are the reason.
@@ -78,7 +78,7 @@ impl Node {
             }
         };
         let fill = |awaited: &mut Awaited| {
-            let resource = resource::find(&self.config.resources, &awaited.resource);
+            let resource = resource::find(&self.config().resources, &awaited.resource);
             let Some(usage) = resource.map(|resource| self.usage_of(resource, now)) else {
                 return false;
             };

@@ -1,6 +1,7 @@
 //! Bays, doors, lifts, narrow zones, docks and chargers: what only a few robots may use at a time.
 //!
-//! Name them in [`Config::resources`](crate::Config::resources). A robot's program asks
+//! Name them in [`Config::resources`](crate::Config::resources), or [add them](crate::settings::Change::set_resources)
+//! while the fleet works. A robot's program asks
 //! [`Node::next_move`](crate::Node::next_move) before it drives. Equipment checks epochs with a [`Fence`].
 //!
 //! # Protocol
@@ -65,11 +66,11 @@ pub use presence::PresenceRecord;
 pub(crate) use presence::{PRESENCE_KIND, Position, PresenceMessage, Stall, Stamp};
 pub(crate) use queue::Queue;
 pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
-pub(crate) use site::{chargers, check_name, find};
+pub(crate) use site::{chargers, check_name, extend, find};
 pub(crate) use table::Table;
 #[cfg(feature = "sim")]
 pub(crate) use way::Ways;
-pub(crate) use way::{is_barred, is_near};
+pub(crate) use way::{is_barred, is_near, is_open};
 
 use crate::ids::NodeId;
 use crate::place::Place;

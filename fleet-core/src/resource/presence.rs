@@ -25,6 +25,10 @@ pub(crate) enum PresenceMessage {
     Copy(NodeId, Presence),
     /// What the witness with this restart count knows after a `Copy`.
     Copied(u32, NodeId, Presence),
+    /// A witness asks a robot which resources of the fleet's settings it knows.
+    AskVersion,
+    /// The robot's restart count, and the version of the settings that has last changed its resources.
+    Version(u32, u64),
 }
 
 /// Orders what one robot has said: its restart count, then its own clock.

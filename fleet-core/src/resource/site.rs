@@ -219,3 +219,12 @@ pub(crate) fn chargers(resources: &[Resource]) -> impl Iterator<Item = &Resource
 pub(crate) fn find<'a>(resources: &'a [Resource], name: &str) -> Option<&'a Resource> {
     resources.iter().find(|resource| resource.name == name)
 }
+
+/// Appends those of `more` whose names are free. So the first keep their positions.
+pub(crate) fn extend(resources: &mut Vec<Resource>, more: &[Resource]) {
+    for resource in more {
+        if find(resources, &resource.name).is_none() {
+            resources.push(resource.clone());
+        }
+    }
+}

@@ -37,6 +37,17 @@ pub(crate) fn is_barred(
     needs.any(|needs| needs.iter().any(|k| is_closed(&resources[*k])))
 }
 
+/// Whether the way between two places is known, and leads only through resources that the robot `holds`.
+pub(crate) fn is_open(
+    resources: &[Resource],
+    [from, to]: [Place; 2],
+    holds: impl Fn(&str) -> bool,
+    travel: &mut dyn Travel,
+) -> bool {
+    let needs = Ways::new(resources, &[to], None, travel).between(from, to);
+    needs.is_some_and(|needs| needs.iter().all(|k| holds(&resources[*k].name)))
+}
+
 /// A map, and the parts of its floor that a robot needs a resource for.
 pub(crate) struct Ways<'a> {
     resources: &'a [Resource],

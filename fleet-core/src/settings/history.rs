@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::layers::{self, Item, Key, Parameters, Values};
-use super::{SettingsError, built_in, canaries, invalid, site, stages};
+use super::{Placed, Section, SettingsError, built_in, canaries, invalid, site, stages};
 use crate::config::Config;
 use crate::ids::RobotId;
+use crate::resource::Resource;
 use crate::store::{MAX_VALUE, WriteError};
 use crate::time::UtcTime;
 
@@ -37,6 +38,8 @@ pub struct FleetSettings {
     history: Vec<Revision>,
     /// The version that the first revision leads back to. It was for all robots.
     oldest: u64,
+    #[serde(skip)]
+    placed: Placed,
 }
 
 /// How one version came about.
@@ -72,6 +75,8 @@ pub struct Change {
     /// Any number. It helps a writer that has missed the answer to [find its change](FleetSettings::version_made_by).
     pub request: u64,
     edits: Edits,
+    #[serde(skip)]
+    resources: Option<Vec<Resource>>,
 }
 
 impl Change {
@@ -84,6 +89,7 @@ impl Change {
             stage: settings.stage().map(String::from),
             request: 0,
             edits: Vec::new(),
+            resources: None,
         }
     }
 
@@ -96,6 +102,14 @@ impl Change {
     /// [`FleetSettings::values_at`].
     pub fn replace(&mut self, before: &Values, after: &Values) {
         self.edits.extend(edits(before, after));
+    }
+
+    /// Sets all resources that nodes obey beside those of their [`Config`]. A change to [`Section::Resource`] needs this.
+    ///
+    /// Call it where the map is, at the witness: it is not serialised with the change. The history does not keep it either, so
+    /// a rollback calls it again.
+    pub fn set_resources(&mut self, resources: Vec<Resource>) {
+        self.resources = Some(resources);
     }
 
     /// Returns what this change makes of `values`.
@@ -190,6 +204,28 @@ impl FleetSettings {
         &self.values
     }
 
+    /// Returns the resources that the latest version [adds](Change::set_resources) to those of the nodes.
+    pub fn resources(&self) -> &[Resource] {
+        &self.placed.resources
+    }
+
+    pub(crate) const fn placed(&self) -> &Placed {
+        &self.placed
+    }
+
+    /// Checks that `change` does not write of resources that no node would obey.
+    pub(crate) fn check_placed(&self, change: &Change) -> Result<(), SettingsError> {
+        let after = change.applied_to(&self.values);
+        let mut keys = layers::differences(&self.values, &after).map(|(key, ..)| key);
+        match keys.find(|key| matches!(key, Key::Site(Section::Resource, _)) && change.resources.is_none()) {
+            Some(key) => Err(invalid(
+                key,
+                "is not placed on the map: call Change::set_resources",
+            )),
+            None => Ok(()),
+        }
+    }
+
     /// Returns what `version` said. `None` if the history does not have it.
     pub fn values_at(&self, version: u64) -> Option<Values> {
         let mut values = self.values.clone();
@@ -255,6 +291,12 @@ impl FleetSettings {
         }
         let mut next = self.clone();
         edit(&mut next.values, &change.edits);
+        if let Some(resources) = &change.resources
+            && next.placed.set(resources, present.saturating_add(1))?
+            && change.stage.is_some()
+        {
+            return Err(invalid("resource", site::UNSTAGED));
+        }
         next.check(change)?;
         // Times must rise, because they order the changes of the strategy.
         let earliest = self
@@ -272,7 +314,7 @@ impl FleetSettings {
             undo: edits(&next.values, &self.values),
         });
         if change.stage.is_some() {
-            site::check_unstaged(&self.values, &next.values)?;
+            check_unstaged(&self.values, &next.values)?;
         }
         next.check_stage()?;
         next.trim(room.saturating_sub(if change.stage.is_some() { ROLLBACK_BYTES } else { 0 }))?;
@@ -280,7 +322,7 @@ impl FleetSettings {
     }
 
     fn check(&self, change: &Change) -> Result<(), SettingsError> {
-        let bytes = encode(&converted(&self.values, site::pack)).len();
+        let bytes = encode(&self.packed().values).len();
         if bytes > VALUE_BYTES {
             return Err(WriteError::TooLarge {
                 bytes,
@@ -343,7 +385,13 @@ impl FleetSettings {
 
     /// Encodes the settings as the value of their [document](super::DOCUMENT).
     pub fn encode(&self) -> Vec<u8> {
-        encode(&self.converted(site::pack))
+        encode(&self.packed())
+    }
+
+    fn packed(&self) -> Self {
+        let mut packed = self.converted(site::pack);
+        self.placed.pack(&mut packed.values);
+        packed
     }
 
     fn converted(&self, convert: Convert) -> Self {
@@ -355,6 +403,7 @@ impl FleetSettings {
             values: converted(&self.values, convert),
             history,
             oldest: self.oldest,
+            placed: Placed::default(),
         }
     }
 
@@ -363,10 +412,12 @@ impl FleetSettings {
     /// # Errors
     /// If the bytes are damaged, or of a later format.
     pub fn decode(bytes: &[u8]) -> Result<Self, SettingsError> {
-        match postcard::take_from_bytes(bytes) {
-            Ok(((FORMAT, settings), [])) => Ok(Self::converted(&settings, site::unpack)),
-            _ => Err(SettingsError::Unreadable),
-        }
+        let Ok(((FORMAT, packed), [])) = postcard::take_from_bytes(bytes) else {
+            return Err(SettingsError::Unreadable);
+        };
+        let mut settings = Self::converted(&packed, site::unpack);
+        settings.placed = Placed::unpack(&mut settings.values).ok_or(SettingsError::Unreadable)?;
+        Ok(settings)
     }
 }
 
@@ -379,6 +430,14 @@ fn converted(values: &Values, convert: Convert) -> Values {
         .iter()
         .map(|(key, item)| convert((key.clone(), Some(item.clone()))));
     edits.filter_map(|(key, item)| Some((key, item?))).collect()
+}
+
+/// All robots share one site.
+fn check_unstaged(stable: &Values, staged: &Values) -> Result<(), SettingsError> {
+    match layers::differences(stable, staged).find(|(key, ..)| matches!(key, Key::Site(..))) {
+        Some((key, ..)) => Err(invalid(key, site::UNSTAGED)),
+        None => Ok(()),
+    }
 }
 
 fn edits(before: &Values, after: &Values) -> Edits {

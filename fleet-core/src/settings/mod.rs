@@ -44,6 +44,7 @@ use alloc::string::String;
 
 pub use history::{Change, FleetSettings, Revision};
 pub use layers::{Item, Key, Layer, Parameters, Values, differences};
+use site::Placed;
 pub use site::Section;
 pub(crate) use trial::{Trial, Verdict};
 pub use value::{Parameter, Value};
@@ -81,7 +82,7 @@ pub enum SettingsError {
     Store(#[from] WriteError),
 }
 
-fn invalid(key: impl core::fmt::Display, problem: impl Into<String>) -> SettingsError {
+pub(crate) fn invalid(key: impl core::fmt::Display, problem: impl Into<String>) -> SettingsError {
     SettingsError::Invalid {
         key: alloc::format!("{key}"),
         problem: problem.into(),

@@ -192,3 +192,17 @@ fn robots_that_stand_in_one_place_are_told_so() {
     let holder = site.chief.node().floor(site.now).unwrap().holders.remove(0);
     assert_eq!(holder.wait.unwrap().1, Blockage::TooNear(other));
 }
+
+#[test]
+fn no_resource_is_added_while_traffic_control_works() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.wait(1);
+    let refused = site.set_resources(&[super::rig::door()]).unwrap_err().to_string();
+    assert!(refused.contains("resource.door: traffic control"), "{refused}");
+
+    let mut site = Site::new(config(), []);
+    site.wait(1);
+    site.set_resources(&[super::rig::door()]).unwrap();
+    let refused = site.chief.node_mut().control_movement(rules(1)).unwrap_err();
+    assert_eq!(refused.field, "resources");
+}

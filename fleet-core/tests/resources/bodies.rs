@@ -1,6 +1,7 @@
 //! A body holds the resource that it stands in, with or without a lease.
 
 use fleet_core::resource::FreeError;
+use fleet_core::settings::Change;
 use fleet_core::travel::{PlaceError, Travel};
 
 use super::*;
@@ -337,4 +338,70 @@ fn frames_and_entries_about_bodies_keep_their_recorded_format() {
     ))
     .unwrap();
     assert_eq!(site.of_bodies, recorded.lines().collect::<Vec<_>>());
+}
+
+/// The same site, whose resources have come by the settings of the fleet. These robots never hear of them.
+fn site_of_settings(earlier: &[u128]) -> Site {
+    let mut resources = Vec::new();
+    let mut site = Site::with(|config| resources = std::mem::take(&mut config.resources));
+    site.earlier = earlier.iter().copied().map(id).collect();
+    site.set_resources(resources).unwrap();
+    site
+}
+
+impl Site {
+    fn set_resources(&mut self, resources: Vec<Resource>) -> Result<(), String> {
+        let mut change = Change::new(self.nodes[&id(102)].fleet_settings(), "anna", "a test");
+        change.set_resources(resources);
+        self.at(102)
+            .change_settings(&change)
+            .map_err(|error| error.to_string())?;
+        self.run(2);
+        Ok(())
+    }
+}
+
+#[test]
+fn a_resource_of_the_settings_keeps_a_lost_robot_through_restarts_and_is_not_removed_under_it() {
+    let mut site = site_of_settings(&[]);
+    site.enter(IN_DOOR);
+    site.run(1);
+    site.nodes.remove(&id(1));
+    for witness in WITNESSES {
+        site.restart_with_journal(witness, 2);
+        assert_eq!(site.holders(witness, "door").len(), 1);
+    }
+    site.assert_door_is_kept_from_robot_2();
+    let refused = site.set_resources(Vec::new()).unwrap_err();
+    assert!(refused.contains("may stand in it"), "{refused}");
+    site.free_after(1, None).unwrap();
+    site.run(1);
+    site.nodes.remove(&id(101));
+    site.run(10);
+    let (epoch, resources) = (
+        site.epoch(2).unwrap(),
+        site.nodes[&id(2)].config().resources.clone(),
+    );
+
+    // A door that comes back goes on with its epochs, or its controller would refuse them.
+    site.set_resources(Vec::new()).unwrap();
+    assert_eq!(
+        (site.epoch(2), site.at(3).next_move(Some(IN_BAY))),
+        (None, Move::Direct)
+    );
+    site.set_resources(resources).unwrap();
+    site.ask(3);
+    assert!(site.epoch(3) > Some(epoch));
+}
+
+#[test]
+fn a_robot_that_does_not_confirm_new_resources_is_left_out_until_it_does() {
+    let mut site = site_of_settings(&[3]);
+    let alive = |site: &Site| site.nodes[&id(101)].members().filter(|it| it.is_alive()).count();
+    assert_eq!(alive(&site), 3);
+    site.run(30);
+    assert_eq!(alive(&site), 2);
+    site.earlier.clear();
+    site.run(5);
+    assert_eq!(alive(&site), 3);
 }

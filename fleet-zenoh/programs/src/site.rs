@@ -1,11 +1,18 @@
 //! The site as it is at present: what an orchestrator's files have, and what the settings of the fleet add.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 
-use fleet_core::{Event, Node};
+use fleet_core::resource::Resource;
+use fleet_core::settings::Change;
+use fleet_core::{Event, Node, Turn};
 use fleet_maps::SiteMap;
 use fleet_site::parts;
+use fleet_zenoh::Handle;
 use tracing::warn;
+
+/// The time between two tries to store resources that the map has moved.
+const RETRY: Duration = Duration::from_secs(1);
 
 /// Follows the settings of the fleet. Clones see the same site.
 #[derive(Clone, Default)]
@@ -16,6 +23,9 @@ struct State {
     of_files: Option<SiteMap>,
     present: Option<SiteMap>,
     rounds_of_files: Vec<String>,
+    /// A version of the settings that has its resources elsewhere than this map, and where they belong.
+    misplaced: Option<(u64, Vec<Resource>)>,
+    tried: Option<Instant>,
 }
 
 impl Site {
@@ -41,18 +51,58 @@ impl Site {
         self.lock().rounds_of_files.iter().any(|other| other == name)
     }
 
-    /// Takes over the places if `event` tells of new settings.
+    /// Takes over the site if `event` tells of new settings.
     pub(crate) fn follow(&self, event: &Event, node: &Node) {
-        if !matches!(event, Event::Parameters(_)) {
-            return;
+        if matches!(event, Event::Parameters(_)) {
+            self.read(node);
         }
-        let map = self.map_of_files();
-        // Each place was checked when it was added, but the files may have another map by now.
+    }
+
+    /// Takes over the site from the settings that `node` has.
+    pub(crate) fn read(&self, node: &Node) {
+        let (map, settings) = (self.map_of_files(), node.fleet_settings());
+        // Each part was checked when it was added, but the files may have another map by now.
         let fits = |place: Result<_, _>| place.inspect_err(|wrong| warn!("settings: {wrong}")).ok();
-        let places: Vec<_> = parts::places(node.fleet_settings().values(), map.as_ref())
+        let places: Vec<_> = parts::places(settings.values(), map.as_ref())
             .filter_map(fits)
             .collect();
-        self.lock().present = map.map(|map| map.with_places(places));
+        let map = map.map(|map| map.with_places(places));
+        let resources = parts::resources(settings.values(), map.as_ref())
+            .inspect_err(|wrong| warn!("settings: {wrong}; the resources stay where they were"));
+        let misplaced = resources
+            .ok()
+            .filter(|resources| resources != settings.resources());
+        if misplaced.is_some() {
+            warn!(
+                "settings: their resources lie elsewhere on this map; the leader moves them, unless one is held"
+            );
+        }
+        let mut state = self.lock();
+        (state.present, state.misplaced) = (map, misplaced.map(|resources| (settings.version(), resources)));
+    }
+
+    /// Lets the leader move the resources of the settings to where a new map has them. Call this often.
+    pub(crate) fn keep(&self, node: &Handle) {
+        let mut state = self.lock();
+        let is_due = state.tried.is_none_or(|tried| tried.elapsed() >= RETRY);
+        let Some((version, resources)) = state.misplaced.clone().filter(|_| is_due) else {
+            return;
+        };
+        state.tried = Some(Instant::now());
+        drop(state);
+        // What fails now is tried again.
+        let _ = node.post(move |turn: &mut Turn<'_>| {
+            let mut change = Change::new(
+                turn.node.fleet_settings(),
+                "leader",
+                "the resources follow the map",
+            );
+            change.expected = version;
+            change.set_resources(resources);
+            if turn.leads() {
+                let _ = turn.change_settings(&change);
+            }
+        });
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {

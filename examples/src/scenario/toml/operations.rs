@@ -95,9 +95,17 @@ fn change(key: &str, mut table: toml::Table, names: &Names<'_>) -> Result<Change
         .map_err(|error| Wrong::new(key, error.message()))?;
     let stage = tables.stage.take();
     let values = tables.values(&|name| names.robot("", name).map_err(|wrong| wrong.message));
+    let values = values.map_err(|error| Wrong::new(key, error))?;
+    if let Some(part) = values
+        .keys()
+        .find(|key| matches!(key, fleet_core::settings::Key::Site(..)))
+    {
+        let message = "the site of a scenario does not change: put this beside the robots and tasks";
+        return Err(Wrong::new(format!("{key}.{part}"), message));
+    }
     Ok(Change {
         at: Time::ZERO + at,
-        values: values.map_err(|error| Wrong::new(key, error))?,
+        values,
         stage,
     })
 }

@@ -107,6 +107,13 @@ fn note(event: &Event, names: &dyn Names) -> Option<LogEvent> {
             ),
         ),
         Event::TaskChanged(task) => (false, format!("{} is changed", names.task(*task))),
+        Event::RobotOutdated(robot) => (
+            true,
+            format!(
+                "{} is refused: it lacks the resources of the settings",
+                names.robot(*robot)
+            ),
+        ),
         Event::Drained(robot) => (false, format!("{} is drained", names.robot(*robot))),
         _ => return None,
     };

@@ -104,6 +104,17 @@ impl Written {
         self.map = map;
     }
 
+    /// Returns whether `task` names a place that the map does not have.
+    pub fn lacks_name_in(&self, task: &Value) -> bool {
+        let is_unknown = |stop: &Value| stop["site"].is_string() && point(stop, self.map.as_ref()).is_err();
+        task["stops"].as_array().into_iter().flatten().any(is_unknown)
+    }
+
+    /// Returns the map that places are checked against.
+    pub const fn map(&self) -> Option<&SiteMap> {
+        self.map.as_ref()
+    }
+
     /// Replaces the places that need a map by numbers.
     ///
     /// # Errors

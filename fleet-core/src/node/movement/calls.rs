@@ -21,10 +21,15 @@ impl Node {
     /// that has none, is [kept out](Self::kept_out). After a change of those, the table of grants begins anew.
     ///
     /// # Errors
-    /// If this node is no witness, or a [resource](crate::resource) does not admit all robots.
+    /// If this node is no witness, or a [resource](crate::resource) does not admit all robots, or is one of the
+    /// [fleet's settings](crate::settings).
     pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {
         if self.coordinator.is_none() {
             return Err(Invalid::new("witnesses", Problem::Other("must name this node")));
+        }
+        if !self.fleet_settings().resources().is_empty() {
+            let problem = "cannot be in the settings of the fleet under traffic control: start without that, and move them into the files";
+            return Err(Invalid::new("resources", Problem::Other(problem)));
         }
         let leader = Leader::new(rules.clone(), &self.config.resources)?;
         self.gate.agreed.set_traffic(&rules.summary());

@@ -38,6 +38,10 @@ enum Conduct {
 }
 
 impl Movement {
+    pub(super) const fn is_leader(&self) -> bool {
+        self.leader.is_some()
+    }
+
     pub(super) fn next_timeout(&self) -> Option<Time> {
         let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
         self.follower.next_timeout().into_iter().chain(leader).min()

@@ -23,8 +23,10 @@ impl Node {
     /// Call this while the robot stands, after [`moved`](Self::moved): before each drive to a stop, charger or refuge,
     /// and with `None` when the robot becomes idle, so that it makes room. Repeat it until the answer is
     /// [`Move::Direct`]. That is the only answer at a site without resources.
+    ///
+    /// [`Event::Parameters`](crate::Event::Parameters) may bring other resources. If it does, stop the robot and ask again.
     pub fn next_move(&mut self, now: Time, goal: Option<Place>, travel: &mut dyn Travel) -> Move {
-        if self.config.resources.is_empty() {
+        if self.config().resources.is_empty() {
             return Move::Direct;
         }
         if !self.takes_part() {
@@ -59,7 +61,11 @@ impl Node {
     /// Returns whether [`permit`](Self::permit) refuses `task` only for lack of a resource. Either the lease for the robot's
     /// way has ended, or the robot is in a resource of its next stop without holding it.
     pub fn lacks_resource(&self, task: TaskId, now: Time) -> bool {
-        let Some(robot) = self.robot.as_ref().filter(|_| !self.config.resources.is_empty()) else {
+        let Some(robot) = self
+            .robot
+            .as_ref()
+            .filter(|_| !self.config().resources.is_empty())
+        else {
             return false;
         };
         if robot.permit(task, now).is_none() {
@@ -81,7 +87,7 @@ impl Node {
     ) -> impl Iterator<Item = &resource::Resource> {
         let stop = self.robot.as_ref().and_then(|robot| robot.next_stop(task));
         let held = [Purpose::Way, Purpose::Charging].map(|purpose| self.resource_permit(&purpose, now));
-        self.config.resources.iter().filter(move |resource| {
+        self.config().resources.iter().filter(move |resource| {
             let is_held = held
                 .iter()
                 .flatten()
@@ -107,7 +113,7 @@ impl Node {
     ) -> Result<(), Invalid> {
         self.note(|| Input::Hold(now, robot, resource, span));
         resource::check_name("robot", robot)?;
-        if resource::find(&self.config.resources, resource).is_none() {
+        if resource::find(&self.config().resources, resource).is_none() {
             return Err(Invalid::new("resource", Problem::Unknown(resource.to_string())));
         }
         let key = (robot.to_string(), resource.to_string());
@@ -143,7 +149,7 @@ impl Node {
         self.note(|| Input::Free(now, robot, resource));
         let coordinator = self.coordinator.as_ref().filter(|_| self.is_admitted());
         let member = coordinator.ok_or(FreeError::NotAWitness)?.member(robot);
-        if let Some(name) = resource.filter(|name| resource::find(&self.config.resources, name).is_none()) {
+        if let Some(name) = resource.filter(|name| resource::find(&self.config().resources, name).is_none()) {
             return Err(FreeError::Unknown(name.to_string()));
         }
         if member.is_some_and(|member| member.is_responsive(now, &self.config)) {
@@ -158,7 +164,7 @@ impl Node {
 
     /// Returns who holds each resource and who waits for it. Only a witness knows of any.
     pub fn resource_usage(&self, now: Time) -> impl Iterator<Item = Usage<'_>> {
-        self.config
+        self.config()
             .resources
             .iter()
             .map(move |resource| self.usage_of(resource, now))
@@ -168,7 +174,7 @@ impl Node {
         self.extensions
             .resources
             .witness
-            .usage(resource, now, &self.config)
+            .usage(resource, now, self.config())
     }
 }
 

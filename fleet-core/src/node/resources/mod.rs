@@ -1,6 +1,7 @@
 //! A node's part in sharing [resources](crate::resource): its frames and journal entries.
 
 mod calls;
+mod changes;
 mod claim;
 mod occupants;
 mod passage;
@@ -8,18 +9,22 @@ mod reporter;
 mod requests;
 mod robot;
 mod send;
+mod versions;
 mod witness;
 
+use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Parts;
 use crate::context::Context;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
 use crate::resource::{Guide, Message, PresenceMessage, Queue, Record};
 use crate::time::Time;
 use reporter::Reporter;
 use requests::Requests;
+use versions::Versions;
 use witness::Witness;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -32,9 +37,18 @@ pub(super) struct Resources {
     sent_to_charger: bool,
     /// Before this time the robot asks for no charger, because the map had no path to the last one.
     next_charger: Time,
+    /// How often the resources have changed, and those whose requests the robot has yet to end.
+    changes: u64,
+    outdated: BTreeSet<String>,
+    versions: Versions,
 }
 
 impl Resources {
+    /// After the last resource is gone, releases and reports must still end what was granted.
+    const fn is_unused(&self, config: &crate::config::Config) -> bool {
+        config.resources.is_empty() && self.changes == 0
+    }
+
     pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
         for entry in entries.extract_if(.., |entry| {
             matches!(entry, Entry::Resource(_) | Entry::Presence(_))
@@ -103,7 +117,7 @@ impl Parts<'_> {
         cx: &mut Context<'_>,
     ) {
         // Only the majorities of one edition and the next are sure to meet.
-        if edition != cx.config.edition || cx.config.resources.is_empty() {
+        if edition != cx.config.edition || self.extensions.resources.is_unused(cx.config) {
             return;
         }
         let Resources {
@@ -124,11 +138,18 @@ impl Parts<'_> {
     }
 
     pub(super) fn handle_presence(&mut self, from: NodeId, message: PresenceMessage, cx: &mut Context<'_>) {
-        if cx.config.resources.is_empty() {
+        let resources = &mut self.extensions.resources;
+        if resources.is_unused(cx.config) {
             return;
         }
-        let resources = &mut self.extensions.resources;
         match (message, self.robot.as_ref(), self.coordinator.as_ref()) {
+            (PresenceMessage::AskVersion, Some(robot), _) if cx.config.is_witness(from) => {
+                let version = self.extensions.settings.settings.placed().version;
+                send::send_presence(from, &PresenceMessage::Version(robot.boot(), version), cx);
+            }
+            (PresenceMessage::Version(boot, version), ..) => {
+                resources.versions.hear(from.robot(), (boot, version));
+            }
             (PresenceMessage::Ask(stamp), Some(robot), _) if cx.config.is_witness(from) => {
                 let requests = &mut resources.requests;
                 resources
@@ -143,11 +164,24 @@ impl Parts<'_> {
         }
     }
 
+    /// Whether this start of a robot knows the resources of the fleet's settings, or may still take its time.
+    pub(super) fn knows_resources(&mut self, robot: RobotId, boot: u32, cx: &mut Context<'_>) -> bool {
+        let placed = self.extensions.settings.settings.placed();
+        let Some(coordinator) = self.coordinator.as_ref().filter(|_| !placed.resources.is_empty()) else {
+            return true;
+        };
+        let member = coordinator.member(robot);
+        let is_at_work = member.is_some_and(|member| member.is_alive() && member.boot() == boot);
+        let versions = &mut self.extensions.resources.versions;
+        versions.admits((robot, boot), placed.version, is_at_work, cx)
+    }
+
     #[inline]
     pub(super) fn step_resources(&mut self, is_admitted: bool, cx: &mut Context<'_>) {
-        if cx.config.resources.is_empty() {
+        if self.extensions.resources.is_unused(cx.config) {
             return;
         }
+        self.extensions.resources.drop_outdated(cx);
         self.step_requests(is_admitted, cx);
         if let Some(coordinator) = self.coordinator.as_ref().filter(|_| is_admitted) {
             let Resources {

@@ -154,7 +154,7 @@ impl Occupants {
                     learner.lacks.remove(&robot);
                 }
             }
-            PresenceMessage::Ask(_) => {}
+            PresenceMessage::Ask(_) | PresenceMessage::AskVersion | PresenceMessage::Version(..) => {}
         }
     }
 

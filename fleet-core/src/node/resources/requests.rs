@@ -90,6 +90,14 @@ impl Requests {
         }
     }
 
+    /// The body may still roll into what it holds for `purpose`, whatever it lets go of now.
+    pub(super) fn brake(&mut self, purpose: &Purpose, cx: &Context<'_>) {
+        if let Some(claim) = self.claims.get(purpose) {
+            self.braking
+                .extend(braking(purpose, claim, cx.now.time, cx.config));
+        }
+    }
+
     fn ticket(&mut self, boot: u32) -> Ticket {
         self.tickets += 1;
         Ticket {

@@ -29,6 +29,8 @@ pub(super) struct Witness {
     floor: Floor,
     pub(super) occupants: Occupants,
     has_started: bool,
+    /// Whether the witness has worked without resources, so that it may have missed grants of the others.
+    pub(super) is_late: bool,
     next_bookings: Time,
     pub(super) next: Option<Time>,
 }
@@ -232,7 +234,8 @@ impl Witness {
     fn follow(&mut self, coordinator: &Coordinator, cx: &mut Context<'_>) {
         if !core::mem::replace(&mut self.has_started, true) {
             self.table.start(cx.now.time + cx.config.lease.guard());
-            if coordinator.witness().boot() == 1 && !coordinator.is_blank() && !self.floor.remembers() {
+            let is_first = coordinator.witness().boot() == 1 && !self.is_late;
+            if is_first && !coordinator.is_blank() && !self.floor.remembers() {
                 self.floor = Floor::new(Some(cx.config.edition), 0);
                 store(self.floor.stored(), cx);
             }

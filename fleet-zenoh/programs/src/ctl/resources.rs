@@ -84,7 +84,9 @@ pub(super) fn run(asker: &Asker, resources: &Resources, json: bool) -> Result<()
 
 fn list(resources: &[ResourceUse]) {
     if resources.is_empty() {
-        outln!("no resources: name them under [[resources]] in the settings of the orchestrators");
+        outln!(
+            "no resources: name them under [[resources]] in the settings of the orchestrators, or add one with fleetctl settings set"
+        );
         return;
     }
     let user = |user: &ResourceUser| {

@@ -2,6 +2,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use fleet_core::settings::FleetSettings;
 use fleet_core::{Alone, Assurance, OnLoss, Task, UtcTime};
 use fleet_files::moment::Calendar;
 use fleet_site::protocol::{self, Submitted, TASKS};
@@ -22,7 +23,7 @@ const FILE: u64 = 256 << 20;
 /// Bytes of one question, without what is around its tasks.
 const PART: usize = crate::ask::QUESTION - 64;
 
-/// Reads and checks the whole file, and only then connects to the fleet.
+/// Reads and checks the whole file, and only then submits.
 pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
     let (settings, mut places) = (Settings::read(&args.common)?, Written::default());
     match settings.open_map() {
@@ -36,7 +37,7 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
         Err(wrong) => out::remark(format_args!("places are not checked here: {wrong}")),
     }
     let calendar = Calendar::today(settings.site.zone);
-    let tasks = read(command, &calendar, &mut places)?;
+    let tasks = read(command, args, &calendar, &mut places)?;
     if command.dry_run {
         show(&tasks, &places, &calendar, args.json);
         return Ok(());
@@ -45,11 +46,28 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
 }
 
 /// The tasks of a file; all of them, or with `keep_going` the good ones. Says how the file was read, and which ids were made.
-fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Vec<Task>, Failure> {
+fn read(
+    submit: &Submit,
+    args: &CommandLine,
+    calendar: &Calendar,
+    places: &mut Written,
+) -> Result<Vec<Task>, Failure> {
     let name = submit.file.display();
     let bytes = bytes(&submit.file).map_err(|error| Failure::Input(format!("{name}: {error}")))?;
     let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
+    let mut has_asked = false;
     let found = tasks::read_placed(&bytes, submit.format, &mut ids, calendar, &mut |task| {
+        // The fleet's settings may have a name that the map's files lack. If nobody answers, the map decides.
+        if !has_asked && places.lacks_name_in(task) {
+            has_asked = true;
+            if let Some(settings) = settings_of_fleet(args) {
+                places.check_on(
+                    places
+                        .map()
+                        .map(|map| fleet_site::parts::with_places(map, settings.values())),
+                );
+            }
+        }
         places.set_aside(task)
     });
     found
@@ -79,7 +97,15 @@ fn read(submit: &Submit, calendar: &Calendar, places: &mut Written) -> Result<Ve
     Ok(found.good.into_iter().map(|(_, task)| task).collect())
 }
 
-/// Shows what was read, and asks nobody.
+fn settings_of_fleet(args: &CommandLine) -> Option<FleetSettings> {
+    let state = Asker::open(args)
+        .ok()?
+        .ask(&protocol::GetSettings::default())
+        .ok()?;
+    FleetSettings::decode(&state.settings).ok()
+}
+
+/// Shows what was read.
 fn show(tasks: &[Task], places: &Written, calendar: &Calendar, json: bool) {
     if json {
         let described = |task: &Task| {

@@ -104,7 +104,7 @@ pub(crate) fn key(text: &str) -> Result<Key, String> {
         (_, Some(("robot", id))) => Key::Value(Layer::Robot(robot(id.trim_matches('"'))?), name),
         _ => {
             return Err(
-                "write NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP, parameter.NAME, place.NAME or round.NAME".into(),
+                "write NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP, parameter.NAME, place.NAME, resource.NAME or round.NAME".into(),
             );
         }
     })

@@ -81,6 +81,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let network = Network::open(settings, &link, id, map, stop)?;
     let site = Site::default();
     site.set_map(map.cloned());
+    site.read(&restored.node);
     site.set_rounds(rounds.iter().map(|round| round.name().to_owned()).collect());
     let rounds = Rounds::new(rounds, settings, site.clone());
     let mut orchestrator = Orchestrator {
@@ -260,6 +261,7 @@ impl Orchestrator<'_> {
             self.records.figures.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
+            self.site.keep(&handle);
             if reading.keep(&handle, is_ready) {
                 return true;
             }

@@ -85,15 +85,17 @@ fn present(context: &Context) -> Result<FleetSettings, Refusal> {
 fn store(
     context: &Context,
     settings: &FleetSettings,
-    change: Change,
+    mut change: Change,
 ) -> Result<Result<Progress, String>, Refusal> {
     if settings.version() < change.expected {
         return Ok(Ok(Progress::Waiting));
     }
     if let Some(before) = settings.values_at(change.expected) {
         let remember = context.ask(|turn| turn.node.config().remember)?;
-        if let Err(wrong) = site::check(context, &before, &change.applied_to(&before), remember) {
-            return Ok(Err(wrong.to_string()));
+        match site::check(context, &before, &change.applied_to(&before), remember) {
+            Ok(Some(resources)) => change.set_resources(resources),
+            Ok(None) => {}
+            Err(wrong) => return Ok(Err(wrong.to_string())),
         }
     }
     context.ask(move |turn| change_settings(turn, &change))

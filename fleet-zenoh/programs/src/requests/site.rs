@@ -1,5 +1,8 @@
 //! Checks the parts of the site in a change of the settings. Only an orchestrator is sure to have the map.
 
+use std::time::Duration;
+
+use fleet_core::resource::Resource;
 use fleet_core::settings::{Key, Values, differences};
 use fleet_site::parts;
 use fleet_site::rounds::{Round, Terms};
@@ -7,16 +10,16 @@ use fleet_site::rounds::{Round, Terms};
 use super::context::Context;
 use crate::Wrong;
 
-/// Checks the site of the values `after` a change. `remember` is that of the witnesses.
+/// Checks the site of the values `after` a change, and returns its resources if the site changes. `remember` is that of the witnesses.
 pub(super) fn check(
     context: &Context,
     before: &Values,
     after: &Values,
-    remember: std::time::Duration,
-) -> Result<(), Wrong> {
+    remember: Duration,
+) -> Result<Option<Vec<Resource>>, Wrong> {
     // A part that no longer fits the files must not hold up a limit of the speed.
     if !differences(before, after).any(|(key, ..)| matches!(key, Key::Site(..))) {
-        return Ok(());
+        return Ok(None);
     }
     let map = context.site.map_of_files();
     let places: Vec<_> = parts::places(after, map.as_ref()).collect::<Result<_, _>>()?;
@@ -35,5 +38,5 @@ pub(super) fn check(
             return Err(Wrong::new(format!("round.{}", round.name()), message));
         }
     }
-    Ok(())
+    parts::resources(after, map.as_ref()).map(Some)
 }

@@ -105,6 +105,15 @@ impl Teller {
                 "robots that are refused",
                 traffic::refused(&names::robot(*robot)),
             ),
+            Event::RobotOutdated(robot) => line(
+                Level::ERROR,
+                "robots that are refused",
+                format!(
+                    "{} does not know the resources in the fleet's settings, so it gets no tasks: upgrade its program, or move \
+                     the resources into the orchestrators' files",
+                    names::robot(*robot)
+                ),
+            ),
             Event::Resumed => line(
                 Level::INFO,
                 "orders to go on",

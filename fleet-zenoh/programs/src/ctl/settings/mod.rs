@@ -33,7 +33,7 @@ pub enum Command {
     },
     /// Set and remove values, all in one version
     Set {
-        /// A key is NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP, parameter.NAME, place.NAME or round.NAME
+        /// A key is NAME, group.GROUP.NAME, robot.ROBOT.NAME, members.GROUP, parameter.NAME, place.NAME, resource.NAME or round.NAME
         #[arg(value_name = "KEY=VALUE", value_parser = text::assignment, required_unless_present_any = ["unset", "stage"])]
         values: Vec<(Key, Item)>,
         /// Remove this key

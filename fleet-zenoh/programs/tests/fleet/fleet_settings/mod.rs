@@ -2,6 +2,7 @@
 
 mod access;
 mod etcd;
+mod site;
 
 use std::fs;
 use std::process::{Output, Stdio};
