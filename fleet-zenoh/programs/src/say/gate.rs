@@ -44,7 +44,7 @@ pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
         }
         Event::Recalled { tasks } if node.config().witnesses.len() > 1 => {
             let text = format!(
-                "this orchestrator began with an empty data folder. It has learned of {tasks} open tasks from the others"
+                "this orchestrator began with an empty data folder. It has learned of {tasks} open tasks, from other programs or from clients"
             );
             line(Level::INFO, "memories that were lost", text)
         }
