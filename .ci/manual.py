@@ -225,7 +225,7 @@ def help_of(*command: str) -> str:
 
 def verbs_of(*command: str) -> set[str]:
     """The commands of a program, or those below one of its commands."""
-    listed = help_of(*command).partition("Commands:")[2].partition("Options:")[0]
+    listed = help_of(*command).partition("Usage:")[2].partition("Options:")[0]
     return set(re.findall(r"^  ([a-z][a-z-]*)(?:  |$)", listed, re.MULTILINE)) - {"help"}
 
 

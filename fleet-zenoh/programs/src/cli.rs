@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::{env, fs, process};
 
-use clap::{ArgMatches, Args, Command, FromArgMatches, Parser};
+use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Parser};
 use clap_complete::Shell;
 
 use crate::out::outln;
@@ -49,6 +49,29 @@ impl ServiceArgs {
     pub fn stop_flag(&self) -> Result<Arc<AtomicBool>, String> {
         stop::when_told(self.with_parent)
     }
+}
+
+/// Returns a function for [`Command::mut_args`] that lists, of the flags of [`Common`], only those that are `used`. The
+/// program still takes the others, so one script can give the same flags to all programs.
+pub fn list_only(used: &'static [&'static str]) -> impl FnMut(Arg) -> Arg {
+    let common = Common::flags();
+    move |flag| {
+        let is_common = common.iter().any(|other| other.get_id() == flag.get_id());
+        let is_used = flag.get_long().is_some_and(|name| used.contains(&name));
+        if is_common && !is_used {
+            flag.hide(true)
+        } else {
+            flag
+        }
+    }
+}
+
+/// Like [`list_only`], for one command of a program.
+pub fn list_only_in(command: Command, used: &'static [&'static str]) -> Command {
+    // Clap does not hand a flag of the program down to a command that has one with the same id.
+    let mut flags = Common::flags();
+    flags.retain(|flag| command.get_arguments().all(|own| own.get_id() != flag.get_id()));
+    command.args(flags.into_iter().map(list_only(used)))
 }
 
 // No doc comment: clap would take it for the description of the program.

@@ -12,9 +12,26 @@ use fleet_deploy::realtime::{RealTime, doctor};
 use fleet_deploy::setup::{BodyKind, Ros2Args, TracesArgs};
 use fleet_deploy::{exit, robot};
 
+/// The flags of the fleet that a robot uses. One that is among the orchestrators may award tasks too.
+const FLEET_FLAGS: &[&str] = &[
+    "config",
+    "fleet",
+    "strategy",
+    "algorithm",
+    "priority",
+    "orchestrators",
+    "connect",
+    "listen",
+    "data",
+    "key-file",
+    "map",
+    "certs",
+];
+
 /// A robot's node, with a simulated body, a robot of ROS 2, or a program of your own
 #[derive(Parser)]
-#[command(version)]
+#[command(version, mut_args = cli::list_only(FLEET_FLAGS))]
+#[command(mut_subcommands = |command| cli::list_only_in(command, &[]))]
 struct Args {
     /// The robot's name or UUID
     #[arg(long, value_name = "ROBOT_ID", env = "ROBOT_ID")]

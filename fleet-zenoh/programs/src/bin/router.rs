@@ -8,7 +8,7 @@ use fleet_deploy::{exit, router};
 
 /// Forwards messages between programs that have no direct link, at one site and between sites
 #[derive(Parser)]
-#[command(version)]
+#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "certs"]))]
 struct Args {
     #[command(flatten)]
     service: ServiceArgs,

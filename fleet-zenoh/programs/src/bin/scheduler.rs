@@ -8,7 +8,7 @@ use fleet_deploy::{exit, scheduler};
 
 /// Searches for better plans, for the orchestrator that leads; without a scheduler, the orchestrator does that itself
 #[derive(Parser)]
-#[command(version)]
+#[command(version, mut_args = cli::list_only(&["config", "fleet", "connect", "map", "certs"]))]
 struct Args {
     #[command(flatten)]
     service: ServiceArgs,

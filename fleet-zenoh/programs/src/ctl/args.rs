@@ -2,7 +2,7 @@ use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
-use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
+use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 use fleet_core::TaskId;
 
@@ -276,5 +276,5 @@ pub(super) fn seconds(text: &str) -> Result<Duration, String> {
 }
 
 pub(super) fn completions(shell: Shell) {
-    crate::cli::print_completions(shell, CommandLine::command());
+    crate::cli::print_completions(shell, super::help::command());
 }

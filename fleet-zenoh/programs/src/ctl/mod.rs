@@ -8,6 +8,7 @@ mod deprecated;
 mod drain;
 mod events;
 mod health;
+mod help;
 mod keys;
 mod loads;
 mod manifests;
@@ -26,6 +27,7 @@ mod watch;
 
 use std::process::ExitCode;
 
+use clap::FromArgMatches;
 use fleet_site::protocol::{Cancel, Charge, Explain, GetStatus, Received};
 use serde_json::Value;
 
@@ -86,7 +88,8 @@ impl From<Wrong> for Failure {
 
 /// The program `fleetctl`: does what the arguments of this process say.
 pub fn main() -> ExitCode {
-    match obey(&crate::cli::parse("fleetctl")) {
+    let matches = crate::cli::matches(help::command());
+    match obey(&CommandLine::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             out::remark(format_args!("error: {failure}"));

@@ -8,10 +8,10 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use clap::Args;
 use fleet_zenoh::FleetId;
 use serde::Serialize;
 
+use super::floor::Spot;
 use super::releases::Releases;
 use crate::say;
 use crate::setup::Common;
@@ -20,12 +20,16 @@ use crate::setup::Common;
 pub(super) const ORCHESTRATORS: usize = 3;
 /// How long processes may take to end in good order.
 const END: Duration = Duration::from_secs(60);
+/// Bytes of a log, above which a demo that stays empties it.
+const LOG: u64 = 4 << 20;
 /// Variables that would overrule the settings, besides those that all programs have.
-const OURS: [&str; 7] = [
+const OURS: [&str; 9] = [
     "FLEET_HTTP_URL",
     "FLEET_METRICS",
     "ORCHESTRATOR_ID",
     "ROBOT_ID",
+    "ROBOT_LEVEL",
+    "ROBOT_SITE",
     "ROBOT_SPEED",
     "ROBOT_ACTIONS",
     "ROBOT_LOG",
@@ -143,8 +147,8 @@ impl Children {
             .open(&log)
             .map_err(|error| format!("{}: {error}", log.display()))?;
         let mut command = Command::new(&path);
-        let common = Common::augment_args(clap::Command::new("common"));
-        let read = common.get_arguments().filter_map(clap::Arg::get_env);
+        let common = Common::flags();
+        let read = common.iter().filter_map(clap::Arg::get_env);
         for variable in read.chain(OURS.map(OsStr::new)) {
             command.env_remove(variable);
         }
@@ -201,14 +205,15 @@ impl Children {
         Ok(())
     }
 
-    pub(super) fn start_robot(&mut self, k: usize, (x, y): (f64, f64)) -> Result<(), String> {
+    pub(super) fn start_robot(&mut self, k: usize, home: &Spot) -> Result<(), String> {
         let log = self.folder.join("work").join(format!("{}.jsonl", robot(k)));
-        let arguments = vec![
+        let mut arguments = vec![
             "--at".to_owned(),
-            format!("{x},{y}"),
+            format!("{},{}", home.x, home.y),
             "--log".to_owned(),
             log.display().to_string(),
         ];
+        arguments.extend(home.level.iter().map(|level| format!("--level={level}")));
         let child = self.spawn_member("robot", &robot(k), arguments)?;
         self.robots.push(child);
         Ok(())
@@ -253,6 +258,16 @@ impl Children {
     pub(super) fn logs(&self) -> Vec<PathBuf> {
         let log = |k| self.folder.join("work").join(format!("{}.jsonl", robot(k)));
         (0..self.robots.len()).map(log).collect()
+    }
+
+    /// Empties the logs that have grown long. The programs append to them, so they go on at the start.
+    pub(super) fn empty_long_logs(&self) {
+        let folders = ["logs", "work"].map(|part| fs::read_dir(self.folder.join(part)));
+        for log in folders.into_iter().flatten().flatten().flatten() {
+            if log.metadata().is_ok_and(|file| file.len() > LOG) {
+                let _ = File::create(log.path()); // the next call tries again
+            }
+        }
     }
 
     /// Seconds of processor time that all of them have used, where the system says it.

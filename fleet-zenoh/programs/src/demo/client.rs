@@ -28,7 +28,7 @@ impl Demo {
         for part in numbers.chunks(TASKS) {
             let tasks = part
                 .iter()
-                .map(|k| work::task(*k, self.args.side, self.args.service))
+                .map(|k| work::task(*k, &self.floor, self.args.service))
                 .collect();
             let answer = self
                 .client

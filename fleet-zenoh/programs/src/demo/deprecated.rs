@@ -59,9 +59,9 @@ impl From<&Args> for DemoFlags {
     fn from(args: &Args) -> Self {
         DemoFlags {
             common: (&args.common).into(),
-            tasks: args.tasks,
+            tasks: Some(args.tasks),
             service: args.service,
-            side: args.side,
+            side: Some(args.side),
             kill_leader: args.kill_leader,
             update: args.update,
             limit: args.limit,

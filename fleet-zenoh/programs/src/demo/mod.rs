@@ -3,7 +3,9 @@
 mod certs;
 mod children;
 mod client;
+mod deliveries;
 mod deprecated;
+mod floor;
 mod kills;
 mod news;
 mod overlap;
@@ -16,7 +18,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use clap::{Parser, ValueEnum};
@@ -27,10 +28,11 @@ use crate::ask::Client;
 use crate::page::token;
 use crate::setup::Common;
 use crate::setup::Strategy;
-use crate::{names, node, say, stop};
+use crate::{cli, names, node, say, stop};
 use children::{Children, ORCHESTRATORS};
 #[allow(deprecated)]
 pub use deprecated::Args;
+use floor::Floor;
 use news::News;
 use report::Report;
 
@@ -50,15 +52,15 @@ struct DemoFlags {
     /// The fleet's settings. `size` is the number of robots to start.
     #[command(flatten)]
     common: Common,
-    /// Tasks that are submitted at once
-    #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    tasks: u32,
+    /// Tasks that are submitted at once, and checked; by default 500, but none for --stay without --update
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    tasks: Option<u32>,
     /// Seconds of work at each stop
     #[arg(long, default_value_t = 0.2)]
     service: f64,
-    /// Metres of a side of the square on which robots and tasks are
-    #[arg(long, default_value_t = 30.0)]
-    side: f64,
+    /// Metres of a side of the square on which robots and tasks are; by default 30, but --stay has a map
+    #[arg(long)]
+    side: Option<f64>,
     /// Kill the orchestrator that leads so many times, and start it again
     #[arg(long, default_value_t = 0, value_name = "TIMES")]
     kill_leader: u32,
@@ -77,7 +79,7 @@ struct DemoFlags {
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
-    /// Leave the fleet running when the tasks are done, until it is interrupted
+    /// Keep the robots at work with deliveries on a map, until the demo is interrupted
     #[arg(long)]
     stay: bool,
     /// Over TLS, with certificates of an authority that is made for it, and rules of access
@@ -89,6 +91,21 @@ struct DemoFlags {
 }
 
 impl DemoFlags {
+    /// The number of robots.
+    fn robots(&self) -> usize {
+        self.common.size.unwrap_or(match (self.update, self.stay) {
+            (true, _) => 20,
+            (false, true) => 12,
+            (false, false) => 50,
+        })
+    }
+
+    /// The number of tasks that come first.
+    fn tasks(&self) -> u32 {
+        self.tasks
+            .unwrap_or(if self.stay && !self.update { 0 } else { 500 })
+    }
+
     /// Whether there is a router. Without certificates orchestrators pass on what robots say to each other; with them nobody is
     /// heard through another's link, but through a router's.
     fn has_router(&self) -> bool {
@@ -99,6 +116,9 @@ impl DemoFlags {
 /// Three orchestrators and robots as processes on this machine, and tasks for them
 #[derive(Parser)]
 #[command(name = "demo", version)]
+#[command(mut_args = cli::list_only(&["fleet", "size", "strategy", "algorithm", "priority", "map"]))]
+#[command(mut_arg("size", |flag| flag.help("The number of robots; by default 50, with --update 20, with --stay 12")))]
+#[command(mut_arg("map", |flag| flag.help("The map for --stay; by default a small warehouse")))]
 struct Program {
     #[command(flatten)]
     demo: DemoFlags,
@@ -108,7 +128,7 @@ struct Program {
 
 /// The program `demo`, with the arguments of this process.
 pub fn main() -> ExitCode {
-    let args: Program = crate::cli::parse("demo");
+    let args: Program = cli::parse("demo");
     say::choose(&args.say);
     crate::exit(play(&args.demo))
 }
@@ -126,28 +146,34 @@ pub fn run(args: &Args) -> Result<(), String> {
 fn play(args: &DemoFlags) -> Result<(), String> {
     say::begin();
     let stop = stop::when_told(false)?;
-    let robots = args.common.size.unwrap_or(if args.update { 20 } else { 50 });
+    let robots = args.robots();
     if !(1..=500).contains(&robots) {
         return Err(format!("--size: must be from 1 to 500 robots, but is {robots}"));
     }
     if args.update && robots < 2 {
         return Err("--size: --update needs two robots, so that one works while the other is updated".into());
     }
-    if args.common.map.is_some() {
+    if args.common.map.is_some() && !args.stay {
         return Err(
-            "--map: the demo draws its tasks on an open floor; give the map to `orchestrator` or `simulate`"
+            "--map: is for a demo that stays: add --stay, or give the map to `orchestrator` or `simulate`"
                 .into(),
         );
     }
-    for (flag, is) in [("--service", args.service), ("--side", args.side)] {
-        if !(0.0..=3600.0).contains(&is) {
+    for (flag, is) in [("--service", Some(args.service)), ("--side", args.side)] {
+        if let Some(is) = is.filter(|is| !(0.0..=3600.0).contains(is)) {
             return Err(format!("{flag}: must be from 0 to 3600, but is {is}"));
         }
     }
+    let floor = match (&args.common.map, args.side) {
+        (Some(_), Some(_)) => return Err("--side: is for an open square: give either --side or --map".into()),
+        (Some(path), None) => Floor::open(path)?,
+        (None, None) if args.stay => Floor::warehouse(),
+        (None, side) => Floor::Square(side.unwrap_or(30.0)),
+    };
     let temporary = std::env::temp_dir().join(format!("fleet-demo-{}", std::process::id()));
     let folder = args.keep.clone().unwrap_or(temporary);
     std::fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    let result = within(args, robots, &folder, &stop);
+    let result = within(args, floor, &folder, &stop);
     match (&result, &args.keep) {
         (Ok(()), None) => drop(std::fs::remove_dir_all(&folder)),
         _ => say::milestone(format_args!(
@@ -158,14 +184,15 @@ fn play(args: &DemoFlags) -> Result<(), String> {
     result
 }
 
-fn within(args: &DemoFlags, robots: usize, folder: &Path, stop: &Arc<AtomicBool>) -> Result<(), String> {
+fn within(args: &DemoFlags, floor: Floor, folder: &Path, stop: &Arc<AtomicBool>) -> Result<(), String> {
+    let robots = args.robots();
     let fleet = args
         .common
         .fleet
         .clone()
         .unwrap_or_else(|| format!("demo-{}", std::process::id()));
     let began = Instant::now();
-    let (settings, endpoints) = settings(args, robots, &fleet)?;
+    let (settings, endpoints) = settings(args, &fleet, &floor, folder)?;
     let fleet: FleetId = fleet.parse().map_err(|error| format!("--fleet: {error}"))?;
     let mut children = Children::new(folder, &settings, &endpoints)?;
     if args.update {
@@ -179,13 +206,17 @@ fn within(args: &DemoFlags, robots: usize, folder: &Path, stop: &Arc<AtomicBool>
         children.start_router(&fleet)?;
     }
     (0..ORCHESTRATORS).try_for_each(|k| children.start_orchestrator(k))?;
-    (0..robots).try_for_each(|k| children.start_robot(k, work::home(k, robots, args.side)))?;
+    for (k, home) in floor.homes(robots).iter().enumerate() {
+        children.start_robot(k, home)?;
+    }
     announce_page(&children.pages[0], tls.as_ref())?;
     let end = began + Duration::from_secs(args.limit);
     let given_up = || stop.load(Ordering::Relaxed) || Instant::now() >= end;
     let demo = Demo {
         args: args.clone(),
         robots,
+        first_tasks: args.tasks(),
+        floor,
         client: client(args, fleet, &endpoints, tls, &given_up)?,
         end,
         stop: stop.clone(),
@@ -212,6 +243,8 @@ fn announce_page(address: &str, tls: Option<&Tls>) -> Result<(), String> {
 struct Demo {
     args: DemoFlags,
     robots: usize,
+    first_tasks: u32,
+    floor: Floor,
     client: Client,
     end: Instant,
     stop: Arc<AtomicBool>,
@@ -235,12 +268,23 @@ impl Demo {
             self.robots,
             report.starting.as_secs_f64()
         ));
+        if self.first_tasks > 0 || self.args.kill_leader > 0 {
+            self.do_tasks(children, &mut report)?;
+        }
+        if self.args.stay {
+            deliveries::keep_coming(self, children);
+        }
+        Ok(report)
+    }
+
+    /// Submits the tasks, does the kills and rollouts, and judges what the robots did.
+    fn do_tasks(&self, children: &mut Children, report: &mut Report) -> Result<(), String> {
         let news = News::listen(&self.client)?;
         let submitted = node::utc().as_secs_f64();
         let work_began = Instant::now();
-        self.submit(0..self.args.tasks)?;
+        self.submit(0..self.first_tasks)?;
         report.accepting = work_began.elapsed();
-        let mut tasks = self.args.tasks;
+        let mut tasks = self.first_tasks;
         for kill in 0..self.args.kill_leader {
             let pause = kills::kill(self, children, &news, &mut tasks)?;
             say::milestone(format_args!(
@@ -250,7 +294,7 @@ impl Demo {
             ));
             report.kills.push(pause);
         }
-        update::run(self, children, &news, &mut tasks, &mut report)?;
+        update::run(self, children, &news, &mut tasks, report)?;
         let expected = tasks as usize;
         let mut told = String::new();
         self.until("all tasks have ended", children, |status| {
@@ -268,11 +312,7 @@ impl Demo {
         report.working = work_began.elapsed();
         report.cpu = children.cpu();
         let records = self.tasks()?;
-        while self.args.stay && !self.stop.load(Ordering::Relaxed) {
-            thread::sleep(LOOK);
-        }
-        report.judge(tasks, &records, &news.all(), submitted, &children.logs())?;
-        Ok(report)
+        report.judge(tasks, &records, &news.all(), submitted, &children.logs())
     }
 }
 
@@ -301,11 +341,19 @@ fn client(
 }
 
 /// The settings that all of them share, and where the orchestrators listen.
-fn settings(args: &DemoFlags, robots: usize, fleet: &str) -> Result<(String, Vec<String>), String> {
+fn settings(
+    args: &DemoFlags,
+    fleet: &str,
+    floor: &Floor,
+    folder: &Path,
+) -> Result<(String, Vec<String>), String> {
     let listening = if args.has_router() { 1 } else { ORCHESTRATORS };
     let endpoints = children::endpoints(if args.tls { "tls" } else { "tcp" }, listening)?;
     let common = &args.common;
-    let mut text = format!("fleet = {fleet:?}\nsize = {robots}\n");
+    let mut text = format!("fleet = {fleet:?}\nsize = {}\n", args.robots());
+    if let Some(map) = floor.file(folder)? {
+        text += &format!("map = {}\n", toml::Value::from(map.to_string_lossy().as_ref()));
+    }
     for (key, choice) in [
         (
             "strategy",
@@ -331,8 +379,13 @@ fn settings(args: &DemoFlags, robots: usize, fleet: &str) -> Result<(String, Vec
         ""
     };
     text += &format!(
-        "orchestrators = {orchestrators:?}\n\n[link]\n{mode}connect = {endpoints:?}\n\n[robot]\nspeed = 4.0\n"
+        "orchestrators = {orchestrators:?}\n\n[link]\n{mode}connect = {endpoints:?}\n\n[robot]\nspeed = {:?}\n",
+        floor.speed()
     );
+    if args.stay {
+        // A robot carries one load. After an interrupt, nobody wants to wait until it has delivered that.
+        text += "capacity = [1.0]\ndrain_within = 1.0\n";
+    }
     names::id(fleet).map_err(|error| format!("--fleet: {error}"))?;
     Ok((text, endpoints))
 }

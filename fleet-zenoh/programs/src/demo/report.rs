@@ -160,6 +160,18 @@ impl Report {
         if as_json {
             return crate::out::data(&self.json());
         }
+        if self.tasks > 0 {
+            self.print_work();
+        }
+        outln!(
+            "stopped               {} in good order, {} with an error, {} killed",
+            self.ended.well,
+            self.ended.badly,
+            self.ended.killed
+        );
+    }
+
+    fn print_work(&self) {
         let phases: Vec<String> = self
             .phases
             .iter()
@@ -233,12 +245,6 @@ impl Report {
             self.cpu,
             self.robots + super::ORCHESTRATORS,
             share * 100.0
-        );
-        outln!(
-            "stopped               {} in good order, {} with an error, {} killed",
-            self.ended.well,
-            self.ended.badly,
-            self.ended.killed
         );
     }
 

@@ -38,7 +38,7 @@ pub(super) fn run(
         folder,
         tasks,
         report,
-        owed: demo.args.tasks as usize,
+        owed: demo.first_tasks as usize,
     };
     rollouts.wait("all robots report a version", |status| {
         count(status, FIRST) == demo.robots
@@ -153,7 +153,7 @@ fn plan(demo: &Demo, first: usize, version: &str) -> Plan {
     (plan.at_once, plan.min_robots, plan.healthy_for) = (robots.div_ceil(2), robots / 2, 1);
     if version == BAD {
         // The fleet waits this long for the self-test to pass. A robot must be able to finish a task in that time.
-        plan.timeout = (5.0 + demo.args.side / 3.0 + 2.0 * demo.args.service) as u32;
+        plan.timeout = (5.0 + demo.floor.crossing() + 2.0 * demo.args.service) as u32;
     }
     plan
 }

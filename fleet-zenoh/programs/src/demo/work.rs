@@ -1,28 +1,40 @@
-//! What the fleet of the demo has to do: stops that are spread over a square.
+//! What the fleet of the demo has to do.
 
-use fleet_site::protocol::{Stop, Task, to_json};
+use fleet_site::protocol::{Label, Stop, Task, to_json};
 use serde_json::Value;
 
-/// Where robot `k` of so many is at first, on a square of this side.
-pub(super) fn home(k: usize, robots: usize, side: f64) -> (f64, f64) {
-    let columns = (robots as f64).sqrt().ceil().max(1.0);
-    let (row, column) = ((k as f64 / columns).floor(), k as f64 % columns);
-    let place = |step: f64| ((step + 0.5) * side / columns * 100.0).round() / 100.0;
-    (place(column), place(row))
-}
+use super::floor::{Floor, Spot};
 
 /// The id of task `k`.
 pub(super) fn id(k: u32) -> String {
     format!("task-{k}")
 }
 
-/// Task `k`: one stop, at a place of the square that only depends on the number.
-pub(super) fn task(k: u32, side: f64, service: f64) -> Value {
-    // Multiples of the golden ratio, and of its square: spread evenly.
-    let spread = |ratio: f64| ((f64::from(k) * ratio).fract() * side * 100.0).round() / 100.0;
-    let (mut stop, mut task) = (Stop::default(), Task::default());
-    (stop.location.x, stop.location.y) = (Some(spread(0.618_033_988_75)), Some(spread(0.754_877_666_25)));
-    stop.service = Some(service);
-    (task.id, task.stops) = (id(k), vec![stop]);
+/// Task `k`: one stop.
+pub(super) fn task(k: u32, floor: &Floor, service: f64) -> Value {
+    let [spot, _] = floor.pair(k);
+    with_stops(id(k), vec![stop(spot, service, &[])])
+}
+
+/// Delivery `k`: one load, from one place to another.
+pub(super) fn delivery(k: u32, floor: &Floor, service: f64) -> Value {
+    let [from, to] = floor.pair(k);
+    with_stops(
+        format!("delivery-{k}"),
+        vec![stop(from, service, &[1.0]), stop(to, service, &[-1.0])],
+    )
+}
+
+fn stop(spot: Spot, service: f64, load: &[f64]) -> Stop {
+    let mut stop = Stop::default();
+    (stop.location.x, stop.location.y) = (Some(spot.x), Some(spot.y));
+    stop.location.level = spot.level.map(Label::Name);
+    (stop.service, stop.load) = (Some(service), load.to_vec());
+    stop
+}
+
+fn with_stops(id: String, stops: Vec<Stop>) -> Value {
+    let mut task = Task::default();
+    (task.id, task.stops) = (id, stops);
     to_json(&task)
 }

@@ -8,11 +8,12 @@ use clap::{Parser, Subcommand};
 
 use crate::placement::PlacementArgs;
 use crate::setup::{Common, MonitorArgs, Settings};
-use crate::{say, stop};
+use crate::{cli, say, stop};
 
 /// Finds dark objects in a robot's images on an edge server or in a cloud, and carries large files there
 #[derive(Parser)]
 #[command(version, mut_args = |flag| flag.global(true))]
+#[command(mut_args = cli::list_only(&["config", "fleet", "connect", "listen", "data", "key-file", "certs"]))]
 pub struct Args {
     /// The component of the placement file
     #[arg(long, value_name = "NAME", default_value = "vision")]

@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Arg, Args, Command};
 use fleet_site::settings::{Algorithm, Scheme, SettingsFile, Strategy, TlsTable};
 
-/// Flags that all programs have. A flag overrides the environment, which overrides the file.
+/// Flags that all programs take. A flag overrides the environment, which overrides the file.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "The fleet")]
 pub struct Common {
@@ -82,6 +82,12 @@ pub struct Common {
 }
 
 impl Common {
+    /// Returns the definitions of these flags.
+    pub(crate) fn flags() -> Vec<Arg> {
+        let command = Common::augment_args(Command::new("common"));
+        command.get_arguments().cloned().collect()
+    }
+
     /// Overrides what the file says.
     pub(super) fn over(&self, file: &mut SettingsFile) {
         or(&self.fleet, &mut file.fleet);

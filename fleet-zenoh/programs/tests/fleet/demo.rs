@@ -66,6 +66,54 @@ fn with_certificates_they_go_by_a_router() {
 }
 
 #[test]
+fn a_demo_that_stays_keeps_delivering_on_a_map_until_it_is_interrupted() {
+    let folder = folder("stay");
+    let map = folder.join("site.toml");
+    fs::write(
+        folder.join("row.map"),
+        "type octile\nheight 1\nwidth 4\nmap\n..@.\n",
+    )
+    .unwrap();
+    let places = "a = { x = 0.5, y = 0.5 }\nb = { x = 1.5, y = 0.5 }\nwalled-in = { x = 3.5, y = 0.5 }";
+    fs::write(&map, format!("file = 'row.map'\n[places]\n{places}")).unwrap();
+    let mut command = program("demo");
+    command
+        .args(["--size", "1", "--stay", "--json", "--map"])
+        .arg(map)
+        .arg("--keep")
+        .arg(&folder);
+    let report = folder.join("report.json");
+    let demo = Process(
+        command
+            .stderr(Stdio::piped())
+            .stdout(fs::File::create(&report).unwrap())
+            .spawn()
+            .unwrap(),
+    );
+
+    // One robot gets two deliveries at first.
+    until("a third delivery is done", || {
+        let mut list = program("fleetctl");
+        let list = list
+            .args(["list", "--json", "--config"])
+            .arg(folder.join("fleet.toml"));
+        let tasks: Vec<Value> = serde_json::from_slice(&list.output().unwrap().stdout).ok()?;
+        for task in &tasks {
+            let stops = [0, 1].map(|k| task["stops"][k]["site"].as_str().unwrap_or_default());
+            assert!(matches!(stops, ["a", "b"] | ["b", "a"]), "{task}");
+        }
+        let done = tasks.iter().filter(|task| task["phase"] == "done").count();
+        assert!(tasks.len() - done <= 2, "{tasks:?}");
+        (done >= 3).then_some(())
+    });
+    demo.signal("INT");
+    let (code, said) = demo.end();
+    assert_eq!(code, Some(0), "{said}");
+    let report: Value = serde_json::from_slice(&fs::read(report).unwrap()).unwrap();
+    assert_eq!(report["ended"]["well"], 4, "{report}");
+}
+
+#[test]
 fn no_process_is_left_when_the_demo_is_killed() {
     let folder = folder("parent");
     let mut command = program("demo");

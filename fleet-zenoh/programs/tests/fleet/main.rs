@@ -18,6 +18,7 @@ mod fleet_settings;
 mod golden;
 mod halts;
 mod health;
+mod help;
 mod loads;
 mod majority;
 mod manifests;

@@ -1,0 +1,106 @@
+//! The help of `fleetctl`: its commands in groups, each with the flags that it uses.
+
+use clap::{Command, CommandFactory};
+
+use super::CommandLine;
+use crate::cli;
+
+/// A title, and the commands below it.
+type Group = (&'static str, &'static [&'static str]);
+
+/// The groups, in the order of the help.
+#[rustfmt::skip]
+const GROUPS: &[Group] = &[
+    ("Daily work", &["status", "list", "watch", "explain", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
+    ("When something is stuck", &["health", "resources", "traffic", "reopen", "clear"]),
+    ("Change the fleet", &["settings", "drain", "rollout"]),
+    ("Look back", &["report", "events", "replay"]),
+    ("Access and encryption", &["token", "certs", "keys"]),
+    ("Prepare a site", &["map", "rounds", "place", "manifests", "completions"]),
+];
+/// The title of the commands that no group names.
+const OTHERS: &str = "Other commands";
+
+/// The flags of the fleet that a command needs to reach the orchestrators.
+const FLAGS: &[&str] = &["config", "fleet", "connect", "certs"];
+
+/// Returns the command line of `fleetctl`, with its help.
+pub(super) fn command() -> Command {
+    let command = CommandLine::command()
+        .mut_args(cli::list_only(FLAGS))
+        .mut_subcommands(with_its_flags);
+    // Clap has one heading for all commands. A template changes neither man pages nor completions.
+    let template = template(&command, GROUPS);
+    command.help_template(template)
+}
+
+/// Lists those flags of the fleet that `command` uses.
+fn with_its_flags(command: Command) -> Command {
+    let used: &[&str] = match command.get_name() {
+        "submit" => &["config", "fleet", "connect", "certs", "map", "zone"],
+        "rollout" => &["config", "fleet", "connect", "certs", "zone"],
+        "report" | "events" | "replay" => &["config", "data", "key-file", "zone"],
+        "keys" => &["config", "data", "key-file"],
+        "token" => &["config", "certs"],
+        "map" => &["config", "map"],
+        "rounds" => &["config", "map", "zone"],
+        "manifests" => &["fleet", "strategy", "algorithm", "priority", "zone"],
+        "place" | "completions" => &[],
+        _ => FLAGS,
+    };
+    cli::list_only_in(command, used)
+}
+
+fn template(program: &Command, groups: &[Group]) -> String {
+    let (header, literal) = (
+        program.get_styles().get_header(),
+        program.get_styles().get_literal(),
+    );
+    let mut left: Vec<&Command> = program
+        .get_subcommands()
+        .filter(|command| !command.is_hide_set())
+        .collect();
+    let width = left
+        .iter()
+        .map(|command| command.get_name().len())
+        .max()
+        .unwrap_or(0);
+    let mut sections = Vec::new();
+    for (title, names) in groups {
+        let take =
+            |name: &&str| Some(left.remove(left.iter().position(|command| command.get_name() == *name)?));
+        sections.push((*title, names.iter().filter_map(take).collect()));
+    }
+    sections.push((OTHERS, left));
+
+    let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    for (title, commands) in sections.iter().filter(|(_, commands)| !commands.is_empty()) {
+        text += &format!("\n{header}{title}:{header:#}\n");
+        for command in commands {
+            let (name, about) = (
+                command.get_name(),
+                command.get_about().cloned().unwrap_or_default(),
+            );
+            text += &format!("  {literal}{name:width$}{literal:#}  {about}\n");
+        }
+    }
+    text + &format!(
+        "\n{header}Options:{header:#}\n{{options}}\n\n`fleetctl help COMMAND` has the flags of a command."
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_that_no_group_names_comes_last() {
+        let commands = ["new", "b", "a"].map(|name| Command::new(name).about("Does it"));
+        let program = Command::new("program").subcommands(commands);
+        let template = template(&program, &[("First", &["a", "gone", "b"]), ("Empty", &["gone"])]);
+        let help = program.help_template(template).render_help().to_string();
+        let listed =
+            "\nFirst:\n  a    Does it\n  b    Does it\n\nOther commands:\n  new  Does it\n\nOptions:";
+        assert!(help.contains(listed), "{help}");
+    }
+}
