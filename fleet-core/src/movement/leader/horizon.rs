@@ -52,6 +52,8 @@ struct Seen<'a> {
     base: &'a Base,
     tracked: &'a mut Tracked,
     is_fixed: bool,
+    /// Whether it is fixed only because its body takes too long for a step.
+    is_held_up: bool,
 }
 
 impl Seen<'_> {
@@ -119,7 +121,10 @@ impl Horizon {
         let see = |(robot, tracked): (&RobotId, _)| {
             let (base, tracked): (_, &mut Tracked) = (table.bases.get(robot)?, tracked);
             let is_fixed = base.vertex.is_none() || tracked.is_fixed(base, rules, now, cx.config);
+            let is_held_up =
+                is_fixed && base.vertex.is_some() && tracked.wants_to_drive(base, now, cx.config);
             base.holds_floor().then_some(Seen {
+                is_held_up,
                 base,
                 tracked,
                 is_fixed,
@@ -323,7 +328,7 @@ fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<M
             }
         };
         let mut mover = Mover::new(vertex, seen.tracked.heading, aim);
-        mover.is_late = seen.steps_ahead() >= ahead;
+        (mover.is_late, mover.is_held_up) = (seen.steps_ahead() >= ahead, seen.is_held_up);
         Some(mover)
     };
     all.iter_mut().filter_map(mover).collect()

@@ -119,20 +119,25 @@ impl Tracked {
 
     /// Whether the robot cannot be expected to drive what it is granted now.
     pub(super) fn is_fixed(&self, base: &Base, rules: &Rules, now: Time, config: &Config) -> bool {
+        !self.wants_to_drive(base, now, config) || self.is_stalled(base, rules, now)
+    }
+
+    /// Whether the robot is heard, knows its floor, and need not stand.
+    pub(super) fn wants_to_drive(&self, base: &Base, now: Time, config: &Config) -> bool {
         let claim = self.report.and_then(|report| report.claim);
-        let is_current =
-            claim.is_some_and(|claim| (claim.id.number, claim.id.ticket) == (base.number, base.ticket));
-        let is_stalled = base.steps_left() > 0 && {
+        claim.is_some_and(|claim| (claim.id.number, claim.id.ticket) == (base.number, base.ticket))
+            && self.intent() != Intent::Stand
+            && now.since(self.heard) <= config.suspicion
+    }
+
+    fn is_stalled(&self, base: &Base, rules: &Rules, now: Time) -> bool {
+        base.steps_left() > 0 && {
             let entry = base
                 .line_beside(&rules.roadmap)
                 .map(|[from, to]| from.distance(to));
             let metres = entry.unwrap_or_else(|| rules.roadmap.lane(base.lanes[0]).length);
             now.since(self.set_out + STALL).as_secs_f64() > 2.0 * metres / self.speed()
-        };
-        !is_current
-            || is_stalled
-            || self.intent() == Intent::Stand
-            || now.since(self.heard) > config.suspicion
+        }
     }
 
     /// Notes the price of the robot's way to its goal.

@@ -15,6 +15,8 @@ use super::table::Table;
 
 /// The escort gives up after so many steps in which no robot on its way moves up.
 const PATIENCE: u32 = 12;
+/// It waits so many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
+const HOLD_UP: u32 = 300;
 
 #[derive(Clone, Debug)]
 pub(super) struct Escort {
@@ -27,6 +29,8 @@ pub(super) struct Escort {
     /// The steps since the way last became shorter or was driven, and the steps that are left in all.
     stalled: u32,
     left: usize,
+    /// The steps for which it has waited for a robot that is held up.
+    waited: u32,
 }
 
 /// What the escort sees of a step.
@@ -45,6 +49,7 @@ impl Escort {
             way: Vec::new(),
             stalled: 0,
             left: 64 * graph.vertices(),
+            waited: 0,
         }
     }
 
@@ -61,6 +66,12 @@ impl Escort {
 
     /// Sets the windows of the robots on the way. Returns `false` if the escort has ended.
     pub(super) fn lead(&mut self, scene: &Scene<'_>, table: &mut Table) -> bool {
+        if self.is_held_up(scene) {
+            self.waited += 1;
+            self.clear_way(scene.graph, table);
+            return self.waited <= HOLD_UP;
+        }
+        self.waited = 0;
         let robot = scene.robots.get(self.robot as usize);
         let Some(robot) =
             robot.filter(|robot| robot.aim == Aim::Goal(self.goal) && robot.vertex != self.goal)
@@ -92,6 +103,16 @@ impl Escort {
         }
         self.move_up(scene, table);
         true
+    }
+
+    /// Whether a robot that the escort needs is held up. To end then would let others back into the dead end.
+    fn is_held_up(&self, scene: &Scene<'_>) -> bool {
+        let is_needed = |k: u32, vertex: u32| {
+            let is_inside = self.mouth != NONE && scene.graph.mouths[vertex as usize] == self.mouth;
+            k == self.robot || is_inside || vertex == self.mouth || self.way.contains(&vertex)
+        };
+        let mut robots = (0..).zip(scene.robots);
+        robots.any(|(k, robot)| robot.is_held_up && is_needed(k, robot.vertex))
     }
 
     fn find_way(&mut self, scene: &Scene<'_>, table: &Table, robot: &Mover) -> Option<Vec<u32>> {
@@ -141,8 +162,8 @@ impl Escort {
         Some(way)
     }
 
-    fn move_up(&self, scene: &Scene<'_>, table: &mut Table) {
-        let graph = scene.graph;
+    /// Stops the robots whose windows lead onto the way, or into the closed dead end.
+    fn clear_way(&self, graph: &Graph, table: &mut Table) {
         for &vertex in &self.way {
             table.visitors(vertex).for_each(|robot| table.stop(graph, robot));
         }
@@ -154,6 +175,11 @@ impl Escort {
                 }
             }
         }
+    }
+
+    fn move_up(&self, scene: &Scene<'_>, table: &mut Table) {
+        let graph = scene.graph;
+        self.clear_way(graph, table);
         let mut earliest = 0;
         for pair in self.way.windows(2).rev() {
             let (Some(robot), Some(link)) = (table.standing_on(pair[0]), graph.link(pair[0], pair[1])) else {

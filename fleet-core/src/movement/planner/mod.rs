@@ -68,6 +68,8 @@ pub struct Planner {
     table: Table,
     windows: Windows,
     progress: Vec<Progress>,
+    /// For each robot, the steps for which it has stood.
+    stood: Vec<u32>,
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
     kept: Vec<bool>,
@@ -120,6 +122,7 @@ impl Planner {
             table: Table::new(&graph),
             windows: Windows::default(),
             progress: Vec::new(),
+            stood: Vec::new(),
             escort: None,
             kept: vec![false; graph.vertices()],
             graph,
@@ -234,19 +237,29 @@ impl Planner {
 
     fn note_progress(&mut self, robots: &[Mover]) {
         self.progress.resize(robots.len(), Progress::new(Aim::Idle));
+        self.stood.resize(robots.len(), 0);
         let mut obstacles = Vec::new();
-        for (progress, robot) in self.progress.iter_mut().zip(robots) {
-            if progress.aim != robot.aim {
-                *progress = Progress::new(robot.aim);
-            }
-            progress.age = progress.age.saturating_add(1);
-            if robot.aim == Aim::Stand && progress.age > LONG_STAND {
+        for (stood, robot) in self.stood.iter_mut().zip(robots) {
+            *stood = if robot.aim == Aim::Stand {
+                stood.saturating_add(1)
+            } else {
+                0
+            };
+            if *stood > LONG_STAND {
                 obstacles.push(robot.vertex);
             }
         }
         self.fields.avoid(&self.graph, obstacles);
         self.fields.serve(&self.graph, robots);
         for (k, (progress, robot)) in self.progress.iter_mut().zip(robots).enumerate() {
+            // A robot that is held up at each try would otherwise never count as stuck.
+            if robot.is_held_up {
+                continue;
+            }
+            if progress.aim != robot.aim {
+                *progress = Progress::new(robot.aim);
+            }
+            progress.age = progress.age.saturating_add(1);
             let cost = way(&self.graph, &self.fields, k, robot)
                 .map_or(NONE, |(_, field)| field.least(&self.graph, robot.vertex));
             if cost < progress.nearest || cost == NONE || cost == 0 {
@@ -265,6 +278,7 @@ impl Planner {
                 .progress
                 .iter()
                 .enumerate()
+                .filter(|(k, _)| !robots[*k].is_held_up)
                 .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
             if let Some((k, progress)) = longest
                 && progress.stuck

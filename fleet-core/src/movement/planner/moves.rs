@@ -62,6 +62,8 @@ pub struct Mover {
     pub aim: Aim,
     /// Whether it must wait in this step, because its body is behind the plan. The escort may still move it.
     pub(in crate::movement) is_late: bool,
+    /// Whether it stands only because its body is held up, as before a door. It then goes on with the aim that it had.
+    pub(in crate::movement) is_held_up: bool,
 }
 
 impl Mover {
@@ -72,6 +74,7 @@ impl Mover {
             heading,
             aim,
             is_late: false,
+            is_held_up: false,
         }
     }
 
