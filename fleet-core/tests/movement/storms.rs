@@ -33,6 +33,22 @@ fn no_strategy_breaks_a_promise() {
 }
 
 #[test]
+fn robots_leave_a_dead_end_whose_door_holds_them_up() {
+    let scale = Scale {
+        strategy: Strategy::Hybrid,
+        among_robots: true,
+        ..SMALL
+    };
+    for seed in [7868, 8357] {
+        assert_eq!(
+            FloorStorm::draw(seed, scale).run(&mut ()).violation,
+            None,
+            "seed {seed}"
+        );
+    }
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();
