@@ -116,6 +116,31 @@ fn subject(object: &Map<String, Value>) -> Option<&str> {
     SUBJECTS.iter().find_map(|key| object.get(*key)?.as_str())
 }
 
+/// Undoes [`add_all`], and writes the long name in the place of each id. The HTTP interface answers so.
+pub fn in_names(json: &mut Value) {
+    match json {
+        Value::String(text) => *text = readable(text),
+        Value::Array(items) => items.iter_mut().for_each(in_names),
+        Value::Object(object) => {
+            let name = object.get("name").and_then(Value::as_str);
+            if name
+                .zip(subject(object))
+                .is_some_and(|(name, subject)| name == readable(subject))
+            {
+                object.remove("name");
+            }
+            object.remove("names");
+            for (key, mut value) in std::mem::take(object) {
+                if !USERS.contains(&key.as_str()) {
+                    in_names(&mut value);
+                }
+                object.insert(readable(&key), value);
+            }
+        }
+        _ => {}
+    }
+}
+
 /// Undoes [`add_all`] for a task, and writes its ids as names. An orchestrator of any build takes the result.
 pub fn spell_out(task: &mut Map<String, Value>) {
     note_own(task);
@@ -173,6 +198,19 @@ mod tests {
         let before = page.clone();
         add_long(&mut page);
         assert_eq!(page, before);
+    }
+
+    #[test]
+    fn names_take_the_place_of_ids_but_not_in_users_text() {
+        let (task, robot) = (uuid(TASK), uuid(ROBOT));
+        let mut answer =
+            json!({ "tasks": [{ "id": task, "robot": robot, "note": task }], "links": { &robot: 1 } });
+        add_all(&mut answer);
+        in_names(&mut answer);
+        assert_eq!(
+            answer,
+            json!({ "tasks": [{ "id": TASK, "robot": ROBOT, "note": task }], "links": { ROBOT: 1 } })
+        );
     }
 
     #[test]

@@ -9,6 +9,7 @@ use super::question::{Question, Verb};
 ///
 /// The leader refuses it [for now](super::Problem) until a majority has stored it. So ask again.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Acknowledge {
@@ -39,6 +40,7 @@ impl Question for Acknowledge {
 
 /// Who has last acknowledged an alert, and when. This is the answer to [`Acknowledge`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Acknowledged {

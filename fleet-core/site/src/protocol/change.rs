@@ -12,6 +12,7 @@ use crate::{Wrong, names};
 
 /// A moment, as people write it in a task.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 #[non_exhaustive]
 pub enum Moment {
@@ -25,6 +26,7 @@ pub enum Moment {
 ///
 /// A good answer is a promise: the task is never done with the old values.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ChangeTask {
@@ -32,6 +34,7 @@ pub struct ChangeTask {
     pub id: String,
     /// How important the task is. `null` stands for `normal`.
     #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::Priority>"))]
     pub priority: Option<Option<Priority>>,
     /// Work must not begin before this moment.
     #[serde(deserialize_with = "present", skip_serializing_if = "Option::is_none")]
@@ -141,6 +144,7 @@ impl Question for ChangeTask {
 
 /// The answer to [`ChangeTask`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct TaskChanged {

@@ -12,6 +12,7 @@ use crate::tasks::Fields;
 ///
 /// The answer comes when all have confirmed the order. If one cannot charge, the error names it. The others still go.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Charge {
@@ -46,6 +47,7 @@ impl Question for Charge {
 
 /// The answer to [`Charge`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Charging {

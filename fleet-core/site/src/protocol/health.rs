@@ -8,6 +8,7 @@ use serde_json::Value;
 
 /// The health of a fleet, as one orchestrator hears it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Health {
@@ -24,10 +25,12 @@ pub struct Health {
 
 /// How many programs of a group have each level.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct HealthSummary {
     /// The level of the group.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::Level>"))]
     pub level: Option<Level>,
     /// Programs at `OK`.
     pub ok: usize,
@@ -54,6 +57,7 @@ impl From<Summary> for HealthSummary {
 
 /// The health of one program.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct NodeHealth {
@@ -66,11 +70,14 @@ pub struct NodeHealth {
     /// Its group.
     pub cell: String,
     /// The level that its checks give.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::Level>"))]
     pub level: Option<Level>,
     /// What the checks forbid a robot. `None` if this build does not understand that.
     #[serde(deserialize_with = "known")]
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::Object>"))]
     pub restriction: Option<Restriction>,
     /// The result of each check.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<super::schema::Object>"))]
     pub checks: Vec<Status>,
 }
 

@@ -15,6 +15,7 @@ use crate::{Wrong, names};
 
 /// A load that a robot may carry, and that no task moves on. As text it is a sentence for people.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct StrandedLoad {
@@ -74,6 +75,7 @@ impl fmt::Display for StrandedLoad {
 
 /// Tells the fleet that a person has taken a stranded load off a robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Clear {
@@ -120,6 +122,7 @@ impl Question for Clear {
 
 /// The answer to [`Clear`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Cleared {

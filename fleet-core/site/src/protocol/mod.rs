@@ -19,6 +19,7 @@
 mod alerts;
 mod change;
 mod charge;
+mod feed;
 mod health;
 mod json;
 mod loads;
@@ -29,6 +30,8 @@ mod question;
 mod resources;
 mod robot;
 mod rollout;
+#[cfg(feature = "schema")]
+pub mod schema;
 mod settings;
 mod status;
 mod task;
@@ -37,6 +40,7 @@ mod traffic;
 pub use alerts::{Acknowledge, Acknowledged};
 pub use change::{ChangeTask, Moment, TaskChanged};
 pub use charge::{Charge, Charging};
+pub use feed::TaskEvent;
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
 pub use loads::{Clear, Cleared, StrandedLoad};

@@ -27,10 +27,12 @@ macro_rules! keys {
 
 /// Submits tasks. The answer comes when a majority of the orchestrators has them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Submit {
     /// The tasks, each as [`tasks::task`](crate::tasks::task) reads it.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<super::schema::NewTask>"))]
     pub tasks: Vec<Value>,
 }
 
@@ -67,6 +69,7 @@ impl Question for Submit {
 
 /// Cancels tasks. The answer comes when each has ended.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Cancel {
@@ -105,6 +108,7 @@ impl Question for Cancel {
 
 /// Lets other robots have the tasks that wait for their lost robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Reopen {
@@ -143,6 +147,7 @@ impl Question for Reopen {
 
 /// Takes robots out of service, or back into it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Drain {
@@ -151,6 +156,7 @@ pub struct Drain {
     /// Whether the order is for all robots that have reported, in place of `robots`.
     pub all: bool,
     /// What happens to their tasks. By default others get those that have not begun.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::DrainMode>"))]
     pub how: Option<fleet_core::Drain>,
     /// Whether the robots go back into service.
     pub undo: bool,
@@ -191,6 +197,7 @@ impl Question for Drain {
 
 /// Makes robots stand still: those that it names, and those of a group. An orchestrator reads it as a [`Pause`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Halt {
@@ -214,6 +221,7 @@ impl Question for Halt {
 
 /// Pauses tasks and halts robots, or resumes them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Pause {
@@ -301,6 +309,7 @@ impl Question for Pause {
 
 /// Asks for a page of tasks, in the order of their ids.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct List {
@@ -365,6 +374,7 @@ impl Question for List {
 
 /// Asks why a task went to its robot, or why it waits.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Explain {

@@ -8,6 +8,7 @@ use crate::{Wrong, names};
 
 /// The answer to a question that an orchestrator refuses as a whole.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ErrorAnswer {
@@ -30,6 +31,7 @@ impl ErrorAnswer {
 
 /// Why an orchestrator refuses a question.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Problem {
@@ -43,6 +45,7 @@ pub struct Problem {
 
 /// A task for which an order was not carried out.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct RefusedTask {
@@ -68,6 +71,7 @@ impl RefusedTask {
 
 /// The part that the answers to all orders about tasks have in common.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Refusals {
@@ -77,6 +81,7 @@ pub struct Refusals {
 
 /// The answer to [`Submit`](super::Submit).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Submitted {
@@ -91,6 +96,7 @@ pub struct Submitted {
 
 /// A task that had ended when it was submitted again.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Ended {
@@ -112,6 +118,7 @@ impl Ended {
 
 /// The answer to [`Cancel`](super::Cancel).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Cancelled {
@@ -127,6 +134,7 @@ pub struct Cancelled {
 
 /// The answer to [`Reopen`](super::Reopen).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Reopened {
@@ -141,17 +149,20 @@ pub struct Reopened {
 
 /// The answer to [`Drain`](super::Drain).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Drained {
     /// The robots that get the order.
     pub robots: Vec<String>,
     /// What happens to their tasks. `None` if the robots go back into service.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::DrainMode>"))]
     pub how: Option<Drain>,
 }
 
 /// The answer to [`Pause`](super::Pause) and [`Halt`](super::Halt).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Paused {

@@ -101,6 +101,11 @@ impl Verb {
         (Verb::Change, "change"),
     ];
 
+    /// Returns all verbs.
+    pub fn all() -> impl Iterator<Item = Verb> {
+        Verb::ALL.into_iter().map(|(verb, _)| verb)
+    }
+
     /// Returns the name of the verb in keys.
     pub fn name(self) -> &'static str {
         let known = Verb::ALL.into_iter().find(|(verb, _)| *verb == self);

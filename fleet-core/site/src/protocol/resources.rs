@@ -11,6 +11,7 @@ use super::question::{Question, Verb};
 
 /// Holds a resource for a robot that the fleet can only watch, or releases it. A client repeats it until it is answered.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "struct Order")]
 #[non_exhaustive]
 pub struct Hold {
@@ -43,6 +44,7 @@ impl Question for Hold {
 
 /// The answer to [`Hold`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Held {
@@ -83,6 +85,7 @@ impl Held {
 
 /// Frees the resources that a lost robot holds. A person has seen that the robot is not in them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Free {
@@ -113,6 +116,7 @@ impl Question for Free {
 
 /// The answer to [`Free`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Freed {
@@ -124,6 +128,7 @@ pub struct Freed {
 
 /// A resource, as a page draws it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Resource {
@@ -153,6 +158,7 @@ impl Resource {
 
 /// A resource, and who uses it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ResourceUse {
@@ -198,6 +204,7 @@ impl ResourceUse {
 
 /// A robot that holds a resource, or waits for it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ResourceUser {

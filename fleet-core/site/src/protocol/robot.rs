@@ -12,6 +12,7 @@ use crate::tasks::json::Location;
 
 /// What a robot has last reported, and the orders that it has.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct RobotState {
@@ -30,6 +31,7 @@ pub struct RobotState {
     /// The charge, from 0 to 1.
     pub battery: Option<f64>,
     /// How it goes out of service.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::DrainMode>"))]
     pub drain: Option<Drain>,
     /// `free`, `halting`, `halted` or `resuming`. The first build does not say.
     pub halt: Option<String>,
@@ -114,6 +116,7 @@ impl RobotState {
 
 /// A robot in the [`Status`](super::Status).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct RobotStatus {
@@ -132,6 +135,7 @@ pub struct RobotStatus {
 
 /// The quality of a link. Times are in seconds.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Link {

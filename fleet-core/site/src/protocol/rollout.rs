@@ -11,6 +11,7 @@ use crate::names;
 
 /// Asks for the state of the [`Rollout`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct GetRollout {}
@@ -29,12 +30,14 @@ impl Question for GetRollout {
 
 /// Steers the rollout. A client repeats it until a majority has stored it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "struct Request")]
 #[non_exhaustive]
 pub struct Update {
     /// A number that the client draws, so that a repeated order takes effect once.
     pub id: u64,
     /// What is to happen.
+    #[cfg_attr(feature = "schema", schemars(with = "serde_json::Value"))]
     pub command: Command,
 }
 
@@ -55,6 +58,7 @@ impl Question for Update {
 
 /// The latest rollout. If there was none, only `leads` and `robots` say something.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Rollout {
@@ -121,6 +125,7 @@ impl Rollout {
 
 /// One robot in a [`Rollout`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct RobotRollout {

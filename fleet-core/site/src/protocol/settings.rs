@@ -12,6 +12,7 @@ use crate::names;
 
 /// Asks for the [`SettingsState`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct GetSettings {}
@@ -30,6 +31,7 @@ impl Question for GetSettings {
 
 /// What an orchestrator knows of the fleet's settings.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct SettingsState {
@@ -71,11 +73,12 @@ impl SettingsState {
 
 /// Changes a document of the fleet. A client repeats it until a majority has stored it. It takes effect once.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Configure {
     /// A change of the settings.
-    Change(Change),
+    Change(#[cfg_attr(feature = "schema", schemars(with = "super::schema::Object"))] Change),
     /// A signed access list.
     Access(String),
 }
@@ -90,6 +93,7 @@ impl Question for Configure {
 
 /// Adds a named place, as a new version of the settings. To repeat the order changes nothing.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct AddPlace {
@@ -130,6 +134,7 @@ impl Question for AddPlace {
 
 /// The answer to [`Configure`] and to [`AddPlace`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Stored {

@@ -17,6 +17,7 @@ use crate::names;
 
 /// Asks for the [`Status`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct GetStatus {
@@ -39,6 +40,7 @@ impl Question for GetStatus {
 
 /// The fleet, as one orchestrator knows it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Status {
@@ -55,6 +57,7 @@ pub struct Status {
     /// Why the fleet does not let it in.
     pub kept_out: Option<String>,
     /// How robots get their tasks.
+    #[cfg_attr(feature = "schema", schemars(with = "super::schema::Strategy"))]
     pub strategy: Strategy,
     /// How many robots belong to the fleet, if the settings say.
     pub size: Option<usize>,
@@ -147,6 +150,7 @@ impl Status {
 
 /// How many tasks are in each phase.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct TaskCounts {
@@ -212,6 +216,7 @@ impl TaskCounts {
 
 /// The frames that a node did not use for one cause.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct DroppedFrames {

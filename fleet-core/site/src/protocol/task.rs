@@ -14,6 +14,7 @@ use crate::tasks::json::Task;
 
 /// A task, and how far it has come.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct TaskState {
@@ -76,6 +77,7 @@ impl TaskState {
 
 /// What a robot's body has said of its work at a stop.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct StopResult {
@@ -98,6 +100,7 @@ impl StopResult {
 
 /// The answer to [`List`](super::List).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct TaskPage<T = TaskState> {
     /// The tasks, in the order of their ids.
@@ -115,6 +118,7 @@ pub struct TaskPage<T = TaskState> {
 
 /// The answer to [`Explain`](super::Explain).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Explanation {
@@ -131,6 +135,7 @@ pub struct Explanation {
 
 /// How a task went to its robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Award {
@@ -178,6 +183,7 @@ impl Award {
 
 /// The price of one robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Bid {
@@ -191,6 +197,7 @@ pub struct Bid {
 
 /// A robot that did not bid.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Declined {

@@ -14,6 +14,7 @@ const DELAYS: usize = 10;
 
 /// Asks who holds which floor, and who waits.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct GetTraffic {}
 
@@ -31,6 +32,7 @@ impl Question for GetTraffic {
 
 /// The floor as a majority of the orchestrators has stored it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Traffic {
@@ -52,6 +54,7 @@ pub struct Traffic {
 
 /// A robot that holds floor.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct FloorHolder {
@@ -73,6 +76,7 @@ pub struct FloorHolder {
 
 /// A rectangle that no robot may enter.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ClosedRegion {
@@ -87,6 +91,7 @@ pub struct ClosedRegion {
 
 /// The time that robots have lost at one place.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Delay {
@@ -157,6 +162,7 @@ impl FloorHolder {
 ///
 /// The leader refuses it [for now](super::Problem) until a majority has stored its effect. So ask again.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct ChangeFloor {

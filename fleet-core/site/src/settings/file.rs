@@ -71,6 +71,7 @@ pub struct SettingsFile {
     ros2: Option<IgnoredAny>,
     update: Option<IgnoredAny>,
     reports: Option<IgnoredAny>,
+    webhook: Option<IgnoredAny>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<ResourceTable>,
     /// Traffic control. Without this table, robots do not avoid each other.

@@ -17,6 +17,7 @@ pub fn json(task: &fleet_core::Task) -> Value {
 
 /// What people call a place or a level.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
 #[non_exhaustive]
 pub enum Label {
@@ -37,6 +38,7 @@ impl fmt::Display for Label {
 
 /// Where a stop or a robot is.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Location {
@@ -78,6 +80,7 @@ impl Location {
 
 /// One stop of a [`Task`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Stop {
@@ -95,11 +98,13 @@ pub struct Stop {
     pub action: Option<String>,
     /// The parameters of the action.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::Object"))]
     pub parameters: BTreeMap<String, Parameter>,
 }
 
 /// A task as the programs write it. Moments are seconds since 1970.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Task {
@@ -117,6 +122,7 @@ pub struct Task {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deadline: Option<f64>,
     /// How important the task is.
+    #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::Priority"))]
     pub priority: Priority,
     /// The abilities that the robot must have.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -131,10 +137,13 @@ pub struct Task {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub team: Vec<String>,
     /// Whether two robots may ever work at it.
+    #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::Assurance"))]
     pub assurance: Assurance,
     /// What happens if its robot is lost.
+    #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::OnLoss"))]
     pub on_loss: OnLoss,
     /// What a robot does that lost the task because it was cut off.
+    #[cfg_attr(feature = "schema", schemars(with = "crate::protocol::schema::Alone"))]
     pub alone: Alone,
     /// Text for the application.
     #[serde(skip_serializing_if = "Option::is_none")]

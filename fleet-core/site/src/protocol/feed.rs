@@ -1,0 +1,46 @@
+//! The events that a site's systems must not miss.
+
+use serde::{Deserialize, Serialize};
+
+use super::task::StopResult;
+use crate::tasks::json::Location;
+
+/// A robot has finished a stop of a task, the task has ended, or its load is stranded.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct TaskEvent {
+    /// The same on all orchestrators. An event can come twice: skip an id that you have seen.
+    pub id: String,
+    /// What has happened: `stop`, `done`, `failed`, `cancelled` or `stranded`. A webhook can also get `gap`. Skip
+    /// other words.
+    pub what: String,
+    /// When an orchestrator learned of it, in seconds since 1970.
+    pub at: f64,
+    /// The name of the task.
+    pub task: String,
+    /// The robot that did the work, or has the load.
+    pub robot: Option<String>,
+    /// The number of the stop, from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stop: Option<usize>,
+    /// Where the stop or the stranded load is.
+    #[serde(flatten)]
+    pub location: Location,
+    /// The action of the stop.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<String>,
+    /// What the robot has picked up (above 0) or put down (below 0), or what is stranded.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub load: Vec<f64>,
+    /// What the robot's body has said of its work at the stop, if that is known yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub result: Option<String>,
+    /// With an end: all that the bodies have said of their work.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<StopResult>,
+    /// Why the task has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+}

@@ -1,0 +1,134 @@
+//! JSON Schemas of what the other types do not describe: a task as people write it, and the words of `fleet-core`.
+
+use std::borrow::Cow;
+
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde_json::{Map, Value};
+
+use super::change::Moment;
+use super::json::word;
+use crate::tasks::json::Label;
+
+/// Any JSON object.
+#[derive(JsonSchema)]
+#[schemars(rename = "JsonObject")]
+#[expect(dead_code, reason = "only its schema is used")]
+pub(crate) struct Object(Map<String, Value>);
+
+/// Declares the schema of an enum of `fleet-core`, with the words that its variants have in JSON.
+macro_rules! words {
+    ($($name:ident = $of:path: $($variant:ident),+;)+) => {$(
+        pub(crate) struct $name;
+
+        impl JsonSchema for $name {
+            fn schema_name() -> Cow<'static, str> {
+                stringify!($name).into()
+            }
+
+            fn json_schema(_: &mut SchemaGenerator) -> Schema {
+                use $of as Real;
+                let words = [$(word(&Real::$variant)),+];
+                json_schema!({ "type": "string", "enum": words })
+            }
+        }
+    )+};
+}
+
+words! {
+    Priority = fleet_core::Priority: Low, Normal, High, Critical;
+    Assurance = fleet_core::Assurance: Exclusive, BestEffort;
+    OnLoss = fleet_core::OnLoss: Retry, Ask;
+    Alone = fleet_core::Alone: Hold, Retreat;
+    DrainMode = fleet_core::Drain: Finish, Reassign, Cancel;
+    Strategy = fleet_core::Strategy: Centralized, Distributed, Hybrid;
+    Level = fleet_core::health::Level: Ok, Warn, Error, Stale;
+}
+
+/// An object of texts, numbers and booleans, or a text such as `item=box-7; force=2.5`.
+#[derive(JsonSchema)]
+#[schemars(untagged, inline)]
+#[expect(dead_code, reason = "only its schema is used")]
+enum Parameters {
+    Object(Object),
+    Text(String),
+}
+
+/// A task to submit.
+#[derive(JsonSchema)]
+#[schemars(deny_unknown_fields)]
+#[expect(dead_code, reason = "only its schema is used")]
+#[expect(missing_debug_implementations, reason = "it has no values")]
+pub struct NewTask {
+    /// The name of the task: 1 to 64 ASCII letters, digits, `-`, `_` and `.`. A path that has it makes it optional.
+    id: Option<Label>,
+    /// One robot visits them in this order.
+    #[schemars(length(min = 1))]
+    stops: Vec<NewStop>,
+    /// Work must not begin before this moment.
+    release: Option<Moment>,
+    /// Work should end by this moment.
+    due: Option<Moment>,
+    /// After this moment the task is worthless.
+    deadline: Option<Moment>,
+    /// How important the task is.
+    priority: Option<Priority>,
+    /// The abilities that the robot must have.
+    needs: Option<Vec<String>>,
+    /// The only robot that may do the task.
+    robot: Option<String>,
+    /// The tasks that must be done first.
+    after: Option<Vec<String>>,
+    /// The tasks that begin together with this one.
+    team: Option<Vec<String>>,
+    /// Whether two robots may ever work at it.
+    assurance: Option<Assurance>,
+    /// What happens if its robot is lost.
+    on_loss: Option<OnLoss>,
+    /// What a robot does that lost the task because it was cut off.
+    alone: Option<Alone>,
+    /// Text for the application.
+    note: Option<String>,
+}
+
+/// A stop of a task to submit. It has either `site`, or `x` and `y`.
+#[derive(JsonSchema)]
+#[schemars(deny_unknown_fields)]
+#[expect(dead_code, reason = "only its schema is used")]
+struct NewStop {
+    /// The name of a place.
+    site: Option<Label>,
+    /// Metres, on its level.
+    x: Option<f64>,
+    /// Metres.
+    y: Option<f64>,
+    /// The level, if the map has levels.
+    level: Option<Label>,
+    /// Seconds of work there.
+    #[schemars(range(min = 0))]
+    service: Option<f64>,
+    /// What the robot picks up (above 0) or puts down (below 0).
+    load: Option<Vec<f64>>,
+    /// What the robot does there.
+    action: Option<String>,
+    /// The parameters of the action.
+    parameters: Option<Parameters>,
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::tasks::FIELDS;
+
+    #[test]
+    fn the_schema_has_the_fields_that_the_reader_takes() {
+        let schema = schemars::schema_for!(NewTask).to_value();
+        let described = schema["properties"]
+            .as_object()
+            .unwrap()
+            .keys()
+            .map(String::as_str);
+        assert_eq!(BTreeSet::from_iter(described), FIELDS.iter().copied().collect());
+    }
+}
