@@ -60,6 +60,13 @@ impl SiteMap {
         Self::read(path.as_ref(), &formats::from_disk)
     }
 
+    /// Returns the radius in metres that robots keep from walls, if the map has one.
+    pub fn radius(&self) -> Option<f64> {
+        let levels = self.network().layout.levels.iter();
+        let mut radii = levels.filter_map(|level| Some(level.grid.as_ref()?.radius));
+        radii.find(|radius| *radius >= 0.01)
+    }
+
     /// Like [`open`](Self::open), but takes the content of all files from `files`.
     ///
     /// # Errors

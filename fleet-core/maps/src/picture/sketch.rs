@@ -27,13 +27,6 @@ impl SiteMap {
         self.sketch_where(|ground| ground != Ground::KeepOut).0
     }
 
-    /// Returns the radius in metres that robots keep from walls, if the map has one.
-    pub fn radius(&self) -> Option<f64> {
-        let levels = self.network().layout.levels.iter();
-        let mut radii = levels.filter_map(|level| Some(level.grid.as_ref()?.radius));
-        radii.find(|radius| *radius >= 0.01)
-    }
-
     fn sketch_where(&self, is_free: fn(Ground) -> bool) -> (GridMap, Point) {
         let Network { layout, plane, .. } = self.network();
         let low = Point::new((plane.low.x() - BORDER).floor(), (plane.low.y() - BORDER).floor());
