@@ -73,10 +73,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/live/src",
         &[
-            "assets http origin shapes",
+            "acknowledgements assets http origin shapes",
             "reasons site",
             "backend",
-            "history schedule routes report",
+            "day history schedule routes report v1",
             "answer",
             "view run",
         ],
@@ -95,10 +95,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/programs/src",
         &[
-            "access answers choices folder keys names node out stop",
+            "access answers choices folder http_client keys names node out stop",
             "ask fleet_settings holds say site tasks",
             "links realtime rounds",
-            "setup settings body health map metrics page placement requests ros2 update",
+            "setup settings alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",
             "manifests offload router scheduler orchestrator robot",
             "ctl demo",

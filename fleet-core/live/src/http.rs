@@ -59,6 +59,10 @@ pub fn reachable(address: SocketAddr) -> SocketAddr {
 #[derive(Clone)]
 pub(crate) struct ClientCertificate(pub(crate) Option<Arc<[u8]>>);
 
+/// Whether the connection has been used since the last check. Each request has this extension.
+#[derive(Clone, Default)]
+pub(crate) struct InUse(pub(crate) Arc<AtomicBool>);
+
 /// A running server. Dropping it closes the port and all connections.
 #[derive(Debug)]
 pub struct Server {
@@ -167,7 +171,8 @@ impl Drop for Server {
 async fn answer(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static, router: Router) {
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(PATIENCE);
-    let (router, is_used) = (TowerToHyperService::new(router), AtomicBool::new(false));
+    let InUse(is_used) = InUse::default();
+    let router = TowerToHyperService::new(router.layer(Extension(InUse(is_used.clone()))));
     let service = service_fn(|request| {
         is_used.store(true, Ordering::Relaxed);
         router.call(request)

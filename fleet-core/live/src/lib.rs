@@ -21,6 +21,7 @@ pub mod run;
 mod schedule;
 mod shapes;
 mod site;
+pub mod v1;
 mod view;
 
 pub use acknowledgements::{Acknowledgements, Causes};
@@ -30,7 +31,7 @@ pub use day::Day;
 pub use history::History;
 pub use origin::url;
 pub use reasons::{Reason, Reasons};
-pub use routes::router;
+pub use routes::{router, router_with};
 pub use schedule::{Visit, schedule};
 pub use site::Site;
 pub use view::View;

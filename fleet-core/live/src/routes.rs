@@ -6,19 +6,20 @@ use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
 use axum::extract::{DefaultBodyLimit, Path, Request, State};
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
+use fleet_site::Wrong;
 use fleet_site::protocol::{Verb, to_json};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
-use crate::http::ClientCertificate;
-use crate::{Backend, Credentials, Query, User, assets, origin};
+use crate::v1::{self, Caller, Failure};
+use crate::{Backend, Query, User, assets, origin};
 
 /// The largest body of a request, in bytes.
 const BODY: usize = 64 << 10;
@@ -71,6 +72,16 @@ struct Welcome<'a> {
     user: User,
 }
 
+impl Refusal {
+    /// The refusal in the form of the interface that `uri` belongs to.
+    fn at(self, uri: &Uri) -> Response {
+        match uri.path().starts_with("/v1/") {
+            true => Failure::new(self.0, Wrong::new("", self.1)).into_response(),
+            false => self.into_response(),
+        }
+    }
+}
+
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
         (self.0, reply(to_json(&Error { error: self.1 }).to_string())).into_response()
@@ -78,7 +89,18 @@ impl IntoResponse for Refusal {
 }
 
 /// Returns the page and its interface. The files of the page say nothing about the fleet, so they need no credentials.
+///
+/// Of [`/v1`](v1) it has only `POST /v1/orders/{verb}`, which the page uses.
 pub fn router(backend: Arc<dyn Backend>) -> Router {
+    routes(backend, None)
+}
+
+/// Returns the page, and the program's own routes of [`/v1`](v1). Requests reach them with a [`Caller`].
+pub fn router_with(backend: Arc<dyn Backend>, v1: Router) -> Router {
+    routes(backend, Some(v1))
+}
+
+fn routes(backend: Arc<dyn Backend>, v1: Option<Router>) -> Router {
     let app = Arc::new(App {
         backend,
         cache: Mutex::default(),
@@ -92,7 +114,14 @@ pub fn router(backend: Arc<dyn Backend>) -> Router {
             Bytes::from(parts.concat()),
         ))
     };
+    let orders = || {
+        Router::new()
+            .route("/v1/orders/{verb}", post(order_v1))
+            .with_state(app.clone())
+    };
+    let v1 = v1.unwrap_or_else(orders).with_state(());
     Router::new()
+        .merge(v1.route_layer(from_fn_with_state(app.clone(), refresh)))
         .route("/api/site", get(site))
         .route("/api/view", post(view))
         .route("/api/order/{verb}", post(order))
@@ -103,25 +132,31 @@ pub fn router(backend: Arc<dyn Backend>) -> Router {
             "/live.js",
             file("javascript", &[assets::SHARED_SCRIPT, assets::SCRIPT]),
         )
+        .method_not_allowed_fallback(async |uri: Uri| {
+            Refusal(
+                StatusCode::METHOD_NOT_ALLOWED,
+                "this path does not take this method".into(),
+            )
+            .at(&uri)
+        })
+        .fallback(async |uri: Uri| Refusal(StatusCode::NOT_FOUND, "there is no such path".into()).at(&uri))
         .layer(DefaultBodyLimit::max(BODY))
         .layer(from_fn_with_state(app.clone(), guard))
         .with_state(app)
 }
 
 /// Refuses requests for other hosts and from other sites.
-async fn guard(State(app): Shared, request: Request, next: Next) -> Result<Response, Refusal> {
+async fn guard(State(app): Shared, request: Request, next: Next) -> Response {
     let (servers, headers) = (app.backend.servers(), request.headers());
     let host = header(headers, "host");
     if !origin::is_own_host(host, &servers) {
         let message = "unknown host name: use the IP address, or start the orchestrator with --http-url";
-        return Err(Refusal(StatusCode::MISDIRECTED_REQUEST, message.into()));
+        return Refusal(StatusCode::MISDIRECTED_REQUEST, message.into()).at(request.uri());
     }
     let from = headers.get("origin").cloned();
     if from.is_some() && !origin::is_own_origin(header(headers, "origin"), host, &servers) {
-        return Err(Refusal(
-            StatusCode::FORBIDDEN,
-            "pages of other sites may not use this server".into(),
-        ));
+        let message = "pages of other sites may not use this server";
+        return Refusal(StatusCode::FORBIDDEN, message.into()).at(request.uri());
     }
     let mut response = match *request.method() {
         Method::OPTIONS => StatusCode::NO_CONTENT.into_response(),
@@ -135,18 +170,22 @@ async fn guard(State(app): Shared, request: Request, next: Next) -> Result<Respo
     if let Some(from) = from {
         response.headers_mut().insert("access-control-allow-origin", from);
     }
-    Ok(response)
+    response
 }
 
-async fn admit(State(app): Shared, mut request: Request, next: Next) -> Result<Response, Refusal> {
-    let certificate = request.extensions().get::<ClientCertificate>();
-    let user = app.backend.admit(Credentials {
-        token: bearer(header(request.headers(), "authorization")),
-        certificate: certificate.and_then(|certificate| certificate.0.as_deref()),
-    });
-    let user = user.map_err(|why| Refusal(StatusCode::UNAUTHORIZED, why))?;
-    request.extensions_mut().insert(user);
-    Ok(next.run(request).await)
+async fn admit(State(app): Shared, mut request: Request, next: Next) -> Response {
+    if request.uri().path() == v1::DESCRIPTION {
+        return next.run(request).await;
+    }
+    let token = bearer(header(request.headers(), "authorization"));
+    match Caller::admit(&app.backend, token, request.extensions()) {
+        Ok(caller) => {
+            request.extensions_mut().insert(caller.user().clone());
+            request.extensions_mut().insert(caller);
+            next.run(request).await
+        }
+        Err(why) => Refusal(StatusCode::UNAUTHORIZED, why).at(request.uri()),
+    }
 }
 
 async fn site(State(app): Shared, Extension(user): Extension<User>) -> Response {
@@ -197,6 +236,31 @@ async fn order(
         .await
         .map(reply)
         .map_err(|why| Refusal(StatusCode::UNPROCESSABLE_ENTITY, why))
+}
+
+async fn order_v1(
+    app: Shared,
+    user: Extension<User>,
+    verb: Path<String>,
+    uri: Uri,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Response {
+    match order(app, user, verb, headers, body).await {
+        Ok(answer) => answer,
+        Err(Refusal(StatusCode::UNPROCESSABLE_ENTITY, why)) => Refusal(StatusCode::CONFLICT, why).at(&uri),
+        Err(refusal) => refusal.at(&uri),
+    }
+}
+
+/// The next view must show what an order has changed.
+async fn refresh(State(app): Shared, request: Request, next: Next) -> Response {
+    let is_order = !request.method().is_safe();
+    let response = next.run(request).await;
+    if is_order && response.status().is_success() {
+        app.cache().clear();
+    }
+    response
 }
 
 impl App {

@@ -27,7 +27,8 @@ async function send(verb, order) {
   try {
     const { refused = [], done = [], failed = [], ended = [] } = await post(verb, order);
     if (done.length + failed.length + ended.length) return "This task has ended already.";
-    return refused.map(problemText).join("; ");
+    // The answer about the floor lists robots under this key, and they are no refusal of the order.
+    return refused.filter((task) => task.message).map(problemText).join("; ");
   } catch (error) {
     return error.status ? error.message : "No answer. The order may or may not have arrived. It is safe to give it again.";
   } finally {

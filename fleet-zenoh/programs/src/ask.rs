@@ -263,9 +263,21 @@ impl Client {
 
     /// Passes on an order of the caller, who uses the live page of this orchestrator.
     pub(crate) fn relay(&self, verb: protocol::Verb, order: &Value) -> Result<Value, AskError> {
-        let is_whole = |answer: &Received<Refusals>| answer.refused.is_empty();
+        // Only the answers to orders about tasks list what another orchestrator might take.
+        let is_whole = |answer: &Received<IgnoredAny>| {
+            Refusals::deserialize(answer.json())
+                .unwrap_or_default()
+                .refused
+                .is_empty()
+        };
         self.best_at(&self.key("page/ask", verb), order, is_whole)
             .map(Received::into_json)
+    }
+
+    /// Passes on a question of the caller, who uses the HTTP interface of this orchestrator.
+    pub(crate) fn relay_question<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, AskError> {
+        let key = self.key("page/ask", question.verb());
+        self.best_at(&key, &to_json(question), |answer| Q::is_best(answer))
     }
 
     fn key(&self, topic: &str, verb: protocol::Verb) -> String {

@@ -15,6 +15,7 @@
 
 mod alerts;
 pub mod answers;
+mod api;
 pub mod ask;
 pub mod body;
 pub mod cli;
@@ -22,10 +23,12 @@ pub mod ctl;
 pub mod demo;
 mod deprecated;
 mod events;
+mod feed;
 mod fleet_settings;
 mod folder;
 mod health;
 mod holds;
+mod http_client;
 pub mod links;
 pub mod log;
 pub mod manifests;

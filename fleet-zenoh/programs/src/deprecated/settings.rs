@@ -235,6 +235,7 @@ impl Settings {
             health: from.health,
             metrics: from.metrics,
             update: from.update,
+            webhooks: Vec::new(),
             reports: from.reports.map(
                 |ReportSettings {
                      to,

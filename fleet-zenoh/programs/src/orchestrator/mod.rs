@@ -19,6 +19,7 @@ use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
 
 #[allow(deprecated)]
 pub use crate::deprecated::entry::run_orchestrator as run;
+use crate::feed::{self, Feed};
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner, SiteMap};
 use crate::node::{Calendar, Running};
@@ -71,6 +72,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let stored = reading.store();
     let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
     stored?;
+    let feed = feed::Opened::open(settings, &names::node(id), restored.folder.is_copy())?;
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     reading.announce();
@@ -94,17 +96,19 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         monitoring,
         records,
         network,
+        feed: feed.as_ref().map(feed::Opened::feed),
     };
     let mut node = orchestrator.start_node(restored, clock)?;
     let _presence = orchestrator.watch(&node)?;
-    let page = orchestrator.start_page(&node)?;
+    let feed = feed.map(|feed| feed.start(orchestrator.views(&node), &settings.config.witnesses));
+    let (feed, page) = (feed.transpose()?, orchestrator.start_page(&node)?);
     let (session, health) = (&orchestrator.network.session, orchestrator.monitoring.state());
     let topics = topics
         .map(|topics| topics.start(session, node.runner.handle(), health))
         .transpose()?;
 
     let yields = orchestrator.work(&mut node, &page, rounds, &mut reading, stop);
-    drop((page, topics));
+    drop((page, feed, topics));
     orchestrator.end(node, yields, stop)
 }
 
@@ -120,6 +124,7 @@ struct Orchestrator<'a> {
     monitoring: Monitoring,
     network: Network,
     records: Records,
+    feed: Option<Feed>,
 }
 
 /// A node that runs on its own thread, and answers clients.
@@ -161,6 +166,7 @@ impl Orchestrator<'_> {
             board: self.monitoring.board(),
             history: self.records.figures.history(),
             log: self.records.events.queue(),
+            feed: self.feed.clone(),
             spans: self.records.tracer.clone().map(OrchestratorSpans::new),
             access,
             holds: holds.clone(),
@@ -209,8 +215,8 @@ impl Orchestrator<'_> {
             .map_err(|error| format!("link: {error}"))
     }
 
-    fn start_page(&self, node: &Started) -> Result<Page, String> {
-        let views = Views {
+    fn views(&self, node: &Started) -> Views {
+        Views {
             id: self.id,
             node: node.runner.handle(),
             history: self.records.figures.history(),
@@ -220,10 +226,14 @@ impl Orchestrator<'_> {
             site: self.site.clone(),
             peers: Peers::new(&self.network.session, &self.settings.fleet),
             schedules: Schedules::default(),
-        };
+        }
+    }
+
+    fn start_page(&self, node: &Started) -> Result<Page, String> {
         Page::start(
             self.settings,
-            views,
+            self.views(node),
+            self.feed.clone(),
             self.tls,
             self.records.scribe.list.clone(),
             self.records.audit.clone(),

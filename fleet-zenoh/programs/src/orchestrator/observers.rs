@@ -9,6 +9,7 @@ use fleet_core::{Event, Node, RobotId};
 use fleet_zenoh::Turn;
 
 use crate::access::AccessList;
+use crate::feed::Feed;
 use crate::folder::Folder;
 use crate::health::Board;
 use crate::metrics::Counters;
@@ -26,6 +27,7 @@ pub(super) struct Observers {
     pub(super) board: Board,
     pub(super) history: SharedHistory,
     pub(super) log: events::Queue,
+    pub(super) feed: Option<Feed>,
     pub(super) spans: Option<OrchestratorSpans>,
     pub(super) access: AccessList,
     pub(super) holds: holds::Keeper,
@@ -50,6 +52,9 @@ impl Observers {
         self.log.tell(&event, turn);
         if let Some(spans) = &mut self.spans {
             spans.tell(&event, turn);
+        }
+        if let Some(feed) = &self.feed {
+            feed.tell(&event, turn.node);
         }
         self.access.follow(&event, turn.node);
         self.holds.tell(&event, turn);

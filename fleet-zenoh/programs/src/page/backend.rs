@@ -1,7 +1,6 @@
 //! The page's [`Backend`] in an orchestrator.
 
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 
 use fleet_core::{Euclidean, Point, Travel};
 use fleet_live::{Backend, Credentials, Query, Site, User};
@@ -9,7 +8,6 @@ use fleet_site::protocol::Verb;
 use serde_json::Value;
 
 use super::{Directory, Login, Views};
-use crate::ask::Client;
 use crate::names;
 use crate::setup::Settings;
 
@@ -29,10 +27,6 @@ const ORDERS: &[&str] = &[
     "charge",
     "place",
 ];
-/// The name in the audit if there are no certificates.
-const CALLER: &str = "page";
-/// How long an order may take.
-const ORDER: Duration = Duration::from_secs(5);
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;
 
@@ -97,12 +91,7 @@ impl Backend for Orchestrator {
 
     /// Asks the request servers of all orchestrators, as `fleetctl` does. They check the order and write the audit.
     fn order(&self, user: &User, verb: &str, order: &Value) -> Result<Value, String> {
-        let client = Client {
-            session: self.views.peers.session.clone(),
-            fleet: self.views.peers.fleet.clone(),
-            caller: user.name().unwrap_or(CALLER).to_owned(),
-            within: ORDER,
-        };
+        let client = self.views.peers.client(user);
         let verb = Verb::named(verb).ok_or("there is no such order")?;
         client.relay(verb, order).map_err(|error| error.to_string())
     }

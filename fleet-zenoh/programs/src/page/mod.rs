@@ -8,6 +8,7 @@
 //! | `page/view/<orchestrator>/*` | a [`fleet_live::Query`] |
 //! | `page/urls/<orchestrator>/*` | where browsers find the orchestrators |
 //! | `page/ask/<verb>/<caller>` | an order from the page, for the request server |
+//! | `page/feed/<orchestrator>/*` | the entries of the feed after a cursor |
 //! | `schedule/<robot>/*` | the schedule of a robot; with the id of a task, why the robot has it |
 
 mod backend;
@@ -28,14 +29,15 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
 use tracing::warn;
 
-use crate::say;
+use crate::feed::Feed;
 use crate::setup::Settings;
+use crate::{api, say};
 use backend::Orchestrator;
 use directory::Directory;
 pub(crate) use figures::Figures;
 use login::Login;
 pub(crate) use peers::Peers;
-use peers::Responder;
+pub(crate) use peers::Responder;
 pub(crate) use schedule::{ScheduleServer, Schedules, SharedReasons};
 pub(crate) use views::{SharedHistory, Views};
 
@@ -44,13 +46,16 @@ pub(crate) use views::{SharedHistory, Views};
 #[command(next_help_heading = "Live page")]
 #[non_exhaustive]
 pub struct PageArgs {
-    /// Serve the live page: at a PORT of this machine (8080 if none is given), or at ADDRESS:PORT
+    /// Serve the live page and the HTTP interface: at a PORT of this machine (8080 if none is given), or at ADDRESS:PORT
     #[arg(long, value_name = "ADDRESS", env = "FLEET_HTTP", value_parser = http::address)]
     #[arg(num_args = 0..=1, default_missing_value = "8080")]
     pub http: Option<SocketAddr>,
     /// The URL at which browsers reach this orchestrator, if that is not the address of --http
     #[arg(long, value_name = "URL", env = "FLEET_HTTP_URL", value_parser = fleet_live::url, requires = "http")]
     pub http_url: Option<String>,
+    /// Requests a second that each user may send to the HTTP interface; halts are not limited (200 by default)
+    #[arg(long, value_name = "NUMBER", env = "FLEET_HTTP_RATE", value_parser = clap::value_parser!(u32).range(1..))]
+    pub http_rate: Option<u32>,
 }
 
 /// Serves the page and answers the other orchestrators, until it is dropped.
@@ -63,24 +68,27 @@ impl Page {
     pub(crate) fn start(
         settings: &Settings,
         views: Views,
+        feed: Option<Feed>,
         tls: Option<&Tls>,
         list: crate::access::AccessList,
         audit: Audit,
     ) -> Result<Self, String> {
         let (args, peers, id) = (&settings.page, views.peers.clone(), views.id);
         let _views = views.clone().serve()?;
-        let Some(address) = args.http else {
+        let Some((address, feed)) = args.http.zip(feed) else {
             return Ok(Page { server: None, _views });
         };
         let login = tls.map(|tls| Login::new(tls, list, audit)).transpose()?;
         let https = login.as_ref().map(Login::https).transpose()?;
         let directory = Arc::new(Directory::new(peers, id, &settings.config.witnesses));
-        let router = fleet_live::router(Arc::new(Orchestrator::new(
+        let backend = Arc::new(Orchestrator::new(
             settings,
-            views,
+            views.clone(),
             login,
             directory.clone(),
-        )));
+        ));
+        let v1 = api::router(backend.clone(), views, feed, args.http_rate.unwrap_or(api::RATE));
+        let router = fleet_live::router_with(backend, v1);
         let (scheme, server) = match https {
             Some(config) => ("https", Server::start_tls(address, router, config)),
             None => ("http", Server::start(address, router)),

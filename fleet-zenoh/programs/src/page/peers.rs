@@ -4,6 +4,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
+use fleet_live::User;
 use fleet_site::protocol::to_json;
 use fleet_zenoh::FleetId;
 use serde::Serialize;
@@ -15,13 +16,19 @@ use zenoh::query::{ConsolidationMode, Query, Queryable, Reply};
 use zenoh::session::SessionGetBuilder;
 use zenoh::{Session, Wait};
 
+use crate::ask::Client;
+
 /// How long another program may take. After that the page does without its answer.
 const PATIENCE: Duration = Duration::from_millis(500);
+/// How long an order may take.
+const ORDER: Duration = Duration::from_secs(5);
+/// The name in the audit if there are no certificates.
+const ANYBODY: &str = "page";
 /// At most this many queries wait for an answer. Further queries are dropped.
 const WAITING: usize = 32;
 
 /// Answers queries until it is dropped.
-pub(super) type Responder = Queryable<()>;
+pub(crate) type Responder = Queryable<()>;
 
 /// Sends queries to the other programs, and answers theirs.
 #[derive(Clone)]
@@ -38,6 +45,16 @@ impl Peers {
         }
     }
 
+    /// A client that asks the request servers in the name of `user`.
+    pub(crate) fn client(&self, user: &User) -> Client {
+        Client {
+            session: self.session.clone(),
+            fleet: self.fleet.clone(),
+            caller: user.name().unwrap_or(ANYBODY).to_owned(),
+            within: ORDER,
+        }
+    }
+
     /// A query that never delays the frames of the fleet.
     pub(super) fn query(&self, topic: &str) -> SessionGetBuilder<'_, 'static, DefaultHandler> {
         self.session
@@ -49,7 +66,7 @@ impl Peers {
     }
 
     /// The first answer, if one comes in time.
-    pub(super) fn ask<T: DeserializeOwned>(&self, topic: &str, question: &impl Serialize) -> Option<T> {
+    pub(crate) fn ask<T: DeserializeOwned>(&self, topic: &str, question: &impl Serialize) -> Option<T> {
         let replies = self
             .query(topic)
             .payload(to_json(question).to_string())
@@ -59,7 +76,7 @@ impl Peers {
     }
 
     /// Answers queries on a thread of its own, so that `answer` may wait for the node.
-    pub(super) fn serve(
+    pub(crate) fn serve(
         &self,
         topic: &str,
         answer: impl Fn(&[u8]) -> Option<Value> + Send + 'static,

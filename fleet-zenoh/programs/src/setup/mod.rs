@@ -8,6 +8,7 @@ mod health;
 mod link;
 mod reports;
 mod ros2;
+mod webhook;
 
 use std::net::SocketAddr;
 use std::ops::{Deref, DerefMut};
@@ -27,6 +28,7 @@ pub(crate) use health::{Source, Tier};
 pub(crate) use reports::{ReportSettings, ReportsTable};
 pub use ros2::{Ros2Args, Ros2Table};
 use serde::Deserialize;
+pub(crate) use webhook::WebhookTable;
 
 use crate::Wrong;
 use crate::map::SiteMap;
@@ -54,6 +56,7 @@ pub struct Settings {
     pub(crate) update: Option<UpdateTable>,
     /// Without it the program sends no reports.
     pub(crate) reports: Option<ReportSettings>,
+    pub(crate) webhooks: Vec<WebhookTable>,
 }
 
 /// The tables of a settings file that only the programs use. [`SettingsFile`] refuses unknown ones.
@@ -66,6 +69,7 @@ pub(crate) struct Tables {
     pub(crate) ros2: Option<Ros2Table>,
     pub(crate) update: Option<UpdateTable>,
     pub(crate) reports: Option<ReportsTable>,
+    pub(crate) webhook: Vec<WebhookTable>,
 }
 
 impl Settings {
@@ -116,6 +120,7 @@ impl Settings {
             health: tables.health,
             metrics: metrics.map_err(|error| Wrong::new("metrics", error))?,
             update: tables.update,
+            webhooks: tables.webhook,
             reports: tables.reports.map(|table| table.read()).transpose()?,
         };
         if let (Some(reports), Some(bulk)) = (&mut settings.reports, settings.site.config.bandwidth.bulk) {

@@ -1,17 +1,16 @@
 //! OTLP over HTTP, with a blocking client: the SDK exports from a thread without a runtime.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
 use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
 use opentelemetry_otlp::{Protocol, SpanExporter, WithExportConfig, WithHttpConfig};
 use tracing::{info, warn};
 use ureq::Agent;
-use ureq::tls::TlsConfig;
+use ureq::tls::RootCerts;
+
+use crate::http_client;
 
 const PATH: &str = "/v1/traces";
-const TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) fn exporter(url: &str) -> Result<SpanExporter, String> {
     if !url.starts_with("http://") && !url.starts_with("https://") {
@@ -19,16 +18,8 @@ pub(super) fn exporter(url: &str) -> Result<SpanExporter, String> {
             "must be a URL such as http://collector:4318, but is '{url}'"
         ));
     }
-    let tls = TlsConfig::builder()
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let config = Agent::config_builder()
-        .tls_config(tls.build())
-        .timeout_global(Some(TIMEOUT))
-        .http_status_as_error(false)
-        .max_redirects(0)
-        .proxy(None);
     let client = Client {
-        agent: config.build().into(),
+        agent: http_client::agent(RootCerts::WebPki),
         fails: AtomicBool::new(false),
     };
     let base = url.trim_end_matches('/').trim_end_matches(PATH);

@@ -19,6 +19,7 @@ mod golden;
 mod halts;
 mod health;
 mod help;
+mod http;
 mod loads;
 mod majority;
 mod manifests;

@@ -1,0 +1,218 @@
+//! The table of all operations.
+
+use std::sync::Arc;
+
+use axum::http::{Method, StatusCode};
+use fleet_site::protocol::schema::NewTask;
+use fleet_site::protocol::{self as typed, Question, Verb};
+use schemars::JsonSchema;
+use serde_json::{Value, json};
+
+use super::refusal::refused;
+use super::relay::{Answer, Relay};
+use super::request::Call;
+use super::schemas::Schemas;
+use super::shapes::{
+    Accepted, EventList, EventQuery, LIMIT, NoQuery, PageQuery, ResourceList, RobotList, TaskList, TaskQuery,
+};
+use super::tasks;
+use crate::names;
+
+pub(super) struct Operation {
+    pub(super) method: Method,
+    pub(super) path: String,
+    /// Whether the path has the name of a task.
+    pub(super) has_id: bool,
+    /// What generated clients call it.
+    pub(super) name: String,
+    pub(super) summary: &'static str,
+    /// The order that it gives. Only operators may give one.
+    pub(super) verb: Option<Verb>,
+    /// The schemas of its parameters, of its body and of its answer.
+    pub(super) query: Value,
+    pub(super) body: Option<Value>,
+    pub(super) answer: Value,
+    pub(super) handler: Handler,
+}
+
+pub(super) enum Handler {
+    /// It waits for the fleet, so it runs on a thread of its own.
+    Blocking(Arc<Work>),
+    Events,
+}
+
+type Work = dyn Fn(&Relay, Call) -> Answer + Send + Sync;
+
+pub(super) fn all(schemas: &mut Schemas) -> Vec<Operation> {
+    let mut table = Table {
+        schemas,
+        all: Vec::new(),
+    };
+    table.tasks();
+    table.views();
+    table.orders();
+    table.all
+}
+
+struct Table<'a> {
+    schemas: &'a mut Schemas,
+    all: Vec<Operation>,
+}
+
+impl Table<'_> {
+    fn tasks(&mut self) {
+        let body = self.schemas.request::<NewTask>();
+        let summary = "Submit a task under your own id. To send it again is harmless";
+        let put = self.add::<NoQuery, Accepted>("/v1/tasks/{id}", "submit_task", summary, tasks::submit);
+        (put.method, put.verb, put.body) = (Method::PUT, Some(Verb::Submit), Some(body));
+
+        let body = self.schemas.request::<typed::ChangeTask>();
+        let summary = "Change a task that has not begun";
+        let patch =
+            self.add::<NoQuery, typed::TaskChanged>("/v1/tasks/{id}", "change_task", summary, tasks::change);
+        (patch.method, patch.verb, patch.body) = (Method::PATCH, Some(Verb::Change), Some(body));
+
+        let summary = "Cancel a task. The answer says how it has ended";
+        let post = self.add::<NoQuery, typed::Cancelled>(
+            "/v1/tasks/{id}/cancel",
+            "cancel_task",
+            summary,
+            tasks::cancel,
+        );
+        (post.method, post.verb) = (Method::POST, Some(Verb::Cancel));
+
+        let summary = "Show a task, and why it went to its robot or waits";
+        self.add::<NoQuery, typed::Explanation>("/v1/tasks/{id}", "get_task", summary, tasks::show);
+        self.add::<TaskQuery, TaskList>("/v1/tasks", "list_tasks", "List the tasks", tasks::list);
+
+        let summary =
+            "Read each stop and each end. With `Accept: text/event-stream` they come as server-sent events";
+        self.add::<EventQuery, EventList>("/v1/events", "list_events", summary, tasks::list)
+            .handler = Handler::Events;
+    }
+
+    fn views(&mut self) {
+        let list = |list, key| move |relay: &Relay, call| page_of_status(relay, &call, list, key);
+        self.add::<PageQuery, RobotList>(
+            "/v1/robots",
+            "list_robots",
+            "List the robots",
+            list("robots", "robot"),
+        );
+        let summary = "List the resources, with who holds and who waits";
+        self.add::<PageQuery, ResourceList>(
+            "/v1/resources",
+            "list_resources",
+            summary,
+            list("resources", "name"),
+        );
+        self.question::<typed::GetStatus>("Show the whole fleet");
+        self.question::<typed::GetTraffic>("Show who holds which floor");
+        self.question::<typed::GetRollout>("Show the rollout of an update");
+        self.question::<typed::GetSettings>("Show the version of the fleet's settings that each robot runs");
+    }
+
+    fn orders(&mut self) {
+        self.order::<typed::Submit>(Verb::Submit, "Submit up to 1,000 tasks");
+        self.order::<typed::Cancel>(Verb::Cancel, "Cancel tasks");
+        self.order::<typed::ChangeTask>(Verb::Change, "Change a task that has not begun");
+        self.order::<typed::Pause>(Verb::Pause, "Pause tasks, and halt robots");
+        self.order::<typed::Pause>(Verb::Resume, "Resume tasks and robots");
+        self.order::<typed::Halt>(Verb::Halt, "Make robots stand still");
+        self.order::<typed::Drain>(Verb::Drain, "Take robots out of service, or back into it");
+        self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
+        self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
+        self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");
+        self.order::<typed::Hold>(
+            Verb::Hold,
+            "Hold a resource for a vehicle or person outside the fleet",
+        );
+        self.order::<typed::Free>(Verb::Free, "Free the resources that a lost robot holds");
+        self.order::<typed::ChangeFloor>(Verb::Floor, "Close or open floor, or remove a robot from it");
+        self.order::<typed::Acknowledge>(
+            Verb::Acknowledge,
+            "Tell all operators that you have seen an alert",
+        );
+        self.order::<typed::AddPlace>(Verb::Place, "Add a named place");
+        self.order::<typed::Update>(Verb::Update, "Steer the rollout of an update");
+        self.order::<typed::Configure>(Verb::Configure, "Change the fleet's settings or its access list");
+    }
+
+    /// Adds `POST /v1/orders/<verb>`.
+    fn order<Q: Question<Answer: JsonSchema> + JsonSchema>(&mut self, verb: Verb, summary: &'static str) {
+        let (body, path) = (self.schemas.request::<Q>(), format!("/v1/orders/{}", verb.name()));
+        let post = self.add::<NoQuery, Q::Answer>(&path, verb.name(), summary, move |relay, call| {
+            relay.order(&call, verb)
+        });
+        (post.method, post.verb, post.body) = (Method::POST, Some(verb), Some(body));
+    }
+
+    /// Adds `GET /v1/<verb>`, whose parameters are the fields of the question.
+    fn question<Q>(&mut self, summary: &'static str)
+    where
+        Q: Question<Answer: JsonSchema> + JsonSchema + Default + serde::de::DeserializeOwned,
+    {
+        let verb = Q::default().verb().name();
+        let ask = |relay: &Relay, call: Call| {
+            let answer = relay.ask(&call, &call.query::<Q>()?).map_err(refused)?;
+            Ok((StatusCode::OK, answer.into_json()))
+        };
+        self.add::<Q, Q::Answer>(&format!("/v1/{verb}"), &format!("get_{verb}"), summary, ask);
+    }
+
+    /// Adds a `GET` with the parameters `Q` and the answer `A`.
+    fn add<Q: JsonSchema, A: JsonSchema>(
+        &mut self,
+        path: &str,
+        name: &str,
+        summary: &'static str,
+        work: impl Fn(&Relay, Call) -> Answer + Send + Sync + 'static,
+    ) -> &mut Operation {
+        self.all.push(Operation {
+            method: Method::GET,
+            path: path.to_owned(),
+            has_id: path.contains("{id}"),
+            name: name.to_owned(),
+            summary,
+            verb: None,
+            query: Schemas::query::<Q>(),
+            body: None,
+            answer: self.schemas.answer::<A>(),
+            handler: Handler::Blocking(Arc::new(work)),
+        });
+        self.all.last_mut().expect("it was just added")
+    }
+}
+
+/// A page of a `list` in the status, in the order of the names under `key`.
+fn page_of_status(relay: &Relay, call: &Call, list: &str, key: &str) -> Answer {
+    let PageQuery { after, limit } = call.query()?;
+    let mut status = relay
+        .ask(call, &typed::GetStatus::default())
+        .map_err(refused)?
+        .into_json();
+    names::json::in_names(&mut status);
+    let later = |item: &&Value| item[key].as_str() > after.as_deref();
+    let mut items = Vec::from_iter(status[list].as_array().into_iter().flatten().filter(later));
+    items.sort_by_key(|item| item[key].as_str());
+    let (page, rest) = items.split_at(items.len().min(limit.unwrap_or(LIMIT)));
+    let next = page.last().filter(|_| !rest.is_empty()).map(|last| &last[key]);
+    Ok((StatusCode::OK, json!({ list: page, "next": next })))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_order_has_its_path() {
+        let all = all(&mut Schemas::new());
+        for verb in Verb::all().filter(|verb| verb.is_order()) {
+            let path = format!("/v1/orders/{}", verb.name());
+            assert!(
+                all.iter().any(|operation| operation.path == path),
+                "add {path} to the table"
+            );
+        }
+    }
+}

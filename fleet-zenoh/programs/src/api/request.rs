@@ -1,0 +1,115 @@
+//! Reads the path, the query and the body of a request, and holds them to the schemas of its operation.
+
+use axum::RequestExt;
+use axum::body::{Body, to_bytes};
+use axum::extract::{Path, Request};
+use axum::http::{HeaderMap, StatusCode};
+use fleet_live::v1::{Caller, Failure};
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+
+use super::JSON;
+use super::check::check;
+use super::operations::Operation;
+use super::refusal::failure;
+use crate::ask::QUESTION;
+use crate::{Wrong, names};
+
+/// A request that fits its operation.
+pub(super) struct Call {
+    pub(super) caller: Caller,
+    /// The name in the path, if that has one.
+    pub(super) id: String,
+    pub(super) headers: HeaderMap,
+    pub(super) body: Value,
+    query: Value,
+}
+
+impl Call {
+    pub(super) async fn read(
+        caller: Caller,
+        operation: &Operation,
+        schemas: &Value,
+        mut request: Request,
+    ) -> Result<Self, Failure> {
+        let bad = |wrong| Failure::new(StatusCode::BAD_REQUEST, wrong);
+        let mut id = String::new();
+        if operation.has_id {
+            id = request
+                .extract_parts()
+                .await
+                .map(|Path(id)| id)
+                .unwrap_or_default();
+            names::id(&id).map_err(|error| bad(Wrong::new("id", error)))?;
+        }
+        let query = query(request.uri().query().unwrap_or_default(), &operation.query).map_err(bad)?;
+        check(&query, &operation.query, schemas).map_err(bad)?;
+        let (headers, mut body) = (request.headers().clone(), Value::Object(Map::new()));
+        if let Some(schema) = &operation.body {
+            body = json(&headers, request.into_body()).await?;
+            check(&body, schema, schemas).map_err(bad)?;
+        }
+        Ok(Call {
+            caller,
+            id,
+            headers,
+            body,
+            query,
+        })
+    }
+
+    pub(super) fn query<T: DeserializeOwned>(&self) -> Result<T, Failure> {
+        T::deserialize(&self.query).map_err(|error| failure(StatusCode::BAD_REQUEST, "", error))
+    }
+}
+
+/// The parameters as a JSON object. `schema` says which of them are lists, numbers and booleans.
+fn query(text: &str, schema: &Value) -> Result<Value, Wrong> {
+    let mut object = Map::new();
+    for (key, text) in form_urlencoded::parse(text.as_bytes()) {
+        let value = match schema["properties"][&*key]["type"].as_str() {
+            Some("array") => {
+                let list = object
+                    .entry(key)
+                    .or_insert(Value::Array(Vec::new()))
+                    .as_array_mut();
+                list.into_iter().for_each(|list| list.push(Value::from(&*text)));
+                continue;
+            }
+            Some("integer") => text.parse::<i64>().map_or(text.into(), Value::from),
+            Some("boolean") => text.parse::<bool>().map_or(text.into(), Value::from),
+            _ => text.into(),
+        };
+        if object.insert(key.to_string(), value).is_some() {
+            return Err(Wrong::new(key, "is given twice"));
+        }
+    }
+    Ok(object.into())
+}
+
+async fn json(headers: &HeaderMap, body: Body) -> Result<Value, Failure> {
+    let header = |name| headers.get(name).and_then(|value| value.to_str().ok());
+    let too_large = || {
+        let message = format_args!("the body has more than {QUESTION} bytes: send fewer tasks at once");
+        failure(StatusCode::PAYLOAD_TOO_LARGE, "", message)
+    };
+    if header("content-length").and_then(|length| length.parse::<u64>().ok()) > Some(QUESTION as u64) {
+        return Err(too_large());
+    }
+    // A form of another site cannot send this type.
+    let kind = header(JSON.0).and_then(|kind| kind.split(';').next());
+    if !kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON.1)) {
+        let message = format_args!("Content-Type must be {}", JSON.1);
+        return Err(failure(StatusCode::UNSUPPORTED_MEDIA_TYPE, "", message));
+    }
+    let bytes = to_bytes(body, QUESTION).await.map_err(|_| too_large())?;
+    // Some programs on Windows write a byte order mark.
+    let text = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
+    serde_json::from_slice(text).map_err(|error| {
+        failure(
+            StatusCode::BAD_REQUEST,
+            "",
+            format_args!("the body is no JSON: {error}"),
+        )
+    })
+}

@@ -1,0 +1,88 @@
+//! The queries and answers that only the HTTP interface has.
+
+use fleet_site::protocol::{Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// Items of a page, unless the query says otherwise.
+pub(super) const LIMIT: usize = 100;
+/// Many clients give up after 10 s.
+pub(super) const LONGEST_WAIT: u64 = 8;
+
+#[derive(JsonSchema)]
+pub(super) struct NoQuery {}
+
+#[derive(Deserialize, JsonSchema)]
+pub(super) struct PageQuery {
+    /// The `next` of the page before.
+    pub(super) after: Option<String>,
+    /// The most items in the answer; 100 by default.
+    #[schemars(range(min = 1, max = TASKS))]
+    pub(super) limit: Option<usize>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(super) struct TaskQuery {
+    /// Only tasks in these phases.
+    #[serde(default)]
+    #[schemars(extend("items" = { "type": "string", "enum": TaskCounts::PHASES }))]
+    pub(super) phase: Vec<String>,
+    #[serde(flatten)]
+    pub(super) page: PageQuery,
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(super) struct EventQuery {
+    /// The `cursor` of the answer before, or `now`. Without it, the answer begins with the oldest event that is kept.
+    pub(super) after: Option<String>,
+    /// The most events in the answer; 100 by default.
+    #[schemars(range(min = 1, max = TASKS))]
+    pub(super) limit: Option<usize>,
+    /// Seconds to wait if there is no event yet; 0 by default.
+    #[schemars(range(max = LONGEST_WAIT))]
+    pub(super) wait: Option<u64>,
+}
+
+/// Why a request was not carried out.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+pub(super) struct Refusal {
+    error: Problem,
+}
+
+/// A task that a majority of the orchestrators has stored.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+pub(super) struct Accepted {
+    /// The name of the task.
+    id: String,
+}
+
+/// Declares the schema of a page of a list.
+macro_rules! pages {
+    ($($name:ident { $key:ident: $item:ty })+) => {$(
+        /// A page of a list.
+        #[derive(JsonSchema)]
+        #[expect(dead_code, reason = "only its schema is used")]
+        pub(super) struct $name {
+            $key: Vec<$item>,
+            /// The `after` of the next page; null if this is the last.
+            next: Option<String>,
+        }
+    )+};
+}
+
+pages! {
+    TaskList { tasks: TaskState }
+    RobotList { robots: RobotStatus }
+    ResourceList { resources: ResourceUse }
+}
+
+/// Events, in their order for each task.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+pub(super) struct EventList {
+    events: Vec<TaskEvent>,
+    /// The `after` of the next request, at any orchestrator. Keep it also if there were no events.
+    cursor: String,
+}

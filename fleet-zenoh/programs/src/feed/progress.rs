@@ -1,0 +1,140 @@
+//! From what a node knows of a task to the events of the feed.
+
+use std::sync::Arc;
+
+use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, UtcTime};
+use fleet_maps::SiteMap;
+use fleet_site::protocol::{self, StopResult, StrandedLoad, TaskEvent};
+use ring::digest::{SHA256, digest};
+
+use crate::names;
+
+/// Bytes of the id of an event.
+const ID: usize = 16;
+
+/// How far a task has come. The node's thread only copies this.
+pub(super) enum Progress {
+    Task {
+        id: TaskId,
+        /// `None` if the node has only the end of the task.
+        task: Option<Arc<Task>>,
+        phase: Phase,
+        robot: Option<RobotId>,
+        results: Vec<StopResult>,
+    },
+    Stranded(Box<fleet_core::ledger::Commitment>),
+}
+
+impl Progress {
+    pub(super) fn of(event: &Event, node: &Node) -> Option<Self> {
+        match event {
+            Event::Task {
+                task, phase, robot, ..
+            } => Progress::of_task(node, *task, phase, *robot),
+            Event::Stranded(load) => Some(Progress::Stranded(load.clone())),
+            _ => None,
+        }
+    }
+
+    /// All that `node` knows, for a feed that may have missed some of its events.
+    pub(super) fn all(node: &Node) -> Vec<Self> {
+        // An end can still change until it is settled.
+        let sure = node
+            .records()
+            .filter(|record| record.state.settled || !record.state.phase.is_terminal());
+        let tasks = sure.filter_map(|record| {
+            Progress::of_task(node, record.task.id(), &record.state.phase, record.state.robot)
+        });
+        let loads = node
+            .stranded_loads()
+            .into_iter()
+            .map(Box::new)
+            .map(Progress::Stranded);
+        tasks.chain(loads).collect()
+    }
+
+    fn of_task(node: &Node, id: TaskId, phase: &Phase, robot: Option<RobotId>) -> Option<Self> {
+        (phase.is_terminal() || matches!(phase, Phase::Running(1..))).then(|| Progress::Task {
+            id,
+            task: node.record(id).map(|record| record.task.clone()),
+            phase: phase.clone(),
+            robot,
+            results: StopResult::all(node, id),
+        })
+    }
+
+    /// Returns all events that have led here, in their order. A node may skip phases, so those before the latest count too.
+    pub(super) fn events(self, map: Option<&SiteMap>, at: UtcTime) -> Vec<TaskEvent> {
+        let (id, task, phase, robot, results) = match self {
+            Progress::Task {
+                id,
+                task,
+                phase,
+                robot,
+                results,
+            } => (id, task, phase, robot, results),
+            Progress::Stranded(load) => {
+                let stranded = |task| {
+                    let mut event = new_event("stranded", task, Some(load.robot()), None, at);
+                    let described = StrandedLoad::of(&load, map);
+                    (event.location, event.load) = (described.location, described.load);
+                    event
+                };
+                return Vec::from_iter(load.task().map(stranded));
+            }
+        };
+        let done = match phase {
+            Phase::Running(stops) => stops as usize,
+            Phase::Done => usize::MAX,
+            _ => 0,
+        };
+        let stops = task
+            .map(|task| protocol::Task::of(&task, map).stops)
+            .unwrap_or_default();
+        let stop = |(k, stop): (usize, protocol::Stop)| {
+            let mut event = new_event("stop", id, robot, Some(k), at);
+            (event.location, event.action, event.load) = (stop.location, stop.action, stop.load);
+            event.result = results
+                .iter()
+                .find(|result| result.stop == k)
+                .map(|result| result.text.clone());
+            event
+        };
+        let mut events = Vec::from_iter(stops.into_iter().enumerate().take(done).map(stop));
+        if phase.is_terminal() {
+            let mut end = new_event(phase.name(), id, robot, None, at);
+            // A stop can be known before its result.
+            end.results = results;
+            if let Phase::Failed(reason) = phase {
+                end.reason = Some(names::readable(&reason));
+            }
+            events.push(end);
+        }
+        events
+    }
+}
+
+/// The id depends only on what all orchestrators agree on. A second robot that repeats a stop makes a second event.
+fn new_event(
+    what: &str,
+    task: TaskId,
+    robot: Option<RobotId>,
+    stop: Option<usize>,
+    at: UtcTime,
+) -> TaskEvent {
+    let mut event = TaskEvent::default();
+    let by = robot.map_or(0, |robot| robot.uuid().as_u128());
+    event.id = event_id(&format!(
+        "{what} {:x} {by:x} {}",
+        task.uuid().as_u128(),
+        stop.unwrap_or(0)
+    ));
+    (event.what, event.at, event.stop) = (what.to_owned(), at.as_secs_f64(), stop);
+    event.task = names::shown(task.uuid().as_u128());
+    event.robot = robot.map(|_| names::shown(by));
+    event
+}
+
+pub(super) fn event_id(text: &str) -> String {
+    hex::encode(&digest(&SHA256, text.as_bytes()).as_ref()[..ID])
+}

@@ -1,0 +1,162 @@
+//! Sends the events of the feed to an address of the settings, signed as Standard Webhooks describes.
+
+use std::fs;
+use std::sync::atomic::Ordering;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use axum::http::Uri;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use fleet_site::protocol::{TaskEvent, to_json};
+use fleet_zenoh::Handle;
+use ring::hmac;
+use tracing::{info, warn};
+use ureq::Agent;
+use ureq::tls::{PemItem, RootCerts, parse_pem};
+
+use super::Feed;
+use super::cursor::Cursor;
+use super::log::Line;
+use super::progress::event_id;
+use crate::setup::WebhookTable;
+use crate::{Wrong, http_client, node};
+
+/// Time between two looks for new events.
+const LOOK: Duration = Duration::from_millis(100);
+/// The pause after a failure doubles up to this.
+const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+/// How long the sender trusts that this orchestrator leads.
+const LEADS: Duration = Duration::from_secs(1);
+/// Bytes of a secret at least.
+const SECRET: usize = 24;
+
+pub(super) struct Webhook {
+    url: Uri,
+    /// Stands for the URL in the feed, since a URL can have a password.
+    key: String,
+    secret: hmac::Key,
+    agent: Agent,
+}
+
+impl Webhook {
+    pub(super) fn new(table: &WebhookTable) -> Result<Self, Wrong> {
+        let is_http = |url: &Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.host().is_some();
+        let url = table.url.parse().ok().filter(is_http);
+        let url = url.ok_or_else(|| Wrong::new("url", "must be a URL such as https://wms.example/fleet"))?;
+        let file = table.secret_file.display();
+        let secret = fs::read_to_string(&table.secret_file);
+        let secret = secret.map_err(|error| Wrong::new("secret_file", format_args!("{file}: {error}")))?;
+        let secret = read_secret(&secret).ok_or_else(|| {
+            let message = format_args!(
+                "{file} must have {SECRET} or more random bytes in Base64, with or without whsec_ before them"
+            );
+            Wrong::new("secret_file", message)
+        })?;
+        let roots = table.authority.as_deref().map(read_roots).transpose()?;
+        Ok(Webhook {
+            url,
+            key: event_id(&table.url),
+            secret,
+            agent: http_client::agent(roots.unwrap_or(RootCerts::WebPki)),
+        })
+    }
+
+    /// While this orchestrator leads, sends one event after the other. So the receiver gets them in their order.
+    pub(super) fn work(&self, feed: &Feed, node: &Handle) {
+        let (mut pause, mut led) = (None::<Duration>, None::<Instant>);
+        let host = self.url.host().unwrap_or_default();
+        while !feed.0.stops.load(Ordering::Relaxed) {
+            let next = self.next(feed);
+            if next.is_some() && led.is_none_or(|led| led.elapsed() >= LEADS) {
+                let leads = node.ask(|turn| turn.leads() && turn.node.is_ready()).wait(LEADS);
+                led = leads.unwrap_or_default().then(Instant::now);
+            }
+            let Some((event, cursor)) = next.filter(|_| led.is_some()) else {
+                thread::sleep(LOOK);
+                continue;
+            };
+            match self.post(&event) {
+                Ok(()) => {
+                    feed.log().take(Line::Delivered(self.key.clone(), cursor));
+                    feed.0.has_delivered.store(true, Ordering::Relaxed);
+                    if pause.take().is_some() {
+                        info!("webhook: {host} takes events again");
+                    }
+                }
+                Err(why) => {
+                    if pause.is_none() {
+                        warn!("webhook: {host}: {why}: its events wait until it answers with 2xx");
+                    }
+                    let longer = pause.map_or(LOOK, |pause| LONGEST_PAUSE.min(2 * pause));
+                    thread::sleep(*pause.insert(longer));
+                }
+            }
+        }
+    }
+
+    /// The next event, and the cursor after it. If events are gone, the receiver is told so by one.
+    fn next(&self, feed: &Feed) -> Option<(TaskEvent, Cursor)> {
+        if !feed.is_open() {
+            return None;
+        }
+        let log = feed.log();
+        let mut cursor = log.delivered(&self.key).cloned().unwrap_or_else(|| log.start());
+        match log.read(&mut cursor, 1) {
+            Ok(events) => events.first().map(|event| ((**event).clone(), cursor)),
+            Err(_) => {
+                let mut gap = TaskEvent::default();
+                (gap.id, gap.what) = (event_id(&format!("gap {cursor}")), "gap".to_owned());
+                gap.at = node::utc().as_secs_f64();
+                gap.reason =
+                    Some("events were too old to keep: list the tasks to learn how they stand".to_owned());
+                Some((gap, log.start()))
+            }
+        }
+    }
+
+    fn post(&self, event: &TaskEvent) -> Result<(), String> {
+        let (body, now) = (to_json(event).to_string(), node::utc().as_micros() / 1_000_000);
+        let request = self.agent.post(&self.url).content_type("application/json");
+        let mut response = request
+            .header("webhook-id", &event.id)
+            .header("webhook-timestamp", now)
+            .header(
+                "webhook-signature",
+                signature(&self.secret, &event.id, now, &body),
+            )
+            .send(&body)
+            .map_err(|error| error.to_string())?;
+        // The connection is used again only if the answer was read.
+        let _ = response.body_mut().with_config().limit(1 << 16).read_to_vec();
+        match response.status() {
+            status if status.is_success() => Ok(()),
+            status => Err(status.to_string()),
+        }
+    }
+}
+
+fn read_secret(text: &str) -> Option<hmac::Key> {
+    let text = String::from_iter(text.trim_start_matches('\u{feff}').split_whitespace());
+    let bytes = STANDARD.decode(text.trim_start_matches("whsec_")).ok()?;
+    (bytes.len() >= SECRET).then(|| hmac::Key::new(hmac::HMAC_SHA256, &bytes))
+}
+
+fn read_roots(path: &std::path::Path) -> Result<RootCerts, Wrong> {
+    let wrong =
+        |why: &dyn std::fmt::Display| Wrong::new("authority", format_args!("{}: {why}", path.display()));
+    let pem = fs::read(path).map_err(|error| wrong(&error))?;
+    let roots = Vec::from_iter(parse_pem(&pem).filter_map(|item| match item {
+        Ok(PemItem::Certificate(certificate)) => Some(certificate),
+        _ => None,
+    }));
+    match roots.is_empty() {
+        true => Err(wrong(&"has no certificate in PEM")),
+        false => Ok(RootCerts::new_with_certs(&roots)),
+    }
+}
+
+fn signature(secret: &hmac::Key, id: &str, seconds: i64, body: &str) -> String {
+    let tag = hmac::sign(secret, format!("{id}.{seconds}.{body}").as_bytes());
+    format!("v1,{}", STANDARD.encode(tag))
+}

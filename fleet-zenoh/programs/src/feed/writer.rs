@@ -1,0 +1,191 @@
+//! The thread that adds to the feed: what the other orchestrators have, and what this one's node has seen.
+
+use std::collections::{HashSet, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::Receiver;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use fleet_core::NodeId;
+use fleet_core::ledger::Order;
+use fleet_site::protocol::TaskEvent;
+use tracing::{error, info};
+
+use super::cursor::Cursor;
+use super::file::File;
+use super::log::Line;
+use super::progress::Progress;
+use super::shared::Feed;
+use crate::node;
+use crate::page::Views;
+
+/// Entries in one answer to another orchestrator, and in one write.
+pub(super) const PAGE: usize = 250;
+/// Time between two looks at what the node has seen.
+const LOOK: Duration = Duration::from_millis(100);
+/// Time between two questions to the others while nothing happens, and between two tries of a disk that fails.
+const IDLE: Duration = Duration::from_secs(1);
+/// How long the node may take to list its tasks.
+const NODE: Duration = Duration::from_secs(2);
+/// An orchestrator that has not answered by then is taken to be down, or to have no feed.
+const OTHERS: Duration = Duration::from_secs(60);
+
+pub(super) struct Writer {
+    feed: Feed,
+    file: File,
+    seen: Receiver<Progress>,
+    views: Views,
+    others: Vec<NodeId>,
+    /// The others whose entries were never fetched to their end.
+    unheard: Vec<NodeId>,
+    /// Events that the node has seen, until they are written.
+    waiting: VecDeque<TaskEvent>,
+}
+
+impl Writer {
+    pub(super) fn new(
+        feed: Feed,
+        file: File,
+        seen: Receiver<Progress>,
+        views: Views,
+        witnesses: &[NodeId],
+    ) -> Self {
+        let others = Vec::from_iter(witnesses.iter().copied().filter(|node| *node != views.id));
+        Writer {
+            feed,
+            file,
+            seen,
+            views,
+            unheard: others.clone(),
+            others,
+            waiting: VecDeque::new(),
+        }
+    }
+
+    pub(super) fn work(mut self) {
+        let (shared, begun) = (self.feed.0.clone(), Instant::now());
+        let (mut asked, mut fails) = (begun, false);
+        loop {
+            let is_last = shared.stops.load(Ordering::Relaxed);
+            // While the disk fails, the bounded queue keeps what the node sees.
+            if !fails {
+                self.look();
+            }
+            if is_last || !self.waiting.is_empty() || !self.feed.is_open() || asked.elapsed() >= IDLE {
+                asked = Instant::now();
+                let joined = shared.has_joined.load(Ordering::Relaxed);
+                let written = self.write();
+                match (&written, fails) {
+                    (Err(why), false) => {
+                        error!("{why}: read the events at another orchestrator until it works again")
+                    }
+                    (Ok(()), true) => info!("data: the events are written again"),
+                    _ => {}
+                }
+                fails = written.is_err();
+                let knows_others = self.unheard.is_empty() || begun.elapsed() >= OTHERS;
+                shared.knows_others.store(knows_others, Ordering::Relaxed);
+                shared.is_open.store(joined && !fails, Ordering::Relaxed);
+            }
+            if is_last {
+                return;
+            }
+            thread::sleep(if fails { IDLE } else { LOOK });
+        }
+    }
+
+    /// Takes what the node has seen.
+    fn look(&mut self) {
+        let mut seen = Vec::from_iter(self.seen.try_iter());
+        if self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
+            match self.views.node.ask(|turn| Progress::all(turn.node)).wait(NODE) {
+                Ok(all) => seen.extend(all),
+                Err(_) => self.feed.0.has_missed.store(true, Ordering::Relaxed),
+            }
+        }
+        let (map, at) = (self.views.site.map(), node::utc());
+        self.waiting
+            .extend(seen.into_iter().flat_map(|seen| seen.events(map.as_ref(), at)));
+    }
+
+    fn write(&mut self) -> Result<(), String> {
+        self.compact_if_due()?;
+        // The others go first: one of them may have seen a stop before the end that this node has seen.
+        for other in self.others.clone() {
+            while self.pull(other)? {}
+        }
+        // A journal takes only so much between two syncs.
+        while !self.waiting.is_empty() {
+            let count = self.waiting.len().min(PAGE);
+            self.add(self.numbered(count))?;
+            self.waiting.drain(..count);
+        }
+        self.store_deliveries()
+    }
+
+    /// The entries for those of the first `count` waiting events that the feed lacks.
+    fn numbered(&self, count: usize) -> Vec<Line> {
+        let (log, origin, mut ids) = (self.feed.log(), self.file.origin, HashSet::new());
+        let (mut number, now) = (log.end().of(origin), node::utc());
+        let new = self
+            .waiting
+            .range(..count)
+            .filter(|event| !log.has(event) && ids.insert(&event.id));
+        let entry = |event: &TaskEvent| {
+            // The time, so that a machine that is set back to a snapshot gives no number twice.
+            number = Order::number_after(number, now);
+            Line::Entry(origin, number, Arc::new(event.clone()))
+        };
+        new.map(entry).collect()
+    }
+
+    /// Takes a page of what `other` has. Returns whether there may be more.
+    fn pull(&mut self, other: NodeId) -> Result<bool, String> {
+        let end = self.feed.log().end();
+        let Some(mut lines) = self.views.peers.ask::<Vec<Line>>(&topic(other), &end) else {
+            return Ok(false);
+        };
+        {
+            let log = self.feed.log();
+            lines.retain(|line| log.lacks(line));
+        }
+        let is_full = lines.len() >= PAGE;
+        self.add(lines)?;
+        self.unheard.retain(|node| is_full || *node != other);
+        Ok(is_full && !self.feed.0.stops.load(Ordering::Relaxed))
+    }
+
+    /// Nobody reads a line before it is on the disk. Otherwise a cursor could name a number that is given again.
+    fn add(&mut self, lines: Vec<Line>) -> Result<(), String> {
+        if !lines.is_empty() {
+            self.compact_if_due()?;
+            self.file.append(&lines)?;
+            let mut log = self.feed.log();
+            lines.into_iter().for_each(|line| log.take(line));
+            self.feed.0.grown.send_replace(());
+        }
+        Ok(())
+    }
+
+    fn compact_if_due(&mut self) -> Result<(), String> {
+        if !self.file.is_due(self.feed.log().bytes()) {
+            return Ok(());
+        }
+        let lines = self.feed.log().lines_after(&Cursor::default(), usize::MAX);
+        self.file.replace(&lines)
+    }
+
+    fn store_deliveries(&mut self) -> Result<(), String> {
+        if !self.feed.0.has_delivered.swap(false, Ordering::Relaxed) {
+            return Ok(());
+        }
+        let lines = self.feed.log().lines_after(&Cursor::default(), 0);
+        self.file.append(&lines)
+    }
+}
+
+/// Where an orchestrator answers with its entries.
+pub(super) fn topic(orchestrator: NodeId) -> String {
+    format!("page/feed/{orchestrator}")
+}

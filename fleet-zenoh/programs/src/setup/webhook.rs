@@ -1,0 +1,16 @@
+//! Settings of webhooks.
+
+use std::path::PathBuf;
+
+use serde::Deserialize;
+
+/// A table `[[webhook]]` of a settings file.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct WebhookTable {
+    pub(crate) url: String,
+    /// The file with the secret that signs the events.
+    pub(crate) secret_file: PathBuf,
+    /// The certificates to trust for HTTPS, in place of the public authorities.
+    pub(crate) authority: Option<PathBuf>,
+}
