@@ -35,6 +35,7 @@ WHOLE = [
     "encryption.md",
     "events.md",
     "fleet-settings.md",
+    "http.md",
     "live.md",
     "maps.md",
     "monitoring.md",
@@ -66,12 +67,14 @@ ELSEWHERE = {
     r"--kill-leader": "takes minutes; fleet-zenoh/programs/tests does it with fewer kills",
 }
 
-# Flags of cargo, ROS 2, systemctl, fleet-etcd, the client in Python, and the comparison with other solvers.
+# Flags of cargo, curl, ROS 2, systemctl, fleet-etcd, the client in Python, and the comparison with other solvers.
 FOREIGN = {
     "--all-targets",
     "--allocators",
     "--bench",
     "--bin",
+    "--cacert",
+    "--cert",
     "--endpoints",
     "--example",
     "--examples",
@@ -80,6 +83,7 @@ FOREIGN = {
     "--force-recreate",
     "--git",
     "--ignored",
+    "--key",
     "--lib",
     "--locked",
     "--name",
@@ -185,7 +189,7 @@ def wait_for(command: str, shown: str, folder: str) -> str | None:
 def follow(page: str) -> str | None:
     """Follows the whole example of a page in an empty folder and on free ports, and returns what went wrong."""
     text = (ROOT / "docs/src" / page).read_text(encoding="utf-8").replace("../fleet-core/", f"{ROOT}/")
-    text = text.replace(":7447", f":{free_port()}").replace("--http 8080", f"--http {free_port()}")
+    text = re.sub(r"(?<=--http )8080|(?<=127\.0\.0\.1:)8080", str(free_port()), text.replace(":7447", f":{free_port()}"))
     consoles = "".join(re.findall(r"^```console\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
     steps = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", consoles, re.MULTILINE)
     with tempfile.TemporaryDirectory() as folder, ExitStack() as programs:

@@ -1,0 +1,84 @@
+"""A fleet of processes on this machine, whose orchestrators serve HTTP."""
+
+import json
+import os
+import socket
+import subprocess
+import time
+from collections.abc import Callable
+from pathlib import Path
+from urllib.request import urlopen
+
+ROOT = Path(__file__).resolve().parents[4]
+PROGRAMS = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug"
+DESCRIPTION = ROOT / "docs/src/openapi.json"
+
+
+def free_port() -> int:
+    """A port of this machine on which nobody listens."""
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
+def until(what: str, holds: Callable[[], object], seconds: float = 120) -> None:
+    """Waits for a condition. One that meets a closed port does not hold yet."""
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        try:
+            if holds():
+                return
+        except OSError:
+            pass
+        time.sleep(0.1)
+    raise TimeoutError(what)
+
+
+class Fleet:
+    """Starts its programs in `folder`, with `more` at the end of their settings file."""
+
+    def __init__(self, folder: Path, orchestrators: int, robots: int, more: str = "") -> None:
+        self.folder = folder
+        self.links = {f"o{k}": f"tcp/127.0.0.1:{free_port()}" for k in range(1, orchestrators + 1)}
+        self.urls = {name: f"http://127.0.0.1:{free_port()}" for name in self.links}
+        self.robots = [f"robot-{k}" for k in range(1, robots + 1)]
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        settings = f"orchestrators = {list(self.links)}\nlink.connect = {list(self.links.values())}\n"
+        (folder / "fleet.toml").write_text(f"{settings}robot.speed = 100.0\nrobot.capacity = [1.0]\n{more}", encoding="utf-8")
+
+    def __enter__(self) -> "Fleet":
+        try:
+            for name in self.links:
+                self.start(name)
+            for name in self.robots:
+                self._run(name, "robot", "--log", f"{name}.jsonl")
+            until("all robots have joined", lambda: len(self.get("o1", "robots")["robots"]) == len(self.robots))
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for name in list(self.processes):
+            self.kill(name)
+
+    def start(self, name: str) -> None:
+        """Starts an orchestrator."""
+        self._run(name, "orchestrator", "--listen", self.links[name], "--http", self.urls[name].removeprefix("http://"))
+
+    def kill(self, name: str) -> None:
+        """Kills a program without a warning."""
+        process = self.processes.pop(name)
+        process.kill()
+        process.wait()
+
+    def get(self, name: str, path: str) -> dict[str, list[object]]:
+        """What an orchestrator answers."""
+        with urlopen(f"{self.urls[name]}/v1/{path}", timeout=20) as answer:
+            return dict(json.load(answer))
+
+    def _run(self, name: str, program: str, *arguments: str) -> None:
+        command = [str(PROGRAMS / program), "--config", "fleet.toml", "--id", name, *arguments]
+        with (self.folder / f"{name}.log").open("ab") as log:
+            self.processes[name] = subprocess.Popen(
+                command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            )
