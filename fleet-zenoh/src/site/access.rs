@@ -25,16 +25,27 @@ pub const DOCUMENT: &str = "shared/access";
 pub struct AccessList {
     tls: Option<Tls>,
     data: Option<PathBuf>,
-    valid: Arc<Mutex<Option<Access>>>,
+    valid: Arc<Mutex<Option<Valid>>>,
     /// The holders that were revoked since the start.
     pub revoked: Blocklist,
+}
+
+#[derive(Debug)]
+struct Valid {
+    access: Access,
+    /// When the newest list that was taken over was signed.
+    signed: Option<UtcTime>,
 }
 
 impl AccessList {
     /// Starts with the list that `tls` has.
     pub fn new(tls: Option<Tls>) -> Self {
+        let valid = tls.as_ref().map(|tls| Valid {
+            access: tls.access.clone(),
+            signed: None,
+        });
         AccessList {
-            valid: Arc::new(Mutex::new(tls.as_ref().map(|tls| tls.access.clone()))),
+            valid: Arc::new(Mutex::new(valid)),
             tls,
             data: None,
             revoked: Blocklist::default(),
@@ -51,13 +62,11 @@ impl AccessList {
     /// Returns the first valid certificate that `fits`, also if it was published after the start.
     pub fn holder(&self, fits: impl Fn(&Identity) -> bool) -> Option<Identity> {
         let valid = self.valid();
-        let mut holders = valid.iter().flat_map(Access::live);
-        holders
-            .find(|holder| fits(holder) && !self.revoked.blocks(holder.id()))
-            .cloned()
+        let mut holders = valid.iter().flat_map(|valid| valid.access.live());
+        holders.find(|holder| fits(holder)).cloned()
     }
 
-    fn valid(&self) -> MutexGuard<'_, Option<Access>> {
+    fn valid(&self) -> MutexGuard<'_, Option<Valid>> {
         self.valid.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -81,13 +90,18 @@ impl AccessList {
         let list = self.verify(signed)?;
         let file = tls.authority.with_file_name("access.json");
         if let Some(valid) = self.valid().as_mut() {
-            list.revoked_holders(valid).for_each(|id| self.revoked.block(id));
-            // A list from before the file may have a certificate that was revoked in between.
-            let is_newer = is_older(&file, &list).unwrap_or(false);
+            // Zenoh admits the keys of the start, also a stolen one whose holder has another by now.
+            let revoked = list
+                .revoked_holders(&tls.access)
+                .chain(list.revoked_holders(&valid.access));
+            revoked.for_each(|id| self.revoked.block(id));
+            // An earlier list may have a certificate that was revoked in between.
+            let is_newer = is_older(&file, &list).unwrap_or(false) && valid.signed < Some(list.signed);
             let holders = list
-                .still_valid(valid)
+                .still_valid(&valid.access)
                 .chain(list.access.live().filter(|_| is_newer));
-            *valid = Access::new(valid.fleet().clone(), holders.cloned());
+            valid.access = Access::new(valid.access.fleet().clone(), holders.cloned());
+            valid.signed = valid.signed.max(Some(list.signed));
         }
         let new = list
             .access

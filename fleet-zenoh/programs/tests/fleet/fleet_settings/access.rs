@@ -53,6 +53,27 @@ fn a_renewed_certificate_works_and_a_revoked_one_stops_working_without_a_restart
 }
 
 #[test]
+fn a_stolen_key_is_out_at_once_although_its_holder_has_another() {
+    let fleet = Fleet::secured("stolen-key", 0);
+    let authority = fleet.folder.join("authority").display().to_string();
+    let certs = |more: &[&str]| fleet.json(&[&["certs", "--authority", &authority], more].concat());
+    let stolen = fleet.certs("bob");
+    let serial = Tls::open(stolen.as_ref(), SystemTime::now().into())
+        .unwrap()
+        .identity()
+        .serial();
+    certs(&["rotate", "observer", "bob", "--into", &fleet.certs("bob-2")]);
+    certs(&["publish"]);
+    assert!(fleet.ctl(&["status", "--certs", &stolen]).status.success());
+    certs(&["revoke", "observer", "bob", "--serial", &serial.to_string()]);
+    certs(&["publish"]);
+    until("the key is refused", || {
+        let said = fleet.ctl(&["status", "--certs", &stolen]).stderr;
+        String::from_utf8_lossy(&said).find("is revoked")
+    });
+}
+
+#[test]
 fn the_data_folder_keeps_a_revocation_if_access_json_cannot_be_replaced() {
     let mut fleet = Fleet::secured("kept-access", 0);
     let [own, carol] = ["orchestrator-1", "carol"].map(|name| fleet.certs(name));
