@@ -339,9 +339,9 @@ impl Round {
 
 impl Timetable for Round {
     fn latest(&self, at: UtcTime) -> Option<UtcTime> {
-        self.moments
-            .latest(at)
-            .filter(|moment| Some(*moment) > self.changed)
+        // A change that was stored under a calendar far ahead would silence the round until then.
+        let changed = self.changed.filter(|changed| *changed <= at + self.catch_up);
+        self.moments.latest(at).filter(|moment| Some(*moment) > changed)
     }
 
     fn tasks(&self, moment: UtcTime) -> Vec<Task> {
