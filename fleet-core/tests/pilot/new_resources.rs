@@ -47,6 +47,19 @@ fn a_robot_on_its_way_waits_at_a_new_door_and_goes_on_when_the_door_is_removed()
 }
 
 #[test]
+fn a_capacity_cannot_fall_below_the_holders() {
+    let mut site = Site::new(config(), [Cart::at(5.2), Cart::at(5.8)]);
+    (0..2).for_each(|k| site.cart_mut(k).speed = 0.0);
+    let mut wide = door();
+    wide.capacity = 2;
+    site.set_resources(&[wide]).unwrap();
+    site.wait(3);
+    assert_eq!(site.holders(), 2);
+    let refused = site.set_resources(&[door()]).unwrap_err().to_string();
+    assert!(refused.contains("a capacity of 1 lacks"), "{refused}");
+}
+
+#[test]
 fn a_new_door_halts_no_robot_that_drives_elsewhere_and_an_idle_one_leaves_it() {
     let mut site = Site::new(config(), [Cart::at(20.0), Cart::at(5.5)]);
     site.submit(task(1, &[30.0]));

@@ -1,6 +1,6 @@
 //! The resources change while the node works, with the [settings of the fleet](crate::settings).
 //!
-//! Nodes learn of a change at different moments. R1 and R2 hold all the same: slots go by name, and a witness keeps their
+//! Nodes learn of a change at different moments. A slot has one holder all the same: slots go by name, and a witness keeps their
 //! holders and epochs whatever the settings say. A witness that lacks a resource grants none of its slots.
 
 use alloc::format;
@@ -117,6 +117,16 @@ impl Node {
             let mut users = usage.holders.iter().chain(&usage.waiting);
             if let Some(robot) = users.find_map(|user| user.watched.as_ref()) {
                 return refuse(old, format!("is held for {robot}: release it first"));
+            }
+            let capacity = find(after, &old.name).map_or(u32::MAX, |new| new.capacity);
+            let is_beyond = |user: &&User| user.slot.is_some_and(|(number, _)| number >= capacity);
+            if let Some(User { node, .. }) = usage.holders.iter().find(is_beyond) {
+                return refuse(
+                    old,
+                    format!(
+                        "{node} holds a slot that a capacity of {capacity} lacks: wait until it has left"
+                    ),
+                );
             }
             if let Some(User { node, .. }) = usage.holders.iter().find(is_left) {
                 return refuse(
