@@ -321,9 +321,11 @@ fn a_mistaken_order_is_answered_with_names_and_what_to_do() {
         &again,
         &[
             r#"it has priority = "normal", not "critical""#,
-            "fleetctl cancel order-1",
+            "fleetctl change order-1",
         ],
     );
+    let noted = said(&fleet.ctl_with(&["submit"], &order(r#", "needs": ["crane"]"#)));
+    has(&noted, &["fleetctl cancel order-1"]);
     is_plain(&again);
     for (line, part) in [
         ("cancel shelf-5", "there is no task shelf-5"),

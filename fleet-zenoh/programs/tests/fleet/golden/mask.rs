@@ -4,7 +4,7 @@ use serde_json::Value;
 
 /// Keys below which numbers and digits vary.
 const NUMBERS: &str = "submitted opened closed now heard round_trip longest jitter loss silence outage bytes_per_second \
-                       frames_dropped arrive end issued expires cost second terms bids request turn_in";
+                       frames_dropped arrive end issued expires cost second terms bids request turn_in headings";
 /// Keys whose values vary altogether.
 const VALUES: &str = "servers token frames_dropped_by";
 /// The one check of health that does not depend on the machine.
