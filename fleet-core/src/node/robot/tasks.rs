@@ -98,10 +98,13 @@ impl Held {
     }
 
     /// Whether a robot that carries `aboard` stays between empty and `capacity` at the stops that are left.
+    ///
+    /// It may always put down. It can seem to carry too much: a witness that restarts tells of loads that are long gone.
     pub(super) fn fits(&self, mut aboard: Load, capacity: Load) -> bool {
         self.task.stops().iter().skip(self.finished()).all(|stop| {
+            let most = Load::max(&capacity, &aboard);
             aboard = aboard + stop.load;
-            stop.load == Load::ZERO || (aboard.fits(&capacity) && Load::ZERO.fits(&aboard))
+            stop.load == Load::ZERO || (aboard.fits(&most) && Load::ZERO.fits(&aboard))
         })
     }
 
@@ -416,5 +419,21 @@ impl Tasks {
     /// The tasks whose teams did not come together in time.
     pub(super) fn with_late_teams(&self, now: Time, config: &Config) -> Vec<TaskId> {
         self.select(|held| held.team.as_ref().is_some_and(|team| team.is_late(now, config)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::task::{Stop, TaskSpec};
+
+    #[test]
+    fn a_robot_that_seems_overloaded_puts_down_and_picks_nothing_up() {
+        let load = |amount| Load::new(&[amount]).unwrap();
+        let stops = [1.0, -1.0].map(|amount| Stop::at(Place::at(0.0, 0.0)).loading(load(amount)));
+        let task = Task::new(TaskSpec::new(TaskId::from_u128(1), stops.into())).unwrap();
+        let held = Held::new(Arc::new(task), Epoch::ZERO, NodeId::default(), Time::ZERO);
+        assert!(!held.fits(load(2.0), load(1.0)));
+        assert!(held.going_on_after(1).fits(load(3.0), load(1.0)));
     }
 }
