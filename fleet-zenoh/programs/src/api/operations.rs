@@ -142,7 +142,11 @@ impl Table<'_> {
     fn order<Q: Question<Answer: JsonSchema> + JsonSchema>(&mut self, verb: Verb, summary: &'static str) {
         let (body, path) = (self.schemas.request::<Q>(), format!("/v1/orders/{}", verb.name()));
         let post = self.add::<NoQuery, Q::Answer>(&path, verb.name(), summary, move |relay, call| {
-            relay.order(&call, verb)
+            let answer = relay.order(&call, verb)?;
+            if matches!(verb, Verb::Halt | Verb::Pause) {
+                relay.check_robots(&call)?;
+            }
+            Ok(answer)
         });
         (post.method, post.verb, post.body) = (Method::POST, Some(verb), Some(body));
     }
