@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use fleet_core::resource::Resource;
-use fleet_core::settings::{Key, Values, differences};
+use fleet_core::resource::{Region, Resource};
+use fleet_core::settings::{Key, Section, Values, differences};
+use fleet_maps::SiteMap;
 use fleet_site::parts;
 use fleet_site::rounds::{Round, Terms};
 
@@ -38,5 +39,39 @@ pub(super) fn check(
             return Err(Wrong::new(format!("round.{}", round.name()), message));
         }
     }
-    parts::resources(after, map.as_ref()).map(Some)
+    let resources = parts::resources(after, map.as_ref())?;
+    if let Some(map) = &map {
+        let is_changed = |resource: &&Resource| {
+            let key = Key::Site(Section::Resource, resource.name.clone());
+            before.get(&key) != after.get(&key)
+        };
+        resources
+            .iter()
+            .filter(is_changed)
+            .try_for_each(|resource| check_regions(resource, map))?;
+    }
+    Ok(Some(resources))
+}
+
+/// A region beside the map guards nothing, while people trust it.
+fn check_regions(resource: &Resource, map: &SiteMap) -> Result<(), Wrong> {
+    let levels = map.survey().levels();
+    let is_off = |region: &Region| {
+        let [min, max] = [region.min, region.max].map(|corner| map.locate(corner));
+        let mut own = levels
+            .iter()
+            .filter(|level| min.level.is_none_or(|name| name == level.name));
+        !own.any(|level| {
+            let [low, high] = level.bounds;
+            let (min, max) = (min.point, max.point);
+            min.x() <= high.x() && min.y() <= high.y() && low.x() <= max.x() && low.y() <= max.y()
+        })
+    };
+    match resource.regions.iter().position(is_off) {
+        Some(k) => Err(Wrong::new(
+            format!("resource.{}.regions[{k}]", resource.name),
+            "is outside the map: give left, bottom, right and top in metres",
+        )),
+        None => Ok(()),
+    }
 }

@@ -139,6 +139,10 @@ fn a_part_that_does_not_fit_is_refused_and_resources_follow_a_new_map() {
             "resource.bay = { kind = 'bay', regions = [[1, 1, 1, 2]] }",
             "resource.bay.regions[0]: must have an area",
         ),
+        (
+            "resource.door = { kind = 'door', regions = [[-250, 1000, 750, 3000]] }",
+            "resource.door.regions[0]: is outside the map",
+        ),
         (ROUND, "round.look.tasks"),
     ] {
         fails(&set(&fleet, what), 1, words);
