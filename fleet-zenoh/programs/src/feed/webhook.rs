@@ -80,12 +80,13 @@ impl Webhook {
                 Ok(()) => {
                     feed.log().take(Line::Delivered(self.key.clone(), cursor));
                     feed.0.has_delivered.store(true, Ordering::Relaxed);
-                    if pause.take().is_some() {
+                    if pause.take() > Some(LOOK) {
                         info!("webhook: {host} takes events again");
                     }
                 }
                 Err(why) => {
-                    if pause.is_none() {
+                    // One failure is no news: a receiver may close a connection at any time.
+                    if pause == Some(LOOK) {
                         warn!("webhook: {host}: {why}: its events wait until it answers with 2xx");
                     }
                     let longer = pause.map_or(LOOK, |pause| LONGEST_PAUSE.min(2 * pause));

@@ -16,6 +16,7 @@ import threading
 import time
 from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -67,6 +68,11 @@ def receiver(book: Book) -> ThreadingHTTPServer:
             self.send_response(204 if draw > 0.005 else 500)
             self.send_header("content-length", "0")
             self.end_headers()
+
+        def handle(self) -> None:
+            # A leader that is killed resets its connection.
+            with suppress(ConnectionError):
+                super().handle()
 
         def log_message(self, *_: object) -> None:
             pass
