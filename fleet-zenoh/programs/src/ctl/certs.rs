@@ -213,7 +213,9 @@ fn publish(signed: String, args: &CommandLine) -> Result<(), Failure> {
     let answer = Asker::open(args)?.ask(&Configure::Access(signed))?;
     show::answer(&answer, args.json, |_| {
         outln!("stored: orchestrators and robots ignore revoked holders from now on");
-        outln!("restart programs to admit new certificates, and to stop revoked holders from listening");
+        outln!(
+            "new certificates work over HTTP. Restart programs to admit them over Zenoh, and to stop revoked holders from listening"
+        );
     });
     Ok(())
 }
