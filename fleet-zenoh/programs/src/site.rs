@@ -1,11 +1,12 @@
 //! The site as it is at present: what an orchestrator's files have, and what the settings of the fleet add.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use fleet_core::resource::Resource;
-use fleet_core::settings::Change;
-use fleet_core::{Event, Node, Turn};
+use fleet_core::settings::{Change, FleetSettings};
+use fleet_core::{Event, Node, Place, Point, Task, Turn};
 use fleet_maps::SiteMap;
 use fleet_site::parts;
 use fleet_zenoh::Handle;
@@ -22,6 +23,8 @@ pub(crate) struct Site(Arc<Mutex<State>>);
 struct State {
     of_files: Option<SiteMap>,
     present: Option<SiteMap>,
+    /// The places that the settings have moved or removed, where they were.
+    former: Vec<(String, Point)>,
     rounds_of_files: Vec<String>,
     /// A version of the settings that has its resources elsewhere than this map, and where they belong.
     misplaced: Option<(u64, Vec<Resource>)>,
@@ -41,6 +44,27 @@ impl Site {
     /// The map with all named places that the fleet has now.
     pub(crate) fn map(&self) -> Option<SiteMap> {
         self.lock().present.clone()
+    }
+
+    pub(crate) fn has_former_places(&self) -> bool {
+        !self.lock().former.is_empty()
+    }
+
+    /// The map in which the stops of `task` have their names, although the settings have moved or removed those places.
+    pub(crate) fn map_of(&self, task: &Task) -> Option<SiteMap> {
+        let state = self.lock();
+        let map = state.present.as_ref()?;
+        let is_stop = |point: Point| task.stops().iter().any(|stop| stop.place == Place::from(point));
+        let mut former = state
+            .former
+            .iter()
+            .filter(|(_, point)| is_stop(*point))
+            .peekable();
+        if former.peek().is_none() {
+            return Some(map.clone());
+        }
+        let present = map.places().map(|(name, point)| (name.to_owned(), point));
+        Some(map.with_places(present.chain(former.cloned())))
     }
 
     pub(crate) fn map_of_files(&self) -> Option<SiteMap> {
@@ -66,6 +90,7 @@ impl Site {
         let places: Vec<_> = parts::places(settings.values(), map.as_ref())
             .filter_map(fits)
             .collect();
+        let former = former_places(settings, map.as_ref());
         let map = map.map(|map| map.with_places(places));
         let resources = parts::resources(settings.values(), map.as_ref())
             .inspect_err(|wrong| warn!("settings: {wrong}; the resources stay where they were"));
@@ -78,6 +103,7 @@ impl Site {
             );
         }
         let mut state = self.lock();
+        state.former = former;
         (state.present, state.misplaced) = (map, misplaced.map(|resources| (settings.version(), resources)));
     }
 
@@ -108,4 +134,15 @@ impl Site {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// The places that only earlier versions of the settings have. `map` is that of the files.
+fn former_places(settings: &FleetSettings, map: Option<&SiteMap>) -> Vec<(String, Point)> {
+    let versions = settings.history().iter().map(|revision| revision.version);
+    let mut former = BTreeSet::new();
+    for mut values in versions.filter_map(|version| settings.values_at(version)) {
+        values.retain(|key, item| settings.values().get(key) != Some(item));
+        former.extend(parts::places(&values, map).flatten());
+    }
+    former.into_iter().collect()
 }

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, UtcTime};
-use fleet_maps::SiteMap;
+use fleet_core::{Event, Node, Phase, RobotId, Task, TaskId, Turn, UtcTime};
 use fleet_site::protocol::{self, StopResult, StrandedLoad, TaskEvent};
 use ring::digest::{SHA256, digest};
 
 use crate::names;
+use crate::site::Site;
 
 /// Bytes of the id of an event.
 const ID: usize = 16;
@@ -36,8 +36,9 @@ impl Progress {
         }
     }
 
-    /// All that `node` knows, for a feed that may have missed some of its events.
-    pub(super) fn all(node: &Node) -> Vec<Self> {
+    /// All that the node knows, for a feed that may have missed some of its events.
+    pub(super) fn all(turn: &Turn<'_>) -> Vec<Self> {
+        let node = &*turn.node;
         // An end can still change until it is settled.
         let sure = node
             .records()
@@ -45,9 +46,11 @@ impl Progress {
         let tasks = sure.filter_map(|record| {
             Progress::of_task(node, record.task.id(), &record.state.phase, record.state.robot)
         });
+        // To a node that has just started, all robots seem lost. A leader tells of each stranded load when it takes over.
         let loads = node
             .stranded_loads()
             .into_iter()
+            .filter(|_| turn.leads() && node.is_ready())
             .map(Box::new)
             .map(Progress::Stranded);
         tasks.chain(loads).collect()
@@ -64,7 +67,8 @@ impl Progress {
     }
 
     /// Returns all events that have led here, in their order. A node may skip phases, so those before the latest count too.
-    pub(super) fn events(self, map: Option<&SiteMap>, at: UtcTime) -> Vec<TaskEvent> {
+    pub(super) fn events(self, site: &Site, at: UtcTime) -> Vec<TaskEvent> {
+        let map = site.map();
         let (id, task, phase, robot, results) = match self {
             Progress::Task {
                 id,
@@ -76,7 +80,7 @@ impl Progress {
             Progress::Stranded(load) => {
                 let stranded = |task| {
                     let mut event = new_event("stranded", task, Some(load.robot()), None, at);
-                    let described = StrandedLoad::of(&load, map);
+                    let described = StrandedLoad::of(&load, map.as_ref());
                     (event.location, event.load) = (described.location, described.load);
                     event
                 };
@@ -88,9 +92,7 @@ impl Progress {
             Phase::Done => usize::MAX,
             _ => 0,
         };
-        let stops = task
-            .map(|task| protocol::Task::of(&task, map).stops)
-            .unwrap_or_default();
+        let stops = task.map(|task| named_stops(&task, site)).unwrap_or_default();
         let stop = |(k, stop): (usize, protocol::Stop)| {
             let mut event = new_event("stop", id, robot, Some(k), at);
             (event.location, event.action, event.load) = (stop.location, stop.action, stop.load);
@@ -112,6 +114,17 @@ impl Progress {
         }
         events
     }
+}
+
+/// A stop keeps the name of a place that has been moved or removed, unless another place is there now.
+fn named_stops(task: &Task, site: &Site) -> Vec<protocol::Stop> {
+    let [present, former] =
+        [site.map(), site.map_of(task)].map(|map| protocol::Task::of(task, map.as_ref()).stops);
+    let named = |(present, former): (protocol::Stop, _)| match present.location.site {
+        Some(_) => present,
+        None => former,
+    };
+    present.into_iter().zip(former).map(named).collect()
 }
 
 /// The id depends only on what all orchestrators agree on. A second robot that repeats a stop makes a second event.

@@ -99,14 +99,14 @@ impl Writer {
     fn look(&mut self) {
         let mut seen = Vec::from_iter(self.seen.try_iter());
         if self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
-            match self.views.node.ask(|turn| Progress::all(turn.node)).wait(NODE) {
+            match self.views.node.ask(|turn| Progress::all(turn)).wait(NODE) {
                 Ok(all) => seen.extend(all),
                 Err(_) => self.feed.0.has_missed.store(true, Ordering::Relaxed),
             }
         }
-        let (map, at) = (self.views.site.map(), node::utc());
+        let (site, at) = (&self.views.site, node::utc());
         self.waiting
-            .extend(seen.into_iter().flat_map(|seen| seen.events(map.as_ref(), at)));
+            .extend(seen.into_iter().flat_map(|seen| seen.events(site, at)));
     }
 
     fn write(&mut self) -> Result<(), String> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fleet_core::ledger::{Phase, TaskRecord};
-use fleet_core::{Node, RobotId, SubmitError, Task};
+use fleet_core::{Node, RobotId, SubmitError, Task, TaskId};
 use fleet_files::moment::Calendar;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
@@ -24,7 +24,8 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     for task in &mut order.tasks {
         fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
     }
-    let mut tasks = read(order, &today(context)?, context.site.map().as_ref())?;
+    let maps = maps(context, &order.tasks)?;
+    let mut tasks = read(order.tasks.into_iter().zip(maps), &today(context)?)?;
     let (mut answer, mut left) = (Submitted::default(), BTreeMap::new());
     if let Some(rules) = &context.traffic {
         tasks.retain(|task| {
@@ -156,13 +157,34 @@ fn ended(phase: &Phase) -> String {
     }
 }
 
-fn read(order: Submit, calendar: &Calendar, map: Option<&SiteMap>) -> Result<Vec<Task>, Wrong> {
-    let mut tasks = Vec::<Task>::with_capacity(order.tasks.len());
-    for (k, mut value) in order.tasks.into_iter().enumerate() {
+/// The map for each task. One that is sent again is the same task, also if its places were moved or removed meanwhile.
+fn maps(context: &Context, tasks: &[Value]) -> Result<Vec<Option<SiteMap>>, Refusal> {
+    let site = &context.site;
+    if !site.has_former_places() {
+        return Ok(vec![site.map(); tasks.len()]);
+    }
+    let id = |task: &Value| match &task["id"] {
+        Value::String(name) => names::id(name).ok(),
+        Value::Number(number) => names::id(&number.to_string()).ok(),
+        _ => None,
+    };
+    let known = context.ask_each(&Vec::from_iter(tasks.iter().map(id)), |turn, id| {
+        Some(turn.node.record(TaskId::from_u128(id?))?.task.clone())
+    })?;
+    let map = |known: Option<Arc<Task>>| known.map_or_else(|| site.map(), |task| site.map_of(&task));
+    Ok(known.into_iter().map(map).collect())
+}
+
+fn read(
+    written: impl Iterator<Item = (Value, Option<SiteMap>)>,
+    calendar: &Calendar,
+) -> Result<Vec<Task>, Wrong> {
+    let mut tasks = Vec::<Task>::new();
+    for (k, (mut value, map)) in written.enumerate() {
         if let Value::Object(task) = &mut value {
             submittable(task);
         }
-        let task = places::resolve(&mut value, map).and_then(|()| task_in(&value, calendar));
+        let task = places::resolve(&mut value, map.as_ref()).and_then(|()| task_in(&value, calendar));
         tasks.push(task.map_err(|wrong| wrong.within(format_args!("tasks[{k}]")))?);
     }
     // Where that is not possible each task is refused by itself.

@@ -210,6 +210,36 @@ fn a_task_is_submitted_by_its_name_and_a_cursor_outlasts_a_crash() {
 }
 
 #[test]
+fn a_retry_is_harmless_and_events_keep_their_site_after_a_place_has_moved() {
+    let map = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../fleet-core/maps/tests/data/hall.yaml"
+    );
+    let mut fleet = Fleet::with("http-moved", 1, &format!("map = {map:?}\n"));
+    let client = Client::of(&mut fleet, &[]);
+    let set = |what: &[&str]| fleet.json(&[&["settings", "set", "--why", "a test"], what].concat());
+    let put = |id: &str| {
+        client
+            .answer("PUT", id, &json!({ "stops": [{ "site": "gate" }] }))
+            .0
+    };
+    let order = |path: &str| client.answer("POST", path, &json!({ "robots": ["robot-1"] })).0;
+    until("the robot is halted", || {
+        (order("orders/halt") == 200).then_some(())
+    });
+    set(&["place.gate = { x = 2, y = -1 }"]);
+    assert!([200, 201].contains(&put("tasks/first")));
+    set(&["place.gate = { x = 3, y = -1 }"]);
+    assert_eq!(put("tasks/first"), 200);
+    set(&["--unset", "place.gate"]);
+    assert_eq!([put("tasks/first"), put("tasks/second")], [200, 409]);
+
+    assert_eq!(order("orders/resume"), 200);
+    let stop = &client.events(String::new(), 2).0[0];
+    assert_eq!(json!([stop["site"], stop["x"]]), json!(["gate", 2.0]));
+}
+
+#[test]
 fn mistakes_get_their_status_and_name_their_field() {
     let mut fleet = Fleet::new("http-mistakes", 0);
     let client = Client::of(&mut fleet, &[]);
@@ -244,6 +274,13 @@ fn mistakes_get_their_status_and_name_their_field() {
             json!({ "id": "b", "stops": [{ "x": 1, "y": 0 }] }),
             409,
             "id",
+        ),
+        (
+            "POST",
+            "orders/halt",
+            json!({ "robots": ["robot1"] }),
+            409,
+            "robots",
         ),
         ("GET", "tasks/a", Value::Null, 404, "id"),
         ("POST", "tasks/a/cancel", Value::Null, 404, "id"),
