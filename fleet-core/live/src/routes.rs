@@ -120,11 +120,17 @@ fn routes(backend: Arc<dyn Backend>, v1: Option<Router>) -> Router {
             .with_state(app.clone())
     };
     let v1 = v1.unwrap_or_else(orders).with_state(());
+    let wrong_method = async |uri: Uri| {
+        let message = "this path does not take this method";
+        Refusal(StatusCode::METHOD_NOT_ALLOWED, message.into()).at(&uri)
+    };
     Router::new()
         .merge(v1.route_layer(from_fn_with_state(app.clone(), refresh)))
         .route("/api/site", get(site))
         .route("/api/view", post(view))
         .route("/api/order/{verb}", post(order))
+        // Before the next layer, so that a stranger is refused as such with any method.
+        .method_not_allowed_fallback(wrong_method)
         .route_layer(from_fn_with_state(app.clone(), admit))
         .route("/", file("html", &[assets::PAGE]))
         .route("/live.css", file("css", &[assets::SHARED_STYLE, assets::STYLE]))
@@ -132,13 +138,7 @@ fn routes(backend: Arc<dyn Backend>, v1: Option<Router>) -> Router {
             "/live.js",
             file("javascript", &[assets::SHARED_SCRIPT, assets::SCRIPT]),
         )
-        .method_not_allowed_fallback(async |uri: Uri| {
-            Refusal(
-                StatusCode::METHOD_NOT_ALLOWED,
-                "this path does not take this method".into(),
-            )
-            .at(&uri)
-        })
+        .method_not_allowed_fallback(wrong_method)
         .fallback(async |uri: Uri| Refusal(StatusCode::NOT_FOUND, "there is no such path".into()).at(&uri))
         .layer(DefaultBodyLimit::max(BODY))
         .layer(from_fn_with_state(app.clone(), guard))
