@@ -201,6 +201,7 @@ fn the_deprecated_types_lose_no_setting() {
         "on_loss_with_load: Retry,",
         "pose_log: None,",
         "traffic: None,",
+        "webhooks: [],",
     ];
     let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
     let mut expected = [&nesting[..], &later, &of_sockets].concat();
