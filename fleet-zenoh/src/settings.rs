@@ -14,8 +14,12 @@ use crate::tls::Tls;
 const SHORTEST_LEASE: Duration = Duration::from_millis(20);
 /// Shorter is no time to wait.
 const SHORTEST_RETRY: Duration = Duration::from_millis(1);
-/// How long a new link may take until it works; after that it is tried again. Two leases, if that is longer.
-const HANDSHAKE: Duration = Duration::from_secs(2);
+/// If an attempt to connect runs out in the last moment of its handshake, Zenoh keeps a link that sends and never reads,
+/// and the other end refuses each new one. Linux repeats an unanswered request after 1 and 3 s, or each second up to
+/// 5 s, and next after 7 s. So at this time an attempt has long succeeded, or has had no answer.
+const ATTEMPT: Duration = Duration::from_millis(6500);
+/// A client tries one address after the other, so a silent one must not keep it long.
+const CLIENT_ATTEMPT: Duration = Duration::from_secs(2);
 /// The queues of the priorities that frames have.
 const QUEUES: [&str; 6] = [
     "transport/link/tx/queue/size/real_time",
@@ -54,6 +58,10 @@ pub struct ZenohSettings {
     pub connect: Vec<String>,
     /// Time until the node retries a link that is lost or could not be opened. At least 1 ms; the default is 250 ms.
     pub retry: Duration,
+    /// How long one attempt to connect may take. It is raised to two leases, and a client takes at most 2 s or two
+    /// leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. Lower it only in a
+    /// program that ends soon: an attempt that runs out during its handshake can leave the link dead until a restart.
+    pub attempt: Duration,
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
     pub lease: Duration,
@@ -145,6 +153,7 @@ impl Default for ZenohSettings {
             listen: Vec::new(),
             connect: Vec::new(),
             retry: Duration::from_millis(250),
+            attempt: ATTEMPT,
             lease: Duration::from_secs(1),
             multicast: false,
             gossip: false,
@@ -266,10 +275,11 @@ impl ZenohSettings {
         // A client that tries for ever does so with the first that it is to connect to, and never comes to the others.
         let tries = if self.mode == Mode::Client { "0" } else { "-1" };
         let retry = self.retry.as_millis();
-        let handshake = HANDSHAKE
-            .max(self.lease.saturating_mul(2))
-            .as_millis()
-            .to_string();
+        let attempt = match self.mode {
+            Mode::Client => self.attempt.min(CLIENT_ATTEMPT),
+            Mode::Peer | Mode::Router => self.attempt,
+        };
+        let attempt = attempt.max(self.lease.saturating_mul(2)).as_millis();
         let mut fields = vec![
             ("mode", format!("{mode:?}")),
             ("listen/endpoints", format!("{:?}", self.listen)),
@@ -287,8 +297,12 @@ impl ZenohSettings {
                 self.multicast.to_string(),
             ),
             ("transport/link/tx/lease", self.lease.as_millis().to_string()),
-            ("transport/unicast/open_timeout", handshake.clone()),
-            ("transport/unicast/accept_timeout", handshake),
+            ("transport/unicast/open_timeout", attempt.to_string()),
+            // The end that accepts must not give up first, as that can leave a dead link too.
+            (
+                "transport/unicast/accept_timeout",
+                (attempt.max(ATTEMPT.as_millis()) + 1000).to_string(),
+            ),
             (
                 "transport/link/tx/queue/congestion_control/drop/wait_before_drop",
                 PATIENCE.to_string(),
@@ -348,6 +362,24 @@ mod tests {
             ("scouting/gossip/enabled", "false"),
         ] {
             assert_eq!(config.get_json(field).unwrap(), value, "{field}");
+        }
+    }
+
+    #[test]
+    fn an_attempt_ends_long_after_a_request_and_before_the_other_end_gives_up() {
+        for (mode, lease, times) in [
+            (Mode::Peer, 1, ["6500", "7500"]),
+            (Mode::Client, 1, ["2000", "7500"]),
+            (Mode::Router, 5, ["10000", "11000"]),
+        ] {
+            let settings = ZenohSettings {
+                mode,
+                lease: Duration::from_secs(lease),
+                ..ZenohSettings::default()
+            };
+            let config = settings.config().unwrap();
+            let time = |end| config.get_json(&format!("transport/unicast/{end}_timeout"));
+            assert_eq!(["open", "accept"].map(|end| time(end).unwrap()), times);
         }
     }
 

@@ -54,7 +54,9 @@ impl Asker {
             let message = "connect: there is no address of an orchestrator: give --connect tcp/HOST:PORT, FLEET_CONNECT, or a settings file with link.connect";
             return Err(Failure::Input(message.into()));
         }
-        let link = settings.session_of_people()?;
+        let mut link = settings.session_of_people()?;
+        // This program cannot end while it tries to reach a silent orchestrator.
+        link.attempt = Duration::from_secs(2);
         let caller = caller(args, link.tls.as_ref())?;
         let within = args.timeout.unwrap_or(ANSWER);
         let holder = link.tls.as_ref().map(|tls| tls.identity().clone());

@@ -32,7 +32,7 @@ const LINKS: [Conditions; 4] = [
 
 #[test]
 fn robots_with_slow_and_lossy_links_do_all_and_never_two_one_task() {
-    // A handshake takes three round trips, and has two leases for them.
+    // A handshake takes three round trips, and has at least two leases for them.
     let mut fleet = Fleet::with("slow-links", 0, "link.lease = 3.0\n");
     let links = LINKS.map(|conditions| Relay::with(&fleet.endpoint, conditions));
     let robots = (1..).zip(&links);
