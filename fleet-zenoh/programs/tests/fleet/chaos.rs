@@ -4,6 +4,7 @@
 use std::fs;
 use std::time::{Duration, Instant};
 
+use crate::namespaces::Network;
 use crate::processes::{err, folder, until};
 use crate::site::{Member, Site};
 
@@ -52,7 +53,13 @@ pub(crate) fn fleet_over(
     fs::write(&file, text).unwrap();
     let orchestrators = (1..=ORCHESTRATORS).map(|k| Member::new("orchestrator", k, &orchestrator(k), &file));
     let robots = (1..=ROBOTS).map(|k| Member::new("robot", ORCHESTRATORS + k, &robot(k), &file));
-    Site::new(name, orchestrators.chain(robots).map(change).collect(), &file)
+    let network = Network::new(name, ORCHESTRATORS + ROBOTS)?;
+    if gossip {
+        // If both ends connect, a pair has two links. Zenoh does not always recover when these break one after the other.
+        network.connect_only_downwards(7447);
+    }
+    let members = orchestrators.chain(robots).map(change).collect();
+    Some(Site::on(network, name, members, (None, file)))
 }
 
 #[test]

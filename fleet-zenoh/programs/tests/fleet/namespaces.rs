@@ -81,6 +81,22 @@ impl Network {
         ip(&["-n", &self.hub(), "link", "set", &port(k), state]);
     }
 
+    /// Lets each machine connect to `port` only on machines with a lower number. People in the middle reach all.
+    pub(crate) fn connect_only_downwards(&self, port: u16) {
+        let port = port.to_string();
+        for k in 1..=self.machines {
+            let rule = ["-n", &self.machine(k), "rule", "add"];
+            for above in (k + 1..=self.machines).chain([254]) {
+                let to = format!("10.0.0.{above}");
+                ip(&[
+                    &rule[..],
+                    &["to", &to, "ipproto", "tcp", "dport", &port, "prohibit"],
+                ]
+                .concat());
+            }
+        }
+    }
+
     /// What machine `k` sends goes at so many kilobits a second at most, from now on.
     pub(crate) fn throttle(&self, k: usize, kilobits: u32) {
         let (machine, rate) = (self.machine(k), format!("{kilobits}kbit"));

@@ -77,8 +77,18 @@ impl Site {
     /// The same with people on a machine.
     pub(crate) fn with(name: &str, members: Vec<Member>, people: (Option<usize>, PathBuf)) -> Option<Self> {
         let machines = members.iter().map(|member| member.machine).max().unwrap();
+        Some(Site::on(Network::new(name, machines)?, name, members, people))
+    }
+
+    /// The same on a network that the caller has set up.
+    pub(crate) fn on(
+        network: Network,
+        name: &str,
+        members: Vec<Member>,
+        people: (Option<usize>, PathBuf),
+    ) -> Self {
         let mut site = Site {
-            network: Network::new(name, machines)?,
+            network,
             folder: folder(name),
             processes: Vec::new(),
             people,
@@ -89,7 +99,7 @@ impl Site {
         site.processes.resize_with(site.members.len(), || None);
         site.names().iter().for_each(|name| site.start(name));
         site.is_whole(Instant::now());
-        Some(site)
+        site
     }
 
     pub(crate) fn names(&self) -> Vec<String> {
