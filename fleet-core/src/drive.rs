@@ -15,6 +15,7 @@ mod trace;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+pub use crate::ledger::Outcome;
 pub use body::{Body, Notice, Progress};
 pub use executor::Executor;
 pub use pilot::Pilot;

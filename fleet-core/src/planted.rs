@@ -94,6 +94,14 @@ pub enum Bug {
     RingOfMoves,
     /// No escort helps a robot that the planner fails.
     NoEscort,
+    /// The base of a vehicle's order goes one node beyond the granted way.
+    BaseBeyondGrant,
+    /// The broker retains the orders for a vehicle.
+    RetainedOrder,
+    /// An order that a vehicle has not confirmed counts as lost, although it may still arrive.
+    NoBarrier,
+    /// A vehicle that has forgotten its order counts as not having done its work.
+    ForgottenIsUndone,
 }
 
 impl Bug {
@@ -153,6 +161,14 @@ impl Bug {
         Bug::NoEscort,
     ];
 
+    /// The known bugs that storms of VDA 5050 vehicles find, beside [`Bug::ActBeforeCommit`].
+    pub const OF_VEHICLES: [Bug; 4] = [
+        Bug::BaseBeyondGrant,
+        Bug::RetainedOrder,
+        Bug::NoBarrier,
+        Bug::ForgottenIsUndone,
+    ];
+
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
         Bug::UpdateAtWork,
@@ -208,6 +224,10 @@ impl Bug {
             Bug::ObeyOldGrant => "obey-old-grant",
             Bug::RingOfMoves => "ring-of-moves",
             Bug::NoEscort => "no-escort",
+            Bug::BaseBeyondGrant => "base-beyond-grant",
+            Bug::RetainedOrder => "retained-order",
+            Bug::NoBarrier => "no-barrier",
+            Bug::ForgottenIsUndone => "forgotten-is-undone",
         }
     }
 }
@@ -225,12 +245,12 @@ pub fn plant(bug: Option<Bug>) {
 
 /// Whether this mistake is made.
 #[cfg(all(feature = "planted", debug_assertions))]
-pub(crate) fn is(bug: Bug) -> bool {
+pub fn is(bug: Bug) -> bool {
     PLANTED.get() == Some(bug)
 }
 
 /// Whether this mistake is made: never.
 #[cfg(not(all(feature = "planted", debug_assertions)))]
-pub(crate) const fn is(_bug: Bug) -> bool {
+pub const fn is(_bug: Bug) -> bool {
     false
 }

@@ -8,6 +8,7 @@ use core::time::Duration;
 use crate::epoch::Epoch;
 use crate::health::Status;
 use crate::ids::TaskId;
+use crate::ledger::Outcome;
 use crate::output::StopReason;
 use crate::place::{Place, Point, Pose};
 use crate::resource::Grant;
@@ -104,6 +105,19 @@ pub trait Body {
     /// each exclusive task, and a begun task goes to no other robot until a person reopens it.
     fn stops_by_itself(&self) -> bool {
         true
+    }
+
+    /// Gives a number to the work that the next [`work`](Self::work) starts. Halted work that starts again has the same
+    /// number. If the robot has [committed](crate::ledger::Commitment) to it, that also holds in another process.
+    fn number_work(&mut self, _number: u64) {}
+
+    /// Returns how the work with this [number](Self::number_work) has ended. Return `None` while it may still go on, or if
+    /// the body keeps no record of its work, which is the default.
+    ///
+    /// The robot asks about work that it has left unfinished, and about that of an earlier process. So a vehicle that
+    /// picks up while it is out of reach can go on with its task, and no person must look.
+    fn outcome(&mut self, _number: u64) -> Option<Outcome> {
+        None
     }
 
     /// Returns new readings of the body's components. Each step calls this, and nobody else may: it could take the one
@@ -230,6 +244,14 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn stops_by_itself(&self) -> bool {
         (**self).stops_by_itself()
+    }
+
+    fn number_work(&mut self, number: u64) {
+        (**self).number_work(number);
+    }
+
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        (**self).outcome(number)
     }
 
     fn health(&mut self) -> Vec<Status> {

@@ -12,6 +12,8 @@ use super::stage::{Goal, Job, Stage};
 use crate::epoch::Epoch;
 use crate::health::Level;
 use crate::ids::TaskId;
+use crate::ledger::Outcome;
+use crate::ledger::commitment::work_number;
 use crate::load::Load;
 use crate::movement::{Intent, Way};
 use crate::node::turn::Turn;
@@ -60,6 +62,8 @@ pub struct Executor<B: Body> {
     has_left_stop: bool,
     /// Whether the node waits for the end of work that changes the load.
     is_load_open: bool,
+    /// The number of the latest work.
+    work: u64,
     looked: Time,
     /// The hash of a new map, until the node has it.
     map: Option<u64>,
@@ -96,6 +100,7 @@ impl<B: Body> Executor<B> {
             loaded: None,
             has_left_stop: false,
             is_load_open: false,
+            work: 0,
             looked: Time::ZERO,
             map: None,
             is_suspended: false,
@@ -239,15 +244,8 @@ impl<B: Body> Executor<B> {
 
     /// Returns why the body must stand still. `None` if nothing keeps it.
     pub fn standstill(&self) -> Option<Standstill> {
-        self.doubt.or(match self.stage {
-            Stage::Wait(_) if self.way == Some(Way::Strayed) => Some(Standstill::OffWay),
-            Stage::Wait(_) if matches!(self.way, Some(Way::Resource(_))) => Some(Standstill::Resource),
-            Stage::Wait(_) if self.way.is_some() => Some(Standstill::Traffic),
-            Stage::Wait(_) if self.lacks_path => Some(Standstill::Path),
-            Stage::Wait(_) => Some(Standstill::Resource),
-            Stage::AtStop(why, _) => Some(why),
-            _ => None,
-        })
+        self.doubt
+            .or(self.stage.standstill(self.way.as_ref(), self.lacks_path))
     }
 
     /// Returns the body.
@@ -293,14 +291,6 @@ impl<B: Body> Executor<B> {
         match &self.goal {
             Goal::Task(job) => Some(job),
             _ => None,
-        }
-    }
-
-    fn place(&self) -> Option<Place> {
-        match &self.goal {
-            Goal::Idle => None,
-            Goal::Task(job) => Some(job.task.stops()[job.stop].place),
-            Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
         }
     }
 
@@ -389,11 +379,12 @@ impl<B: Body> Executor<B> {
             map: self.map,
             is_suspended: self.is_suspended,
             task: self.job().map(task),
-            intent: match (self.stage, self.place()) {
+            intent: match (self.stage, self.goal.place()) {
                 (Stage::AtStop(..) | Stage::Work, _) => Intent::Stand,
                 (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
             },
             is_still: !self.may_roll,
+            stops_by_itself: self.body.stops_by_itself(),
             drive: match self.stage {
                 Stage::Drive { to, .. } => Some(to),
                 _ => None,
@@ -486,6 +477,7 @@ impl<B: Body> Executor<B> {
         let Some((reply, _)) = self.exchange(now, node, |_| ()) else {
             return;
         };
+        reply.settle(&mut self.body, node);
         if self.has_lost_resource(&reply) {
             self.halt();
         }
@@ -535,7 +527,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn ask_way(&mut self, now: Time, node: &mut impl NodeAccess) {
-        let goal = self.place();
+        let goal = self.goal.place();
         self.stage = Stage::Ask;
         let ask = move |turn: &mut Turn<'_>| match turn.node.keeps_to_grants() {
             true => Move::Wait,
@@ -569,7 +561,7 @@ impl<B: Body> Executor<B> {
 
     /// The body has no command, and traffic control allows `way`.
     fn take_way(&mut self, now: Time, way: &Way, grant: Option<&Grant>, node: &mut impl NodeAccess) {
-        match (way, self.place()) {
+        match (way, self.goal.place()) {
             // Where it comes to stand decides where it can go on from.
             _ if self.may_roll => self.stage = Stage::Wait(now + LOOK),
             (Way::NoVertex, _) | (_, Some(Place::Site(_))) => self.fail(now, NO_VERTEX.into(), node),
@@ -618,6 +610,9 @@ impl<B: Body> Executor<B> {
                 if stop == 0 {
                     self.body.notice(&Notice::Begun);
                 }
+                let epoch = self.job().map_or(0, |job| job.epoch.count.into());
+                self.work = reply.work.unwrap_or_else(|| work_number(id, epoch, stop as u32));
+                self.body.number_work(self.work);
                 self.body.work(&task, stop);
                 Stage::Work
             }
@@ -660,11 +655,13 @@ impl<B: Body> Executor<B> {
         match &self.goal {
             Goal::Task(job) => {
                 // A failure says that the load is as before. The way back to halted work tells nothing of that.
-                let report = match self.is_load_open && self.stage != Stage::Work {
+                let (task, is_at_work) = (job.task.id(), self.stage == Stage::Work);
+                let is_unknown = !is_at_work || self.body.outcome(self.work) == Some(Outcome::Unknown);
+                let report = match self.is_load_open && is_unknown {
                     true => Report::GiveBack,
                     false => Report::Failed(reason.clone()),
                 };
-                self.unsent = Some((job.task.id(), report));
+                self.unsent = Some((task, report));
                 self.end(&Notice::Failed(reason));
                 self.send(node);
             }

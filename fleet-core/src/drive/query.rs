@@ -1,8 +1,10 @@
 //! What an executor tells its node and asks it. Each exchange takes one turn of the node, which may be on another thread.
 
+use alloc::vec::Vec;
 use core::fmt;
 use core::time::Duration;
 
+use super::body::Body;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
 use crate::movement::{Intent, Posture, Way};
@@ -101,6 +103,7 @@ pub(super) struct Query {
     /// What the robot wants of the floor if nothing is in doubt, and whether the body neither drives nor brakes.
     pub(super) intent: Intent,
     pub(super) is_still: bool,
+    pub(super) stops_by_itself: bool,
     /// Where the body drives to, and how often the resources had changed at the last reply.
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
@@ -116,6 +119,9 @@ pub(super) struct Reply {
     pub(super) is_in_hand: bool,
     /// Whether work that changes the load has begun for the task, and has not been reported as ended.
     pub(super) is_load_open: bool,
+    /// The number of the work to which the robot has committed for the task, and those of the work that it has left open.
+    pub(super) work: Option<u64>,
+    unsettled: Vec<u64>,
     pub(super) lacks_resource: bool,
     pub(super) lacks_path: bool,
     pub(super) grant: Option<Grant>,
@@ -159,6 +165,9 @@ impl Query {
 
     /// Returns whether the pose is valid.
     fn tell(&mut self, turn: &mut Turn<'_>) -> bool {
+        // Under traffic control, its granted floor keeps other robots out of the resources ahead of such a body.
+        let drives_on = !self.stops_by_itself && !self.is_still && !turn.node.keeps_to_grants();
+        turn.node.set_drives_on(drives_on);
         let has_pose = turn.moved(self.pose).is_ok();
         if has_pose && core::mem::take(&mut self.is_suspended) {
             turn.node.take_tasks(true);
@@ -208,6 +217,8 @@ impl Query {
             is_suspended: self.is_suspended,
             is_in_hand: self.is_in_hand(turn),
             is_load_open: self.task.is_some_and(|(task, ..)| node.is_load_open(task)),
+            work: self.task.and_then(|(task, ..)| node.work_of(task)),
+            unsettled: node.unsettled_work(),
             lacks_resource: self.task.is_some_and(|(task, ..)| node.lacks_resource(task, now)),
             lacks_path: node.lacks_path(),
             grant: node.resource_permit(&Purpose::Way, now).cloned(),
@@ -224,6 +235,15 @@ impl Query {
 }
 
 impl Reply {
+    /// Tells the node what `body` knows of the work that the robot has left open.
+    pub(super) fn settle(&self, body: &mut impl Body, node: &mut impl NodeAccess) {
+        for &number in &self.unsettled {
+            if let Some(outcome) = body.outcome(number) {
+                node.with_turn(move |turn| turn.node.settle_work(turn.now, number, outcome, turn.travel));
+            }
+        }
+    }
+
     /// The time until `release`, by the node's calendar.
     pub(super) fn until(&self, release: Option<UtcTime>) -> Duration {
         release.map_or(Duration::ZERO, |release| release.since(self.utc))

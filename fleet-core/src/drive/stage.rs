@@ -4,6 +4,7 @@ use alloc::sync::Arc;
 
 use super::query::Standstill;
 use crate::epoch::Epoch;
+use crate::movement::Way;
 use crate::place::Place;
 use crate::task::Task;
 use crate::time::Time;
@@ -15,6 +16,16 @@ pub(super) enum Goal {
     Task(Job),
     Charger(Place),
     Refuge(Place),
+}
+
+impl Goal {
+    pub(super) fn place(&self) -> Option<Place> {
+        match self {
+            Goal::Idle => None,
+            Goal::Task(job) => Some(job.task.stops()[job.stop].place),
+            Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
+        }
+    }
 }
 
 #[derive(Debug)]
@@ -45,4 +56,19 @@ pub(super) enum Stage {
     Work,
     /// The body is idle and in nobody's way.
     Rest,
+}
+
+impl Stage {
+    /// What the body waits for, given what traffic control has allowed last.
+    pub(super) const fn standstill(self, way: Option<&Way>, lacks_path: bool) -> Option<Standstill> {
+        match (self, way) {
+            (Stage::Wait(_), Some(Way::Strayed)) => Some(Standstill::OffWay),
+            (Stage::Wait(_), Some(Way::Resource(_))) => Some(Standstill::Resource),
+            (Stage::Wait(_), Some(_)) => Some(Standstill::Traffic),
+            (Stage::Wait(_), None) if lacks_path => Some(Standstill::Path),
+            (Stage::Wait(_), None) => Some(Standstill::Resource),
+            (Stage::AtStop(why, _), _) => Some(why),
+            _ => None,
+        }
+    }
 }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::epoch::Epoch;
-use crate::ids::{RobotId, TaskId};
+use crate::ids::{RobotId, TaskId, scramble};
 use crate::load::Load;
 use crate::message::{Forfeit, News};
 use crate::place::Place;
@@ -52,6 +52,25 @@ pub(crate) struct Progress {
     pub(crate) bars: bool,
     /// How the task has left the robot, if it has.
     pub(crate) left: Option<News>,
+}
+
+/// How work has ended that a body has carried out, or dropped, while the robot did not look.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Outcome {
+    /// The body has finished the work.
+    Done,
+    /// The work has not changed the load, and never will: it did not begin, or it has failed.
+    NotDone,
+    /// The body will never know. If the work could change the load, a person must look.
+    Unknown,
+}
+
+/// A number for the work at a stop, which differs for each `attempt` at the task.
+pub(crate) fn work_number(task: TaskId, attempt: u64, stop: u32) -> u64 {
+    let (high, low) = task.uuid().as_u64_pair();
+    let parts = [high, low, attempt, stop.into()];
+    parts.into_iter().fold(0, |number, part| scramble(number ^ part))
 }
 
 /// New variants come last, because the number of a variant is part of the wire format.
@@ -130,6 +149,18 @@ impl Commitment {
     /// [reopens](crate::Node::reopen) it.
     pub fn bars(&self) -> bool {
         self.report.bars && !self.is_released && !self.is_done()
+    }
+
+    /// The number of the work that is announced, and not reported as ended.
+    pub(crate) fn open_work(&self) -> Option<u64> {
+        let task = self
+            .task()
+            .filter(|_| self.report.work.is_some() && !self.is_cleared)?;
+        Some(work_number(
+            task,
+            self.key.2.as_micros() as u64,
+            self.stops_done(),
+        ))
     }
 
     pub(crate) fn has_load(&self) -> bool {

@@ -59,7 +59,7 @@ mod sync;
 mod witness;
 
 pub use claimant::{Claimant, Lease};
-pub use commitment::Commitment;
+pub use commitment::{Commitment, Outcome};
 pub(crate) use commitments::Commitments;
 pub(crate) use digest::{Differences, Sums, fingerprint};
 pub(crate) use document::Stamp;

@@ -7,8 +7,8 @@ use super::turn::Turn;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::ledger::Commitment;
 use crate::ledger::commitment::CommitmentMessage;
+use crate::ledger::{Commitment, Outcome};
 use crate::strategy::SubmitError;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -30,6 +30,26 @@ impl Node {
     pub(crate) fn is_load_open(&self, task: TaskId) -> bool {
         let mut own = self.robot.iter().flat_map(|robot| robot.commitments());
         own.any(|one| one.task() == Some(task) && !one.is_certain() && !one.is_cleared)
+    }
+
+    /// The number of the work to which the robot on this node has committed for `task`.
+    pub(crate) fn work_of(&self, task: TaskId) -> Option<u64> {
+        self.robot.as_ref()?.work_of(task)
+    }
+
+    /// The numbers of the work that the robot on this node has left open.
+    pub(crate) fn unsettled_work(&self) -> Vec<u64> {
+        let robot = self.robot.iter();
+        robot.flat_map(|robot| robot.unsettled_work()).collect()
+    }
+
+    /// The body knows how such work has ended.
+    pub(crate) fn settle_work(&mut self, now: Time, number: u64, outcome: Outcome, travel: &mut dyn Travel) {
+        self.with(now, travel, |parts, cx| {
+            if let Some(robot) = &mut parts.robot {
+                robot.settle_work(number, outcome, cx);
+            }
+        });
     }
 
     /// Returns the loads that no task moves on, as this witness knows them: the robot is lost, has left the task, or

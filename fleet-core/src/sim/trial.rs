@@ -43,7 +43,8 @@ impl Coverage {
         other.counts().for_each(|(name, count)| self.count(name, count));
     }
 
-    pub(super) fn count(&mut self, name: &'static str, times: u64) {
+    /// Counts that the fault or event `name` has happened so many more `times`.
+    pub fn count(&mut self, name: &'static str, times: u64) {
         *self.0.entry(name).or_default() += times;
     }
 }

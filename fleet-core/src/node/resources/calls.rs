@@ -46,6 +46,11 @@ impl Node {
         self.with(now, travel, |parts, cx| parts.cannot_leave(cx));
     }
 
+    /// Tells whether the body may be driving on by itself.
+    pub(crate) const fn set_drives_on(&mut self, drives_on: bool) {
+        self.extensions.resources.reporter.drives_on = drives_on;
+    }
+
     /// Returns the slots that this node holds for `purpose` at `now`, with the epoch to show to doors and lifts. The
     /// answer is also right after the process was asleep.
     pub fn resource_permit(&self, purpose: &Purpose, now: Time) -> Option<&Grant> {

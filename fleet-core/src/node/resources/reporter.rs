@@ -14,6 +14,8 @@ use crate::time::Time;
 pub(super) struct Reporter {
     /// Whether the application's latest pose was valid. `None` before the first: the node was created with a guess.
     pub(super) has_pose: Option<bool>,
+    /// Whether the body may be driving on by itself, also after a halt. It then keeps all that it was granted.
+    pub(super) drives_on: bool,
     /// Whether the map had no path for the latest move.
     pub(super) lacks_path: bool,
     /// Where a drive out of a resource has failed, until the body is elsewhere.
@@ -82,9 +84,10 @@ impl Reporter {
             let around = cx.config.resources.iter().filter(|it| it.covers(here));
             resources.extend(around.map(|it| (it.name.clone(), true)));
         }
+        let drives_on = self.drives_on && !cx.config.resources.is_empty();
         let stands = !has_pose || (must_stand && !resources.is_empty());
         Position {
-            resources: has_pose.then_some(resources),
+            resources: (has_pose && !drives_on).then_some(resources),
             stall: match self.lacks_path && !robot.must_stand() {
                 true => Some(Stall::NoPath),
                 false => stands.then_some(Stall::Stands),

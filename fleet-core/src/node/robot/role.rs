@@ -317,6 +317,18 @@ impl RobotRole {
     pub(crate) fn clear_load(&mut self, task: Option<TaskId>, cx: &mut Context<'_>) -> bool {
         self.work.clear_load(task, cx)
     }
+
+    pub(crate) fn work_of(&self, task: TaskId) -> Option<u64> {
+        self.work.commitments().work_of(task)
+    }
+
+    pub(crate) fn unsettled_work(&self) -> impl Iterator<Item = u64> + '_ {
+        self.work.commitments().unsettled()
+    }
+
+    pub(crate) fn settle_work(&mut self, number: u64, outcome: crate::ledger::Outcome, cx: &mut Context<'_>) {
+        self.work.settle(number, outcome, cx);
+    }
 }
 
 /// Where the robot chooses its tasks itself.

@@ -3,7 +3,7 @@
 use std::sync::mpsc::Sender;
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::Notice;
+use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
@@ -137,6 +137,14 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn stops_by_itself(&self) -> bool {
         self.body.stops_by_itself()
+    }
+
+    fn number_work(&mut self, number: u64) {
+        self.body.number_work(number);
+    }
+
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        self.body.outcome(number)
     }
 
     fn rides_lifts(&self) -> bool {

@@ -11,7 +11,7 @@ mod way;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::Notice;
+use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
 use fleet_core::{Action, Place, Point, Pose, Stop, Task, TaskId};
@@ -91,6 +91,15 @@ pub trait Body: Send {
     fn stops_by_itself(&self) -> bool {
         true
     }
+    /// Tells the body whether its robot takes part in the fleet. Only then may a body take over a vehicle that another
+    /// process could command.
+    fn set_membership(&mut self, _membership: Membership) {}
+    /// Gives a number to the work that the next `execute` starts. See [`fleet_core::Body::number_work`].
+    fn number_work(&mut self, _number: u64) {}
+    /// Returns how the work with this number has ended. See [`fleet_core::Body::outcome`].
+    fn outcome(&mut self, _number: u64) -> Option<Outcome> {
+        None
+    }
     /// Returns new readings of the body's components, such as `safety`. The robot's program calls this often.
     /// Set `health.checks.NAME.body = true` for each, and repeat each at least once a second.
     ///
@@ -107,9 +116,21 @@ pub fn action<'a>(task: &'a Task, stop: &Stop) -> Option<&'a Action> {
 }
 
 /// The number of `stop` in `task`. By address first: two stops of a task can be equal.
-fn number(task: &Task, stop: &Stop) -> Option<usize> {
+pub(crate) fn number(task: &Task, stop: &Stop) -> Option<usize> {
     let number = task.stops().iter().position(|other| std::ptr::eq(other, stop));
     number.or_else(|| task.stops().iter().position(|other| other == stop))
+}
+
+/// Whether a robot takes part in its fleet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Membership {
+    /// It has not joined, or is kept out.
+    Outside,
+    /// It has joined, but hears no majority of the orchestrators. Another process may have taken its place.
+    CutOff,
+    /// It has joined, and hears a majority.
+    Inside,
 }
 
 /// The progress of a body with its current command.

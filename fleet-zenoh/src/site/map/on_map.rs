@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::drive::Notice;
+use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
 use fleet_core::{Body, Place, Point, Pose, Progress, Task, Time};
@@ -55,7 +55,8 @@ impl<B: Body> OnMap<B> {
         let (Some(map), Place::Point(point)) = (self.map.get(), self.pose().place) else {
             return;
         };
-        let is_off_map = map.route(point.into(), point.into()).is_none();
+        // A body without a pose stands for that reason.
+        let is_off_map = point.x().is_finite() && map.route(point.into(), point.into()).is_none();
         if is_off_map && !self.is_off_map {
             let point = map.locate(point).point;
             warn!(
@@ -140,6 +141,14 @@ impl<B: Body> Body for OnMap<B> {
 
     fn stops_by_itself(&self) -> bool {
         self.body.stops_by_itself()
+    }
+
+    fn number_work(&mut self, number: u64) {
+        self.body.number_work(number);
+    }
+
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        self.body.outcome(number)
     }
 
     fn rides_lifts(&self) -> bool {

@@ -4,6 +4,7 @@
 //! commitment from a journal or from one witness may be out of date. So the robot neither changes nor follows it before
 //! a majority has answered.
 
+mod outcome;
 mod witnesses;
 
 use alloc::collections::BTreeSet;
@@ -374,6 +375,10 @@ impl Commitments {
         cx: &mut Context<'_>,
     ) -> Option<(Arc<Task>, Epoch)> {
         let index = self.held(task).or_else(|| self.loading(task))?;
+        self.end_work(index, here, cx)
+    }
+
+    fn end_work(&mut self, index: usize, here: Place, cx: &mut Context<'_>) -> Option<(Arc<Task>, Epoch)> {
         let own = &mut self.own[index];
         let (content, report) = (own.task.clone()?, &own.commitment.report);
         let (epoch, load) = (report.epoch, report.load + report.work.unwrap_or_default());

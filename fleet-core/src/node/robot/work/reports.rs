@@ -1,16 +1,20 @@
 //! What follows when the body reports on its task.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 
 use super::super::report::{Report, ReportError, shortened};
 use super::super::tasks::Held;
 use super::super::team::Meeting;
 use super::{Reported, Work};
 use crate::context::Context;
+use crate::epoch::Epoch;
 use crate::ids::TaskId;
+use crate::ledger::Outcome;
 use crate::message::{Forfeit, News};
 use crate::output::StopReason;
 use crate::stop_result::StopResult;
+use crate::task::Task;
 
 impl Work {
     pub(in super::super) fn take_report(
@@ -114,11 +118,24 @@ impl Work {
     /// The body has picked up or put down just as it was stopped. That is a fact, whoever owns the task by now.
     fn end_stop_late(&mut self, task: TaskId, cx: &mut Context<'_>) -> Reported {
         self.drop_task(task, StopReason::Later, cx);
-        if let Some((task, epoch)) = self.commitments.end_stop(task, self.robot.pose().place, cx) {
+        let finished = self.commitments.end_stop(task, self.robot.pose().place, cx);
+        self.tell_if_done(finished, cx);
+        Reported::Accepted
+    }
+
+    /// The body knows the end of work that the robot has left open.
+    pub(in super::super) fn settle(&mut self, number: u64, outcome: Outcome, cx: &mut Context<'_>) {
+        let finished = self
+            .commitments
+            .settle(number, outcome, self.robot.pose().place, cx);
+        self.tell_if_done(finished, cx);
+    }
+
+    fn tell_if_done(&mut self, finished: Option<(Arc<Task>, Epoch)>, cx: &mut Context<'_>) {
+        if let Some((task, epoch)) = finished {
             let held = Held::new(task, epoch, self.robot.id().node(), cx.now.time);
             self.tell_end(&held, News::Done, cx);
         }
-        Reported::Accepted
     }
 
     /// The body is through with a task, one way or the other.
