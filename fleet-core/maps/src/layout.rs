@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::some_of;
 use crate::grid::Grid;
+use crate::track::Track;
 
 const LEVELS: usize = 200;
 /// The most vertices, lanes and named places.
@@ -62,6 +63,7 @@ pub(crate) struct Named {
 #[derive(Default)]
 pub(crate) struct Draft {
     pub(crate) layout: Layout,
+    pub(crate) track: Track,
     pub(crate) remarks: BTreeSet<String>,
     /// Keys of the file that may limit robots, and that no reader has taken.
     passed_over: BTreeSet<String>,

@@ -24,6 +24,7 @@ mod picture;
 mod plane;
 mod roadmap;
 mod survey;
+mod track;
 mod ways;
 
 pub use error::MapError;
@@ -31,4 +32,5 @@ pub use formats::{Files, Format};
 pub use map::{Location, SiteMap};
 pub use roadmap::{RoadmapFacts, SiteRoadmap};
 pub use survey::{LevelFacts, Part, Survey};
+pub use track::{Track, TrackAction, TrackEdge, TrackNode, VehicleRules};
 pub use ways::{Leg, MapTravel};

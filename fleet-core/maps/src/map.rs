@@ -16,7 +16,7 @@ use crate::error::some_of;
 use crate::formats::Reading;
 use crate::layout::{Layout, Spot, level_named};
 use crate::ways::Network;
-use crate::{Files, Format, MapError, formats};
+use crate::{Files, Format, MapError, Track, formats};
 
 /// The most bytes of an unpacked map.
 const UNPACKED: u64 = 160 << 20;
@@ -33,6 +33,7 @@ struct Content {
     hash: u64,
     format: Format,
     remarks: Vec<String>,
+    track: Track,
     by_name: BTreeMap<String, usize>,
     by_point: BTreeMap<Point, usize>,
 }
@@ -87,11 +88,18 @@ impl SiteMap {
 
     fn read_by(path: &Path, files: Files<'_>, reading: Reading) -> Result<Self, MapError> {
         formats::read(path, files, reading)
-            .and_then(|(format, draft)| Self::new(draft.layout, format, draft.remarks.into_iter().collect()))
+            .and_then(|(format, draft)| {
+                Self::new(
+                    draft.layout,
+                    format,
+                    draft.remarks.into_iter().collect(),
+                    draft.track,
+                )
+            })
             .map_err(|message| MapError::new(path, message))
     }
 
-    fn new(layout: Layout, format: Format, remarks: Vec<String>) -> Result<Self, String> {
+    fn new(layout: Layout, format: Format, remarks: Vec<String>, track: Track) -> Result<Self, String> {
         layout.check()?;
         let digest = Sha3_256::digest(encode(&layout));
         let hash = digest[..8]
@@ -109,6 +117,7 @@ impl SiteMap {
                 hash: hash.max(1),
                 format,
                 remarks,
+                track,
                 by_name,
                 by_point,
             }),
@@ -146,7 +155,7 @@ impl SiteMap {
         let read = ZlibDecoder::new(packed).take(UNPACKED).read_to_end(&mut bytes);
         read.map_err(|error| format!("is damaged: {error}"))?;
         let layout = postcard::from_bytes(&bytes).map_err(|error| format!("is damaged: {error}"))?;
-        Self::new(layout, Format::Packed, Vec::new())
+        Self::new(layout, Format::Packed, Vec::new(), Track::default())
     }
 
     /// Returns the hash of what was read, for [`Node::set_map`](fleet_core::Node::set_map). It is never 0, and does not
@@ -165,6 +174,11 @@ impl SiteMap {
         &self.0.remarks
     }
 
+    /// Returns the nodes and edges as the file names them. The [`hash`](Self::hash) and [`pack`](Self::pack) leave them out.
+    pub fn track(&self) -> &Track {
+        &self.0.track
+    }
+
     /// Returns the map for a robot that cannot ride lifts. If there are lifts, this takes as long as reading the map.
     #[must_use]
     pub fn without_lifts(&self) -> Self {
@@ -174,7 +188,8 @@ impl SiteMap {
         }
         let mut layout = whole.clone();
         layout.lanes.retain(|lane| whole.level_of(lane).is_some());
-        let map = Self::new(layout, self.format(), Vec::new()).expect("a map stays valid with fewer lanes");
+        let map = Self::new(layout, self.format(), Vec::new(), self.track().clone());
+        let map = map.expect("a map stays valid with fewer lanes");
         SiteMap(map.0, self.1.clone())
     }
 

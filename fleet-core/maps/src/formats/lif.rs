@@ -4,15 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::names::{Kind, Names};
 use super::tree::Node;
-use super::{Options, Reading, nurbs};
+use super::{Options, Reading, lif_rules, nurbs};
 use crate::error::some_of;
 use crate::layout::Draft;
+use crate::track::{TrackEdge, TrackNode};
 
 struct Reader<'a> {
     options: &'a Options,
     draft: &'a mut Draft,
     /// The vertex and the heading of each node; `None` if the vehicle may not go there.
     nodes: BTreeMap<String, Option<(usize, Option<f64>)>>,
+    /// The position of each of these vertices among the nodes of the track.
+    on_track: BTreeMap<usize, usize>,
     vehicles: BTreeSet<String>,
     names: Names,
 }
@@ -23,6 +26,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         options,
         draft,
         nodes: BTreeMap::new(),
+        on_track: BTreeMap::new(),
         vehicles: BTreeSet::new(),
         names: Names::default(),
     };
@@ -130,6 +134,17 @@ impl Reader<'_> {
             self.names
                 .add(Kind::NodeName, node.get("nodeName").label(), vertex, heading);
             entry = Some((vertex, heading));
+            let types = lif_rules::read(&self.used(&node.get("vehicleTypeNodeProperties"))?);
+            let Draft { track, layout, .. } = &mut *self.draft;
+            self.on_track.insert(vertex, track.nodes.len());
+            track.nodes.push(TrackNode {
+                id: id.clone(),
+                level: layout.levels[level].name.clone(),
+                map_id: node.get("mapId").label(),
+                point: layout.vertices[vertex].point,
+                is_station: false,
+                types,
+            });
         }
         match self.nodes.insert(id, entry) {
             Some(_) => Err(node.get("nodeId").must_be("different for each node")),
@@ -165,6 +180,12 @@ impl Reader<'_> {
         if start.level != end.level {
             return draft.lane(from, to, Some(self.options.ride()));
         }
+        let mut named = TrackEdge {
+            id: edge.get("edgeId").label(),
+            ends: [from, to].map(|vertex| self.on_track[&vertex]),
+            curve: Vec::new(),
+            types: lif_rules::read(&used),
+        };
         let trajectory = properties.get("trajectory");
         if trajectory.get("controlPoints").at(2).is_there() {
             let mut points = nurbs::points(&trajectory).unwrap_or_else(|| {
@@ -181,15 +202,21 @@ impl Reader<'_> {
             for point in points {
                 let next = draft.vertex(start.level, point);
                 draft.lane(from, next, None)?;
+                named.curve.push(draft.layout.vertices[next].point);
                 from = next;
             }
         }
+        draft.track.edges.push(named);
         draft.lane(from, to, None)
     }
 
     /// A station names the first node from which the vehicle can serve it.
     fn station(&mut self, station: &Node<'_>) -> Result<(), String> {
-        for id in station.get("interactionNodeIds").items()? {
+        let ids = station.get("interactionNodeIds").items()?;
+        for (vertex, _) in ids.iter().filter_map(|id| *self.nodes.get(&id.label())?) {
+            self.draft.track.nodes[self.on_track[&vertex]].is_station = true;
+        }
+        for id in ids {
             if let Some((vertex, heading)) = self.known(&id)? {
                 self.names
                     .add(Kind::StationId, station.get("stationId").text()?, vertex, heading);

@@ -7,6 +7,7 @@ mod frames;
 mod geojson;
 mod image;
 mod lif;
+mod lif_rules;
 mod names;
 mod nav_graph;
 mod nurbs;

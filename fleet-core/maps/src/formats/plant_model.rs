@@ -9,6 +9,7 @@ use super::names::{Kind, Names};
 use super::tree::Node;
 use crate::error::some_of;
 use crate::layout::Draft;
+use crate::track::{TrackAction, TrackEdge, TrackNode, VehicleRules};
 
 /// The keys for x, y and z since version 5 of the format, and before.
 const AXES: [[&str; 2]; 3] = [
@@ -38,7 +39,7 @@ pub(super) fn read(root: &Node<'_>, draft: &mut Draft) -> Result<(), String> {
         reader.path(name, &path, draft)?;
     }
     for (name, location) in elements(root, "location")? {
-        reader.location(name, &location)?;
+        reader.location(name, &location, root, draft)?;
     }
     for (name, _) in elements(root, "block")? {
         reader.remark(
@@ -61,6 +62,20 @@ fn elements<'a>(root: &Node<'a>, kind: &str) -> Result<Vec<(String, Node<'a>)>, 
         Ok((name, element))
     };
     root.get(kind).items()?.into_iter().map(named).collect()
+}
+
+/// The operations of a location: those of its first link, or else those of its type.
+fn operations(location: &Node<'_>, root: &Node<'_>) -> Vec<TrackAction> {
+    let types = root.get("locationType").items().unwrap_or_default();
+    let is_its = |kind: &Node<'_>| kind.get("name").label() == location.get("type").label();
+    let link = Some(location.get("link").at(0)).filter(|link| link.get("allowedOperation").is_there());
+    let owner = link.or_else(|| types.into_iter().find(is_its));
+    let allowed = owner.and_then(|owner| owner.get("allowedOperation").items().ok());
+    let action = |operation: Node<'_>| TrackAction {
+        kind: operation.get("name").label(),
+        ..TrackAction::default()
+    };
+    allowed.into_iter().flatten().map(action).collect()
 }
 
 impl Reader {
@@ -106,6 +121,16 @@ impl Reader {
             "pointLayout",
         ];
         draft.pass_over(point.other_keys(&[&read, AXES.as_flattened()].concat()));
+        // Only points make vertices, so a point has the same number in the track.
+        draft.track.nodes.push(TrackNode {
+            id: name.clone(),
+            point: draft.layout.vertices[vertex].point,
+            types: vec![VehicleRules {
+                orientation: heading,
+                ..VehicleRules::default()
+            }],
+            ..TrackNode::default()
+        });
         self.names.add(Kind::NodeId, name.clone(), vertex, heading);
         match self.points.insert(name, (vertex, heading)) {
             Some(_) => Err(point.get("name").must_be("different for each point")),
@@ -116,11 +141,12 @@ impl Reader {
     fn path(&mut self, name: String, path: &Node<'_>, draft: &mut Draft) -> Result<(), String> {
         let (from, _) = self.known(&path.get("sourcePoint"))?;
         let (to, _) = self.known(&path.get("destinationPoint"))?;
-        let forwards = path.get("maxVelocity").within(0.0, 1e10)? > 0.0;
-        let backwards = path
+        let speed = path.get("maxVelocity").within(0.0, 1e10)?;
+        let reverse_speed = path
             .get("maxReverseVelocity")
             .optional(|speed| speed.within(0.0, 1e10))?;
-        let backwards = backwards.is_some_and(|speed| speed > 0.0);
+        let reverse_speed = reverse_speed.unwrap_or(0.0);
+        let (forwards, backwards) = (speed > 0.0, reverse_speed > 0.0);
         if path.get("locked").flag()? {
             self.remark("these paths are locked, so no robot takes them", name);
             return Ok(());
@@ -142,14 +168,24 @@ impl Reader {
         if metres.is_some_and(|metres| metres < 0.99 * straight) {
             self.remark(
                 "these paths count with their `length`, which is less than the straight line",
-                name,
+                name.clone(),
             );
         }
-        if forwards {
-            draft.lane(from, to, metres)?;
-        }
-        if backwards {
-            draft.lane(to, from, metres)?;
+        let reversed = Some(std::f64::consts::PI);
+        for (ends, speed, orientation) in [([from, to], speed, None), ([to, from], reverse_speed, reversed)] {
+            if speed > 0.0 {
+                draft.lane(ends[0], ends[1], metres)?;
+                draft.track.edges.push(TrackEdge {
+                    id: name.clone(),
+                    ends,
+                    curve: Vec::new(),
+                    types: vec![VehicleRules {
+                        max_speed: Some(speed / 1e3),
+                        orientation,
+                        ..VehicleRules::default()
+                    }],
+                });
+            }
         }
         draft.remark(
             "`maxVelocity` and `maxReverseVelocity` open or close a direction: robots keep their own speed",
@@ -168,7 +204,13 @@ impl Reader {
     }
 
     /// A location names the first point that it is linked to.
-    fn location(&mut self, name: String, location: &Node<'_>) -> Result<(), String> {
+    fn location(
+        &mut self,
+        name: String,
+        location: &Node<'_>,
+        root: &Node<'_>,
+        draft: &mut Draft,
+    ) -> Result<(), String> {
         let link = location.get("link").at(0);
         if location.get("locked").flag()? {
             self.remark("these locations are locked, so they are left out", name);
@@ -180,6 +222,9 @@ impl Reader {
                     name.clone(),
                 );
             }
+            let node = &mut draft.track.nodes[vertex];
+            node.is_station = true;
+            node.types[0].actions.extend(operations(location, root));
             self.names.add(Kind::StationId, name, vertex, heading);
         } else {
             self.remark(

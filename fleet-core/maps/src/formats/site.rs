@@ -131,6 +131,7 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
         return Err(table.get("name").must_be("different for each level"));
     }
     let layout = &mut draft.layout;
+    draft.track.add_level(&layout.levels[level].name, part.track);
     (layout.levels[level].grid, layout.levels[level].walls) = (content.grid, content.walls);
     layout
         .vertices

@@ -10,7 +10,7 @@ use crate::layout;
 #[derive(Clone)]
 pub(super) struct Node<'a> {
     /// `Null` if it is missing.
-    value: &'a Value,
+    pub(super) value: &'a Value,
     pub(super) path: String,
 }
 
