@@ -211,8 +211,9 @@ impl Args {
             "trace",
         ];
         let is_given = |option: &&str| matches.value_source(option) == Some(ValueSource::CommandLine);
-        match (self.of, options.into_iter().find(is_given)) {
-            (Some(subject), Some(option)) if subject != Subject::Traffic => Err(format!(
+        let is_unused = |option: &&str| self.of.is_some_and(|subject| !subject.takes(option));
+        match (self.of, options.into_iter().filter(is_unused).find(is_given)) {
+            (Some(subject), Some(option)) => Err(format!(
                 "the argument '--of {}' cannot be used with '--{}'",
                 subject.name(),
                 option.replace('_', "-")

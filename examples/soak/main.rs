@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use args::Args;
-use fleet_core::sim::{Astray, movement};
+use fleet_core::sim::Astray;
 use fleet_examples::program::stop_on_signal;
 use progress::Progress;
 use storms::{Broken, Plan, run_storm};
@@ -96,7 +96,7 @@ impl Soak<'_> {
     /// What is about to be run.
     fn announcement(&self) -> String {
         let plan = self.plan();
-        if let Some(subject) = plan.of.filter(|subject| *subject != Subject::Traffic) {
+        if let Some(subject) = plan.of.filter(|subject| !subject.takes("robots")) {
             return format!(
                 "{} storms of {} from seed {}",
                 plan.count,
@@ -104,14 +104,14 @@ impl Soak<'_> {
                 plan.from
             );
         }
-        let traffic = plan.of.map_or("", |_| "traffic: ");
+        let subject = plan.of.map(|subject| subject.name() + ": ").unwrap_or_default();
         let among = if plan.scale.among_robots {
             " among them"
         } else {
             ""
         };
         format!(
-            "{traffic}{} robots, {} witnesses{among}, {} tasks{}; {}{}{}; {} on {} threads{}",
+            "{subject}{} robots, {} witnesses{among}, {} tasks{}; {}{}{}; {} on {} threads{}",
             plan.scale.robots,
             plan.scale.witnesses,
             plan.scale.tasks,
@@ -139,14 +139,9 @@ impl Soak<'_> {
 
     fn run(&self) -> Tally {
         let (plan, mut tally) = (self.plan(), Tally::new(self.args.broken_assumptions));
-        if plan.of.is_some() {
-            tally.coverage.clear(); // those names are for storms of tasks
-        }
-        if plan.of == Some(Subject::Traffic) {
-            let names = movement::COVERED.iter();
-            tally
-                .coverage
-                .extend(names.map(|name| (*name, Default::default())));
+        if let Some(subject) = plan.of {
+            let names = subject.covered().iter();
+            tally.coverage = names.map(|name| (*name, Default::default())).collect();
         }
         if let Some(seed) = self.args.seed.filter(|_| self.args.trace) {
             tally.add(plan.run_one(seed, &mut Trace));

@@ -14,11 +14,27 @@ pub(crate) enum Subject {
     Updates,
     /// Traffic control, on drawn maps.
     Traffic,
+    /// VDA 5050 vehicles, their gateways and their broker.
+    Vehicles,
 }
 
 impl Subject {
     pub(crate) fn name(self) -> String {
         format!("{self:?}").to_lowercase()
+    }
+
+    /// All that its storms can count.
+    pub(crate) const fn covered(self) -> &'static [&'static str] {
+        match self {
+            Subject::Traffic => sim::movement::COVERED,
+            Subject::Vehicles => fleet_vda5050::sim::COVERED,
+            Subject::Settings | Subject::Updates => &[],
+        }
+    }
+
+    /// Whether its storms use this option of the fleet.
+    pub(crate) fn takes(self, option: &str) -> bool {
+        self == Subject::Traffic || self == Subject::Vehicles && !["among_robots", "trace"].contains(&option)
     }
 
     pub(crate) fn storm(
@@ -30,6 +46,7 @@ impl Subject {
         match self {
             Subject::Settings => sim::settings::storm(seed),
             Subject::Updates => sim::updates::storm(seed),
+            Subject::Vehicles => fleet_vda5050::sim::storm(seed, scale),
             Subject::Traffic => {
                 let verdict = FloorStorm::draw(seed, scale).run(observer);
                 (verdict.violation, verdict.coverage)

@@ -62,12 +62,24 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/maps/src",
         &[
-            "error grid",
+            "error grid track",
             "layout",
             "formats plane",
             "map ways",
             "survey roadmap",
             "picture",
+        ],
+    ),
+    (
+        "fleet-core/vda5050/src",
+        &[
+            "dialect ids json message",
+            "factsheet state write",
+            "actions layout link",
+            "orders trouble",
+            "brake drive",
+            "vehicle",
+            "sim",
         ],
     ),
     (
@@ -95,13 +107,13 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/programs/src",
         &[
-            "access answers choices folder http_client keys names node out stop",
+            "access answers choices folder http_client keys mqtt names node out stop",
             "ask fleet_settings holds say site tasks",
             "links realtime rounds",
             "setup settings alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",
             "manifests offload router scheduler orchestrator robot",
-            "ctl demo",
+            "ctl demo gateway",
             "deprecated",
         ],
     ),

@@ -3,7 +3,7 @@
 //! | program | what |
 //! |---|---|
 //! | `orchestrator` | gives tasks to robots, records who owns them, and answers clients |
-//! | `robot` | a robot's node, with a [body](body::Body) |
+//! | `robot` | a robot's node, with a [body](body::Body), or a [gateway] for VDA 5050 vehicles |
 //! | `router` | passes on what programs say to each other that have no link |
 //! | `scheduler` | searches for better plans, for the orchestrator that leads |
 //! | `fleetctl` | submits tasks, lists, watches, cancels, drains, explains; issues certificates, checks maps |
@@ -26,6 +26,7 @@ mod events;
 mod feed;
 mod fleet_settings;
 mod folder;
+pub mod gateway;
 mod health;
 mod holds;
 mod http_client;
@@ -34,6 +35,7 @@ pub mod log;
 pub mod manifests;
 pub mod map;
 mod metrics;
+mod mqtt;
 pub mod names;
 pub mod offload;
 pub mod orchestrator;

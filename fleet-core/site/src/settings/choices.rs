@@ -32,6 +32,8 @@ pub enum BodyKind {
     Ros2,
     /// A program of your own that speaks the body protocol on a Unix socket
     Socket,
+    /// The VDA 5050 vehicles of the table `[vda5050]`
+    Vda5050,
 }
 
 impl TryFrom<String> for BodyKind {
@@ -42,11 +44,12 @@ impl TryFrom<String> for BodyKind {
             ("simulated", _) => Ok(BodyKind::Simulated),
             ("ros2", _) => Ok(BodyKind::Ros2),
             ("socket", _) => Ok(BodyKind::Socket),
+            ("vda5050", _) => Ok(BodyKind::Vda5050),
             (_, Some(path)) => Err(format!(
                 "in a file, write `body = \"socket\"` and `socket = {path:?}`"
             )),
             _ => Err(format!(
-                "unknown variant `{word}`, expected one of `simulated`, `ros2`, `socket`"
+                "unknown variant `{word}`, expected one of `simulated`, `ros2`, `socket`, `vda5050`"
             )),
         }
     }

@@ -72,6 +72,7 @@ pub struct SettingsFile {
     update: Option<IgnoredAny>,
     reports: Option<IgnoredAny>,
     webhook: Option<IgnoredAny>,
+    vda5050: Option<IgnoredAny>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<ResourceTable>,
     /// Traffic control. Without this table, robots do not avoid each other.
@@ -182,6 +183,7 @@ impl SettingsFile {
             ("ros2", self.ros2.is_some()),
             ("update", self.update.is_some()),
             ("reports", self.reports.is_some()),
+            ("vda5050", self.vda5050.is_some()),
             ("robot.body", self.robot.body.is_some()),
             ("robot.socket", self.robot.socket.is_some()),
             ("robot.silence", self.robot.silence.is_some()),

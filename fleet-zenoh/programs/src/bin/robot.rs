@@ -10,7 +10,7 @@ use fleet_deploy::map::RobotMap;
 use fleet_deploy::placement::PlacementArgs;
 use fleet_deploy::realtime::{RealTime, doctor};
 use fleet_deploy::setup::{BodyKind, Ros2Args, TracesArgs};
-use fleet_deploy::{exit, robot};
+use fleet_deploy::{exit, gateway, robot};
 
 /// The flags of the fleet that a robot uses. One that is among the orchestrators may award tasks too.
 const FLEET_FLAGS: &[&str] = &[
@@ -51,7 +51,7 @@ struct Args {
     /// The named place of the map where the robot starts
     #[arg(long, value_name = "NAME", env = "ROBOT_SITE")]
     site: Option<String>,
-    /// What moves: `simulated`, `ros2`, or `socket:PATH` for a program that speaks the body protocol
+    /// What moves: `simulated`, `ros2`, `socket:PATH` for a program that speaks the body protocol, or `vda5050` for the vehicles of --config
     #[arg(long, value_parser = body)]
     body: Option<(BodyKind, Option<PathBuf>)>,
     /// The namespace of the robot in ROS 2
@@ -100,7 +100,7 @@ fn body(text: &str) -> Result<(BodyKind, Option<PathBuf>), String> {
         Some(path) if !path.is_empty() => Ok((BodyKind::Socket, Some(path.into()))),
         _ => BodyKind::from_str(text, false)
             .map(|kind| (kind, None))
-            .map_err(|_| "possible values: simulated, ros2, socket, socket:PATH".to_owned()),
+            .map_err(|_| "possible values: simulated, ros2, socket, socket:PATH, vda5050".to_owned()),
     }
 }
 
@@ -154,6 +154,9 @@ fn run(args: &Args) -> Result<(), String> {
     }
     if let Some(ros2) = &mut settings.ros2 {
         ros2.namespace = args.namespace.clone().or(ros2.namespace.take());
+    }
+    if settings.robot.body == Some(BodyKind::Vda5050) {
+        return gateway::serve(&settings, &*args.service.stop_flag()?);
     }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
     let map = RobotMap::of(&settings)?;

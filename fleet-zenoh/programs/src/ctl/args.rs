@@ -53,6 +53,9 @@ pub(crate) enum Command {
     /// Check a map, without a running fleet
     #[command(subcommand)]
     Map(super::map::Map),
+    /// Try a VDA 5050 vehicle, without a running fleet
+    #[command(subcommand)]
+    Vda(super::vda::Vda),
     /// Reads event logs.
     #[command(flatten)]
     Events(super::events::Command),

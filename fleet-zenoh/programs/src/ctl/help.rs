@@ -16,7 +16,7 @@ const GROUPS: &[Group] = &[
     ("Change the fleet", &["settings", "drain", "rollout"]),
     ("Look back", &["report", "events", "replay"]),
     ("Access and encryption", &["token", "certs", "keys"]),
-    ("Prepare a site", &["map", "rounds", "place", "manifests", "completions"]),
+    ("Prepare a site", &["map", "vda", "rounds", "place", "manifests", "completions"]),
 ];
 /// The title of the commands that no group names.
 const OTHERS: &str = "Other commands";
@@ -42,7 +42,7 @@ fn with_its_flags(command: Command) -> Command {
         "report" | "events" | "replay" => &["config", "data", "key-file", "zone"],
         "keys" => &["config", "data", "key-file"],
         "token" => &["config", "certs"],
-        "map" => &["config", "map"],
+        "map" | "vda" => &["config", "map"],
         "rounds" => &["config", "map", "zone"],
         "manifests" => &["fleet", "strategy", "algorithm", "priority", "zone"],
         "place" | "completions" => &[],

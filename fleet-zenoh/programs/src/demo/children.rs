@@ -205,7 +205,7 @@ impl Children {
         Ok(())
     }
 
-    pub(super) fn start_robot(&mut self, k: usize, home: &Spot) -> Result<(), String> {
+    pub(super) fn start_robot(&mut self, k: usize, home: &Spot, is_vehicle: bool) -> Result<(), String> {
         let log = self.folder.join("work").join(format!("{}.jsonl", robot(k)));
         let mut arguments = vec![
             "--at".to_owned(),
@@ -214,6 +214,7 @@ impl Children {
             log.display().to_string(),
         ];
         arguments.extend(home.level.iter().map(|level| format!("--level={level}")));
+        arguments.extend(is_vehicle.then(|| "--body=vda5050".to_owned()));
         let child = self.spawn_member("robot", &robot(k), arguments)?;
         self.robots.push(child);
         Ok(())

@@ -68,6 +68,7 @@ impl From<&Args> for DemoFlags {
             keep: args.keep.clone(),
             json: args.json,
             stay: args.stay,
+            vehicles: 0,
             tls: args.tls,
             router: args.router,
         }

@@ -82,6 +82,9 @@ struct DemoFlags {
     /// Keep the robots at work with deliveries on a map, until the demo is interrupted
     #[arg(long)]
     stay: bool,
+    /// So many of the robots are simulated VDA 5050 vehicles
+    #[arg(long, default_value_t = 0, value_name = "COUNT", conflicts_with = "update")]
+    vehicles: usize,
     /// Over TLS, with certificates of an authority that is made for it, and rules of access
     #[arg(long)]
     tls: bool,
@@ -150,6 +153,11 @@ fn play(args: &DemoFlags) -> Result<(), String> {
     if !(1..=500).contains(&robots) {
         return Err(format!("--size: must be from 1 to 500 robots, but is {robots}"));
     }
+    if args.vehicles > robots {
+        return Err(format!(
+            "--vehicles: must be at most the {robots} robots of --size"
+        ));
+    }
     if args.update && robots < 2 {
         return Err("--size: --update needs two robots, so that one works while the other is updated".into());
     }
@@ -207,7 +215,7 @@ fn within(args: &DemoFlags, floor: Floor, folder: &Path, stop: &Arc<AtomicBool>)
     }
     (0..ORCHESTRATORS).try_for_each(|k| children.start_orchestrator(k))?;
     for (k, home) in floor.homes(robots).iter().enumerate() {
-        children.start_robot(k, home)?;
+        children.start_robot(k, home, k < args.vehicles)?;
     }
     announce_page(&children.pages[0], tls.as_ref())?;
     let end = began + Duration::from_secs(args.limit);
@@ -385,6 +393,12 @@ fn settings(
     if args.stay {
         // A robot carries one load. After an interrupt, nobody wants to wait until it has delivered that.
         text += "capacity = [1.0]\ndrain_within = 1.0\n";
+    }
+    if args.vehicles > 0 {
+        let serials = Vec::from_iter((0..args.vehicles).map(children::robot));
+        text += &format!(
+            "\n[vda5050]\nbroker = 'simulated'\nvehicles = [{{ manufacturer = 'demo', serials = {serials:?} }}]\n"
+        );
     }
     names::id(fleet).map_err(|error| format!("--fleet: {error}"))?;
     Ok((text, endpoints))

@@ -236,6 +236,7 @@ impl Settings {
             metrics: from.metrics,
             update: from.update,
             webhooks: Vec::new(),
+            vda5050: Default::default(),
             reports: from.reports.map(
                 |ReportSettings {
                      to,

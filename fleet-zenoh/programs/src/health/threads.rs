@@ -40,10 +40,12 @@ impl Threads {
         work: impl FnOnce(&Stop) + Send + 'static,
     ) -> Result<(), String> {
         let ((stop, stopped), (ended, end)) = (channel(), channel());
+        // A gateway has many robots, and its span names the one that a line is about.
+        let span = tracing::Span::current();
         let thread = thread::Builder::new()
             .name(format!("health-{name}"))
             .spawn(move || {
-                work(&Stop(stopped));
+                span.in_scope(|| work(&Stop(stopped)));
                 drop(ended);
             });
         thread.map_err(|error| format!("no thread could be started: {error}"))?;

@@ -8,6 +8,7 @@ mod health;
 mod link;
 mod reports;
 mod ros2;
+mod vda5050;
 mod webhook;
 
 use std::net::SocketAddr;
@@ -28,6 +29,7 @@ pub(crate) use health::{Source, Tier};
 pub(crate) use reports::{ReportSettings, ReportsTable};
 pub use ros2::{Ros2Args, Ros2Table};
 use serde::Deserialize;
+pub(crate) use vda5050::{Vda5050Table, VehicleSettings};
 pub(crate) use webhook::WebhookTable;
 
 use crate::Wrong;
@@ -57,6 +59,7 @@ pub struct Settings {
     /// Without it the program sends no reports.
     pub(crate) reports: Option<ReportSettings>,
     pub(crate) webhooks: Vec<WebhookTable>,
+    pub(crate) vda5050: Vda5050Table,
 }
 
 /// The tables of a settings file that only the programs use. [`SettingsFile`] refuses unknown ones.
@@ -70,6 +73,7 @@ pub(crate) struct Tables {
     pub(crate) update: Option<UpdateTable>,
     pub(crate) reports: Option<ReportsTable>,
     pub(crate) webhook: Vec<WebhookTable>,
+    pub(crate) vda5050: Vda5050Table,
 }
 
 impl Settings {
@@ -121,6 +125,7 @@ impl Settings {
             metrics: metrics.map_err(|error| Wrong::new("metrics", error))?,
             update: tables.update,
             webhooks: tables.webhook,
+            vda5050: tables.vda5050,
             reports: tables.reports.map(|table| table.read()).transpose()?,
         };
         if let (Some(reports), Some(bulk)) = (&mut settings.reports, settings.site.config.bandwidth.bulk) {

@@ -59,3 +59,4 @@ mod traces;
 mod traffic;
 mod updates;
 mod upgrade;
+mod vehicles;

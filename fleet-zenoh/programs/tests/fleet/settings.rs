@@ -204,7 +204,17 @@ fn the_deprecated_types_lose_no_setting() {
         "webhooks: [],",
     ];
     let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
-    let mut expected = [&nesting[..], &later, &of_sockets].concat();
+    let of_vehicles = [
+        "authority: None,",
+        "broker: None,",
+        "certificate: None,",
+        "key: None,",
+        "password_file: None,",
+        "username: None,",
+        "vda5050: Vda5050Table {",
+        "vehicles: [],",
+    ];
+    let mut expected = [&nesting[..], &later, &of_sockets, &of_vehicles].concat();
     expected.sort_unstable();
     assert_eq!(only_working, expected);
     assert_eq!(frozen.difference(&working).next(), None);

@@ -1,0 +1,227 @@
+//! The messages to and from one vehicle, and whether it can be reached.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use fleet_core::planted::{self, Bug};
+use fleet_core::{Time, UtcTime};
+use serde_json::Value;
+
+use crate::dialect::{Address, Dialect, span};
+use crate::factsheet::Factsheet;
+use crate::ids::{Ids, Kind};
+use crate::json::{self, Json};
+use crate::message::{Action, Order};
+use crate::state::State;
+use crate::write;
+
+/// The most bytes of a message that is read.
+pub const MESSAGE_BYTES: usize = 1 << 20;
+/// The most messages that wait to be published. Each is repeated if it matters.
+const OUTBOX: usize = 64;
+/// The least time before a message is repeated.
+const REPEAT: Duration = Duration::from_secs(1);
+/// How often a vehicle is asked for its factsheet.
+const FACTSHEET_REQUESTS: u32 = 3;
+/// A vehicle of 3.0 that lists more instant actions is told to clear them.
+const LISTED: usize = 20;
+
+/// A message for the broker. Publish it with QoS 0, and discard it if the connection is lost first.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Publish {
+    /// The topic.
+    pub topic: String,
+    /// The content.
+    pub payload: Vec<u8>,
+    /// Whether the broker must retain it.
+    pub retain: bool,
+}
+
+/// When a message was last sent.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Sent {
+    at: Option<Time>,
+    pub(crate) times: u32,
+}
+
+#[derive(Debug)]
+pub(crate) struct Link {
+    pub(crate) address: Address,
+    pub(crate) dialect: Dialect,
+    pub(crate) ids: Ids,
+    pub(crate) factsheet: Option<Factsheet>,
+    pub(crate) now: Time,
+    /// The calendar at the time zero.
+    pub(crate) origin: UtcTime,
+    pub(crate) outbox: VecDeque<Publish>,
+    is_connected: bool,
+    /// The latest state over the present connection, and when it came.
+    state: Option<(Arc<State>, Time)>,
+    /// What the vehicle has sent since in place of a state.
+    complaint: Option<String>,
+    is_offline: bool,
+    headers: BTreeMap<&'static str, u32>,
+    next_order: Time,
+    next_poll: Time,
+    asked_factsheet: Sent,
+    cleared: Sent,
+}
+
+impl Link {
+    pub(crate) fn new(address: Address, dialect: Dialect, seed: u64) -> Self {
+        Link {
+            address,
+            dialect,
+            ids: Ids(seed),
+            factsheet: None,
+            now: Time::ZERO,
+            origin: UtcTime::from_secs(0),
+            outbox: VecDeque::new(),
+            is_connected: false,
+            state: None,
+            complaint: None,
+            is_offline: false,
+            headers: BTreeMap::new(),
+            next_order: Time::ZERO,
+            next_poll: Time::ZERO,
+            asked_factsheet: Sent::default(),
+            cleared: Sent::default(),
+        }
+    }
+
+    pub(crate) fn set_connected(&mut self, is_connected: bool) {
+        (self.is_connected, self.state, self.complaint) = (is_connected, None, None);
+        (self.next_poll, self.is_offline) = (Time::ZERO, false);
+        self.outbox.clear();
+    }
+
+    /// Takes a message, and returns it if it is a new state.
+    pub(crate) fn receive(&mut self, topic: &str, payload: &[u8], is_retained: bool) -> Option<Arc<State>> {
+        let name = topic.rsplit('/').next()?;
+        if !self.is_connected || topic != self.dialect.topic(&self.address, name) {
+            return None;
+        }
+        match name {
+            _ if payload.len() > MESSAGE_BYTES => {
+                self.complaint = Some(format!("its {name} has more than {MESSAGE_BYTES} bytes"));
+            }
+            // A retained state may be of any age.
+            "state" if !is_retained => match State::read(payload) {
+                Ok(state) => {
+                    let state = Arc::new(state);
+                    self.state = Some((state.clone(), self.now));
+                    (self.complaint, self.is_offline) = (None, false);
+                    self.next_poll = self.now + span(self.dialect.poll);
+                    return Some(state);
+                }
+                Err(error) => self.complaint = Some(format!("its state cannot be read: {error}")),
+            },
+            "factsheet" => self.factsheet = Factsheet::read(payload).ok().or(self.factsheet.take()),
+            "connection" => {
+                let message = json::parse(payload).ok()?;
+                let told = Json(&message).get("connectionState").constant();
+                if ["OFFLINE", "CONNECTIONBROKEN", "HIBERNATING"].contains(&told.as_str()) {
+                    self.complaint = Some(format!("its connection is {told}"));
+                    self.is_offline = true;
+                }
+            }
+            _ => {}
+        }
+        None
+    }
+
+    /// The latest state, unless the vehicle is out of reach.
+    pub(crate) fn state(&self) -> Option<&Arc<State>> {
+        let (state, at) = self.state.as_ref().filter(|_| !self.is_offline)?;
+        (self.now.since(*at) <= span(self.dialect.silence)).then_some(state)
+    }
+
+    /// Why there is no [`state`](Self::state).
+    pub(crate) fn silence(&self) -> String {
+        match (&self.complaint, &self.state) {
+            _ if !self.is_connected => "there is no connection to the broker".to_owned(),
+            (Some(complaint), _) => format!("the vehicle is silent: {complaint}"),
+            (None, Some(_)) => format!("the vehicle has sent no state for {} s", self.dialect.silence),
+            (None, None) => "the vehicle has sent no state".to_owned(),
+        }
+    }
+
+    /// Sends the requests that are due.
+    pub(crate) fn poll(&mut self) {
+        if self.is_connected && self.dialect.poll > 0.0 && self.now >= self.next_poll {
+            self.next_poll = self.now + span(self.dialect.poll);
+            self.send_instant(Kind::Instant, "stateRequest");
+        }
+        let Some(listed) = self.state().map(|state| state.instant.len()) else {
+            return;
+        };
+        if self.factsheet.is_none() && self.asked_factsheet.times < FACTSHEET_REQUESTS {
+            self.asked_factsheet =
+                self.repeat_instant(self.asked_factsheet, Kind::Instant, "factsheetRequest");
+        }
+        if listed > LISTED {
+            self.cleared = self.repeat_instant(self.cleared, Kind::Instant, "clearInstantActions");
+        }
+    }
+
+    /// Whether a message is new, or a later state lacks its effect. A blind repeat could reach a vehicle that has done the
+    /// work, and has restarted since.
+    pub(crate) fn is_due(&self, sent: Sent) -> bool {
+        let heard = self.state.as_ref().map(|(_, at)| *at);
+        sent.at
+            .is_none_or(|at| heard.is_some_and(|heard| heard >= at + REPEAT))
+    }
+
+    /// Sends an instant action if it [is due](Self::is_due).
+    pub(crate) fn repeat_instant(&mut self, sent: Sent, kind: Kind, name: &str) -> Sent {
+        if !self.is_due(sent) {
+            return sent;
+        }
+        self.send_instant(kind, name);
+        self.count(sent)
+    }
+
+    /// Sends an order if it is due, and if the vehicle's least time between orders is over.
+    pub(crate) fn repeat_order(&mut self, sent: Sent, order: &Order) -> Sent {
+        if !self.is_due(sent) || self.now < self.next_order {
+            return sent;
+        }
+        let told = self.factsheet.as_ref().and_then(|it| it.order_interval);
+        self.next_order = self.now + span(self.dialect.order_interval.max(told.unwrap_or(0.0)));
+        let retain = planted::is(Bug::RetainedOrder);
+        self.publish("order", write::order(order, &self.dialect), retain);
+        self.count(sent)
+    }
+
+    pub(crate) fn send_instant(&mut self, kind: Kind, name: &str) {
+        let action = Action {
+            id: self.ids.next(kind),
+            kind: name.to_owned(),
+            blocking: "NONE",
+            parameters: BTreeMap::new(),
+        };
+        self.publish("instantActions", write::instant(&action, &self.dialect), false);
+    }
+
+    const fn count(&self, sent: Sent) -> Sent {
+        Sent {
+            at: Some(self.now),
+            times: sent.times.saturating_add(1),
+        }
+    }
+
+    fn publish(&mut self, name: &'static str, message: Value, retain: bool) {
+        let number = self.headers.entry(name).or_default();
+        *number = number.wrapping_add(1);
+        let utc = self.origin + self.now.since(Time::ZERO);
+        if self.is_connected && self.outbox.len() < OUTBOX {
+            self.outbox.push_back(Publish {
+                topic: self.dialect.topic(&self.address, name),
+                payload: write::with_header(message, *number, utc, &self.address, self.dialect.version),
+                retain,
+            });
+        }
+    }
+}

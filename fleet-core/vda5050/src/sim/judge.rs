@@ -1,0 +1,120 @@
+//! Checks the promises on what the vehicles really do, and never on what the fleet believes.
+
+use std::collections::BTreeSet;
+
+use fleet_core::{Phase, TaskId};
+
+use super::site::RADIUS;
+use super::vehicle::Deed;
+use super::world::World;
+
+/// A promise, and how it was broken.
+pub(super) type Broken = (&'static str, String);
+
+/// Where the pallet of a task is. Each number is that of a vehicle.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Pallet {
+    Waits,
+    Picked(usize),
+    On(usize),
+    Dropped(usize),
+    Delivered,
+}
+
+#[derive(Debug)]
+pub(super) struct Judge {
+    pub(super) pallets: Vec<Pallet>,
+    /// The vehicles that have begun any work.
+    pub(super) workers: BTreeSet<usize>,
+}
+
+pub(super) fn task_of(pallet: usize) -> TaskId {
+    TaskId::from_u128(pallet as u128 + 1)
+}
+
+impl Judge {
+    pub(super) fn look(&mut self, world: &mut World) -> Result<(), Broken> {
+        for unit in 0..world.units.len() {
+            for deed in world.units[unit].vehicle.take_deeds() {
+                self.follow(unit, &deed, world)?;
+            }
+        }
+        for (number, one) in world.units.iter().enumerate() {
+            for other in &world.units[..number] {
+                let [a, b] = [one, other].map(|unit| unit.vehicle.position());
+                let shares =
+                    |it: &&fleet_core::resource::Resource| it.covers(a.into()) && it.covers(b.into());
+                if world.site.rules.is_some() && a.distance(b) < 2.0 * RADIUS {
+                    return Err(("T1", format!("two vehicles overlap, at {a:?} and {b:?}")));
+                } else if let Some(zone) = world.site.config.resources.iter().find(shares) {
+                    return Err((
+                        "B2",
+                        format!("two vehicles are in {}, at {a:?} and {b:?}", zone.name),
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether all tasks have ended.
+    pub(super) fn is_over(&self, world: &World) -> Result<bool, Broken> {
+        let mut is_over = true;
+        for (number, pallet) in self.pallets.iter().enumerate() {
+            let phase = world
+                .leader()
+                .and_then(|node| node.record(task_of(number)))
+                .map(|it| &it.state.phase);
+            if phase == Some(&Phase::Done) && *pallet != Pallet::Delivered {
+                return Err((
+                    "F1",
+                    format!("task {number} is done, but its pallet is {pallet:?}"),
+                ));
+            }
+            is_over &= phase.is_some_and(Phase::is_terminal);
+        }
+        Ok(is_over)
+    }
+
+    fn follow(&mut self, unit: usize, deed: &Deed, world: &World) -> Result<(), Broken> {
+        let Some(number) = deed.parameters["pallet"].as_u64().map(|number| number as usize) else {
+            return Ok(());
+        };
+        self.workers.insert(unit);
+        let pallet = &mut self.pallets[number];
+        *pallet = match (deed.kind.as_str(), deed.status, *pallet) {
+            ("pick", "RUNNING", Pallet::Waits) => Pallet::Picked(unit),
+            ("pick", "FAILED", _) => Pallet::Waits,
+            ("pick", "FINISHED", _) | ("drop", "FAILED", _) => Pallet::On(unit),
+            ("drop", "RUNNING", Pallet::On(carrier)) if carrier == unit => Pallet::Dropped(unit),
+            ("drop", "FINISHED", _) => Pallet::Delivered,
+            (kind, ..) => {
+                return Err((
+                    "F1",
+                    format!("vehicle {unit} begins to {kind} pallet {number}, which is {pallet:?}"),
+                ));
+            }
+        };
+        if deed.status != "RUNNING" {
+            return Ok(());
+        }
+        let (id, task) = (world.units[unit].id, task_of(number));
+        let lacks = |node: &&fleet_core::Node| {
+            let has_ended = node
+                .record(task)
+                .is_some_and(|record| record.state.phase.is_terminal());
+            !has_ended
+                && !node
+                    .commitments()
+                    .iter()
+                    .any(|it| it.robot() == id && it.task() == Some(task))
+        };
+        match 2 * world.nodes().filter(lacks).count() > world.witnesses.len() {
+            true => Err((
+                "F1",
+                format!("vehicle {unit} works on task {number} before a majority knows"),
+            )),
+            false => Ok(()),
+        }
+    }
+}

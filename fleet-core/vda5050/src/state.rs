@@ -1,0 +1,225 @@
+//! What a vehicle says of itself.
+
+use fleet_core::{Point, limits};
+
+use crate::json::{self, Json};
+
+/// The parts of a message `state` that fleet control uses, from any version.
+#[derive(Clone, Debug)]
+pub struct State {
+    pub(crate) order: String,
+    pub(crate) update: u32,
+    /// The id and the sequence id of the last node that the vehicle has passed.
+    pub(crate) last: (String, u32),
+    pub(crate) nodes: Vec<NodeState>,
+    /// The actions of the order, and in 2.x the instant actions too.
+    pub(crate) actions: Vec<ActionState>,
+    /// The instant actions of 3.0.
+    pub(crate) instant: Vec<ActionState>,
+    pub(crate) errors: Vec<ErrorState>,
+    pub(crate) position: Option<Position>,
+    pub(crate) mode: String,
+    pub(crate) is_driving: bool,
+    pub(crate) is_paused: bool,
+    pub(crate) is_charging: bool,
+    pub(crate) has_emergency_stop: bool,
+    pub(crate) is_field_violated: bool,
+    pub(crate) charge: Option<f64>,
+    pub(crate) loads: Option<usize>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct NodeState {
+    pub(crate) id: String,
+    pub(crate) sequence: u32,
+    pub(crate) is_released: bool,
+    pub(crate) point: Option<Point>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ActionState {
+    pub(crate) id: String,
+    pub(crate) status: Status,
+    pub(crate) result: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Status {
+    /// Also for a status that the standard does not have: it may still change the load.
+    Open,
+    /// The action has failed, and waits for an order to try again.
+    Retriable,
+    Finished,
+    Failed,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ErrorState {
+    pub(crate) level: String,
+    pub(crate) text: String,
+    pub(crate) references: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Position {
+    pub(crate) point: Point,
+    pub(crate) heading: f64,
+    pub(crate) map: String,
+    pub(crate) is_localized: bool,
+}
+
+impl State {
+    /// Reads a message. A missing list counts as empty.
+    ///
+    /// # Errors
+    /// If it is no JSON object, has no `operatingMode`, or has something else in place of a list.
+    pub fn read(payload: &[u8]) -> Result<Self, String> {
+        let root = json::parse(payload)?;
+        let root = Json(&root);
+        let mode = root.get("operatingMode").constant();
+        if mode.is_empty() {
+            return Err("it has no operatingMode".to_owned());
+        }
+        for key in ["nodeStates", "actionStates", "errors"] {
+            if root.get(key).is_there() && !root.get(key).0.is_array() {
+                return Err(format!("its {key} is no list"));
+            }
+        }
+        let (power, safety) = (
+            root.either("batteryState", "powerSupply"),
+            root.get("safetyState"),
+        );
+        let stop = safety.either("eStop", "activeEmergencyStop").constant();
+        let percent = power.either("batteryCharge", "stateOfCharge").number();
+        Ok(State {
+            order: root.get("orderId").id(),
+            update: root.get("orderUpdateId").count(),
+            last: (
+                root.get("lastNodeId").id(),
+                root.get("lastNodeSequenceId").count(),
+            ),
+            nodes: root.get("nodeStates").items().map(node).collect(),
+            actions: root.get("actionStates").items().map(action).collect(),
+            instant: root.get("instantActionStates").items().map(action).collect(),
+            errors: root.get("errors").items().map(error).collect(),
+            position: position(root.either("agvPosition", "mobileRobotPosition")),
+            mode,
+            is_driving: root.get("driving").flag() == Some(true),
+            is_paused: root.get("paused").flag() == Some(true),
+            is_charging: power.get("charging").flag() == Some(true),
+            has_emergency_stop: !["", "NONE"].contains(&stop.as_str()),
+            is_field_violated: safety.get("fieldViolation").flag() == Some(true),
+            charge: percent.map(|percent| (percent / 100.0).clamp(0.0, 1.0)),
+            loads: root.get("loads").0.as_array().map(Vec::len),
+        })
+    }
+
+    /// Returns the `mapId` of the vehicle's position, if it has one.
+    pub fn map_id(&self) -> Option<&str> {
+        Some(&self.position.as_ref()?.map)
+    }
+
+    /// Returns the id of the last node that the vehicle has passed.
+    pub fn last_node(&self) -> &str {
+        &self.last.0
+    }
+
+    /// Returns how many loads the vehicle carries, if it tells.
+    pub const fn loads(&self) -> Option<usize> {
+        self.loads
+    }
+
+    /// Returns whether the vehicle is paused.
+    pub const fn is_paused(&self) -> bool {
+        self.is_paused
+    }
+
+    /// Returns whether the vehicle drives, or has released nodes that it has not reached.
+    pub fn has_base(&self) -> bool {
+        // Some vehicles list the first node until they leave it.
+        self.is_driving
+            || self
+                .nodes
+                .iter()
+                .any(|node| node.is_released && node.sequence > 0)
+    }
+
+    pub(crate) fn is_automatic(&self) -> bool {
+        ["AUTOMATIC", "SEMIAUTOMATIC"].contains(&self.mode.as_str())
+    }
+
+    pub(crate) fn all_actions(&self) -> impl Iterator<Item = &ActionState> {
+        self.actions.iter().chain(&self.instant)
+    }
+
+    /// The latest error that refers to `id`.
+    pub(crate) fn error_about(&self, id: &str) -> Option<&str> {
+        let is_about = |error: &&ErrorState| error.references.iter().any(|other| other == id);
+        Some(&self.errors.iter().rfind(is_about)?.text)
+    }
+
+    pub(crate) fn error_of_level(&self, level: &str) -> Option<&str> {
+        Some(&self.errors.iter().find(|error| error.level == level)?.text)
+    }
+}
+
+impl Status {
+    pub(crate) const fn has_ended(self) -> bool {
+        matches!(self, Status::Finished | Status::Failed)
+    }
+}
+
+fn point(position: Json<'_>) -> Option<Point> {
+    let read = |key| {
+        position
+            .get(key)
+            .number()
+            .filter(|it| it.abs() <= limits::COORDINATE)
+    };
+    Some(Point::new(read("x")?, read("y")?))
+}
+
+fn position(position: Json<'_>) -> Option<Position> {
+    Some(Position {
+        point: point(position)?,
+        heading: position.get("theta").number().unwrap_or(0.0),
+        map: position.get("mapId").id(),
+        is_localized: position.either("positionInitialized", "localized").flag() != Some(false),
+    })
+}
+
+fn node(node: Json<'_>) -> NodeState {
+    NodeState {
+        id: node.get("nodeId").id(),
+        sequence: node.get("sequenceId").count(),
+        is_released: node.get("released").flag() != Some(false),
+        point: point(node.get("nodePosition")),
+    }
+}
+
+fn action(action: Json<'_>) -> ActionState {
+    ActionState {
+        id: action.get("actionId").id(),
+        status: match action.get("actionStatus").constant().as_str() {
+            "FINISHED" => Status::Finished,
+            "FAILED" => Status::Failed,
+            "RETRIABLE" => Status::Retriable,
+            _ => Status::Open,
+        },
+        result: action.either("resultDescription", "actionResult").words(),
+    }
+}
+
+fn error(error: Json<'_>) -> ErrorState {
+    let words = [
+        error.get("errorType").words(),
+        error.get("errorDescription").words(),
+    ];
+    let words = Vec::from_iter(words.into_iter().filter(|words| !words.is_empty()));
+    let references = error.get("errorReferences").items();
+    ErrorState {
+        level: error.get("errorLevel").constant(),
+        text: words.join(": "),
+        references: references.map(|it| it.get("referenceValue").id()).collect(),
+    }
+}

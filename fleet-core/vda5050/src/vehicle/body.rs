@@ -1,0 +1,139 @@
+//! What the robot loop asks of a [`Vehicle`].
+
+use std::time::Duration;
+
+use fleet_core::drive::{Notice, Outcome};
+use fleet_core::health::{Level, Status};
+use fleet_core::settings::Parameters;
+use fleet_core::{Body, Load, Place, Point, Pose, Progress, StopReason, Task, Time};
+
+use super::Vehicle;
+use super::commands::{Charge, Command, Work};
+use crate::actions::Wish;
+use crate::drive::Drive;
+use crate::ids;
+
+/// The longest time for which one call of `renew` allows orders. The robot loop calls it far more often.
+const PERMIT: Duration = Duration::from_secs(1);
+
+impl Body for Vehicle {
+    fn drive(&mut self, to: Place) {
+        let numbered = || {
+            Command::End(Progress::Failed(
+                "a vehicle drives only to coordinates".to_owned(),
+            ))
+        };
+        self.give(
+            to.point()
+                .map_or_else(numbered, |to| Command::Drive(Drive::to(to))),
+        );
+    }
+
+    fn follow(&mut self, to: Point) {
+        self.give(Command::Drive(Drive::along(to)));
+    }
+
+    /// A drive that has been broken off takes the line too, and drops it. The robot loop then gives the way anew.
+    fn extend(&mut self, to: Point) -> bool {
+        if let Command::Drive(Drive {
+            points: Some(points), ..
+        }) = &mut self.command
+        {
+            points.push_back(to);
+            self.has_news = true;
+        }
+        true
+    }
+
+    fn number_work(&mut self, number: u64) {
+        self.number = number;
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.orders.announce(ids::tag(self.number));
+        self.give(Command::Work(Work {
+            tag: ids::tag(self.number),
+            wish: Wish::of_stop(task, stop),
+            changes_load: task.stops()[stop].load != Load::ZERO,
+            until: self.link.now + task.stops()[stop].service,
+            is_released: false,
+        }));
+    }
+
+    fn charge(&mut self, level: f64) {
+        self.give(Command::Charge(Charge {
+            level,
+            action: None,
+            has_begun: false,
+        }));
+    }
+
+    fn halt(&mut self) {
+        self.give(Command::Stand);
+        (self.renewed, self.permit) = (None, Time::ZERO);
+    }
+
+    fn renew(&mut self, left: Duration) {
+        self.renewed = Some(left.min(PERMIT));
+    }
+
+    fn look(&mut self, now: Time) -> Progress {
+        self.watch(now);
+        if let Some(left) = self.renewed.take() {
+            self.permit = now + left;
+        }
+        self.has_news = false;
+        self.advance()
+    }
+
+    /// Without a recent state the vehicle could be anywhere on its base.
+    fn pose(&self) -> Pose {
+        match self.state().and_then(|state| self.layout.position(state)) {
+            Some(here) => Pose::new(here.point.into(), here.heading),
+            None => Place::at(f64::NAN, f64::NAN).into(),
+        }
+    }
+
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        self.state().and(self.orders.outcome(ids::tag(number)))
+    }
+
+    fn result(&mut self) -> Option<String> {
+        let is_of_work = matches!(&self.command, Command::Work(work) if self.orders.is_latest(work.tag));
+        Some(self.orders.report.clone()).filter(|report| is_of_work && !report.is_empty())
+    }
+
+    fn battery(&self) -> Option<f64> {
+        self.state()?.charge
+    }
+
+    fn configure(&mut self, parameters: &Parameters) {
+        self.speed_limit = parameters.speed_limit();
+    }
+
+    fn notice(&mut self, notice: &Notice) {
+        self.ends_work |= matches!(
+            notice,
+            Notice::GivenBack
+                | Notice::Stopped {
+                    why: Some(StopReason::Cancelled),
+                    ..
+                }
+        ) && self.orders.is_working();
+    }
+
+    fn time_left(&self) -> Option<Duration> {
+        self.has_news.then_some(Duration::ZERO)
+    }
+
+    fn stops_by_itself(&self) -> bool {
+        false
+    }
+
+    fn health(&mut self) -> Vec<Status> {
+        vec![match self.trouble() {
+            Some(trouble) => Status::new("safety", Level::Error, trouble.to_string()),
+            None => Status::new("safety", Level::Ok, ""),
+        }]
+    }
+}

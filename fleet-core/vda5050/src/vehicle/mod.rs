@@ -1,0 +1,175 @@
+//! Fleet control for one vehicle: [`Vehicle`].
+
+mod body;
+mod commands;
+
+use std::time::Duration;
+
+use fleet_core::{Progress, Time, UtcTime};
+use fleet_maps::SiteMap;
+
+use crate::actions;
+use crate::brake::Brake;
+use crate::dialect::{Address, Dialect};
+use crate::drive::Drive;
+use crate::factsheet::Factsheet;
+use crate::ids::Kind;
+use crate::layout::Layout;
+use crate::link::{Link, Publish};
+use crate::orders::Orders;
+use crate::state::State;
+use crate::trouble::Trouble;
+use commands::Command;
+
+/// Carries out the commands of a [`Body`](fleet_core::Body) with a VDA 5050 vehicle.
+///
+/// After each step of the robot loop, publish all that [`poll_output`](Self::poll_output) returns. Use the same clock for
+/// [`handle_message`](Self::handle_message) as for the robot loop. Connect only while the robot takes part in its fleet.
+#[derive(Debug)]
+pub struct Vehicle {
+    link: Link,
+    layout: Layout,
+    orders: Orders,
+    brake: Brake,
+    command: Command,
+    /// Whether the vehicle must stand before it gets the command.
+    must_stop: bool,
+    /// Whether its work must end then. Otherwise it finishes that, since work that is broken off can leave a load half on.
+    ends_work: bool,
+    /// The time that the robot loop has allowed since the last look, and when the permit ends.
+    renewed: Option<Duration>,
+    permit: Time,
+    /// When the vehicle last had trouble.
+    troubled: Time,
+    /// Until when, and why, it gets no orders although its state shows no trouble.
+    aside: Option<(Time, Trouble)>,
+    /// How many orders in a row it has refused or dropped.
+    setbacks: u32,
+    /// The fewest actions that it has listed since it was last given a new order.
+    listed: usize,
+    number: u64,
+    speed_limit: Option<f64>,
+    has_news: bool,
+}
+
+impl Vehicle {
+    /// Creates fleet control for the vehicle at `address`. Draw `seed` at random at each start: ids are counted from it.
+    ///
+    /// # Errors
+    /// If the dialect is [not valid](Dialect::check).
+    pub fn new(address: Address, dialect: Dialect, seed: u64) -> Result<Self, String> {
+        dialect.check()?;
+        Ok(Vehicle {
+            layout: Layout::new(None, None, &dialect),
+            link: Link::new(address, dialect, seed),
+            orders: Orders::default(),
+            brake: Brake::default(),
+            command: Command::Stand,
+            must_stop: true,
+            ends_work: false,
+            renewed: None,
+            permit: Time::ZERO,
+            troubled: Time::ZERO,
+            aside: None,
+            setbacks: 0,
+            listed: 0,
+            number: 0,
+            speed_limit: None,
+            has_news: false,
+        })
+    }
+
+    /// Makes the vehicle follow the ways of `map`, with the ids of its [track](SiteMap::track). `level` names the level that
+    /// the vehicle stays on, if the map has several. Without a map it drives in straight lines.
+    pub fn set_map(&mut self, map: Option<SiteMap>, level: Option<&str>) {
+        self.layout = Layout::new(map, level, &self.link.dialect);
+    }
+
+    /// Sets the calendar for the timestamps of messages.
+    pub fn set_utc(&mut self, now: Time, utc: UtcTime) {
+        self.link.origin = utc - now.since(Time::ZERO);
+    }
+
+    /// Returns the topics to subscribe to.
+    pub fn subscriptions(&self) -> [String; 3] {
+        ["state", "connection", "factsheet"].map(|name| self.link.dialect.topic(&self.link.address, name))
+    }
+
+    /// The broker has accepted a new connection and its subscriptions.
+    pub fn handle_connected(&mut self) {
+        self.link.set_connected(true);
+        self.orders.handle_connected();
+    }
+
+    /// The connection to the broker has ended.
+    pub fn handle_disconnected(&mut self) {
+        self.link.set_connected(false);
+    }
+
+    /// Takes a message. `is_retained` is the flag with which the broker delivers what it had kept.
+    pub fn handle_message(&mut self, now: Time, topic: &str, payload: &[u8], is_retained: bool) {
+        self.link.now = self.link.now.max(now);
+        let Some(state) = self.link.receive(topic, payload, is_retained) else {
+            return;
+        };
+        if self.orders.handle_state(&state, &self.layout, &mut self.link) {
+            self.brake.adopt(&state);
+            self.start_over();
+        }
+    }
+
+    /// Returns the next message to publish.
+    pub fn poll_output(&mut self) -> Option<Publish> {
+        self.link.outbox.pop_front()
+    }
+
+    /// Asks the vehicle for its state and its factsheet, when that is due, and orders nothing. Call this in place of the
+    /// robot loop's steps while the robot does not take part in its fleet.
+    pub fn watch(&mut self, now: Time) {
+        self.link.now = self.link.now.max(now);
+        self.link.poll();
+    }
+
+    /// Cancels the order of a vehicle that may still drive, because the program ends. Publish the output once more.
+    pub fn shut_down(&mut self) {
+        let drives = self.state().is_none_or(State::has_base) || self.orders.is_unsure();
+        if drives && !self.orders.is_working() {
+            self.link.send_instant(Kind::Cancel, "cancelOrder");
+        }
+    }
+
+    /// Returns why the vehicle is set aside, if it is.
+    pub fn trouble(&self) -> Option<Trouble> {
+        let aside = self.aside.as_ref().filter(|(until, _)| self.link.now < *until);
+        Trouble::find(&self.link, &self.layout, self.brake.has_paused).or_else(|| Some(aside?.1.clone()))
+    }
+
+    /// Returns the latest state, unless the vehicle is out of reach.
+    pub fn state(&self) -> Option<&State> {
+        self.link.state().map(|state| &**state)
+    }
+
+    /// Returns the factsheet, if the vehicle has sent one.
+    pub const fn factsheet(&self) -> Option<&Factsheet> {
+        self.link.factsheet.as_ref()
+    }
+
+    /// Returns the names by which tasks can ask for the actions of the factsheet and of the dialect.
+    pub fn actions(&self) -> Vec<String> {
+        actions::names(&self.link.dialect, self.factsheet())
+    }
+
+    /// The vehicle has lost the order of the command, or part of it.
+    fn start_over(&mut self) {
+        self.must_stop = true;
+        match &mut self.command {
+            Command::Drive(drive) => match drive.goal {
+                Some(goal) => *drive = Drive::to(goal),
+                // Only the robot loop knows which of the granted points are still ahead.
+                None => self.command = Command::End(Progress::Finished),
+            },
+            Command::Charge(charge) => charge.action = None,
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! Orders are in the terms of the layout.
+
+use fleet_core::{Body, Place, Point, Progress};
+use fleet_maps::SiteMap;
+use fleet_vda5050::Dialect;
+use serde_json::{Value, json};
+
+use crate::rig::{Rig, layout};
+
+fn all(parts: &[Value], key: &str) -> Value {
+    parts.iter().map(|part| part[key].clone()).collect()
+}
+
+#[test]
+fn orders_have_the_ids_speeds_curves_and_actions_of_lif() {
+    let mut rig = Rig::new(Dialect::default(), Some(layout()));
+    rig.control.drive(Place::at(4.0, 10.0));
+    assert_eq!(rig.finish(), Progress::Finished);
+    let (nodes, edges) = (rig.released("nodes"), rig.released("edges"));
+    assert_eq!(all(&nodes, "nodeId"), json!(["b", "c"]));
+    assert_eq!(all(&edges, "edgeId"), json!(["curve", "slow"]));
+    assert_eq!(all(&edges, "maxSpeed"), json!([null, 0.5]));
+    assert_eq!(
+        edges[0]["trajectory"]["controlPoints"][0]["x"], 0.0,
+        "the file has the curve backwards"
+    );
+    assert_eq!(
+        all(edges[1]["actions"].as_array().unwrap(), "actionType"),
+        json!(["horn"])
+    );
+    assert_eq!(nodes[1]["actions"], json!([]), "only a task may pick");
+    assert!((nodes[1]["nodePosition"]["theta"].as_f64().unwrap() + 1.583).abs() < 1e-3);
+
+    rig.vehicle.take_deeds();
+    rig.work(5);
+    assert_eq!(rig.finish(), Progress::Finished);
+    assert_eq!(
+        rig.vehicle.take_deeds()[0].parameters,
+        json!({ "stationType": "rack" })
+    );
+}
+
+#[test]
+fn a_vehicle_that_was_halted_on_an_edge_keeps_to_its_speed() {
+    let mut rig = Rig::new(Dialect::default(), Some(layout()));
+    rig.control.drive(Place::at(4.0, 10.0));
+    rig.run(8);
+    rig.control.halt();
+    rig.finish();
+    assert!((5.0..9.0).contains(&rig.vehicle.position().y()));
+    rig.sent.clear();
+    rig.control.drive(Place::at(4.0, 10.0));
+    assert_eq!(rig.finish(), Progress::Finished);
+    assert_eq!(all(&rig.released("edges"), "maxSpeed"), json!([0.5]));
+}
+
+#[test]
+fn an_edge_of_another_type_of_vehicle_is_not_driven() {
+    let mut dialect = Dialect::default();
+    dialect.layout_type = Some("cart".into());
+    let mut rig = Rig::new(dialect, Some(layout()));
+    rig.control.drive(Place::at(4.0, 10.0));
+    assert!(matches!(rig.finish(), Progress::Failed(reason) if reason.contains("closes the edge slow")));
+    assert!(rig.vehicle.position().y() <= 4.0);
+}
+
+#[test]
+fn orders_have_the_points_paths_and_operations_of_a_plant_model() {
+    let model = r#"<model version="6.0.0" name="plant">
+        <point name="P1" positionX="0" positionY="0"/><point name="P2" positionX="3000" positionY="0"/>
+        <path name="P2-P1" sourcePoint="P2" destinationPoint="P1" maxVelocity="1000" maxReverseVelocity="400"/>
+        <locationType name="rack"><allowedOperation name="Pick"/></locationType>
+        <location name="rack-1" type="rack"><link point="P2"/></location></model>"#;
+    let map = SiteMap::read("plant.xml".as_ref(), &|_| Ok(model.into())).unwrap();
+    let mut rig = Rig::new(Dialect::default(), Some(map));
+    rig.control.drive(Point::new(3.0, 0.0).into());
+    rig.finish();
+    let edge = &rig.released("edges")[0];
+    assert_eq!(
+        json!([
+            edge["edgeId"],
+            edge["startNodeId"],
+            edge["endNodeId"],
+            edge["maxSpeed"]
+        ]),
+        json!(["P2-P1", "P1", "P2", 0.4])
+    );
+    assert_eq!(edge["orientation"], std::f64::consts::PI);
+    rig.work(5);
+    rig.finish();
+    assert_eq!(rig.vehicle.take_deeds()[0].kind, "Pick");
+}

@@ -1,0 +1,128 @@
+//! Work is done once, and its end is known to each process.
+
+use fleet_core::drive::Outcome;
+use fleet_core::{Body, Place, Progress};
+use fleet_vda5050::{Dialect, Version};
+
+use crate::rig::{Rig, dialect};
+
+fn rigs() -> [Rig; 3] {
+    [Version::V2_0, Version::V2_1, Version::V3_0].map(|version| Rig::new(dialect(version), None))
+}
+
+#[test]
+fn a_pick_that_nobody_has_heard_is_not_done_again() {
+    for mut rig in rigs() {
+        rig.work(5);
+        while rig.begun() == 0 {
+            rig.step();
+        }
+        rig.is_deaf = true;
+        rig.run(10);
+        assert!(rig.control.trouble().unwrap().is_silence());
+        assert!(rig.control.pose().place.point().unwrap().x().is_nan());
+        assert_eq!(rig.control.outcome(5), None);
+        rig.is_deaf = false;
+        rig.work(5);
+        assert_eq!((rig.finish(), rig.begun()), (Progress::Finished, 0));
+    }
+}
+
+#[test]
+fn another_process_reads_the_end_of_the_work_also_after_a_drive() {
+    for mut rig in rigs() {
+        rig.work(5);
+        rig.finish();
+        rig.control.drive(Place::at(30.0, 0.0));
+        rig.run(2);
+        for _ in 0..2 {
+            rig.replace_control();
+            assert_eq!(rig.finish(), Progress::Finished);
+            rig.run(2);
+            assert_eq!(
+                [5, 6].map(|it| rig.control.outcome(it)),
+                [Some(Outcome::Done), Some(Outcome::NotDone)]
+            );
+        }
+        assert!(rig.vehicle.position().x() < 5.0, "it drives its base to the end");
+    }
+}
+
+#[test]
+fn a_release_that_is_late_is_waited_for() {
+    for mut rig in rigs() {
+        rig.control.drive(Place::at(1.0, 0.0));
+        rig.finish();
+        rig.held = Some(Vec::new());
+        rig.work(5);
+        rig.step();
+        rig.control.halt();
+        assert_eq!((rig.run(3), rig.control.outcome(5)), (Progress::Busy, None));
+        rig.deliver_held();
+        rig.finish();
+        assert_eq!((rig.control.outcome(5), rig.begun()), (Some(Outcome::Done), 1));
+    }
+}
+
+#[test]
+fn a_vehicle_that_restarts_during_its_work_proves_nothing() {
+    for mut rig in rigs() {
+        rig.work(5);
+        rig.run(1);
+        rig.vehicle.restart();
+        assert!(matches!(rig.finish(), Progress::Failed(reason) if reason.contains("does not tell")));
+        assert_eq!((rig.control.outcome(5), rig.begun()), (Some(Outcome::Unknown), 1));
+    }
+}
+
+#[test]
+fn a_halt_pauses_at_once_and_a_pause_of_a_person_stays() {
+    for mut rig in rigs() {
+        rig.control.drive(Place::at(30.0, 0.0));
+        rig.run(2);
+        let at = rig.vehicle.position();
+        rig.may_move = false;
+        rig.control.halt();
+        assert_eq!((rig.finish(), rig.vehicle.position()), (Progress::Finished, at));
+        assert!(!rig.control.state().unwrap().is_paused());
+
+        rig.vehicle.set_paused(true);
+        rig.may_move = true;
+        rig.control.drive(Place::at(30.0, 0.0));
+        assert_eq!((rig.run(20), rig.vehicle.position()), (Progress::Busy, at));
+        assert!(rig.control.trouble().unwrap().to_string().contains("paused"));
+    }
+}
+
+#[test]
+fn a_vehicle_charges_and_then_drives() {
+    for mut rig in rigs() {
+        rig.vehicle.set_charge(0.2);
+        rig.run(2);
+        rig.control.charge(0.9);
+        assert_eq!(rig.finish(), Progress::Finished);
+        assert!(rig.control.battery().unwrap() >= 0.9);
+        rig.control.drive(Place::at(2.0, 0.0));
+        assert_eq!(
+            (rig.finish(), rig.vehicle.position().x()),
+            (Progress::Finished, 2.0)
+        );
+    }
+}
+
+#[test]
+fn a_vehicle_that_takes_no_order_is_set_aside() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.held = Some(Vec::new());
+    rig.control.drive(Place::at(2.0, 0.0));
+    rig.run(15);
+    assert!(
+        rig.control
+            .trouble()
+            .unwrap()
+            .to_string()
+            .contains("does not take a new order")
+    );
+    rig.held = None;
+    assert_eq!(rig.finish(), Progress::Finished);
+}

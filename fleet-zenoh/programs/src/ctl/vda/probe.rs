@@ -1,0 +1,204 @@
+//! A connection to one vehicle, and all that it has sent.
+
+use std::collections::BTreeMap;
+use std::task::Waker;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use fleet_core::Time;
+use fleet_maps::SiteMap;
+use fleet_vda5050::{Address, Dialect, Factsheet, Vehicle, Version};
+use serde_json::Value;
+
+use crate::ctl::Failure;
+use crate::mqtt::{Broker, Connection, Heard};
+use crate::node;
+
+const LOOK: Duration = Duration::from_millis(20);
+/// How long the broker may take to accept the connection.
+const CONNECT: Duration = Duration::from_secs(10);
+
+pub(super) struct Probe {
+    pub(super) vehicle: Vehicle,
+    pub(super) dialect: Dialect,
+    pub(super) heard: Messages,
+    pub(super) map: Option<SiteMap>,
+    address: Address,
+    connection: Connection,
+    is_ready: bool,
+    began: Instant,
+}
+
+/// The latest message of each of the vehicle's topics, by its last level.
+#[derive(Default)]
+pub(super) struct Messages {
+    pub(super) latest: BTreeMap<String, Message>,
+    states: usize,
+}
+
+pub(super) struct Message {
+    topic: String,
+    pub(super) payload: Vec<u8>,
+    /// Whether the broker had kept a message of this topic.
+    pub(super) was_retained: bool,
+}
+
+impl Messages {
+    /// The prefix of the vehicle's topics, and the version that it names.
+    pub(super) fn told(&self) -> Option<(String, Option<Version>)> {
+        let message = ["state", "connection", "factsheet"]
+            .into_iter()
+            .find_map(|name| self.latest.get(name))?;
+        let content: Value = serde_json::from_slice(&message.payload).unwrap_or_default();
+        let prefix = message.topic.rsplitn(4, '/').last()?.to_owned();
+        Some((prefix, content["version"].as_str().and_then(Version::parse)))
+    }
+}
+
+impl Probe {
+    pub(super) fn open(
+        broker: &Broker,
+        address: Address,
+        dialect: Dialect,
+        map: Option<SiteMap>,
+    ) -> Result<Self, Failure> {
+        let topic = match dialect.prefix {
+            Some(_) => dialect.topic(&address, "+"),
+            None => format!("+/+/{address}/+"),
+        };
+        let connection = broker.connect(
+            format!("fleet{:016x}", node::process()),
+            &[topic],
+            Waker::noop().clone(),
+        );
+        let mut probe = Probe {
+            vehicle: Vehicle::new(address.clone(), dialect.clone(), 0).map_err(Failure::Input)?,
+            dialect,
+            heard: Messages::default(),
+            map,
+            address,
+            connection: connection.map_err(Failure::Input)?,
+            is_ready: false,
+            began: Instant::now(),
+        };
+        let unreachable = |reason| Failure::Silence(format!("{}: {reason}", broker.url));
+        match probe.wait(CONNECT, |probe| probe.is_ready).map_err(unreachable)? {
+            true => Ok(probe),
+            false => Err(unreachable("the broker does not answer".to_owned())),
+        }
+    }
+
+    pub(super) fn now(&self) -> Time {
+        Time::ZERO + self.began.elapsed()
+    }
+
+    pub(super) fn factsheet(&self) -> Option<Factsheet> {
+        Factsheet::read(&self.heard.latest.get("factsheet")?.payload).ok()
+    }
+
+    /// Counts the states that come in `span`, while the vehicle is asked after each `poll` seconds without one.
+    pub(super) fn count_states(
+        &mut self,
+        dialect: &Dialect,
+        poll: f64,
+        span: Duration,
+    ) -> Result<usize, Failure> {
+        let (mut asking, before) = (dialect.clone(), self.heard.states);
+        asking.poll = poll;
+        self.speak(asking)?;
+        self.wait(span, |_| false).map_err(Failure::Silence)?;
+        Ok(self.heard.states - before)
+    }
+
+    /// Speaks this dialect from now on, and waits for a state in it.
+    pub(super) fn use_dialect(&mut self, dialect: Dialect) -> Result<Dialect, Failure> {
+        self.dialect = dialect.clone();
+        self.speak(dialect.clone())?;
+        let patience = Duration::from_secs_f64(dialect.silence);
+        self.wait(patience, |probe| probe.vehicle.state().is_some())
+            .map_err(Failure::Silence)?;
+        match self.heard.latest.contains_key("state") {
+            true => Ok(dialect),
+            false => Err(Failure::Silence(format!(
+                "no state has come on {}: check the name, and that the vehicle is on",
+                dialect.topic(&self.address, "state")
+            ))),
+        }
+    }
+
+    /// Passes messages on until `is_done`, which is called for each look. Returns `false` if `span` ends first.
+    ///
+    /// # Errors
+    /// If the connection ends.
+    pub(super) fn wait(
+        &mut self,
+        span: Duration,
+        mut is_done: impl FnMut(&mut Self) -> bool,
+    ) -> Result<bool, String> {
+        let began = Instant::now();
+        while began.elapsed() < span {
+            self.receive()?;
+            let now = self.now();
+            self.vehicle.set_utc(now, node::utc());
+            self.vehicle.watch(now);
+            let is_done = is_done(self);
+            self.send();
+            if is_done {
+                return Ok(true);
+            }
+            thread::sleep(LOOK);
+        }
+        Ok(false)
+    }
+
+    pub(super) fn close(mut self) {
+        self.send();
+        self.connection.close();
+    }
+
+    fn speak(&mut self, dialect: Dialect) -> Result<(), Failure> {
+        self.vehicle =
+            Vehicle::new(self.address.clone(), dialect, node::process()).map_err(Failure::Input)?;
+        self.vehicle.set_map(self.map.clone(), None);
+        self.vehicle.handle_connected();
+        Ok(())
+    }
+
+    fn send(&mut self) {
+        while let Some(message) = self.vehicle.poll_output() {
+            self.connection.publish(message);
+        }
+    }
+
+    fn receive(&mut self) -> Result<(), String> {
+        let now = self.now();
+        for heard in std::iter::from_fn(|| self.connection.next()).take(100) {
+            match heard {
+                Heard::Ready => self.is_ready = true,
+                Heard::Closed(reason) => return Err(reason),
+                Heard::Message {
+                    topic,
+                    payload,
+                    is_retained,
+                } => {
+                    self.vehicle.handle_message(now, &topic, &payload, is_retained);
+                    let name = topic.rsplit('/').next().unwrap_or_default().to_owned();
+                    self.heard.states += usize::from(name == "state" && !is_retained);
+                    let was_retained =
+                        is_retained || self.heard.latest.get(&name).is_some_and(|it| it.was_retained);
+                    if ["state", "connection", "factsheet", "order"].contains(&name.as_str()) {
+                        self.heard.latest.insert(
+                            name,
+                            Message {
+                                topic,
+                                payload,
+                                was_retained,
+                            },
+                        );
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}
