@@ -46,6 +46,7 @@ WHOLE = [
     "spool.md",
     "traffic.md",
     "updates.md",
+    "vda5050.md",
 ]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
