@@ -1,5 +1,6 @@
 //! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
+mod membership;
 mod notices;
 mod readings;
 mod uplink;
@@ -15,7 +16,7 @@ use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body, Membership, PoseLog, Ros2, Socket};
+use crate::body::{Adapter, Body, PoseLog, Ros2, Socket};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -180,6 +181,7 @@ fn take_part<B: Body>(
         && !link.multicast
         && !settings.config.is_witness(id.node());
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
+    let mut standing = membership::Watch::default();
     while let Some(events) = robot.step() {
         if let Some((task, reason)) = robot.body_mut().in_doubt.take()
             && robot.task() == Some(task)
@@ -191,10 +193,10 @@ fn take_part<B: Body>(
         }
         notices.write(&robot);
         notices.warn_of_fault(&robot, monitoring.checks());
+        if let Some(membership) = standing.follow(&events, node.clone()) {
+            robot.body_mut().body.set_membership(membership);
+        }
         for event in events {
-            if let Some(membership) = membership(&event, node.clone()) {
-                robot.body_mut().body.set_membership(membership);
-            }
             match event {
                 Event::Joined { boot, .. } if !is_ready && !is_alone => {
                     is_ready = true;
@@ -244,28 +246,6 @@ fn take_part<B: Body>(
     ended?;
     say::milestone(format_args!("{name}: drained and stopped"));
     Ok(())
-}
-
-/// What `event` makes of the robot's part in its fleet, if it changes that.
-fn membership(event: &Event, mut node: Handle) -> Option<Membership> {
-    let is_heard = match event {
-        Event::Joined { heard, .. } => !heard.is_empty(),
-        Event::Majority(is_heard) => *is_heard,
-        Event::KeptOut(_) => return Some(Membership::Outside),
-        _ => return None,
-    };
-    // A node that does not answer has sent this event a moment ago.
-    let takes_part = node.with_turn(|turn| turn.node.takes_part());
-    Some(
-        match (
-            takes_part.unwrap_or(matches!(event, Event::Joined { .. })),
-            is_heard,
-        ) {
-            (false, _) => Membership::Outside,
-            (true, false) => Membership::CutOff,
-            (true, true) => Membership::Inside,
-        },
-    )
 }
 
 /// Whether the node is sure what `robot` carries for `task`: no work that changes the load is open, or a person has cleared it.
