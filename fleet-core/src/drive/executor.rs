@@ -656,7 +656,11 @@ impl<B: Body> Executor<B> {
             Goal::Task(job) => {
                 // A failure says that the load is as before. The way back to halted work tells nothing of that.
                 let (task, is_at_work) = (job.task.id(), self.stage == Stage::Work);
-                let is_unknown = !is_at_work || self.body.outcome(self.work) == Some(Outcome::Unknown);
+                let is_unknown = !is_at_work
+                    || self
+                        .body
+                        .outcome(self.work)
+                        .is_some_and(|it| it != Outcome::NotDone);
                 let report = match self.is_load_open && is_unknown {
                     true => Report::GiveBack,
                     false => Report::Failed(reason.clone()),

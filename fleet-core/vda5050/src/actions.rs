@@ -123,6 +123,8 @@ pub(crate) fn names(dialect: &Dialect, factsheet: Option<&Factsheet>) -> Vec<Str
         .map(|kind| name_of(kind));
     let mut names = Vec::from_iter(dialect.actions.keys().cloned().chain(told));
     names.retain(|name| fleet_core::Action::new(name).is_ok() && !CONTROLS.contains(&name.as_str()));
+    // A robot has only so many abilities, and the settings give it some too.
+    names.truncate(fleet_core::limits::ABILITIES / 2);
     names.sort();
     names.dedup();
     names

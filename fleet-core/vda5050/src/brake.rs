@@ -39,19 +39,29 @@ impl Brake {
         self.has_paused |= state.is_paused && count(Kind::StartPause) > count(Kind::StopPause);
     }
 
+    /// A pause that has ended is over, whoever has ended it. The next one may be a person's.
+    pub(crate) fn handle_state(&mut self, state: &State) {
+        if self.is_pause_shown && !state.is_paused {
+            self.forget_pause();
+        }
+        self.is_pause_shown = self.has_paused && state.is_paused;
+    }
+
     /// Returns whether the vehicle stands, and nothing that it has been sent can move it.
     pub(crate) fn stop(&mut self, state: &State, leave: Leave, orders: &mut Orders, link: &mut Link) -> bool {
         orders.take_back(link);
-        self.is_pause_shown |= self.has_paused && state.is_paused;
         let is_active = state.has_base() || orders.is_working() || acts(state);
         if !state.is_automatic() {
+            if !state.is_paused && link.is_due(self.pause) {
+                self.forget_pause();
+            }
             return !is_active && !orders.is_unsure();
         }
         let can_pause = link.dialect.pause && (self.pause.times <= PAUSES || state.is_paused);
         let pauses = leave.must_pause && can_pause && (is_active || orders.is_unsure());
         if pauses && !state.is_paused {
             self.pause = link.repeat_instant(self.pause, Kind::StartPause, "startPause");
-            (self.has_paused, self.is_pause_shown) = (true, false);
+            self.has_paused = true;
         }
         if orders.is_unsure() {
             return false;
@@ -108,10 +118,13 @@ impl Brake {
     fn end_pause(&mut self, state: &State, link: &mut Link) {
         if self.has_paused && state.is_paused {
             self.resume = link.repeat_instant(self.resume, Kind::StopPause, "stopPause");
-        } else if self.is_pause_shown || link.is_due(self.pause) {
-            (self.has_paused, self.is_pause_shown) = (false, false);
-            (self.pause, self.resume) = Default::default();
+        } else if link.is_due(self.pause) {
+            self.forget_pause();
         }
+    }
+
+    fn forget_pause(&mut self) {
+        (self.has_paused, self.pause, self.resume) = Default::default();
     }
 }
 

@@ -27,6 +27,10 @@ const FACTSHEET_REQUESTS: u32 = 3;
 /// A vehicle of 3.0 that lists more instant actions is told to clear them.
 const LISTED: usize = 20;
 
+/// A vehicle that lists more actions is not asked for its state. Unasked, it sends one within so many seconds.
+const CROWDED: usize = 300;
+const UNASKED: f64 = 35.0;
+
 /// A message for the broker. Publish it with QoS 0, and discard it if the connection is lost first.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -135,7 +139,15 @@ impl Link {
     /// The latest state, unless the vehicle is out of reach.
     pub(crate) fn state(&self) -> Option<&Arc<State>> {
         let (state, at) = self.state.as_ref().filter(|_| !self.is_offline)?;
-        (self.now.since(*at) <= span(self.dialect.silence)).then_some(state)
+        let least = if self.is_crowded() { UNASKED } else { 0.0 };
+        (self.now.since(*at) <= span(self.dialect.silence.max(least))).then_some(state)
+    }
+
+    /// A vehicle of 2.x lists each request until its next order, which may be a night away. So the requests must end.
+    fn is_crowded(&self) -> bool {
+        self.state
+            .as_ref()
+            .is_some_and(|(state, at)| state.actions.len() > CROWDED && self.now.since(*at) <= span(UNASKED))
     }
 
     /// Why there is no [`state`](Self::state).
@@ -150,7 +162,7 @@ impl Link {
 
     /// Sends the requests that are due.
     pub(crate) fn poll(&mut self) {
-        if self.is_connected && self.dialect.poll > 0.0 && self.now >= self.next_poll {
+        if self.is_connected && self.dialect.poll > 0.0 && !self.is_crowded() && self.now >= self.next_poll {
             self.next_poll = self.now + span(self.dialect.poll);
             self.send_instant(Kind::Instant, "stateRequest");
         }

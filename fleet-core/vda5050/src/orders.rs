@@ -29,6 +29,8 @@ pub(crate) struct Orders {
     pending: Option<Pending>,
     record: Record,
     work: Option<Work>,
+    /// The id of a failed action that has left the number of loads as it was, and that number.
+    failed: Option<(String, usize)>,
     /// What the vehicle has said of its latest work that has ended.
     pub(crate) report: String,
 }
@@ -159,12 +161,22 @@ impl Orders {
         self.open = None;
         self.pending
             .take_if(|pending| pending.purpose != Purpose::Opening);
-        let loads = self.work.as_ref().map_or(state.loads, |work| work.loads);
+        let before = self.work.as_ref().map(|work| work.loads);
+        let loads = before.unwrap_or(state.loads);
         let outcome = match action.status {
             Status::Finished => Outcome::Done,
-            Status::Failed if self.work.is_none() && self.record.tag == tag => return,
-            Status::Failed if loads.unwrap_or(0) != state.loads.unwrap_or(0) => Outcome::Unknown,
-            Status::Failed => Outcome::NotDone,
+            Status::Failed => {
+                if before.is_some() && state.is_automatic() {
+                    self.failed = Some((action.id.clone(), loads.unwrap_or(0)));
+                }
+                // Only a process that has seen the loads before can tell. A person may finish the work by hand.
+                let is_as_before =
+                    |(id, loads): &(String, usize)| *id == action.id && *loads == state.loads.unwrap_or(0);
+                self.failed = self.failed.take().filter(is_as_before);
+                self.failed
+                    .as_ref()
+                    .map_or(Outcome::Unknown, |_| Outcome::NotDone)
+            }
             Status::Open | Status::Retriable => {
                 let (update, listed) = (None, now);
                 (self.work, self.record.tag) = (

@@ -76,6 +76,46 @@ fn a_vehicle_that_restarts_during_its_work_proves_nothing() {
 }
 
 #[test]
+fn a_failed_action_is_undone_only_for_the_process_that_has_watched_it() {
+    for mut rig in rigs() {
+        rig.vehicle.fail_next_action();
+        rig.work(5);
+        while rig.begun() == 0 {
+            rig.step();
+        }
+        rig.is_deaf = true;
+        rig.run(3);
+        rig.replace_control();
+        rig.is_deaf = false;
+        rig.finish();
+        assert_eq!(rig.control.outcome(5), Some(Outcome::Unknown));
+
+        rig.vehicle.fail_next_action();
+        rig.work(6);
+        assert!(matches!(rig.finish(), Progress::Failed(reason) if reason.contains("has failed")));
+        assert_eq!(rig.control.outcome(6), Some(Outcome::NotDone));
+
+        rig.work(7);
+        rig.run(1);
+        rig.vehicle.set_manual(true);
+        rig.run(1);
+        assert_eq!(rig.control.outcome(7), Some(Outcome::Unknown));
+    }
+}
+
+#[test]
+fn a_vehicle_that_takes_no_orders_for_long_is_not_asked_for_ever() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.vehicle.set_manual(true);
+    rig.run(900);
+    assert!(rig.sent.len() < 320, "{}", rig.sent.len());
+    assert!(!rig.control.trouble().unwrap().is_silence());
+    rig.vehicle.set_manual(false);
+    rig.control.drive(Place::at(2.0, 0.0));
+    assert_eq!(rig.finish(), Progress::Finished);
+}
+
+#[test]
 fn a_halt_pauses_at_once_and_a_pause_of_a_person_stays() {
     for mut rig in rigs() {
         rig.control.drive(Place::at(30.0, 0.0));

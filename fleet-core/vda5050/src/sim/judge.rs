@@ -26,6 +26,8 @@ pub(super) struct Judge {
     pub(super) pallets: Vec<Pallet>,
     /// The vehicles that have begun any work.
     pub(super) workers: BTreeSet<usize>,
+    /// Those of which an action has failed.
+    pub(super) failed: BTreeSet<usize>,
 }
 
 pub(super) fn task_of(pallet: usize) -> TaskId {
@@ -81,6 +83,7 @@ impl Judge {
             return Ok(());
         };
         self.workers.insert(unit);
+        self.failed.extend((deed.status == "FAILED").then_some(unit));
         let pallet = &mut self.pallets[number];
         *pallet = match (deed.kind.as_str(), deed.status, *pallet) {
             ("pick", "RUNNING", Pallet::Waits) => Pallet::Picked(unit),

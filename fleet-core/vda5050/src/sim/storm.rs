@@ -37,6 +37,7 @@ pub fn storm(seed: u64, scale: Scale) -> (Option<Violation>, Coverage) {
         judge: Judge {
             pallets: vec![Pallet::Waits; site.tasks.len()],
             workers: Default::default(),
+            failed: Default::default(),
         },
         person: Person::default(),
         coverage: Coverage::default(),
@@ -146,7 +147,7 @@ impl Storm {
         let described = self.describe();
         for unit in self.person.tend(&mut self.world, &mut self.judge) {
             self.coverage.count("task: waits for a person", 1);
-            if !self.may_need_person[unit] {
+            if !self.may_need_person[unit] && !self.judge.failed.contains(&unit) {
                 return Err((
                     "F2",
                     format!(

@@ -91,6 +91,9 @@ impl Vehicle {
             true => Progress::Busy,
             false => self.obey(&state, may_move),
         };
+        if self.brake.take_refusals(REQUESTS) {
+            self.set_aside("does not end its order, an action or its charge".to_owned());
+        }
         let may_order = is_fit && !state.is_field_violated && (may_move || !self.orders.is_unsure());
         match self.orders.send(&state, may_order, &mut self.link) {
             Some((Purpose::Opening, reason)) => {
@@ -170,9 +173,6 @@ impl Vehicle {
                 self.orders.begin(start, &mut self.link);
                 self.listed = state.actions.len();
             }
-            None if self.brake.take_refusals(REQUESTS) => {
-                self.set_aside("does not end its order or its charge".to_owned())
-            }
             None => {}
         }
         false
@@ -232,9 +232,8 @@ impl Vehicle {
                 return Ok(Progress::Finished);
             }
             (Some(Outcome::Unknown), true) if work.changes_load => {
-                return Err(Problem::Failure(
-                    "the vehicle does not tell how its action has ended".to_owned(),
-                ));
+                let reason = format!("the vehicle does not tell where its load is. {report}");
+                return Err(Problem::Failure(reason.trim_end_matches(['.', ' ']).to_owned()));
             }
             (Some(Outcome::NotDone), true) if work.is_released && listed_work(state).is_some() => {
                 return Err(Problem::Failure(format!(

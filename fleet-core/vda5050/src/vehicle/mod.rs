@@ -116,6 +116,7 @@ impl Vehicle {
             self.brake.adopt(&state);
             self.start_over();
         }
+        self.brake.handle_state(&state);
     }
 
     /// Returns the next message to publish.
