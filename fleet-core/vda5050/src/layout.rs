@@ -93,7 +93,23 @@ impl Layout {
             .nodes()
             .find(is_last)
             .or_else(|| self.node_at(here.point, ON_NODE));
-        let mut node = self.node(known.map(|(_, node)| node), here.point, &here.map, ids);
+        self.start_at(known.map(|(_, node)| node), here, ids)
+    }
+
+    /// The nearest node, if that is a station or has actions. A vehicle that was halted may stand just short of it.
+    pub(crate) fn station(&self, here: &Position) -> Option<&TrackNode> {
+        let (_, node) = self.node_at(here.point, NEAR)?;
+        let rules = self.rules(&node.types)?;
+        (node.is_station || rules.is_some_and(|rules| !rules.actions.is_empty())).then_some(node)
+    }
+
+    pub(crate) fn has_node(&self, id: &str) -> bool {
+        self.nodes().any(|(_, node)| node.id == id)
+    }
+
+    /// The first node of a new order, at a node of the layout or else where the vehicle is.
+    pub(crate) fn start_at(&self, known: Option<&TrackNode>, here: &Position, ids: &mut Ids) -> Node {
+        let mut node = self.node(known, here.point, &here.map, ids);
         node.deviation += node.point.distance(here.point) + ON_NODE;
         // The vehicle would refuse a first node with a heading that it does not have.
         node.heading = None;

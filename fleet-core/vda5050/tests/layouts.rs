@@ -41,6 +41,32 @@ fn orders_have_the_ids_speeds_curves_and_actions_of_lif() {
 }
 
 #[test]
+fn a_vehicle_that_stands_just_short_of_a_station_works_at_its_node() {
+    for is_cancelled in [false, true] {
+        let mut rig = Rig::new(Dialect::default(), Some(layout()));
+        rig.control.drive(Place::at(4.0, 4.0));
+        assert_eq!(rig.finish(), Progress::Finished);
+        rig.control
+            .follow(Point::new(4.0, if is_cancelled { 10.0 } else { 9.8 }));
+        while rig.vehicle.position().y() < 9.7 {
+            rig.step();
+        }
+        if is_cancelled {
+            rig.control.halt();
+        }
+        assert_eq!(rig.finish(), Progress::Finished);
+        assert!(rig.vehicle.position().y() < 9.94, "{:?}", rig.vehicle.position());
+        rig.vehicle.take_deeds();
+        rig.work(5);
+        assert_eq!(rig.finish(), Progress::Finished);
+        assert_eq!(
+            rig.vehicle.take_deeds()[0].parameters,
+            json!({ "stationType": "rack" })
+        );
+    }
+}
+
+#[test]
 fn a_vehicle_that_was_halted_on_an_edge_keeps_to_its_speed() {
     let mut rig = Rig::new(Dialect::default(), Some(layout()));
     rig.control.drive(Place::at(4.0, 10.0));

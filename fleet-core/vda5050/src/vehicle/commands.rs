@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::drive::Outcome;
-use fleet_core::{Progress, Time};
+use fleet_core::{Point, Progress, Time};
 
 use super::Vehicle;
 use crate::actions::{CHARGE, Wish};
@@ -153,23 +153,38 @@ impl Vehicle {
         }
         self.listed = self.listed.min(state.actions.len());
         if (is_crowded || self.orders.is_record_hidden(state)) && self.trouble().is_none() {
-            self.has_order(state, None);
+            self.has_order(state, Next::Drive(None));
         }
         Progress::Finished
     }
 
     /// Returns whether the vehicle has an order that can take an update. Otherwise takes the next step to one.
-    fn has_order(&mut self, state: &State, next: Option<fleet_core::Point>) -> bool {
+    fn has_order(&mut self, state: &State, next: Next) -> bool {
         let Some(here) = self.layout.position(state).filter(|_| !self.orders.is_waiting()) else {
             return false;
         };
         let is_at_end = |open: &Open| open.end.point.distance(here.point) <= NEAR + open.end.deviation;
-        match self.orders.open().map(is_at_end) {
+        // The parameters of an action belong to the station's node, and so does the action for the vehicle.
+        let station = self.layout.station(&here).filter(|_| matches!(next, Next::Act));
+        let is_at_station = |open: &Open| {
+            let has_driven_to_node = open.sequence > 0 && self.layout.has_node(&open.end.id);
+            has_driven_to_node || station.is_none_or(|station| station.id == open.end.id)
+        };
+        match self
+            .orders
+            .open()
+            .map(|open| is_at_end(open) && is_at_station(open))
+        {
             Some(true) => return true,
-            // People have moved the vehicle.
+            // People have moved the vehicle, or it was halted on its last centimetres.
             Some(false) => self.orders.close(&mut self.link),
             None if self.brake.clear(state, &mut self.orders, &mut self.link) => {
-                let start = self.layout.start(state, &here, next, &mut self.link.ids);
+                let ids = &mut self.link.ids;
+                let start = match next {
+                    Next::Act if station.is_some() => self.layout.start_at(station, &here, ids),
+                    Next::Act => self.layout.start(state, &here, None, ids),
+                    Next::Drive(first) => self.layout.start(state, &here, first, ids),
+                };
                 self.orders.begin(start, &mut self.link);
                 self.listed = state.actions.len();
             }
@@ -180,7 +195,9 @@ impl Vehicle {
 
     fn go(&mut self, drive: &mut Drive, state: &State, may_move: bool) -> Result<Progress, Problem> {
         let next = drive.points.as_ref().and_then(|points| points.front().copied());
-        if self.orders.is_waiting() || !(drive.has_begun || may_move && self.has_order(state, next)) {
+        if self.orders.is_waiting()
+            || !(drive.has_begun || may_move && self.has_order(state, Next::Drive(next)))
+        {
             return Ok(Progress::Busy);
         }
         let error = || {
@@ -247,7 +264,7 @@ impl Vehicle {
             }
             _ => {}
         }
-        if !may_move || !self.has_order(state, None) {
+        if !may_move || !self.has_order(state, Next::Act) {
             return Ok(Progress::Busy);
         }
         let (offered, is_station) = self
@@ -292,7 +309,7 @@ impl Vehicle {
                 return fail(state.error_about(id).unwrap_or("its action has failed"));
             }
             Some((_, since)) if self.link.now > *since + DOCKING => return fail("it has not begun in time"),
-            None if may_move && self.has_order(state, None) => {
+            None if may_move && self.has_order(state, Next::Act) => {
                 let (offered, _) = self
                     .orders
                     .open()
@@ -308,6 +325,14 @@ impl Vehicle {
         }
         Ok(Progress::Busy)
     }
+}
+
+/// What an order is needed for.
+#[derive(Clone, Copy)]
+enum Next {
+    /// With the first point of a granted way.
+    Drive(Option<Point>),
+    Act,
 }
 
 /// Why a command cannot go on.
