@@ -211,8 +211,15 @@ fn action(action: Json<'_>) -> ActionState {
 }
 
 fn error(error: Json<'_>) -> ErrorState {
+    // Ids tell a person nothing. The other references come before the description, since a long reason is cut off.
+    let names = error.get("errorReferences").items().filter(|it| {
+        let key = it.get("referenceKey").words();
+        !["headerId", "topic", "orderId", "orderUpdateId", "actionId"].contains(&key.as_str())
+    });
+    let names = names.map(|it| it.get("referenceValue").words());
     let words = [
         error.get("errorType").words(),
+        Vec::from_iter(names.filter(|name| !name.is_empty()).take(4)).join(", "),
         error.get("errorDescription").words(),
     ];
     let words = Vec::from_iter(words.into_iter().filter(|words| !words.is_empty()));

@@ -54,6 +54,13 @@ fn each_trouble_is_named() {
             "fatal error: fork [2J",
         ),
         (
+            with(
+                r#""errors": [{"errorLevel": "FATAL", "errorType": "order", "errorDescription": "invalid", "errorReferences": [
+                {"referenceKey": "orderId", "referenceValue": "7"}, {"referenceKey": "parameter", "referenceValue": "loadType"}]}]"#,
+            ),
+            "order: loadType: invalid",
+        ),
+        (
             with(r#""agvPosition": {"x": 0, "y": 0, "positionInitialized": false}"#),
             "does not know its position",
         ),

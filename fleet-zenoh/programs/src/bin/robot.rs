@@ -158,6 +158,9 @@ fn run(args: &Args) -> Result<(), String> {
     if settings.robot.body == Some(BodyKind::Vda5050) {
         return gateway::serve(&settings, &*args.service.stop_flag()?);
     }
+    if settings.robot.id.is_none() && settings.has_vehicles() {
+        return Err("robot.id: is missing. To run the vehicles of [vda5050], give --body vda5050".to_owned());
+    }
     let (robot, charging) = (settings.as_robot()?, settings.charging_time()?);
     let map = RobotMap::of(&settings)?;
     let stop = args.service.stop_flag()?;

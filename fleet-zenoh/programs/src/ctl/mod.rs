@@ -145,7 +145,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Submit(command) => submit::run(command, args),
         Command::Token(token) => token::run(token, common, json),
         Command::Traffic(command) => traffic::run(&asker()?, command, json),
-        Command::Vda(command) => vda::run(command, common, json),
+        Command::Vda(command) => vda::run(command, common, json, args.timeout),
         Command::Watch { until_done } => watch::watch(&asker()?, *until_done, json),
     }
 }

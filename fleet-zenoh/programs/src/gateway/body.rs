@@ -9,7 +9,7 @@ use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
 use fleet_core::settings::Parameters;
 use fleet_core::{Body as _, Place, Point, Pose, Progress, Stop, Task};
-use tracing::info;
+use tracing::{info, warn};
 
 use super::line::Line;
 use super::survey::{Facts, Survey};
@@ -31,6 +31,7 @@ pub(super) struct VehicleBody {
     own_map: Option<u64>,
     followed: Option<u64>,
     had_trouble: bool,
+    had_failed: bool,
 }
 
 impl VehicleBody {
@@ -53,6 +54,7 @@ impl VehicleBody {
             own_map: own.map(|map| map.hash()),
             followed: None,
             had_trouble: false,
+            had_failed: false,
         }
     }
 
@@ -136,9 +138,16 @@ impl body::Body for VehicleBody {
         let now = self.line.now();
         let progress = self.line.vehicle.look(now);
         self.line.send();
+        let had_failed = std::mem::replace(&mut self.had_failed, matches!(progress, Progress::Failed(_)));
         match progress {
             Progress::Finished => Doing::Finished,
-            Progress::Failed(reason) => Doing::Failed(reason),
+            Progress::Failed(reason) => {
+                // The fleet keeps only the beginning of a long reason.
+                if !had_failed {
+                    warn!("{}", reason.escape_debug());
+                }
+                Doing::Failed(reason)
+            }
             _ => Doing::Busy,
         }
     }

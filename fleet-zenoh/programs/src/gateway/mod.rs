@@ -13,7 +13,7 @@ use fleet_core::Point;
 use fleet_maps::SiteMap;
 use fleet_vda5050::Vehicle;
 use fleet_vda5050::sim::SimulatedVehicle;
-use tracing::{error, error_span};
+use tracing::{error, error_span, info};
 
 use crate::map::RobotMap;
 use crate::mqtt::Broker;
@@ -94,6 +94,7 @@ impl Robot<'_> {
 
     fn run(&self, stop: &AtomicBool) -> Result<(), String> {
         let (mut line, mut survey) = (self.line()?, Survey::new(self.vehicle, self.map.cloned()));
+        info!("asks {} for its state and its factsheet", self.vehicle.address);
         let (began, mut facts) = (Instant::now(), survey.step(&mut line));
         while facts.is_err() && began.elapsed() < SURVEY && !stop.load(Ordering::Relaxed) {
             thread::sleep(LOOK);

@@ -50,6 +50,13 @@ pub(crate) struct VehicleSettings {
     pub(crate) capacity: Option<Vec<f64>>,
 }
 
+impl super::Settings {
+    /// Returns whether the table `[vda5050]` lists a vehicle.
+    pub const fn has_vehicles(&self) -> bool {
+        !self.vda5050.vehicles.is_empty()
+    }
+}
+
 impl Vda5050Table {
     /// Returns `None` for simulated vehicles.
     pub(crate) fn broker(&self) -> Result<Option<Broker>, Wrong> {

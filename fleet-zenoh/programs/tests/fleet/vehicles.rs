@@ -87,3 +87,14 @@ fn simulated_vehicles_work_beside_robots_in_the_demo() {
     assert!(log("logs/robot-1").contains("vehicle{name=robot-1}"));
     assert!((log("work/robot-1.jsonl") + &log("work/robot-2.jsonl")).contains("\"end\""));
 }
+
+#[test]
+fn who_forgets_the_body_is_told_of_it() {
+    let folder = folder("vehicles-without-body");
+    let text = "[[vda5050.vehicles]]\nmanufacturer = 'acme'\nserials = ['a1']\n";
+    fs::write(folder.join("gateway.toml"), text).unwrap();
+    let mut robot = program("robot");
+    robot.current_dir(folder).args(["--config", "gateway.toml"]);
+    let said = err(&robot.output().unwrap());
+    assert!(said.contains("give --body vda5050"), "{said}");
+}

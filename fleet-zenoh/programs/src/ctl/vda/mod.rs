@@ -56,7 +56,12 @@ struct Report {
     settings: String,
 }
 
-pub(super) fn run(Vda::Check(check): &Vda, common: &Common, json: bool) -> Result<(), Failure> {
+pub(super) fn run(
+    Vda::Check(check): &Vda,
+    common: &Common,
+    json: bool,
+    timeout: Option<Duration>,
+) -> Result<(), Failure> {
     let mut settings = Settings::read(common)?;
     settings.vda5050.broker = check.broker.clone().or(settings.vda5050.broker.take());
     let simulated =
@@ -78,7 +83,7 @@ pub(super) fn run(Vda::Check(check): &Vda, common: &Common, json: bool) -> Resul
         .find(|it| it.address == address);
     let dialect = listed.map(|it| it.dialect).unwrap_or_default();
 
-    let mut probe = Probe::open(&broker, address, dialect, map)?;
+    let mut probe = Probe::open(&broker, address, dialect, map, timeout)?;
     let mut report = Report {
         vehicle: check.vehicle.clone(),
         ..Report::default()
@@ -140,6 +145,13 @@ fn find_dialect(probe: &mut Probe, report: &mut Report) -> Result<Dialect, Failu
     if unasked < 2 {
         dialect.silence = dialect.silence.max(LONGEST_SILENCE + 5.0);
     }
+    if !probe.heard.has_state() {
+        let seconds = dialect.silence;
+        eprintln!(
+            "{} has sent no state yet: waits for up to {seconds} s",
+            report.vehicle
+        );
+    }
     probe.use_dialect(dialect)
 }
 
@@ -178,6 +190,16 @@ fn settings_for(manufacturer: &str, serial: &str, probe: &Probe) -> String {
         (!dialect.pause).then(|| "dialect.pause = false".to_owned()),
         (dialect.poll != usual.poll).then(|| format!("dialect.poll = {:?}", dialect.poll)),
         (dialect.silence != usual.silence).then(|| format!("dialect.silence = {:?}", dialect.silence)),
+        Some(
+            "# Many vehicles refuse an action without parameters. Give those that the layout lacks:"
+                .to_owned(),
+        ),
+        Some(
+            "# dialect.actions.pick.parameters = { stationType = \"floor\", loadType = \"EPAL\" }".to_owned(),
+        ),
+        Some(
+            "# dialect.actions.drop.parameters = { stationType = \"floor\", loadType = \"EPAL\" }".to_owned(),
+        ),
     ];
     Vec::from_iter(lines.into_iter().flatten()).join("\n")
 }

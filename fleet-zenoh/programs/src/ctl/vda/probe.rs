@@ -27,6 +27,8 @@ pub(super) struct Probe {
     connection: Connection,
     is_ready: bool,
     began: Instant,
+    /// How long the first state may take, if the user has set a limit.
+    timeout: Option<Duration>,
 }
 
 /// The latest message of each of the vehicle's topics, by its last level.
@@ -44,6 +46,10 @@ pub(super) struct Message {
 }
 
 impl Messages {
+    pub(super) fn has_state(&self) -> bool {
+        self.latest.contains_key("state")
+    }
+
     /// The prefix of the vehicle's topics, and the version that it names.
     pub(super) fn told(&self) -> Option<(String, Option<Version>)> {
         let message = ["state", "connection", "factsheet"]
@@ -61,6 +67,7 @@ impl Probe {
         address: Address,
         dialect: Dialect,
         map: Option<SiteMap>,
+        timeout: Option<Duration>,
     ) -> Result<Self, Failure> {
         let topic = match dialect.prefix {
             Some(_) => dialect.topic(&address, "+"),
@@ -80,6 +87,7 @@ impl Probe {
             connection: connection.map_err(Failure::Input)?,
             is_ready: false,
             began: Instant::now(),
+            timeout,
         };
         let unreachable = |reason| Failure::Silence(format!("{}: {reason}", broker.url));
         match probe.wait(CONNECT, |probe| probe.is_ready).map_err(unreachable)? {
@@ -117,19 +125,21 @@ impl Probe {
         let patience = Duration::from_secs_f64(dialect.silence);
         self.wait(patience, |probe| probe.vehicle.state().is_some())
             .map_err(Failure::Silence)?;
-        match self.heard.latest.contains_key("state") {
+        match self.heard.has_state() {
             true => Ok(dialect),
-            false => Err(Failure::Silence(format!(
-                "no state has come on {}: check the name, and that the vehicle is on",
-                dialect.topic(&self.address, "state")
-            ))),
+            false => Err(Failure::Silence(self.silence())),
         }
+    }
+
+    fn silence(&self) -> String {
+        let topic = self.dialect.topic(&self.address, "state");
+        format!("no state has come on {topic}: check the name, and that the vehicle is on")
     }
 
     /// Passes messages on until `is_done`, which is called for each look. Returns `false` if `span` ends first.
     ///
     /// # Errors
-    /// If the connection ends.
+    /// If the connection ends, or the timeout does before the first state.
     pub(super) fn wait(
         &mut self,
         span: Duration,
@@ -138,6 +148,13 @@ impl Probe {
         let began = Instant::now();
         while began.elapsed() < span {
             self.receive()?;
+            if !self.heard.has_state() && self.timeout.is_some_and(|timeout| self.began.elapsed() > timeout) {
+                return if self.is_ready {
+                    Err(self.silence())
+                } else {
+                    Ok(false)
+                };
+            }
             let now = self.now();
             self.vehicle.set_utc(now, node::utc());
             self.vehicle.watch(now);
