@@ -115,7 +115,10 @@ fn no_older_file_goes_while_a_new_one_cannot_be_opened() {
 fn a_flood_waits_for_nobody_and_what_is_lost_is_told() {
     let folder = Folder::new();
     let path = folder.path("audit.jsonl");
-    let audit = Audit::open(&path, Keep::default()).unwrap();
+    // On a busy machine the writer can keep up for more than one file, and all lines are counted in this one.
+    let mut keep = Keep::default();
+    keep.bytes = u64::MAX;
+    let audit = Audit::open(&path, keep).unwrap();
     let mut long = record(1);
     long.why = "é".repeat(10_000);
     let mut recorded = 0_u64;
