@@ -18,8 +18,8 @@ const SHORTEST_RETRY: Duration = Duration::from_millis(1);
 /// and the other end refuses each new one. Linux repeats an unanswered request after 1 and 3 s, or each second up to
 /// 5 s, and next after 7 s. So at this time an attempt has long succeeded, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
-/// A client tries one address after the other, so a silent one must not keep it long.
-const CLIENT_ATTEMPT: Duration = Duration::from_secs(2);
+/// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
+const ROUTED_ATTEMPT: Duration = Duration::from_secs(2);
 /// The queues of the priorities that frames have.
 const QUEUES: [&str; 6] = [
     "transport/link/tx/queue/size/real_time",
@@ -58,9 +58,9 @@ pub struct ZenohSettings {
     pub connect: Vec<String>,
     /// Time until the node retries a link that is lost or could not be opened. At least 1 ms; the default is 250 ms.
     pub retry: Duration,
-    /// How long one attempt to connect may take. It is raised to two leases, and a client takes at most 2 s or two
-    /// leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. Lower it only in a
-    /// program that ends soon: an attempt that runs out during its handshake can leave the link dead until a restart.
+    /// How long one attempt to connect may take. It is raised to two leases, and a client or router takes at most 2 s
+    /// or two leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. Lower it only
+    /// in a program that ends soon: an attempt that runs out during its handshake can leave the link dead until a restart.
     pub attempt: Duration,
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.
@@ -276,8 +276,8 @@ impl ZenohSettings {
         let tries = if self.mode == Mode::Client { "0" } else { "-1" };
         let retry = self.retry.as_millis();
         let attempt = match self.mode {
-            Mode::Client => self.attempt.min(CLIENT_ATTEMPT),
-            Mode::Peer | Mode::Router => self.attempt,
+            Mode::Client | Mode::Router => self.attempt.min(ROUTED_ATTEMPT),
+            Mode::Peer => self.attempt,
         };
         let attempt = attempt.max(self.lease.saturating_mul(2)).as_millis();
         let mut fields = vec![
