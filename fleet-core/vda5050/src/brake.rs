@@ -39,7 +39,7 @@ impl Brake {
         self.has_paused |= state.is_paused && count(Kind::StartPause) > count(Kind::StopPause);
     }
 
-    /// A pause that has ended is over, whoever has ended it. The next one may be a person's.
+    /// Forgets the gateway's pause when the vehicle has resumed. A later pause may be a person's, and must stay.
     pub(crate) fn handle_state(&mut self, state: &State) {
         if self.is_pause_shown && !state.is_paused {
             self.forget_pause();
