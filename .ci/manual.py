@@ -9,7 +9,6 @@ With the names of pages, such as `live.md`, it only follows their whole examples
 import os
 import re
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -19,6 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import cache
 from pathlib import Path
+
+from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
@@ -147,12 +148,6 @@ def run(command: str, scratch: Path) -> str | None:
         process.communicate(timeout=60)
         return None
     return None if process.returncode == 0 else f"exit code {process.returncode}\n{said[-2000:]}"
-
-
-def free_port() -> int:
-    """A port of this machine on which nobody listens."""
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
 
 
 def shows(printed: str, shown: str) -> bool:

@@ -10,11 +10,9 @@ import ctypes
 import http.client
 import json
 import os
-import random
 import re
 import select
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -22,6 +20,8 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
+
+from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 PROGRAMS = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve() / "debug"
@@ -41,16 +41,6 @@ def expect(holds: object, problem: str) -> None:
     """Fails with this problem, unless something holds."""
     if not holds:
         raise WrongError(problem)
-
-
-def free_ports() -> Iterator[int]:
-    """Ports on which nobody listens. Linux gives none so low to others, so they stay free while their program is down."""
-    for port in random.sample(range(20_000, 32_000), 1_000):
-        try:
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            continue
-        yield port
 
 
 def pattern(shown: str) -> str:
@@ -169,7 +159,7 @@ def check_work(folder: Path) -> None:
 
 def follow(folder: Path) -> None:
     """Follows the whole page."""
-    ports = dict(zip((LINK, LIVE, DOOR), free_ports(), strict=False))
+    ports = {port: free_port() for port in (LINK, LIVE, DOOR)}
     text = re.sub(rf"\b({'|'.join(ports)})\b", lambda port: str(ports[port[0]]), PAGE.read_text(encoding="utf-8"))
     working, stopping = re.split(r"^## \d+\. Stop$", text, flags=re.MULTILINE)
     (folder / "fleet-core").symlink_to(ROOT)

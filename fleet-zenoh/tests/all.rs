@@ -13,6 +13,8 @@ mod links;
 mod loopback;
 #[cfg(feature = "ros2")]
 mod navigator;
+#[path = "shared/ports.rs"]
+mod ports;
 mod presence;
 #[cfg(feature = "tls")]
 mod refused;

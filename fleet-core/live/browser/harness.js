@@ -55,13 +55,22 @@ function writeSettings(name, settings) {
   fs.writeFileSync(file(name), Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}\n`).join(""));
 }
 
-async function freePorts(length) {
-  const servers = Array.from({ length }, () => net.createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
+// A port on which nobody listens. On Linux a socket stays bound to it until this program ends: then nobody gets it who asks for any
+// port, but a program that names it and sets SO_REUSEADDR can listen there. Node.js cannot only bind, so that socket is an accepted one.
+async function freePort() {
+  const server = net.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address();
+  if (process.platform === "linux") {
+    const near = net.connect(port, "127.0.0.1");
+    const [far] = await once(server, "connection");
+    for (const end of [near, far]) end.unref();
+  }
+  server.close();
+  return port;
 }
+
+const freePorts = (length) => Promise.all(Array.from({ length }, freePort));
 
 async function open(url, settings = {}) {
   const executablePath = process.env.CHROMIUM ?? execFileSync("which", ["chromium"], options).trim();

@@ -2,4 +2,6 @@
 
 mod ends;
 mod handshakes;
+#[path = "../../tests/shared/ports.rs"]
+mod ports;
 mod traffic;

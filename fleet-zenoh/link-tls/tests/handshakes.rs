@@ -9,6 +9,7 @@ use tokio::time::timeout;
 use zenoh_link_commons::{LinkManagerUnicastTrait, LinkUnicast};
 
 use crate::ends::{Authority, FUTURE, LONG, Listener, Parameters, connect, runtime};
+use crate::ports::free_port;
 
 /// Tries to connect, and returns why there is no link. Over TLS 1.3 who connects may learn that only when it reads.
 async fn refused(listener: &Listener, parameters: &Parameters) -> String {
@@ -170,10 +171,10 @@ fn handshakes_have_an_end_at_both_ends() {
 fn a_listener_that_is_deleted_ends_with_its_handshakes() {
     runtime().block_on(async {
         let authority = Authority::new();
-        let listener = Listener::new("127.0.0.1:0", &authority.valid("listener"))
+        let address = format!("127.0.0.1:{}", free_port());
+        let listener = Listener::new(&address, &authority.valid("listener"))
             .await
             .unwrap();
-        let address = listener.locator.address().as_str().to_owned();
         let mut silent = TcpStream::connect(&address).unwrap();
         let listening = listener.manager.get_listeners().await;
         assert_eq!(listening.len(), 1);

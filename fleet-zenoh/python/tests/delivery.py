@@ -3,7 +3,6 @@
 import contextlib
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -11,6 +10,9 @@ import time
 from pathlib import Path
 
 import fleet
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / ".ci"))
+from ports import free_port
 
 PROGRAMS = Path(sys.executable).parent
 TASK = "WMS-2026-12-26-000417"
@@ -26,8 +28,7 @@ def deliver(stack):
     folder = stack.enter_context(tempfile.TemporaryDirectory())
     shutil.copy(Path(__file__).resolve().parent.parent / "examples/cart.py", folder)
     os.chdir(folder)
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        endpoint = f"tcp/127.0.0.1:{free.getsockname()[1]}"
+    endpoint = f"tcp/127.0.0.1:{free_port()}"
     Path("orchestrator.toml").write_text(f"orchestrator = 'orchestrator-1'\nlink.listen = ['{endpoint}']")
     Path("robot.toml").write_text(f"link.connect = ['{endpoint}']\nrobot.speed = 5.0\nrobot.capacity = [10.0]")
     start(PROGRAMS / "orchestrator", "--config", "orchestrator.toml")

@@ -3,13 +3,16 @@
 import json
 import os
 import shutil
-import socket
 import subprocess
+import sys
 from pathlib import Path
 from unittest import mock, skipIf, skipUnless
 
 import fleet
 from mock_robot import HERE, WITHIN, Case, environment, until
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / ".ci"))
+from ports import free_port
 
 PROGRAMS = os.environ.get("FLEET_PROGRAMS")
 TASK, ROBOT = "WMS-2026-12-26-000417", "humanoid-line-a-07"
@@ -73,8 +76,7 @@ class Settings(WithFile):
 @skipUnless(PROGRAMS, "FLEET_PROGRAMS names no folder with the programs")
 class Real(WithFile):
     def write(self, protocol, more=""):
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.endpoint = f"{protocol}/127.0.0.1:{free.getsockname()[1]}"
+        self.endpoint = f"{protocol}/127.0.0.1:{free_port()}"
         self.config.write_text(f"link.listen = ['{self.endpoint}']\n{more}")
 
     def program(self, name, *arguments):

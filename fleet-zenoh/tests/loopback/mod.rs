@@ -1,11 +1,11 @@
 //! Zenoh sessions on this machine, over TCP, on ports that nobody uses.
 
-use std::net::TcpListener;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use fleet_zenoh::{FleetId, ZenohSettings};
 use zenoh::Session;
 
+pub(crate) use crate::ports::free_port;
 pub(crate) use crate::waiting::{LONG, until};
 
 /// A session that listens, and the endpoint to connect to.
@@ -17,16 +17,10 @@ pub(crate) fn listening(connect: &[String]) -> (Session, String) {
 
 /// A session with these settings that listens.
 pub(crate) fn listening_with(settings: &ZenohSettings, protocol: &str) -> (Session, String) {
-    for _ in 0..20 {
-        let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
-        let mut settings = settings.clone();
-        settings.listen.push(endpoint.clone());
-        // Somebody else may have taken the port in between.
-        if let Ok(session) = settings.open() {
-            return (session, endpoint);
-        }
-    }
-    panic!("no port is free");
+    let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
+    let mut settings = settings.clone();
+    settings.listen.push(endpoint.clone());
+    (settings.open().unwrap(), endpoint)
 }
 
 /// A session that only connects.
@@ -56,10 +50,4 @@ pub(crate) fn new_fleet() -> FleetId {
     static NUMBER: AtomicU32 = AtomicU32::new(0);
     let number = NUMBER.fetch_add(1, Ordering::Relaxed);
     format!("fleet-{number}").parse().unwrap()
-}
-
-#[allow(dead_code)]
-pub(crate) fn free_port() -> u16 {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    listener.local_addr().unwrap().port()
 }

@@ -17,10 +17,7 @@ pub(crate) fn open(mode: &str, key: &str, endpoint: &str) -> Option<Session> {
 
 /// A router, and where it listens.
 pub(crate) fn router(free_port: fn() -> u16) -> (Session, String) {
-    // Somebody else may have taken the port in between.
-    let mut opened = (0..20).filter_map(|_| {
-        let endpoint = format!("tcp/127.0.0.1:{}", free_port());
-        open("router", "listen/endpoints", &endpoint).map(|session| (session, endpoint))
-    });
-    opened.next().expect("a port is free")
+    let endpoint = format!("tcp/127.0.0.1:{}", free_port());
+    let session = open("router", "listen/endpoints", &endpoint);
+    (session.expect("the router listens"), endpoint)
 }

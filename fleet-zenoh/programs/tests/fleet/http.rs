@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use ureq::Agent;
 use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
+use crate::page::until_served;
 use crate::processes::{Fleet, Process, err, folder, free_port, out, until, until_ok};
 
 /// A name that does not fit into an id.
@@ -29,30 +30,15 @@ impl Client {
     /// Restarts the orchestrator with HTTP and these flags, and waits until it serves events.
     fn of(fleet: &mut Fleet, flags: &[&str]) -> Self {
         let (certs, is_secured) = (fleet.certs("orchestrator-1"), fleet.endpoint.starts_with("tls"));
-        let address = until("it serves HTTP", || {
-            fleet.orchestrator = None;
-            let (address, mut command) = (
-                format!("127.0.0.1:{}", free_port()),
-                fleet.command("orchestrator"),
-            );
-            command.args([
-                "--id",
-                "orchestrator-1",
-                "--listen",
-                &fleet.endpoint,
-                "--http",
-                &address,
-            ]);
-            command
-                .args(flags)
-                .envs(is_secured.then_some(("FLEET_CERTS", &certs)));
-            let process = fleet.orchestrator.insert(Process(command.spawn().unwrap()));
-            let mut lines = BufReader::new(process.0.stderr.as_mut().unwrap()).lines();
-            // The program ends if another test has taken the port meanwhile.
-            lines
-                .any(|line| line.unwrap().contains("live page"))
-                .then_some(address)
-        });
+        fleet.orchestrator = None;
+        let address = format!("127.0.0.1:{}", free_port());
+        let mut command = fleet.command("orchestrator");
+        command.args(["--id", "orchestrator-1", "--listen", &fleet.endpoint]);
+        command
+            .args(["--http", &address])
+            .args(flags)
+            .envs(is_secured.then_some(("FLEET_CERTS", &certs)));
+        until_served(fleet.orchestrator.insert(Process(command.spawn().unwrap())));
         let authority = fs::read(format!("{certs}/authority.pem")).unwrap_or_default();
         let roots = RootCerts::new_with_certs(&Vec::from_iter(Certificate::from_pem(&authority)));
         let provider = Arc::new(rustls::crypto::ring::default_provider());

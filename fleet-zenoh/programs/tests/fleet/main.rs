@@ -32,6 +32,8 @@ mod page;
 mod patterns;
 mod place;
 mod places;
+#[path = "../../../tests/shared/ports.rs"]
+mod ports;
 mod processes;
 mod python;
 #[cfg(target_os = "linux")]

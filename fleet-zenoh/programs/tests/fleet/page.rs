@@ -15,21 +15,26 @@ pub(crate) const HOST: &str = "Host: fleet.example";
 
 /// Restarts the orchestrator with a page, as behind a proxy, and returns its address.
 pub(crate) fn serve(fleet: &mut Fleet) -> String {
-    until("the page is served", || {
-        fleet.orchestrator = None;
-        let address = format!("127.0.0.1:{}", free_port());
-        let mut command = fleet.command("orchestrator");
-        command.args(["--id", "orchestrator-1", "--listen", &fleet.endpoint]);
-        command
-            .args(["--http-url", "https://Fleet.example:443/"])
-            .env("FLEET_HTTP", &address);
-        let process = fleet.orchestrator.insert(Process(command.spawn().unwrap()));
-        let mut lines = BufReader::new(process.0.stderr.as_mut().unwrap()).lines();
-        // The program ends if another test has taken the port meanwhile.
-        lines
-            .any(|line| line.unwrap().contains("live page"))
-            .then_some(address)
-    })
+    fleet.orchestrator = None;
+    let address = format!("127.0.0.1:{}", free_port());
+    let mut command = fleet.command("orchestrator");
+    command.args(["--id", "orchestrator-1", "--listen", &fleet.endpoint]);
+    command
+        .args(["--http-url", "https://Fleet.example:443/"])
+        .env("FLEET_HTTP", &address);
+    until_served(fleet.orchestrator.insert(Process(command.spawn().unwrap())));
+    address
+}
+
+/// Waits until an orchestrator says that it serves the page.
+#[track_caller]
+pub(crate) fn until_served(orchestrator: &mut Process) {
+    let mut said = String::new();
+    let mut stderr = BufReader::new(orchestrator.0.stderr.as_mut().unwrap());
+    while !said.contains("live page") {
+        let bytes = stderr.read_line(&mut said).unwrap();
+        assert!(bytes > 0, "the orchestrator has ended: {said}");
+    }
 }
 
 pub(crate) fn post(address: &str, path: &str, headers: &str, body: &Value) -> (u16, Value) {

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::thread;
@@ -11,6 +11,8 @@ use std::time::{Duration, Instant};
 
 use fleet_deploy::answers;
 use serde_json::Value;
+
+pub(crate) use crate::ports::free_port;
 
 /// Nothing here takes longer, however busy the machine is.
 pub(crate) const LONG: Duration = Duration::from_secs(120);
@@ -214,26 +216,24 @@ impl Fleet {
     }
 
     fn begin(name: &str, robots: usize, folder: &Path, protocol: &str, more: &str) -> Self {
-        for _ in 0..20 {
-            let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
-            let text = format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\nrobot.speed = 50.0\n{more}");
-            fs::write(folder.join("fleet.toml"), text).unwrap();
-            let mut fleet = Fleet {
-                folder: folder.to_owned(),
-                orchestrator: None,
-                robots: Vec::new(),
-                endpoint,
-                is_secured: protocol == "tls",
-            };
-            fleet.start_orchestrator();
-            // Somebody else may have taken the port in between.
-            if fleet.is_up() {
-                fleet.robots = (1..=robots).map(|k| fleet.start_robot(k)).collect();
-                until("the robots are there", || (fleet.alive() == robots).then_some(()));
-                return fleet;
-            }
+        let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
+        let text = format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\nrobot.speed = 50.0\n{more}");
+        fs::write(folder.join("fleet.toml"), text).unwrap();
+        let mut fleet = Fleet {
+            folder: folder.to_owned(),
+            orchestrator: None,
+            robots: Vec::new(),
+            endpoint,
+            is_secured: protocol == "tls",
+        };
+        fleet.start_orchestrator();
+        if !fleet.is_up() {
+            let (code, said) = fleet.orchestrator.take().unwrap().end();
+            panic!("the orchestrator has ended with {code:?}: {said}");
         }
-        panic!("no port is free");
+        fleet.robots = (1..=robots).map(|k| fleet.start_robot(k)).collect();
+        until("the robots are there", || (fleet.alive() == robots).then_some(()));
+        fleet
     }
 
     pub(crate) fn start_orchestrator(&mut self) {
@@ -388,12 +388,4 @@ pub(crate) fn out(output: &Output) -> String {
 
 pub(crate) fn err(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
-}
-
-pub(crate) fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0")
-        .unwrap()
-        .local_addr()
-        .unwrap()
-        .port()
 }

@@ -8,6 +8,7 @@ use zenoh::Wait;
 use crate::events::Trio;
 use crate::page::{HOST, post, serve};
 use crate::processes::{Fleet, err, free_port, out, program, until, until_ok};
+use crate::stock;
 
 const AISLE: &str = "resources = [{ name = 'aisle', kind = 'zone', regions = [[10, -2, 14, 2]] }]\n";
 
@@ -172,14 +173,7 @@ fn status_tells_charging_from_waiting_for_a_charger() {
 
 #[test]
 fn a_halt_is_confirmed_by_a_status_with_values_of_a_later_build() {
-    let (endpoint, session) = until("a port is free", || {
-        let endpoint = format!("tcp/127.0.0.1:{}", free_port());
-        let config = format!(
-            "{{ mode: 'router', listen: {{ endpoints: [{endpoint:?}] }}, scouting: {{ multicast: {{ enabled: false }} }} }}"
-        );
-        let session = zenoh::open(zenoh::Config::from_json5(&config).unwrap()).wait();
-        Some((endpoint, session.ok()?))
-    });
+    let (session, endpoint) = stock::router(free_port);
     let robot = json!({ "robot": "r1", "halt": "halted", "heard": 0.1, "drain": "later", "battery": [0.5] });
     let status = json!({ "leads": true, "strategy": "later", "robots": [robot] });
     for (verb, answer) in [

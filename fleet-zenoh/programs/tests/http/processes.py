@@ -2,8 +2,8 @@
 
 import json
 import os
-import socket
 import subprocess
+import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -13,11 +13,8 @@ ROOT = Path(__file__).resolve().parents[4]
 PROGRAMS = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug"
 DESCRIPTION = ROOT / "docs/src/openapi.json"
 
-
-def free_port() -> int:
-    """A port of this machine on which nobody listens."""
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
+sys.path.append(str(ROOT / ".ci"))
+from ports import free_port  # noqa: E402
 
 
 def until(what: str, holds: Callable[[], object], seconds: float = 120) -> None:

@@ -98,21 +98,16 @@ impl Stage {
     }
 
     fn start_orchestrator(&mut self) {
-        until("the orchestrator has its ports", || {
-            self.endpoint = format!("tcp/127.0.0.1:{}", free_port());
-            self.page = format!("127.0.0.1:{}", free_port());
-            let flags = format!("--listen {} --http {}", self.endpoint, self.page);
-            self.start("orchestrator", "orchestrator-1", &flags);
-            let process = self.processes.get_mut("orchestrator-1").unwrap();
-            let serves = until("it serves the page, or has ended", || {
-                let said = fs::read_to_string(self.folder.join("orchestrator-1.err")).unwrap();
-                let ended = process.0.try_wait().unwrap().map(|_| false);
-                ended.or(said.contains("live page").then_some(true))
-            });
-            // Another test may have taken a port, but wrong settings stay wrong.
+        self.endpoint = format!("tcp/127.0.0.1:{}", free_port());
+        self.page = format!("127.0.0.1:{}", free_port());
+        let flags = format!("--listen {} --http {}", self.endpoint, self.page);
+        self.start("orchestrator", "orchestrator-1", &flags);
+        let process = self.processes.get_mut("orchestrator-1").unwrap();
+        until("it serves the page", || {
+            let ended = process.0.try_wait().unwrap();
             let said = fs::read_to_string(self.folder.join("orchestrator-1.err")).unwrap();
-            assert!(serves || said.contains("127.0.0.1"), "{said}");
-            serves.then_some(())
+            assert_eq!(ended, None, "{said}");
+            said.contains("live page").then_some(())
         });
         self.listen();
     }
