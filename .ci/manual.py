@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
@@ -126,6 +127,11 @@ def commands(block: str) -> Iterator[str]:
     yield from (command.strip() for command in whole if command.strip())
 
 
+def leave_out(name: str, why: str) -> None:
+    """Says what is not checked, in one write. .ci/run ends with a list of these lines."""
+    sys.stderr.write(f"left out: manual.py, {name}: {why}\n")
+
+
 def run(command: str, scratch: Path) -> str | None:
     """Runs a command, and returns what went wrong."""
     # The programs are there: built by themselves, they would be compiled anew, with other features or another profile.
@@ -146,6 +152,7 @@ def run(command: str, scratch: Path) -> str | None:
     except subprocess.TimeoutExpired:
         os.killpg(process.pid, signal.SIGINT)
         process.communicate(timeout=60)
+        leave_out(f"the end of `{command.splitlines()[0].replace(f'{TARGET}/', '')}`", f"it was interrupted after {SECONDS} s")
         return None
     return None if process.returncode == 0 else f"exit code {process.returncode}\n{said[-2000:]}"
 
@@ -291,6 +298,7 @@ def check_pages() -> list[str]:
                 print(f"warning: {page}: a sentence of {len(sentence.split())} words: {sentence[:80]}...")
     unmentioned = known - set().union(*map(flags, texts.values()))
     print(f"warning: not in the manual: {' '.join(sorted(unmentioned))}")
+    not_run: Counter[str] = Counter()
     with tempfile.TemporaryDirectory() as scratch:
         for page, text in texts.items():
             for command in (command for block in blocks(text) for command in commands(block)):
@@ -298,6 +306,10 @@ def check_pages() -> list[str]:
                 print(f"{page}: {command.splitlines()[0]}{f': {reason}' if reason else ''}", flush=True)
                 if reason is None and (problem := run(command, Path(scratch))):
                     wrong.append(f"{page}: {command}: {problem}")
+                if reason and reason.startswith("needs "):
+                    not_run[reason] += 1
+    for reason, count in not_run.items():
+        leave_out(f"{count} of the commands", f"each {reason}")
     return wrong
 
 

@@ -3,6 +3,8 @@
 mod compare;
 mod embedding;
 mod grants;
+#[path = "../../fleet-core/tests/shared/left_out.rs"]
+mod left_out;
 #[cfg(unix)]
 mod old_folders;
 mod program;

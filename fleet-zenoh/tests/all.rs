@@ -8,6 +8,8 @@ mod busy;
 mod certs;
 #[path = "shared/folder.rs"]
 mod folder;
+#[path = "../../fleet-core/tests/shared/left_out.rs"]
+mod left_out;
 mod link;
 mod links;
 mod loopback;

@@ -11,6 +11,8 @@ use std::process::{Command, Stdio};
 use fleet_zenoh::ros2::message::*;
 use serde_json::{Value, json};
 
+use crate::left_out::leave_out;
+
 /// Of the script, if the package is missing.
 const MISSING: i32 = 3;
 
@@ -34,12 +36,12 @@ fn ask(lines: &str) -> Option<Vec<Value>> {
         (output.status.code() != Some(MISSING)).then_some(output)
     });
     let Some(output) = answer else {
-        let required = env::var("FLEET_REQUIRE_PYPI").is_ok_and(|value| value == "1");
-        assert!(
-            !required,
-            "`{python}` has no package `rosbags`: pip install -r fleet-zenoh/tests/requirements.txt"
+        leave_out(
+            "FLEET_REQUIRE_PYPI",
+            &format!(
+                "`{python}` has no package `rosbags`: pip install -r fleet-zenoh/tests/requirements.txt"
+            ),
         );
-        eprintln!("left out: `{python}` has no package `rosbags`");
         return None;
     };
     assert!(output.status.success(), "the script failed");

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::left_out;
 use crate::readers::common::open;
 
 /// Every file under `folder` with one of the extensions that can be opened.
@@ -26,8 +27,7 @@ fn is_problem(path: &Path) -> bool {
 #[test]
 fn files_of_the_folder_in_fleet_data() {
     let Some(folder) = std::env::var_os("FLEET_DATA").filter(|folder| !folder.is_empty()) else {
-        println!("left out: FLEET_DATA names no folder with LoRR problems and MovingAI maps");
-        return;
+        return left_out::say("FLEET_DATA names no folder with LoRR problems and MovingAI maps");
     };
     let mut found = Vec::new();
     files(Path::new(&folder), &mut found);

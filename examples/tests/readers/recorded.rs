@@ -34,7 +34,7 @@ fn a_recorded_scenario_has_the_robots_and_tasks_that_it_had() {
 }
 
 #[test]
-#[ignore = "writes both anew"]
+#[ignore = "runs only by hand: it writes the recorded robots and tasks anew"]
 fn record() {
     let scenario = scenario();
     let robots: Vec<_> = scenario.robots.iter().map(|named| &named.robot).collect();

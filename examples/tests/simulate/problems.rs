@@ -2,6 +2,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use crate::left_out;
 use crate::program::{folder, run};
 
 fn data(name: &str) -> String {
@@ -65,7 +66,7 @@ fn a_map_runs_to_its_end() {
 #[test]
 fn a_problem_for_400_robots() {
     let Some(folder) = std::env::var_os("FLEET_DATA") else {
-        return;
+        return left_out::say("FLEET_DATA names no folder with LoRR problems");
     };
     let problem = Path::new(&folder).join("lorr/example_problems/random.domain/random-example_400.json");
     let problem = problem.to_str().expect("a path of text");

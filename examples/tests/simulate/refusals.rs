@@ -2,6 +2,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Instant;
 
+use crate::left_out;
 use crate::program::{Ended, folder, run};
 
 const MAP: &str = "type octile\nheight 2\nwidth 3\nmap\n..@\n...\n";
@@ -245,7 +246,7 @@ fn results_that_cannot_be_written() {
 #[test]
 fn a_trace_that_does_not_fit() {
     if !Path::new("/dev/full").exists() {
-        return;
+        return left_out::say("this machine has no /dev/full");
     }
     let folder = good("full");
     let ended = run("simulate", &folder, &["--duration", "30", "--trace", "/dev/full"]);

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 use fleet_core::{Body, Place};
 use fleet_vda5050::Version;
 
+use crate::left_out;
 use crate::rig::{Rig, dialect, layout};
 
 /// Each line has a topic and a message. A key that the schema lacks is a mistake too.
@@ -29,8 +30,8 @@ for line in sys.stdin:
 #[test]
 fn orders_and_instant_actions_pass_the_schemas() {
     let (Some(data), Some(python)) = (env::var_os("FLEET_DATA"), env::var_os("FLEET_PYTHON")) else {
-        return eprintln!(
-            "skipped: FLEET_DATA must name a folder with vda5050, and FLEET_PYTHON a Python with jsonschema"
+        return left_out::say(
+            "FLEET_DATA must name a folder with vda5050, and FLEET_PYTHON a Python with jsonschema",
         );
     };
     for (version, folder) in [(Version::V2_1, "vda5050/2.1"), (Version::V3_0, "vda5050")] {

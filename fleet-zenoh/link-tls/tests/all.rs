@@ -2,6 +2,8 @@
 
 mod ends;
 mod handshakes;
+#[path = "../../../fleet-core/tests/shared/left_out.rs"]
+mod left_out;
 #[path = "../../tests/shared/ports.rs"]
 mod ports;
 mod traffic;

@@ -9,6 +9,7 @@ use tokio::time::timeout;
 use zenoh_link_commons::{LinkManagerUnicastTrait, LinkUnicast};
 
 use crate::ends::{Authority, FUTURE, LONG, Listener, Parameters, connect, runtime};
+use crate::left_out;
 use crate::ports::free_port;
 
 /// Tries to connect, and returns why there is no link. Over TLS 1.3 who connects may learn that only when it reads.
@@ -196,7 +197,7 @@ fn a_listener_that_is_deleted_ends_with_its_handshakes() {
 #[test]
 fn a_link_over_ipv6_needs_no_brackets_in_the_certificate() {
     if TcpListener::bind("[::1]:0").is_err() {
-        return; // a machine without IPv6
+        return left_out::say("this machine has no IPv6");
     }
     runtime().block_on(async {
         let authority = Authority::new();

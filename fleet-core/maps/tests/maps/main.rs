@@ -3,6 +3,8 @@
 mod corrections;
 mod formats;
 mod grids;
+#[path = "../../../tests/shared/left_out.rs"]
+mod left_out;
 mod plants;
 mod published;
 mod reference;

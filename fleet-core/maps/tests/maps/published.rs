@@ -9,13 +9,13 @@ use fleet_maps::SiteMap;
 use serde_json::Value;
 
 use crate::reference::{Cell, clear_of, lengths, steps};
-use crate::{assert_near, parse};
+use crate::{assert_near, left_out, parse};
 
 pub(crate) fn data(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("FLEET_DATA").map(|folder| Path::new(&folder).join(name));
     let path = path.and_then(|path| path.canonicalize().ok());
     if path.is_none() {
-        eprintln!("skipped: FLEET_DATA names no folder with {name}");
+        left_out::say(&format!("FLEET_DATA names no folder with {name}"));
     }
     path
 }

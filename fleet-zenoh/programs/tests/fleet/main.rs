@@ -20,6 +20,8 @@ mod halts;
 mod health;
 mod help;
 mod http;
+#[path = "../../../../fleet-core/tests/shared/left_out.rs"]
+mod left_out;
 mod loads;
 mod majority;
 mod manifests;

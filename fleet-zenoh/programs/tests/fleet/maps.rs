@@ -12,6 +12,7 @@ use fleet_deploy::body::{Body, Doing, Target};
 use fleet_deploy::map::RobotMap;
 use serde_json::{Value, json};
 
+use crate::left_out;
 use crate::processes::{Fleet, Process, err, folder, out, program, three_orchestrators, until, until_ok};
 
 /// A battery that lasts for 2 km, and so tells how far the robot drove. Heartbeats round that to 3 cm.
@@ -129,7 +130,7 @@ fn fleets_follow_the_lanes_of_each_format() {
 fn fleets_drive_the_shortest_ways_of_published_maps() {
     let data = std::env::var_os("FLEET_DATA").map(PathBuf::from);
     let Some(data) = data.filter(|data| data.join("maps").exists()) else {
-        return eprintln!("skipped: FLEET_DATA names no folder with published maps");
+        return left_out::say("FLEET_DATA names no folder with published maps");
     };
     let trips = [
         ("maps/nav2/depot.yaml", "--at=2.025,7.025", "28.525,4.525"),

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use fleet_deploy::answers;
 use serde_json::Value;
 
+pub(crate) use crate::left_out::leave_out;
 pub(crate) use crate::ports::free_port;
 
 /// Nothing here takes longer, however busy the machine is.
@@ -372,14 +373,6 @@ pub(crate) fn fed(command: &mut Command, input: &str) -> Output {
     let mut child = piped.spawn().unwrap();
     child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
     child.wait_with_output().unwrap()
-}
-
-/// A test is left out for this reason, which is said; it is a failure if the environment has `required=1`.
-pub(crate) fn leave_out(required: &str, why: &str) {
-    let is_required = std::env::var(required).is_ok_and(|value| value == "1");
-    assert!(!is_required, "{why}");
-    // Not `eprintln!`: the harness shows that only for tests that fail.
-    let _ = writeln!(std::io::stderr(), "left out: {why}");
 }
 
 pub(crate) fn out(output: &Output) -> String {

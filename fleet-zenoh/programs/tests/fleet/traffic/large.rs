@@ -35,7 +35,7 @@ fn published(map: &str) -> PathBuf {
 }
 
 #[test]
-#[ignore = "takes minutes, and needs the published maps in FLEET_DATA"]
+#[ignore = "runs in `.ci/release traffic`: it takes minutes, and needs the published maps in FLEET_DATA"]
 fn twenty_robots_deliver_on_the_depot_of_nav2() {
     let stations = DEPOT
         .iter()
@@ -60,7 +60,7 @@ fn twenty_robots_deliver_on_the_depot_of_nav2() {
 }
 
 #[test]
-#[ignore = "takes minutes, and needs the published maps in FLEET_DATA"]
+#[ignore = "runs in `.ci/release traffic`: it takes minutes, and needs the published maps in FLEET_DATA"]
 fn four_robots_deliver_on_three_levels_of_the_hotel_of_open_rmf() {
     let parking = [
         "cleanerbot_charger1",
