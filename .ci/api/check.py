@@ -3,7 +3,9 @@
 
 - cargo-semver-checks finds no break, but those against the oldest commit that semver-breaks.txt lists.
 - That list has no line that the newest commit's list lacks.
-- The libraries, programs, examples and benches of the newest commit compile against today's libraries.
+- Each library, and each of its features, is still there.
+- The libraries, programs, examples and benches of each commit compile against today's libraries. Those of the oldest need
+  not, because of the known breaks.
 - Each public type that the newest commit lacks can grow: it has a private field, or is `non_exhaustive`.
 """
 
@@ -27,10 +29,12 @@ DOCUMENT = ["rustdoc", "-Zunstable-options", "--output-format=json", "--document
 def describe(workspace: Workspace, out: Path) -> Json:
     """The API of all libraries."""
     crates = []
-    for name, package in workspace.libraries().items():
+    libraries = workspace.libraries()
+    # An earlier library needs the other libraries of its own commit. Clippy has compiled today's.
+    needed = {name for package in libraries.values() for name in workspace.siblings(package) if workspace.root != ROOT}
+    for name, package in libraries.items():
         library = library_target(package)
-        # An earlier library needs the other libraries of its own commit.
-        for tool in [DOCUMENT] if workspace.root == ROOT else [DOCUMENT, CHECK]:
+        for tool in [DOCUMENT, CHECK] if name in needed else [DOCUMENT]:
             if not workspace.compile(tool, package, library, out):
                 sys.exit(f"error: {name} in {workspace.root} does not compile")
         crates.append(json.loads((out / f"{library['name']}.json").read_bytes()))
@@ -71,7 +75,13 @@ def new_frozen_types(old: Json, new: Json) -> Iterator[str]:
 
 def not_compiling(earlier: Workspace, scratch: Path) -> list[str]:
     """The targets of an earlier commit, but for its tests, that do not compile against today's libraries."""
-    targets = [(package, target) for package in earlier.members for target in package["targets"] if target["kind"] != ["test"]]
+    targets = [
+        (package, target)
+        for package in earlier.members
+        for target in package["targets"]
+        # A library that uses no other one of ours would tell nothing about them.
+        if target["kind"] != ["test"] and (target != library_target(package) or earlier.siblings(package))
+    ]
 
     def compiles(package: Json, target: Json) -> bool:
         return earlier.compile(CHECK, package, target, Path(tempfile.mkdtemp(dir=scratch)))
@@ -82,6 +92,17 @@ def not_compiling(earlier: Workspace, scratch: Path) -> list[str]:
     return [
         f"{target['kind'][0]} {target['name']} of {package['name']}" for (package, target), ok in zip(targets, results) if not ok
     ]
+
+
+def missing(earlier: Workspace, today: Workspace) -> Iterator[str]:
+    """The libraries and features that a manifest could name at an earlier commit, and cannot today."""
+    libraries = today.libraries()
+    for name, package in earlier.libraries().items():
+        if name in libraries:
+            features = package["features"].keys() - libraries[name]["features"].keys()
+            yield from (f"the feature {feature} of {name}" for feature in features)
+        else:
+            yield f"the package {name}"
 
 
 def faults(commits: list[str], scratch: Path) -> Iterator[str]:
@@ -96,8 +117,8 @@ def faults(commits: list[str], scratch: Path) -> Iterator[str]:
         (root := scratch / commit).mkdir()
         subprocess.run(["tar", "-x", "-C", root], input=output("git", "archive", commit), check=True)
         earlier = Workspace(root, compiled)
-        if gone := set(earlier.libraries()) - set(workspace.libraries()):
-            yield from (f"the package {name} of {commit:.7} is gone" for name in gone)
+        if gone := list(missing(earlier, workspace)):
+            yield from (f"{what} of {commit:.7} is gone" for what in gone)
             continue
         then = describe(earlier, root / "out")
         found = breaks(then, today, scratch)
@@ -105,8 +126,9 @@ def faults(commits: list[str], scratch: Path) -> Iterator[str]:
         print(f"against {commit:.7}: {len(found & accepted)} known breaks, {len(found - accepted)} others")
         yield from (f"break against {commit:.7}: {line}" for line in found - accepted)
         yield from (f"mended, so remove it from {KNOWN}: {line}" for line in accepted - found)
-        if commit == commits[-1]:
+        if commit != commits[0]:
             yield from (f"{target} at {commit:.7} does not compile" for target in not_compiling(earlier, scratch))
+        if commit == commits[-1]:
             yield from (
                 f"{name} cannot grow: give it a private field, or non_exhaustive" for name in new_frozen_types(then, today)
             )

@@ -64,8 +64,10 @@ class Workspace:
     """The sources of one commit."""
 
     def __init__(self, root: Path, compiled: Compiled) -> None:
-        command = ["cargo", "metadata", "--locked", "--all-features", "--format-version=1"]
-        metadata = json.loads(output(*command, cwd=root))
+        command = ["cargo", "metadata", "--locked", "--format-version=1"]
+        metadata = json.loads(output(*command, "--all-features", cwd=root))
+        by_default = json.loads(output(*command, cwd=root))["resolve"]["nodes"]
+        self.features: dict[str, list[str]] = {node["id"]: node["features"] for node in by_default}
         self.root, self.compiled = root, compiled
         self.packages: dict[str, Json] = {package["id"]: package for package in metadata["packages"]}
         self.needs: dict[str, list[Json]] = {node["id"]: node["deps"] for node in metadata["resolve"]["nodes"]}
@@ -82,6 +84,11 @@ class Workspace:
         kinds = {None, "dev"} if tests else {None}
         return (need for need in self.needs[package] if kinds & {use["kind"] for use in need["dep_kinds"]})
 
+    def siblings(self, package: Json) -> set[str]:
+        """The names of the libraries of this commit that the library of a package depends on."""
+        needs = {need["pkg"] for need in self.needed(package["id"], tests=False)}
+        return {name for name, library in self.libraries().items() if library["id"] in needs}
+
     def compile(self, tool: list[str], package: Json, target: Json, out: Path) -> bool:
         """Runs rustc or rustdoc on a target. Libraries in `out` replace those of this checkout. Returns whether it compiles."""
         library = library_target(package)
@@ -95,7 +102,9 @@ class Workspace:
         command = [*tool, target["src_path"], f"--crate-name={name}", f"--crate-type={target['crate_types'][0]}"]
         command += [f"--edition={target['edition']}", "--cap-lints=allow", f"--out-dir={out}"]
         command += [f"-Ldependency={out}", f"-Ldependency={own.file.parent}"]
-        command += [f'--cfg=feature="{feature}"' for feature in own.features]
+        # Nobody may ask today for a feature whose code is now always there, but the earlier code is still behind it.
+        features = {*own.features, *(self.features[package["id"]] if self.root != ROOT else ())}
+        command += [f'--cfg=feature="{feature}"' for feature in sorted(features)]
         for extern, found in externs.items():
             if (replaced := out / f"lib{extern}.rmeta").exists():
                 command.append(f"--extern={extern}={replaced}")
