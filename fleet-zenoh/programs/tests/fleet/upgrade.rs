@@ -113,7 +113,7 @@ fn certificates(fleet: &str, build: &Build) -> std::path::PathBuf {
     folder
 }
 
-/// The processes are of this build: those of the earlier one may crash over TLS, whatever they talk to.
+/// The processes are of this build: those of the first one may crash over TLS, whatever they talk to.
 #[test]
 fn a_fleet_goes_on_with_the_certificates_of_the_earlier_build() {
     let Some(earlier) = Build::earlier() else { return };

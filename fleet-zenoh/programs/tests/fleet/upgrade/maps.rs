@@ -1,4 +1,4 @@
-//! A site whose map the earlier build reads in another way keeps that reading, until a person adopts the corrected one.
+//! A site keeps the reading of its map that the earlier build had. If that is not the corrected one, a person adopts this.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use crate::processes::{
     Build, Process, err, fed, folder, outside_of_fleets, program, three_orchestrators, until, until_ok,
 };
 
-/// The earlier build sorts the levels by name, so that the cellar is its first level.
+/// Builds before the corrected reading sort the levels by name, so that the cellar is their first level.
 const BUILDING: &str = "coordinate_system: cartesian_meters
 levels:
   L1:
@@ -146,7 +146,9 @@ fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_correcte
     (0..5).for_each(|k| site.start(k, &earlier));
     site.is_whole();
     let hash = site.hash(0);
-    assert_ne!(site.corrected_hash(), hash);
+    // The builds that note their reading begin a site with the corrected one.
+    let is_outdated = !site.folder.join("data-0/o1.reading").exists();
+    assert_eq!(site.corrected_hash() != hash, is_outdated, "{hash}");
     // Each task waits for a robot that is out of service.
     for robot in ["r1", "r2"] {
         site.ctl(&["drain", robot, "--wait"], "").unwrap();
@@ -161,14 +163,17 @@ fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_correcte
     site.stop(1);
     fs::remove_dir_all(site.folder.join("data-1")).unwrap();
     site.start(1, &Build::This);
-    until("it has yielded", || {
-        site.said(1).contains("To adopt it").then_some(())
-    });
+    if is_outdated {
+        until("it has yielded", || {
+            site.said(1).contains("To adopt it").then_some(())
+        });
+    }
     site.is_whole();
     for k in 0..3 {
         assert_eq!(site.hash(k), hash);
-        assert!(
+        assert_eq!(
             site.said(k).contains("write `reading = \"corrected\"`"),
+            is_outdated,
             "{}",
             site.said(k)
         );
@@ -178,6 +183,12 @@ fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_correcte
     }
     site.is_done_at("up", "L1", 5.0);
     site.is_done_at("down", "B1", 7.0);
+    if is_outdated {
+        a_person_adopts_the_corrected_map(&mut site);
+    }
+}
+
+fn a_person_adopts_the_corrected_map(site: &mut Site) {
     // The corrected reading has no lane there.
     site.ctl(&["submit", "--map", "site.toml"], "id,x,y\nfirst,8.5,0")
         .unwrap();
