@@ -18,6 +18,8 @@ mod improve;
 mod join;
 mod journal;
 mod ledger;
+#[path = "shared/left_out.rs"]
+mod left_out;
 mod loads;
 mod model;
 mod movement;

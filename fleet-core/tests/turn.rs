@@ -263,6 +263,12 @@ fn settings_that_a_file_leaves_out_have_their_defaults() {
     assert!(serde_json::from_str::<Config>(r#"{ "witness": [] }"#).is_err());
 }
 
+#[cfg(not(feature = "tracing"))]
+#[test]
+fn a_driver_tells_what_happens_at_its_node() {
+    crate::left_out::say("it needs `--features fleet-core/tracing`");
+}
+
 #[cfg(feature = "tracing")]
 mod tracing_events {
     use std::fmt::Write;

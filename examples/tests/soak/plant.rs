@@ -9,6 +9,7 @@ fn a_build_without_mistakes_says_how_to_get_one_with_them() {
     assert_eq!((ended.code, ended.out.as_str()), (Some(2), ""));
     let advice = "cargo run --example soak --features planted -- --plant no-fencing";
     assert!(ended.err.contains(advice), "{}", ended.err);
+    crate::left_out::say("the test of a build with mistakes, which `.ci/release planted` runs");
 }
 
 #[cfg(all(feature = "planted", debug_assertions))]
