@@ -8,6 +8,7 @@ use fleet_core::transport::{Class, Destination, Outgoing, Transport};
 use fleet_zenoh::{Arrivals, Seat, ZenohSettings, ZenohTransport};
 use zenoh::Session;
 
+use crate::left_out::assert_within;
 use crate::loopback::{LONG, connected, listening_with, new_fleet, until};
 use crate::relay::Relay;
 
@@ -46,11 +47,7 @@ fn a_silent_link_is_noticed_after_its_lease_and_comes_back() {
     relay.set_open(false);
     let silent = Instant::now();
     until("it is noticed", || !a.is_heard(Destination::Node(B)));
-    assert!(
-        silent.elapsed() < Duration::from_secs(4),
-        "{:?}",
-        silent.elapsed()
-    );
+    assert_within(silent.elapsed(), Duration::from_secs(4));
     relay.set_open(true);
     until("it is back", || a.is_heard(Destination::Node(B)));
     until("a frame gets through", || {
@@ -74,7 +71,7 @@ fn a_link_that_moves_nothing_keeps_nobody_waiting() {
         slowest = slowest.max(start.elapsed());
     }
     // Zenoh's own times of waiting for a link that is full are seconds.
-    assert!(slowest < Duration::from_millis(500), "{slowest:?}");
+    assert_within(slowest, Duration::from_millis(500));
     assert_eq!(a.send(to_b(Class::Safety, 10)), Ok(()));
 
     relay.set_open(true);

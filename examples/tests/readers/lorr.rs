@@ -1,10 +1,11 @@
 use std::path::PathBuf;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use fleet_core::Place;
 use fleet_examples::readers::{self, Options, ReadError};
 use fleet_examples::scenario::Reveal;
 
+use crate::left_out::assert_within;
 use crate::readers::common::{assert_error, change, data, folder, open, write};
 
 const JSON: &str = include_str!("../data/lorr/yard_3.json");
@@ -264,5 +265,5 @@ fn twenty_thousand_tasks_are_read_in_well_under_a_second() {
     let path = yard("many", "tasks/yard.tasks", tasks);
     let start = Instant::now();
     assert_eq!(open(path).unwrap().tasks.len(), 22_500);
-    assert!(start.elapsed().as_secs_f64() < 1.0, "{:?}", start.elapsed());
+    assert_within(start.elapsed(), Duration::from_secs(1));
 }

@@ -29,7 +29,8 @@ async function showsWithin3s(t, tab, selector, pattern) {
   await until(`the page shows ${pattern}`, async () => pattern.test(await tab.textContent(selector)));
   const took = Date.now() - began;
   t.diagnostic(`shown after ${took} ms`);
-  assert.ok(took < 3000, `${took} ms`);
+  if (process.env.FLEET_TIMED === "1") assert.ok(took < 3000, `${took} ms`);
+  else process.stderr.write(`left out: ${t.name}: its limits of time, which \`.ci/release timed\` checks\n`);
 }
 
 function issueCertificates() {

@@ -1,9 +1,9 @@
 //! Orders that let tasks and robots rest, and what happens to tasks of robots that are lost.
 
 use std::fs;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use crate::processes::{Fleet, err, out, until};
+use crate::processes::{Fleet, Process, err, out, until};
 
 /// What a robot does, and where it is.
 fn robot(fleet: &Fleet, name: &str) -> (String, f64) {
@@ -92,12 +92,11 @@ fn a_lost_robot_is_named_and_its_task_is_given_to_another() {
     fleet.robots.remove(0).signal("KILL");
     until("it is gone", || (fleet.alive() == 1).then_some(()));
 
-    // Nobody waits for it for ever, and what it has is said.
-    let begun = Instant::now();
-    let output = fleet.ctl(&["drain", "--all", "--wait"]);
-    let said = err(&output);
-    assert!(begun.elapsed() < Duration::from_secs(20), "{:?}", begun.elapsed());
-    assert_eq!(output.status.code(), Some(4), "{said}");
+    // Nobody waits for it for ever, and what it has is said. The test gives up long before this time-out could end the wait.
+    let mut drain = fleet.command("fleetctl");
+    drain.args(["--timeout", "3600", "drain", "--all", "--wait"]);
+    let (code, said) = Process(drain.spawn().unwrap()).end();
+    assert_eq!(code, Some(4), "{said}");
     assert!(
         said.contains("robot-1 is silent, and still has t, u") && said.contains("fleetctl reopen"),
         "{said}"

@@ -5,7 +5,8 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use super::Served;
-use crate::processes::{folder, program};
+use crate::left_out::is_timed;
+use crate::processes::{LONG, folder, program};
 
 #[test]
 fn no_crowd_of_clients_silences_the_probes() {
@@ -18,6 +19,8 @@ fn no_crowd_of_clients_silences_the_probes() {
         stream.write_all(request.as_bytes()).unwrap();
         stream
     };
+    // Less than the ten seconds after which the server closes a silent connection in any case.
+    let patience = if is_timed() { Duration::from_secs(7) } else { LONG };
     for request in [
         "",
         "GET /healthz HTTP/1.1\r\nHost: robot\r\n\r\n",
@@ -26,8 +29,7 @@ fn no_crowd_of_clients_silences_the_probes() {
     ] {
         let _crowd = Vec::from_iter((0..300).map(|_| send(request)));
         let (mut probe, mut answer) = (send("GET /healthz HTTP/1.0\r\n\r\n"), String::new());
-        // Less than the ten seconds after which the server closes a silent connection in any case.
-        probe.set_read_timeout(Some(Duration::from_secs(7))).unwrap();
+        probe.set_read_timeout(Some(patience)).unwrap();
         probe.read_to_string(&mut answer).expect(request);
         assert!(answer.ends_with("\r\n\r\nok\n"), "{request}: {answer}");
     }
