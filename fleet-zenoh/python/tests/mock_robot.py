@@ -20,6 +20,7 @@ import fleet
 
 HERE = Path(__file__).resolve().parent
 WITHIN = 20.0  # seconds for what must happen
+BRIEF = 2.0  # seconds of a command that is to expire, but must first begin on a busy machine
 WELCOME = {"welcome": 1, "robot": "r", "stopping": 0.5, "speed": 1.0, "at": [2.0, 7.0, 0.0]}
 GOAL = {"x": 4.0, "y": 7.0}
 JOB = {"name": "pallet-9", "stop": 0, "epoch": 1, "service": 0.0, "load": [5.0], "task": {}}

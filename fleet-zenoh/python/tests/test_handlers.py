@@ -5,7 +5,7 @@ import signal
 import time
 
 import fleet
-from mock_robot import HERE, Case, until
+from mock_robot import BRIEF, HERE, Case, until
 
 
 class Async(Case):
@@ -16,11 +16,11 @@ class Async(Case):
                 self.events.append("moves")
                 await asyncio.sleep(100)
             finally:
-                await asyncio.sleep(0.6)  # past the expiry
+                await asyncio.sleep(BRIEF + 0.1)  # past the expiry
                 self.events.append("stands")
 
         self.start()
-        self.command("drive", 0.5)
+        self.command("drive", BRIEF)
         self.happens("moves")
         self.halt()
         self.halt()
@@ -60,7 +60,7 @@ class Async(Case):
             self.events.append("goes on")
 
         self.start()
-        self.command("drive", 0.4)
+        self.command("drive", BRIEF)
         until(lambda: self.events == ["halt", "halt"])
         self.no_answer()
         gate.set()
@@ -254,10 +254,10 @@ class Frozen(Case):
         body = self.spawn("-c", FROZEN, FLEET_BODY_SOCKET=self.path)
         self.accept()
         for count, action in enumerate(("step", "gathered", "plain"), 1):
-            self.command("work", 0.5, action=action)
+            self.command("work", BRIEF, action=action)
             until(lambda count=count: len(self.printed()) == count)
-            self.send({"do": "continue", "id": self.id, "seq": self.state["seq"], "for": 0.55})
-            time.sleep(0.6)
+            self.send({"do": "continue", "id": self.id, "seq": self.state["seq"], "for": BRIEF + 0.05})
+            time.sleep(BRIEF + 0.1)
             body.send_signal(signal.SIGCONT)
             self.assertEqual(self.answer(), {"is": "expired"}, action)
             self.assertEqual(self.printed(), ["freezes"] * count)
@@ -282,13 +282,13 @@ class Cart(Case):
     def test_a_frozen_cart_moves_no_longer_than_its_command_and_no_faster_than_the_limit(self):
         self.accept(speed=100)
         self.send({"do": "configure", "speed_limit": 1, "parameters": {}})
-        self.command("drive", 0.5, x=1000)
+        self.command("drive", BRIEF, x=1000)
         self.state_with(lambda state: state["pose"][0] > 2)
         self.cart.send_signal(signal.SIGSTOP)
-        time.sleep(0.7)
+        time.sleep(BRIEF + 0.2)
         self.cart.send_signal(signal.SIGCONT)
         self.assertEqual(self.answer()["is"], "expired")
-        self.assertLessEqual(self.state["pose"][0], 2.5)
+        self.assertLessEqual(self.state["pose"][0], 2 + BRIEF)
 
     def test_sigterm_stops_the_work_and_answers_it(self):
         self.accept()

@@ -7,7 +7,7 @@ from fractions import Fraction
 from unittest import skipUnless
 
 import fleet
-from mock_robot import GOAL, WELCOME, WITHIN, Case, until
+from mock_robot import BRIEF, GOAL, WELCOME, WITHIN, Case, until
 
 try:
     import numpy
@@ -149,7 +149,7 @@ class Expiry(Case):
         gate = self.gate()
         self.robot.work(lambda job: self.events.append(job) or (gate.wait() and job.permit()))
         self.start()
-        self.command("work", 0.4)
+        self.command("work", BRIEF)
         job = until(lambda: self.events)[0]
         until(lambda: job.stopped)
         self.send({"do": "continue", "id": 1, "seq": 1, "for": 100}, {"error": "mark"})

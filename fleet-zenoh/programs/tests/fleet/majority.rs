@@ -1,12 +1,12 @@
 //! What people are told when nobody can do what they want.
 
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use fleet_deploy::answers;
 
 use crate::processes::{
-    Fleet, Process, err, fed, folder, free_port, out, program, three_orchestrators, until,
+    Fleet, Process, err, fed, folder, free_port, out, program, three_orchestrators, until, until_ok,
 };
 
 /// Three orchestrators of which one is up, with `more` at the end of its settings file.
@@ -29,6 +29,14 @@ fn ctl(file: &std::path::Path, arguments: &[&str]) -> Command {
     command
 }
 
+/// What `fleetctl` does once it gets an answer. On a busy machine its short time-out can end before the first one.
+#[track_caller]
+fn answered(mut ask: impl FnMut() -> Output) -> Output {
+    until("it is answered", || {
+        Some(ask()).filter(|output| output.status.code() != Some(3))
+    })
+}
+
 #[test]
 fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_new_tasks() {
     let (file, _first) = one_of_three("majority", "");
@@ -45,10 +53,12 @@ fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_ne
         "{said}"
     );
     let id = said.split("--retry ").nth(1).unwrap().lines().next().unwrap();
-    let output = fed(
-        &mut ctl(&file, &["submit", "--timeout", "1", "--retry", id]),
-        tasks,
-    );
+    let output = answered(|| {
+        fed(
+            &mut ctl(&file, &["submit", "--timeout", "1", "--retry", id]),
+            tasks,
+        )
+    });
     assert_eq!(output.status.code(), Some(4), "{}", err(&output));
     let output = ctl(&file, &["list", "--json"]).output().unwrap();
     let list: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -67,9 +77,8 @@ fn an_orchestrator_with_an_empty_disk_neither_leads_nor_says_that_all_is_done() 
         output.status.success().then(|| out(&output))
     });
     assert!(status.contains("not ready"), "{status}");
-    let output = ctl(&file, &["watch", "--until-done", "--timeout", "3"])
-        .output()
-        .unwrap();
+    let mut watch = ctl(&file, &["watch", "--until-done", "--timeout", "3"]);
+    let output = answered(|| watch.output().unwrap());
     assert_eq!(output.status.code(), Some(4), "{}", err(&output));
 }
 
@@ -86,14 +95,14 @@ fn who_names_another_fleet_is_told_which_there_are() {
         "--connect",
         &fleet.endpoint,
     ]);
-    let output = command.output().unwrap();
-    assert!(
-        output.status.code() == Some(3)
-            && err(&output).contains("wrong fleet: ")
-            && err(&output).contains("right"),
-        "{}",
-        err(&output)
-    );
+    // On a busy machine the short time-out can end before there is a link.
+    until_ok("the other fleet is named", || {
+        let output = command.output().unwrap();
+        let said = err(&output);
+        assert_eq!(output.status.code(), Some(3), "{said}");
+        let is_named = said.contains("wrong fleet: ") && said.contains("right");
+        is_named.then_some(()).ok_or(said)
+    });
 }
 
 #[test]

@@ -405,10 +405,16 @@ fn certificates_are_explained_by_their_fleet_hosts_and_holders() {
         &["fleet names-certs"],
     );
     let by_name = endpoint.replace("127.0.0.1", "localhost");
-    let mismatch = ctl(&format!(
-        "--certs certs/anna --connect {by_name} --timeout 3 status"
-    ));
-    has(&mismatch, &["is for 127.0.0.1, not for localhost"]);
+    // On a busy machine the short time-out can end before the handshake.
+    let mismatch = until_ok("the mismatch is named", || {
+        let said = ctl(&format!(
+            "--certs certs/anna --connect {by_name} --timeout 3 status"
+        ));
+        match said.contains("is for 127.0.0.1, not for localhost") {
+            true => Ok(said),
+            false => Err(said),
+        }
+    });
 
     let issued = ctl(&format!("certs --authority authority issue robot {ROBOT}"));
     let listed = ctl("certs --authority authority list");
