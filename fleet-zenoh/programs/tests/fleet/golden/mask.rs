@@ -2,6 +2,8 @@
 
 use serde_json::Value;
 
+use super::epochs;
+
 /// Keys below which numbers and digits vary.
 const NUMBERS: &str = "submitted opened closed now heard round_trip longest jitter loss silence outage bytes_per_second \
                        frames_dropped arrive end issued expires cost second terms bids request turn_in headings";
@@ -54,6 +56,7 @@ fn mask(value: &mut Value, varies: bool) {
                     ("checks", Value::Array(checks)) => checks.retain(|check| check["name"] == CHECK),
                     // A number of tasks has this key too.
                     ("submitted", count) if count.is_u64() => mask(count, varies),
+                    ("epoch", epoch) if !varies => epochs::mask(epoch),
                     ("at", moment) if !moment.is_array() => mask(moment, true),
                     ("seconds", time) if is_user => mask(time, true),
                     (key, _) if has(VALUES, key) => *field = "varies".into(),

@@ -1,5 +1,6 @@
 //! Holds the programs to the transcripts in `fleet-core/site/tests/golden`. The README there explains their lines.
 
+mod epochs;
 mod mask;
 mod page;
 mod stage;
@@ -9,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::processes::{Build, until_ok};
+use epochs::Epochs;
 use stage::Stage;
 
 /// How long a state may take to become the recorded one, once the awaited text is there.
@@ -46,6 +48,7 @@ fn play(name: &str) {
     let mut stage = Stage::new(name, recorder.clone().map_or(Build::This, Build::Earlier));
     let text = fs::read_to_string(&path).unwrap();
     let (mut lines, mut recorded) = (text.lines().peekable(), String::new());
+    let mut epochs = Epochs::default();
     while let Some(line) = lines.next() {
         let outputs = std::iter::from_fn(|| lines.next_if(|line| line.starts_with('=')));
         let expected: Vec<String> = outputs.map(|line| line[1..].trim().to_owned()).collect();
@@ -75,7 +78,12 @@ fn play(name: &str) {
         });
         match recorder {
             Some(_) => recorded.extend(output.iter().map(|line| format!("= {line}\n"))),
-            None => assert_eq!(masked(&output), masked(&expected), "{name}.txt: {line}"),
+            None => {
+                assert_eq!(masked(&output), masked(&expected), "{name}.txt: {line}");
+                if let Err(problem) = epochs.compare(&expected, &output) {
+                    panic!("{name}.txt: {line}: {problem}");
+                }
+            }
         }
     }
     if recorder.is_some() {

@@ -59,10 +59,6 @@ impl Stage {
                 let fits = |news: &&String| rest.split(' ').all(|part| news.contains(part));
                 output = until(step, || self.news.lock().unwrap().iter().find(fits).cloned());
             }
-            "logged" => until(step, || {
-                let log = fs::read_to_string(self.folder.join(format!("{first}.err"))).ok()?;
-                log.contains(text).then_some(())
-            }),
             "read" => output = fs::read_to_string(self.folder.join(first)).unwrap_or_default(),
             _ => panic!("no such step: {step}"),
         }
