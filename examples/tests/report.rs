@@ -20,6 +20,9 @@ use fleet_examples::scenario::Scenario;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+/// Only a browser that hangs takes so long, however busy the machine is.
+const PATIENCE: Duration = Duration::from_secs(600);
+
 const HOSTILE: &str = r#"</script><img src=x onerror="document.title='owned'"> & 'it' {{data}}"#;
 
 fn robot(number: usize, y: f64) -> RobotTrack {
@@ -320,10 +323,9 @@ fn browser() -> Option<PathBuf> {
             "no browser: {advice}"
         );
         // Past the capture of the test harness, so that it is seen.
-        let _ = writeln!(
-            std::io::stderr(),
-            "report: left out the test in a browser, found none; {advice}"
-        );
+        let thread = std::thread::current();
+        let test = thread.name().unwrap_or_default();
+        let _ = writeln!(std::io::stderr(), "left out: {test}: no browser; {advice}");
     }
     browser
 }
@@ -368,7 +370,7 @@ fn document(browser: &Path, page: &Path, hash: &str, width: u32) -> String {
         .stderr(Stdio::null())
         .spawn()
         .expect("the browser starts");
-    let end = Instant::now() + Duration::from_secs(90);
+    let end = Instant::now() + PATIENCE;
     while child.try_wait().expect("the browser is our child").is_none() {
         if Instant::now() > end {
             child.kill().expect("the browser is our child");
@@ -491,4 +493,113 @@ fn a_browser_shows_a_real_run() {
             assert!(dom.contains(event), "no {event:?}");
         }
     }
+}
+
+/// Reads six pixels in a row at each spot, which is one period of the hatching, and names what they show.
+const PROBE: &str = r##"
+const pen = mapCanvas.getContext("2d");
+root.dataset.ground = SPOTS.map(([level, x, y]) => {
+  const at = [toX(x + (data.levels[level]?.shift ?? 0)), toY(y)].map((pixels) => Math.round(pixels * devicePixelRatio));
+  const bytes = [...pen.getImageData(at[0] - 3, at[1], 6, 1).data];
+  const pixels = bytes.map((byte) => byte.toString(16).padStart(2, "0")).join("").match(/.{8}/g);
+  const painted = pixels.filter((pixel) => pixel !== "00000000").length;
+  if (painted === 0) return "free";
+  if (painted < pixels.length) return "hatched";
+  return new Set(pixels).size === 1 ? `#${pixels[0]}` : pixels.join("/");
+}).join(" ");
+"##;
+/// The colour of walls in the light theme, and in the dark one.
+const WALL: [&str; 2] = ["#c9d0d8ff", "#3a4653ff"];
+
+/// What the map of a report shows at each level, x and y: `free` where the floor shows through, `hatched`, or a colour.
+fn ground(browser: &Path, page: &Path, theme: &str, spots: &[(usize, f64, f64)]) -> Vec<String> {
+    let probe = PROBE.replace("SPOTS", &serde_json::json!(spots).to_string());
+    let html = fs::read_to_string(page).expect("the report");
+    // The script keeps its names to itself, so the probe goes inside.
+    let (script, rest) = html.rsplit_once("})();").expect("the end of the script");
+    let probed = page.with_file_name("probed.html");
+    fs::write(&probed, [script, "{", &probe, "}})();", rest].concat()).expect("the scratch directory");
+    let dom = document(browser, &probed, &format!("#theme={theme}&t=0"), 1400);
+    let shown = status(&dom);
+    assert!(!shown.contains("data-error"), "{shown}");
+    let (_, rest) = shown.split_once(r#"data-ground=""#).expect(shown);
+    let (ground, _) = rest.split_once('"').expect(shown);
+    ground.split(' ').map(str::to_owned).collect()
+}
+
+#[test]
+fn a_browser_paints_each_obstacle_as_a_wall() {
+    let Some(browser) = browser() else { return };
+    let dir = Scratch::new();
+    let page = dir.0.join("run.html");
+    let mut report = Report::new("Walls");
+    report.map = Some(MapPicture {
+        columns: 7,
+        rows: [".@#OTW.", ".......", "......."].map(str::to_owned).to_vec(),
+        cell: 1.0,
+    });
+    write(&page, &report).expect("the scratch directory");
+    let top_row = (0..7).map(|column| (0, f64::from(column) + 0.5, 2.5));
+    let spots: Vec<_> = top_row.chain([(0, 3.5, 1.5)]).collect();
+    for (theme, wall) in [("light", WALL[0]), ("dark", WALL[1])] {
+        assert_eq!(
+            ground(&browser, &page, theme, &spots),
+            ["free", wall, wall, wall, wall, wall, "free", "free"]
+        );
+    }
+}
+
+/// Runs `simulate` on a scenario, and returns the path of its report.
+fn simulated(folder: &Path, scenario: &Path) -> PathBuf {
+    let scenario = scenario.to_str().expect("a path in UTF-8");
+    let ended = crate::program::run("simulate", folder, &[scenario, "--report", "run.html"]);
+    assert_eq!(ended.code, Some(0), "{}", ended.err);
+    folder.join("run.html")
+}
+
+#[test]
+fn a_browser_shows_the_walls_of_a_simulated_grid() {
+    let Some(browser) = browser() else { return };
+    let folder = crate::program::folder("grid");
+    let map = "type octile\nheight 3\nwidth 5\nmap\n...@T\n.....\n.....\n";
+    let scenario = "map = 'hall.map'\n[[robots]]\nat = [[0, 0]]\n[[task]]\nstops = [[1, 0]]\n";
+    for (name, text) in [("hall.map", map), ("run.toml", scenario)] {
+        fs::write(folder.join(name), text).expect("the folder of the test");
+    }
+    let page = simulated(&folder, &folder.join("run.toml"));
+    let spots = [(0, 3.5, 2.5), (0, 4.5, 2.5), (0, 3.5, 0.5)];
+    assert_eq!(
+        ground(&browser, &page, "light", &spots),
+        [WALL[0], WALL[0], "free"]
+    );
+}
+
+#[test]
+fn a_browser_shows_the_walls_and_keep_out_areas_of_each_level() {
+    let Some(browser) = browser() else { return };
+    let folder = crate::program::folder("levels");
+    // Four by two cells of 4 m, from (-8, -4). One cell of the top row is occupied.
+    for (name, column) in [("ground", 1), ("upper", 2), ("mask", 3)] {
+        let mut pixels = [254; 8];
+        pixels[column] = 0;
+        let image = [b"P5\n4 2\n255\n".as_slice(), &pixels].concat();
+        let yaml = format!(
+            "image: {name}.pgm\nresolution: 4\norigin: [-8, -4, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.196\n"
+        );
+        fs::write(folder.join(format!("{name}.pgm")), image).expect("the folder of the test");
+        fs::write(folder.join(format!("{name}.yaml")), yaml).expect("the folder of the test");
+    }
+    let site = "[[levels]]\nname = 'ground'\nfile = 'ground.yaml'\n\
+                [[levels]]\nname = 'upper'\nfile = 'upper.yaml'\nkeep_out = 'mask.yaml'\n";
+    let scenario = "map = 'site.toml'\n[[robots]]\nat = [{ x = -6, y = -2 }]\n\
+                    [[task]]\nstops = [{ x = -2, y = -2 }]\n";
+    for (name, text) in [("site.toml", site), ("run.toml", scenario)] {
+        fs::write(folder.join(name), text).expect("the folder of the test");
+    }
+    let page = simulated(&folder, &folder.join("run.toml"));
+    let spots = [0, 1].map(|level| [-2.0, 2.0, 6.0].map(|x| (level, x, 2.0)));
+    assert_eq!(
+        ground(&browser, &page, "light", &spots.concat()),
+        [WALL[0], "free", "free", "free", WALL[0], "hatched"]
+    );
 }

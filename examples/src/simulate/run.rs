@@ -19,7 +19,7 @@ use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 use super::watch::{Progress, Watcher};
 use crate::program::errln;
-use crate::report::{self, Report};
+use crate::report::{self, MapPicture, Report};
 use crate::run::{self, Choices, Recorder, Summary};
 use crate::scenario::{Operations, Reveal, Scenario};
 
@@ -214,6 +214,10 @@ impl Run {
         let mut report = run::report(&input.scenario, recorder, &self.sim, summary);
         let traffic = self.traffic(input);
         traffic.add_to(&mut report);
+        if let Some(site) = site {
+            // The floor of the scenario does not tell keep-out areas from walls.
+            report.map = Some(MapPicture::of_site(site.map()).0);
+        }
         Page {
             report,
             waits: traffic.places().to_vec(),

@@ -14,6 +14,7 @@ mod day;
 mod history;
 pub mod http;
 mod origin;
+mod picture;
 mod reasons;
 pub mod report;
 mod routes;

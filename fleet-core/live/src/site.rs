@@ -1,11 +1,13 @@
 //! What the page loads once: the floor, and what the server can do.
 
-use fleet_core::travel::{Cell, GridMap};
+use fleet_core::travel::GridMap;
 use fleet_core::{Config, Point, Terms};
 use fleet_maps::SiteMap;
 use fleet_site::events::Map;
-use serde::Serialize;
+use serde::ser::SerializeStruct;
+use serde::{Serialize, Serializer};
 
+use crate::picture::MapPicture;
 use crate::shapes::{Position, position};
 
 /// The page gets at most this many named places. An operator can still type the names of the others.
@@ -21,22 +23,29 @@ pub struct Site {
     chargers: Vec<[f64; 2]>,
     size: Option<usize>,
     speed: Option<f64>,
-    map: Option<Floor>,
+    map: Option<PlacedPicture>,
     places: Vec<(String, Position)>,
     levels: Vec<Level>,
     #[serde(skip_serializing_if = "Option::is_none")]
     radius: Option<f64>,
 }
 
-/// The picture of the floor.
-#[derive(Clone, Debug, Serialize)]
-struct Floor {
-    bottom: f64,
-    cell: f64,
-    columns: u32,
-    left: f64,
-    /// A `.` for each free cell, a `k` for each one in a keep-out area, and a `#` for each other one.
-    rows: Vec<String>,
+/// The picture of the floor, and where its lower left corner is.
+#[derive(Clone, Debug)]
+struct PlacedPicture(MapPicture, Point);
+
+impl Serialize for PlacedPicture {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let PlacedPicture(MapPicture { columns, rows, cell }, corner) = self;
+        // By hand, because `flatten` cannot keep the keys in the order of the alphabet.
+        let mut map = serializer.serialize_struct("PlacedPicture", 5)?;
+        map.serialize_field("bottom", &corner.y())?;
+        map.serialize_field("cell", cell)?;
+        map.serialize_field("columns", columns)?;
+        map.serialize_field("left", &corner.x())?;
+        map.serialize_field("rows", rows)?;
+        map.end()
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -74,15 +83,15 @@ impl Site {
 
     /// Sets the picture of the floor, with its lower left corner.
     pub fn set_floor(&mut self, grid: &GridMap, corner: Point) {
-        self.paint(grid, None, corner);
+        self.map = Some(PlacedPicture(MapPicture::of_grid(grid), corner));
     }
 
     /// Sets the floor, the keep-out areas, the places, the levels and the radius of robots from a map. The positions of the
     /// fleet count from `origin` on that map. At a site that is (0, 0).
     pub fn set_map(&mut self, map: &SiteMap, origin: Point) {
         let moved = |point: Point| Point::new(point.x() - origin.x(), point.y() - origin.y());
-        let (grid, corner) = map.sketch();
-        self.paint(&grid, Some(&map.sketch_of_keep_out()), moved(corner));
+        let (picture, corner) = MapPicture::of_site(map);
+        self.map = Some(PlacedPicture(picture, moved(corner)));
         self.set_places(map.places().map(|(name, point)| (name, moved(point))));
         let level = |(name, from, shift): (String, f64, f64)| Level {
             name,
@@ -97,26 +106,6 @@ impl Site {
     /// Sets the radius of the disc around a robot, in metres. The page draws it as the footprint.
     pub fn set_radius(&mut self, radius: f64) {
         self.radius = Some(radius);
-    }
-
-    fn paint(&mut self, grid: &GridMap, keep_out: Option<&GridMap>, corner: Point) {
-        let cell = |column, row| match (Cell { column, row }) {
-            cell if grid.is_free(cell) => '.',
-            cell if keep_out.is_some_and(|keep_out| !keep_out.is_free(cell)) => 'k',
-            _ => '#',
-        };
-        let row = |row| {
-            (0..grid.width())
-                .map(|column| cell(column, row))
-                .collect::<String>()
-        };
-        self.map = Some(Floor {
-            columns: grid.width(),
-            rows: (0..grid.height()).map(row).collect(),
-            cell: grid.cell_size(),
-            left: corner.x(),
-            bottom: corner.y(),
-        });
     }
 
     /// Sets the named places.

@@ -2,8 +2,6 @@
 
 const ALL_LEVELS = -1;
 let shownLevel = 0;
-// The keep-out areas, in cells from the upper left corner. `null` if the map has none.
-let keepOut = null;
 
 const wallsLeft = () => data.map.left;
 const isWithin = ({ left, bottom, right, top }, [x, y]) => x >= left && x <= right && y >= bottom && y <= top;
@@ -17,12 +15,8 @@ function wholeMap() {
 }
 
 function takeFloor() {
-  walls = keepOut = null;
-  if (!data.map) return;
-  data.map.rows.forEach((row, y) => {
-    for (const run of row.matchAll(/k+/g)) (keepOut ??= new Path2D()).rect(run.index, y, run[0].length, 1);
-  });
-  showLevel(shownLevel < data.levels.length ? shownLevel : 0);
+  readMap();
+  if (data.map) showLevel(shownLevel < data.levels.length ? shownLevel : 0);
 }
 
 function showLevel(level) {
@@ -65,26 +59,4 @@ function clipToLevel(context) {
   context.beginPath();
   context.rect(toX(area.left), 0, (area.right - area.left) * mapView.scale, mapView.height);
   context.clip();
-}
-
-// Hatched, so that they do not look like walls.
-function drawKeepOut(context) {
-  if (!keepOut) return;
-  const size = data.map.cell * mapView.scale;
-  const path = new Path2D();
-  path.addPath(keepOut, new DOMMatrix([size, 0, 0, size, toX(data.map.left), toY(area.top)]));
-  context.save();
-  Object.assign(context, { fillStyle: hatching(), globalAlpha: 0.5 });
-  context.fill(path);
-  context.restore();
-}
-
-function hatching() {
-  if (!patterns.has("keep out")) {
-    const pen = new OffscreenCanvas(6, 6).getContext("2d");
-    pen.fillStyle = colours.critical;
-    for (let k = 0; k < 6; k += 1) pen.fillRect(k, 5 - k, 1, 1);
-    patterns.set("keep out", pen.createPattern(pen.canvas, "repeat"));
-  }
-  return patterns.get("keep out");
 }

@@ -40,7 +40,6 @@ function drawMap(context, width, height) {
   context.save();
   clipToLevel(context);
   drawGround(context);
-  drawKeepOut(context);
   drawResources(context, state.fleet?.resources ?? []);
   drawTraffic(context);
   context.fillStyle = colours.muted;

@@ -9,6 +9,8 @@ use std::fmt::Display;
 use fleet_core::Priority;
 use serde::{Deserialize, Serialize};
 
+use crate::picture::MapPicture;
+
 /// Everything that the HTML report of one run shows. Times are seconds since the run began.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(default)]
@@ -82,18 +84,6 @@ pub struct SummaryGroup {
     pub title: String,
     /// The results in the group, one for each row.
     pub rows: Vec<Fact>,
-}
-
-/// A grid map, as in a MovingAI `.map` file.
-#[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
-pub struct MapPicture {
-    /// How many cells a row has.
-    pub columns: usize,
-    /// One character a cell, the top row first: `.` is free, anything else an obstacle. The cell in column `c` of row
-    /// `r` has its centre at `x = (c + 0.5) * cell`, `y = (rows.len() - r - 0.5) * cell` from the map's corner.
-    pub rows: Vec<String>,
-    /// The side of a cell in metres.
-    pub cell: f64,
 }
 
 /// A rectangle of the plane.

@@ -161,6 +161,7 @@ function mapTip(px, py) {
 }
 
 function startMap() {
+  readMap();
   for (const [name, text] of Object.entries(STATES)) {
     counters[name] = el("b", {}, "0");
     $("state-legend").append(legendItem(name, SYMBOLS[name] ?? "round", text, counters[name]));
@@ -171,6 +172,7 @@ function startMap() {
   }
   $("priority-legend").append(legendItem("normal", "diamond hollow", "Task under way"));
   if (data.chargers.length) $("priority-legend").append(legendItem("to_charger", "box", "Charger"));
+  if (keepOut) $("priority-legend").append(legendItem("critical", "hatch", "Keep out"));
   sizeMap();
   fitMap();
   surface(mapCanvas, drawMap);

@@ -26,6 +26,7 @@ mod json;
 mod moved;
 mod thin;
 
+pub use crate::picture::MapPicture;
 pub use data::*;
 pub(crate) use html::write_of_site;
 pub use html::{grouped, render, write, write_with};

@@ -27,7 +27,7 @@ impl RunLog {
         report
             .summary
             .extend(ResourceFigures::groups(&self.resource_figures(teller.end)));
-        report.map = map.map(picture);
+        report.map = map.map(MapPicture::of_grid);
         report.duration = teller.end;
         report.terms = Terms::default()
             .named()
@@ -60,15 +60,6 @@ fn subtitle(results: &Results) -> String {
         results.tasks.submitted,
         clock(results.duration)
     )
-}
-
-fn picture(map: &GridMap) -> MapPicture {
-    let rows = map.to_text().lines().skip(4).map(str::to_owned).collect();
-    MapPicture {
-        columns: map.width() as usize,
-        rows,
-        cell: map.cell_size(),
-    }
 }
 
 struct Teller<'a> {

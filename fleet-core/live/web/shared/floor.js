@@ -4,8 +4,19 @@ const SYMBOLS = { broken: "cross", cut_off: "ring" };
 const mapCanvas = $("map");
 const mapView = { follow: false, zoom: 1, x: 0, y: 0, scale: 1, width: 0, height: 0 };
 
-// The obstacles, one pixel a cell; drawn anew only when the theme changes.
+// The walls, one pixel a cell; drawn anew only when the theme changes.
 let walls = null;
+// The keep-out areas, in cells from the upper left corner. `null` if the map has none.
+let keepOut = null;
+
+// Call this whenever `data.map` is new. In its rows `.` is free, `k` is a keep-out area, and anything else is a wall.
+function readMap() {
+  walls = keepOut = null;
+  data.map?.rows.forEach((row, y) => {
+    for (const run of row.matchAll(/k+/g)) (keepOut ??= new Path2D()).rect(run.index, y, run[0].length, 1);
+  });
+}
+
 function wallPicture() {
   if (walls && walls.colour === colours.wall) return walls;
   const { columns, rows } = data.map;
@@ -15,12 +26,7 @@ function wallPicture() {
   const pen = walls.getContext("2d");
   pen.fillStyle = colours.wall;
   rows.forEach((row, y) => {
-    for (let x = 0; x < row.length; x += 1) {
-      if (row[x] !== "#") continue;
-      const from = x;
-      while (x + 1 < row.length && row[x + 1] === "#") x += 1;
-      pen.fillRect(from, y, x - from + 1, 1);
-    }
+    for (const run of row.matchAll(/[^.k]+/g)) pen.fillRect(run.index, y, run[0].length, 1);
   });
   return walls;
 }
@@ -59,6 +65,7 @@ function drawGround(context) {
     context.imageSmoothingEnabled = mapView.scale * data.map.cell < 1;
     const [w, h] = [data.map.columns * data.map.cell * mapView.scale, (area.top - area.bottom) * mapView.scale];
     context.drawImage(wallPicture(), toX(wallsLeft()), toY(area.top), w, h);
+    drawKeepOut(context);
   }
   context.strokeStyle = colours.line;
   context.strokeRect(toX(area.left) + 0.5, toY(area.top) + 0.5, (area.right - area.left) * mapView.scale - 1, (area.top - area.bottom) * mapView.scale - 1);
@@ -78,6 +85,28 @@ function drawGround(context) {
     context.lineTo(toX(x) - 1.5, toY(y) + 4);
     context.stroke();
   }
+}
+
+// Hatched, so that they do not look like walls.
+function drawKeepOut(context) {
+  if (!keepOut) return;
+  const size = data.map.cell * mapView.scale;
+  const path = new Path2D();
+  path.addPath(keepOut, new DOMMatrix([size, 0, 0, size, toX(wallsLeft()), toY(area.top)]));
+  context.save();
+  Object.assign(context, { fillStyle: hatching(), globalAlpha: 0.5 });
+  context.fill(path);
+  context.restore();
+}
+
+function hatching() {
+  if (!patterns.has("keep out")) {
+    const pen = new OffscreenCanvas(6, 6).getContext("2d");
+    pen.fillStyle = colours.critical;
+    for (let k = 0; k < 6; k += 1) pen.fillRect(k, 5 - k, 1, 1);
+    patterns.set("keep out", pen.createPattern(pen.canvas, "repeat"));
+  }
+  return patterns.get("keep out");
 }
 
 function diamond(context, x, y, size) {
