@@ -42,6 +42,8 @@ pub struct Target {
 ///
 /// Its [health](Body::health) says whether it has a pose and a charge, and whether Nav2 is active. Until it has a pose,
 /// [`pose`](Body::pose) is that of the settings.
+///
+/// It does not [stop by itself](Body::stops_by_itself): a server of ROS 2 goes on with a goal whose client has died.
 pub struct Ros2 {
     navigator: Navigator,
     worker: Option<Worker>,
@@ -291,6 +293,10 @@ impl Body for Ros2 {
 
     fn battery(&self) -> Option<f64> {
         self.charge
+    }
+
+    fn stops_by_itself(&self) -> bool {
+        false
     }
 
     fn health(&mut self) -> Vec<Status> {

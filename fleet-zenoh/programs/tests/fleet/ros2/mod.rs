@@ -1,5 +1,6 @@
 //! The programs with ROS 2 at the other end.
 
+mod commitments;
 mod rclpy;
 mod readiness;
 mod robot;
@@ -13,7 +14,7 @@ use fleet_zenoh::ros2::message::{Message, Pose, PoseStamped};
 use serde_json::Value;
 use zenoh::{Session, Wait};
 
-use crate::processes::{Fleet, Process, err, free_port, until};
+use crate::processes::{Fleet, Process, err, free_port, out, until, until_ok};
 use crate::stock;
 
 /// A fleet with one robot of ROS 2, behind a router with stock settings.
@@ -108,4 +109,26 @@ fn wait_for_phase(fleet: &Fleet, task: &str, phase: &str) {
     until(&format!("{task} is {phase}"), || {
         (fleet.task(task).0 == phase).then_some(())
     });
+}
+
+/// Waits until the list of tasks gives this reason.
+#[track_caller]
+fn wait_for_reason(fleet: &Fleet, reason: &str) {
+    until_ok(&format!("the list says {reason:?}"), || {
+        let list = out(&fleet.ctl(&["list"]));
+        list.contains(reason).then_some(()).ok_or(list)
+    });
+}
+
+#[track_caller]
+fn reopen(fleet: &Fleet, task: &str) {
+    let output = fleet.ctl(&["reopen", task]);
+    assert!(output.status.success(), "{}", err(&output));
+}
+
+/// A task that fails after its first work has begun waits for a person.
+#[track_caller]
+fn reopen_after_failure(fleet: &Fleet, task: &str, why: &str) {
+    wait_for_reason(fleet, &format!("{why}): it waits for this robot"));
+    reopen(fleet, task);
 }

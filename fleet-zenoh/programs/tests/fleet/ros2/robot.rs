@@ -12,7 +12,9 @@ use serde_json::Value;
 use zenoh::Wait;
 
 use super::server::{ABORTED, CANCELED, NAVIGATE, SUCCEEDED, Server, outcome, reply, service, target};
-use super::{AMCL, Site, amcl, client, settings, status_of_robot, submit, wait_for_phase};
+use super::{
+    AMCL, Site, amcl, client, reopen_after_failure, settings, status_of_robot, submit, wait_for_phase,
+};
 use crate::processes::{Fleet, LONG, Process, err, folder, free_port, program, until};
 use crate::stock;
 
@@ -189,10 +191,12 @@ fn an_action_does_the_work_at_each_stop() {
     );
     arrive();
     work.end(&work.next(true), ABORTED, "no pallet");
+    reopen_after_failure(&site.fleet, "t", "no pallet");
     arrive();
     let _open = work.result_request(&work.next(true));
     drop(work);
     let work = Server::new(&site.endpoint, "work");
+    reopen_after_failure(&site.fleet, "t", "restarted during the work");
     for stop in 0..2 {
         arrive();
         let goal = work.next(true);
@@ -266,7 +270,9 @@ fn a_service_does_the_work_or_fails_or_takes_too_long() {
     };
     submit(&site.fleet, "id,x,y,service\nt,1,0,900\n");
     reply(&next_call(), &outcome(0, "too heavy"));
+    reopen_after_failure(&site.fleet, "t", "too heavy");
     let _unanswered = next_call();
+    reopen_after_failure(&site.fleet, "t", "ros2.work_timeout");
     reply(&next_call(), &outcome(1, ""));
     wait_for_phase(&site.fleet, "t", "done");
     assert_eq!(
@@ -414,8 +420,9 @@ fn a_load_may_be_aboard_after_work_whose_outcome_nobody_knows() {
         assert!(load["certain"] == false && load["load"][0] == 4.0, "{load}");
     };
     order("slow");
-    // The robot knows that it has nothing, and so it tries again.
+    // The robot knows that it has nothing, and so it can try again without being cleared.
     work.end(&pick(&work), ABORTED, "no pallet");
+    reopen_after_failure(&site.fleet, "slow", "no pallet");
     let goal = pick(&work);
     work.agree_to_cancel(&goal);
     work.end(&goal, CANCELED, "");
