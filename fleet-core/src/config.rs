@@ -1,6 +1,5 @@
 //! The settings of a node, and the bounds on what it keeps and does.
 
-use alloc::collections::BTreeSet;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -19,6 +18,7 @@ use crate::objective::Objective;
 use crate::place::Place;
 use crate::quorum::Quorum;
 use crate::regime::Strategy;
+use crate::sorted::SortedSet;
 use crate::urgency::Scheme;
 
 /// The settings of a node. Start from [`Config::new`] and change the fields that differ.
@@ -382,7 +382,7 @@ impl Config {
         }
         for (field, set) in [("witnesses", &self.witnesses), ("successors", &self.successors)] {
             at_most(field, set.len(), limits::WITNESSES)?;
-            let mut seen = BTreeSet::new();
+            let mut seen = SortedSet::new();
             if let Some(twice) = set.iter().find(|witness| !seen.insert(**witness)) {
                 return Err(Invalid::new(field, Problem::Duplicate(twice.to_string())));
             }

@@ -29,6 +29,7 @@ use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::{Event, Output, Outside};
 use crate::resource::{Change, Purpose};
+use crate::sorted::Sort;
 use crate::time::Time;
 use crate::transport::Transport;
 use crate::travel::Travel;
@@ -277,7 +278,7 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             return;
         }
         // Entries first, so that one sync covers all. To write early does no harm, but to speak early would.
-        outputs.sort_by_key(|output| !matches!(output, Output::Store(_)));
+        outputs.order_by_key(|output| !matches!(output, Output::Store(_)));
         for output in outputs {
             match output {
                 Output::Store(entry) => self.append(&entry),

@@ -149,7 +149,7 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
-use domain::{action, details, random, stop_result};
+use domain::{action, details, random, sorted, stop_result};
 use domain::{
     bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
     time, waiting,

@@ -1,6 +1,5 @@
 //! The robots of a fleet, as a coordinator knows them.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -11,6 +10,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::message::{Activity, Heartbeat};
 use crate::place::Place;
 use crate::robot::Robot;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// A robot that has introduced itself to the coordinator.
@@ -32,7 +32,7 @@ pub struct Member {
     pub(crate) works_since: Option<Time>,
     free: (Place, Time),
     /// The tasks that it owns.
-    pub(crate) holds: BTreeSet<TaskId>,
+    pub(crate) holds: SortedSet<TaskId>,
     pub(crate) delay: Delay,
 }
 
@@ -144,7 +144,7 @@ impl HaltState {
 /// All robots that have reported, alive or not.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Members {
-    members: BTreeMap<RobotId, Member>,
+    members: SortedMap<RobotId, Member>,
     seats: Vec<RobotId>,
 }
 
@@ -240,7 +240,7 @@ impl Members {
             activity: Activity::Idle,
             works_since: None,
             free: (place, now),
-            holds: BTreeSet::new(),
+            holds: SortedSet::new(),
             delay: Delay::default(),
         };
         self.members.insert(id, member);

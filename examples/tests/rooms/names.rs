@@ -175,6 +175,8 @@ impl<'a> Names<'a> {
         match self.named(module, owner, &path) {
             // An alias such as `Result<T>` passes its argument on.
             Type::Holder(item) => item.or(argument()).held(),
+            _ if name == "SortedSet" => argument().held(),
+            _ if name == "SortedMap" => Type::Map(Box::new(argument()), Box::new(argument())),
             Type::Foreign if POINTERS.contains(&name) => argument(),
             Type::Foreign if HOLDERS.contains(&name) => argument().held(),
             Type::Foreign if name == "BTreeMap" => Type::Map(Box::new(argument()), Box::new(argument())),

@@ -5,7 +5,6 @@
 //! itself, with all that is more urgent already in its route and bound to be no later than it is there, or than it is
 //! due. So a plan that keeps [L1](crate::schedule) is a plan that keeps it afterwards.
 
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -17,6 +16,7 @@ use crate::objective::Objective;
 use crate::place::Place;
 use crate::schedule::job::{Job, Micros, NEVER};
 use crate::schedule::{Frozen, SPARE, Schedule};
+use crate::sorted::{Sort, SortedMap};
 use crate::standing::Urgency;
 use crate::travel::{Travel, way};
 
@@ -83,7 +83,7 @@ pub fn improve<T: Travel + ?Sized>(
         .map(|key| key as usize)
         .chain(plan.unserved.iter().map(|left| left.task));
     let mut left: Vec<usize> = known.filter(|task| !served[*task]).collect();
-    left.sort_unstable();
+    left.order();
     let unserved = left.into_iter().map(|task| Unserved {
         task,
         reasons: reasons(task, &jobs, problem, &schedules, travel),
@@ -154,7 +154,7 @@ impl Cluster<'_> {
         let ways = places.ways(travel)?;
         let ways_back = places.ways_back(&self.schedules, travel);
         let mut urgencies: Vec<Urgency> = movable.iter().map(|task| task.job.urgency()).collect();
-        urgencies.sort_unstable_by(|a, b| b.cmp(a));
+        urgencies.order_by(|a, b| b.cmp(a));
         urgencies.dedup();
         let mut robots: Vec<Robot> = Vec::with_capacity(frozen.len());
         for (robot, start) in starts.into_iter().enumerate() {
@@ -443,7 +443,7 @@ impl Tier<'_> {
 /// Places by number.
 #[derive(Default)]
 struct Places {
-    known: BTreeMap<Place, u32>,
+    known: SortedMap<Place, u32>,
     all: Vec<Place>,
 }
 
@@ -459,7 +459,7 @@ impl Places {
 
     /// For each schedule the metres from each place to its nearest charger. Empty if it need not reach one.
     fn ways_back<T: Travel + ?Sized>(&self, schedules: &[&Schedule], travel: &mut T) -> Vec<Arc<[f64]>> {
-        let mut known: BTreeMap<&[Place], Arc<[f64]>> = BTreeMap::new();
+        let mut known: SortedMap<&[Place], Arc<[f64]>> = SortedMap::new();
         let mut all = Vec::with_capacity(schedules.len());
         for schedule in schedules {
             let reach = schedule.reach();

@@ -12,7 +12,6 @@ mod seats;
 mod snapshot;
 mod team;
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 
@@ -31,6 +30,7 @@ use crate::load::Load;
 use crate::objective::Objective;
 use crate::robot::Robot;
 use crate::schedule::{Job, Schedule, Start};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::UtcTime;
@@ -120,13 +120,13 @@ pub struct Replanner {
     settings: Replanning,
     seats: Vec<Seat>,
     /// The index of each robot in `seats`.
-    places: BTreeMap<RobotId, usize>,
+    places: SortedMap<RobotId, usize>,
     /// By the number that schedules know them by.
-    tasks: BTreeMap<u32, KnownTask>,
-    numbers: BTreeMap<TaskId, u32>,
+    tasks: SortedMap<u32, KnownTask>,
+    numbers: SortedMap<TaskId, u32>,
     next: u32,
     /// Tasks that no schedule has.
-    waiting: BTreeSet<u32>,
+    waiting: SortedSet<u32>,
     /// Whose turn it is to be in the middle of the group that is searched.
     turn: usize,
     /// Whether the plan is mostly new, and much may be tried that costs more at first.
@@ -157,7 +157,7 @@ struct KnownTask {
     /// Whether its robot knows that it has it: then it costs something to give it to another one.
     settled: bool,
     /// Robots that failed at it: others are to have it.
-    barred: BTreeSet<RobotId>,
+    barred: SortedSet<RobotId>,
 }
 
 impl Replanner {
@@ -166,11 +166,11 @@ impl Replanner {
         Replanner {
             settings,
             seats: Vec::new(),
-            places: BTreeMap::new(),
-            tasks: BTreeMap::new(),
-            numbers: BTreeMap::new(),
+            places: SortedMap::new(),
+            tasks: SortedMap::new(),
+            numbers: SortedMap::new(),
             next: 0,
-            waiting: BTreeSet::new(),
+            waiting: SortedSet::new(),
             turn: 0,
             is_new: false,
         }
@@ -309,7 +309,7 @@ impl Replanner {
             after,
             bound,
             settled: true,
-            barred: BTreeSet::new(),
+            barred: SortedSet::new(),
         };
         self.tasks.insert(number, known);
         self.waiting.insert(number);
@@ -460,7 +460,7 @@ impl Replanner {
         self.search(budget, travel);
         self.disband(travel);
         let after = self.holders();
-        let keys: BTreeSet<u32> = before.keys().chain(after.keys()).copied().collect();
+        let keys: SortedSet<u32> = before.keys().chain(after.keys()).copied().collect();
         let change = |key: u32| {
             let (from, to) = (before.get(&key).copied(), after.get(&key).copied());
             let task = self.task(key)?.id();
@@ -469,7 +469,7 @@ impl Replanner {
         keys.into_iter().filter_map(change).collect()
     }
 
-    fn holders(&self) -> BTreeMap<u32, RobotId> {
+    fn holders(&self) -> SortedMap<u32, RobotId> {
         let of_seat = |seat: &Seat| {
             let robot = seat.robot.id();
             seat.schedule

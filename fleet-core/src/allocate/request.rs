@@ -1,6 +1,5 @@
 //! The search for a better plan, as a request that another thread or machine can answer.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -11,6 +10,7 @@ use super::replan::{Effort, Routes, Snapshot};
 use super::search::{Budget, Rounds};
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
+use crate::sorted::SortedSet;
 use crate::travel::Travel;
 
 /// The first byte of an encoded request or reply.
@@ -26,7 +26,7 @@ pub struct PlanRequest {
     pub(crate) number: u64,
     pub(crate) snapshot: Snapshot,
     /// The robots around which the plan has changed.
-    pub(crate) unsearched: BTreeSet<RobotId>,
+    pub(crate) unsearched: SortedSet<RobotId>,
     pub(crate) effort: Effort,
 }
 
@@ -36,7 +36,7 @@ pub struct PlanReply {
     pub(crate) number: u64,
     pub(crate) routes: Routes,
     /// The robots for which the budget did not last.
-    pub(crate) unsearched: BTreeSet<RobotId>,
+    pub(crate) unsearched: SortedSet<RobotId>,
 }
 
 impl PlanRequest {

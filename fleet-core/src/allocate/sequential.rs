@@ -8,6 +8,7 @@ use super::ways::{Bid, ByWays, Routes, cheapest};
 use crate::bid::Decline;
 use crate::objective::Cost;
 use crate::schedule::{Errand, Job, Schedule};
+use crate::sorted::Sort;
 use crate::travel::Travel;
 
 /// Plans by a sequential single-item auction (Lagoudakis et al. 2005, "Auction-based multi-robot routing").
@@ -64,7 +65,7 @@ pub fn sequential_auction<T: Travel + ?Sized>(problem: &Problem, rule: Rule, tra
 fn tiers(problem: &Problem) -> Vec<Vec<usize>> {
     let urgency = |task: &usize| problem.standings()[*task].urgency;
     let mut order: Vec<usize> = (0..problem.tasks().len()).collect();
-    order.sort_by_key(|task| core::cmp::Reverse(urgency(task)));
+    order.order_by_key(|task| core::cmp::Reverse(urgency(task)));
     order
         .chunk_by(|a, b| urgency(a) == urgency(b))
         .map(<[usize]>::to_vec)

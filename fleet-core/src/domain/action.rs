@@ -1,6 +1,5 @@
 //! Actions: what a robot does at a stop.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use core::fmt;
@@ -11,6 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::ability::Ability;
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
+use crate::sorted::SortedMap;
 
 /// What a robot does at a stop: a name such as `pick` or `open-valve`, and parameters.
 ///
@@ -30,7 +30,7 @@ use crate::limits;
 #[serde(try_from = "Unchecked")]
 pub struct Action {
     name: String,
-    parameters: BTreeMap<String, Parameter>,
+    parameters: SortedMap<String, Parameter>,
 }
 
 #[derive(Deserialize)]
@@ -38,7 +38,7 @@ pub struct Action {
 struct Unchecked {
     name: String,
     #[serde(default)]
-    parameters: BTreeMap<String, Parameter>,
+    parameters: SortedMap<String, Parameter>,
 }
 
 impl TryFrom<Unchecked> for Action {
@@ -61,7 +61,7 @@ impl Action {
         Ability::of_action(name)?;
         Ok(Action {
             name: name.into(),
-            parameters: BTreeMap::new(),
+            parameters: SortedMap::new(),
         })
     }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::action::Action;
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
+use crate::sorted::Sort;
 
 /// Frames and journals store this struct, so it gets no new field.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -37,7 +38,7 @@ impl Details {
                 ));
             }
         }
-        self.actions.sort_by_key(|(stop, _)| *stop);
+        self.actions.order_by_key(|(stop, _)| *stop);
         if let Some((stop, _)) = self.actions.last().filter(|(stop, _)| *stop >= stops) {
             let problem = Problem::Other("is for a stop that the task does not have");
             return Err(Invalid::new(format!("stops[{stop}].action"), problem));

@@ -23,6 +23,7 @@ pub(crate) mod random;
 pub(crate) mod record;
 pub(crate) mod regime;
 pub(crate) mod robot;
+pub(crate) mod sorted;
 pub(crate) mod standing;
 pub(crate) mod stop_result;
 pub(crate) mod task;

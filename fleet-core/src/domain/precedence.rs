@@ -1,6 +1,5 @@
 //! The order that tasks demand of each other with [`after`](crate::Task::after).
 
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -9,6 +8,7 @@ use petgraph::algo::{kosaraju_scc, toposort};
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use crate::ids::TaskId;
+use crate::sorted::SortedMap;
 
 /// Why tasks cannot be put in an order.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -73,7 +73,7 @@ pub fn order<'a>(
 /// The tasks, in the order given, with an edge from each to every task that it waits for.
 fn graph(tasks: &[(TaskId, &[TaskId])]) -> Result<Graph, PrecedenceError> {
     let mut graph = Graph::with_capacity(tasks.len(), 0);
-    let mut nodes = BTreeMap::new();
+    let mut nodes = SortedMap::new();
     for (task, _) in tasks {
         if nodes.insert(*task, graph.add_node(*task)).is_some() {
             return Err(PrecedenceError::Duplicate(*task));
@@ -113,7 +113,7 @@ fn knot(graph: &Graph) -> Vec<NodeIndex> {
 fn walk(graph: &Graph, knot: &[NodeIndex]) -> Vec<NodeIndex> {
     let mut inside = vec![false; graph.node_count()];
     knot.iter().for_each(|task| inside[task.index()] = true);
-    let (mut walk, mut seen) = (Vec::new(), BTreeMap::new());
+    let (mut walk, mut seen) = (Vec::new(), SortedMap::new());
     let mut at = knot.iter().min().copied();
     while let Some(task) = at {
         if let Some(start) = seen.insert(task, walk.len()) {

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::ids::NodeId;
+use crate::sorted::Sort;
 
 /// The witnesses of a fleet under one [edition](crate::Config::edition) of its settings, and which of them are a
 /// majority.
@@ -88,7 +89,7 @@ impl Quorum {
     pub fn majority_value<T: Ord + Copy>(&self, value: impl Fn(usize) -> Option<T>) -> Option<T> {
         let of = |set: &[NodeId]| {
             let mut values: Vec<T> = set.iter().filter_map(|node| value(self.seat(*node)?)).collect();
-            values.sort_unstable_by(|a, b| b.cmp(a));
+            values.order_by(|a, b| b.cmp(a));
             values.get(set.len() / 2).copied()
         };
         let present = of(&self.present)?;

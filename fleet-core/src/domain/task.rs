@@ -4,7 +4,6 @@ mod change;
 mod encoding;
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::ToString;
 use alloc::sync::Arc;
@@ -26,6 +25,7 @@ use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
 use crate::load::Load;
 use crate::place::Place;
+use crate::sorted::SortedSet;
 use crate::time::UtcTime;
 
 /// The importance of a task to people, as one of four classes. How it changes the order of work depends on the
@@ -342,7 +342,7 @@ impl Task {
     /// Returns whether this task and `other` are in the same team: both name the same tasks, themselves included.
     pub fn is_fellow_of(&self, other: &Task) -> bool {
         let all =
-            |task: &Task| -> BTreeSet<TaskId> { task.team().iter().copied().chain([task.id()]).collect() };
+            |task: &Task| -> SortedSet<TaskId> { task.team().iter().copied().chain([task.id()]).collect() };
         self.team().contains(&other.id()) && all(self) == all(other)
     }
 
@@ -562,7 +562,7 @@ fn check_window(spec: &TaskSpec) -> Result<(), Invalid> {
 /// Of other tasks that `task` names in a list: not too many, none twice, and not itself.
 fn check_others(field: &str, others: &[TaskId], limit: usize, task: TaskId) -> Result<(), Invalid> {
     at_most(field, others.len(), limit)?;
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     for (k, id) in others.iter().enumerate() {
         let wrong = if *id == task {
             Problem::Other("names the task itself")

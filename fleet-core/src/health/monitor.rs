@@ -1,6 +1,5 @@
 //! The checks of one node.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,6 +8,7 @@ use core::cmp::Ordering;
 use super::{Level, Restriction, Rule, Status};
 use crate::ability::Ability;
 use crate::invalid::{Invalid, Problem, at_most};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// Details of one status.
@@ -20,7 +20,7 @@ const DETAIL: usize = 48;
 /// The checks of one node. A reading costs O(log checks), each question O(checks).
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Monitor {
-    checks: BTreeMap<String, Check>,
+    checks: SortedMap<String, Check>,
 }
 
 #[derive(Clone, PartialEq, Debug)]

@@ -1,6 +1,6 @@
 //! The robot's side of ownership: asking for leases, and knowing until when it has them.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -10,6 +10,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::message::Refusal;
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// What a witness last said to a claim.
@@ -86,7 +87,7 @@ pub struct Claimant {
     first: u32,
     /// The asks that a lease may still count from: number and time.
     asks: VecDeque<(u32, Time)>,
-    leases: BTreeMap<TaskId, Lease>,
+    leases: SortedMap<TaskId, Lease>,
 }
 
 impl Claimant {
@@ -97,7 +98,7 @@ impl Claimant {
             length: terms.length(),
             first: 0,
             asks: VecDeque::new(),
-            leases: BTreeMap::new(),
+            leases: SortedMap::new(),
         }
     }
 

@@ -3,13 +3,14 @@
 //! A robot works at a stop only when a majority has stored its commitment. Each majority that could grant the task to
 //! another robot has a witness of that majority, which refuses if the commitment [bars](Commitment::bars) others.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::Entry;
 use super::commitment::{Commitment, Key};
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::sorted::SortedMap;
 use crate::time::{Time, UtcTime};
 
 /// A witness that asks so long for its memory and shares no commitment is of an earlier build, which has none.
@@ -21,7 +22,7 @@ pub(crate) struct Open {
     pub(crate) commitment: Commitment,
     stored: Time,
     /// The nodes that are known to have it, with their restart counts.
-    holders: BTreeMap<NodeId, u32>,
+    holders: SortedMap<NodeId, u32>,
     /// Since when the robot is heard, does not claim the task, and reports nothing new.
     pub(crate) unclaimed: Option<Time>,
     /// Whether people were told since then that the task waits for them.
@@ -32,13 +33,13 @@ pub(crate) struct Open {
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Commitments {
-    open: BTreeMap<Key, Open>,
+    open: SortedMap<Key, Open>,
     /// Those that are over. They are kept, so that a late copy does not bring them back.
-    over: BTreeMap<Key, Commitment>,
+    over: SortedMap<Key, Commitment>,
     /// The same, each with the time from which it is kept.
     leaving: VecDeque<(Time, Key)>,
     /// The witnesses that ask for their memory: under which restart count, and since when.
-    recovering: BTreeMap<NodeId, (u32, Time)>,
+    recovering: SortedMap<NodeId, (u32, Time)>,
 }
 
 impl Open {
@@ -118,7 +119,7 @@ impl Commitments {
         let open = self.open.entry(key).or_insert_with(|| Open {
             commitment: joined.clone(),
             stored: now,
-            holders: BTreeMap::new(),
+            holders: SortedMap::new(),
             unclaimed: None,
             is_told: false,
             stranded: 0,

@@ -6,12 +6,12 @@
 //! idea of a Merkle tree (Merkle 1987), with sums instead of hashes of hashes so that a change costs `DEPTH`
 //! additions.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 
 use crate::ids::{TaskId, scramble};
 use crate::message::Scope;
+use crate::sorted::SortedMap;
 
 /// How often a scope can be divided: 65,536 parts in the end.
 const DEPTH: u8 = 4;
@@ -73,8 +73,8 @@ pub(crate) struct Differences {
 /// The sums of all scopes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Sums {
-    hashes: BTreeMap<(u64, TaskId), u64>,
-    sums: BTreeMap<Scope, (u64, u32)>,
+    hashes: SortedMap<(u64, TaskId), u64>,
+    sums: SortedMap<Scope, (u64, u32)>,
 }
 
 impl Sums {

@@ -1,12 +1,13 @@
 //! What a witness knows of the other witnesses.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::witness::Rules;
 use crate::ids::NodeId;
 use crate::message::Digest;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// Signs of life whose echo is still of use.
@@ -32,7 +33,7 @@ struct Peer {
 /// The other witnesses.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Peers {
-    peers: BTreeMap<NodeId, Peer>,
+    peers: SortedMap<NodeId, Peer>,
     /// The signs of life given since the start: number and time.
     sent: VecDeque<(u32, Time)>,
     next: Time,

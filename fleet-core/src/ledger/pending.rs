@@ -1,6 +1,5 @@
 //! Changes of records, and pending quorums: a majority has yet to store that a task was submitted, or that it has ended.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::ruling::Ruling;
@@ -10,6 +9,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Between;
 use crate::record::{Phase, TaskRecord};
+use crate::sorted::SortedSet;
 use crate::task::OnLoss;
 use crate::time::Time;
 
@@ -18,9 +18,9 @@ use crate::time::Time;
 pub(super) struct PendingQuorum {
     about: (Epoch, Phase),
     /// Who is known to have it, besides this witness.
-    agree: BTreeSet<NodeId>,
+    agree: SortedSet<NodeId>,
     /// Who is known to know that a majority has it.
-    firm: BTreeSet<NodeId>,
+    firm: SortedSet<NodeId>,
     pub(super) next: Time,
     tries: u32,
 }
@@ -61,8 +61,8 @@ impl Witness {
             let next = now + self.rules.retry * rank;
             let pending = PendingQuorum {
                 about,
-                agree: BTreeSet::new(),
-                firm: BTreeSet::new(),
+                agree: SortedSet::new(),
+                firm: SortedSet::new(),
                 next,
                 tries: 0,
             };
@@ -141,7 +141,7 @@ impl Witness {
     }
 
     /// Tells those who do not know yet that a majority has it.
-    fn tell_outcome(&mut self, task: TaskId, firm: &BTreeSet<NodeId>) {
+    fn tell_outcome(&mut self, task: TaskId, firm: &SortedSet<NodeId>) {
         let Some(known) = self.ledger.get(task) else {
             return;
         };

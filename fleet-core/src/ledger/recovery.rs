@@ -1,6 +1,5 @@
 //! Getting back a memory that was lost.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Entry, Witness};
@@ -8,6 +7,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::Between;
 use crate::record::{Phase, TaskRecord, TaskState};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// Getting back what the witness knew before it was restarted.
@@ -19,11 +19,11 @@ pub(super) struct Recovery {
     /// Whether it may count on robots to tell what they know.
     pub(super) asks_robots: bool,
     /// What robots have told, in case most witnesses remember nothing.
-    recalled: BTreeMap<TaskId, TaskRecord>,
+    recalled: SortedMap<TaskId, TaskRecord>,
     /// How far each of the others has told its tasks.
-    told: BTreeMap<NodeId, TaskId>,
+    told: SortedMap<NodeId, TaskId>,
     /// Who has told all, and whether that one had its own memory.
-    complete: BTreeMap<NodeId, bool>,
+    complete: SortedMap<NodeId, bool>,
 }
 
 impl Witness {
@@ -229,7 +229,7 @@ impl Witness {
             return;
         };
         if again {
-            (recovery.told, recovery.complete) = (BTreeMap::new(), BTreeMap::new());
+            (recovery.told, recovery.complete) = (SortedMap::new(), SortedMap::new());
             return;
         }
         recovery.has_memory = true;

@@ -5,7 +5,6 @@
 //! waits for the leases of its owner; the decision that it ends need not, for nobody acts on it afterwards who
 //! did not before.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::Witness;
@@ -13,6 +12,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::{Between, Refusal};
 use crate::record::{Phase, TaskState};
+use crate::sorted::SortedSet;
 use crate::time::{Time, pause};
 
 /// A decision that is being made.
@@ -22,7 +22,7 @@ pub(super) struct Ruling {
     pub(super) wish: Phase,
     /// Who did it, if somebody did.
     robot: Option<RobotId>,
-    yes: BTreeSet<NodeId>,
+    yes: SortedSet<NodeId>,
     /// Whether one of them has promised more to another.
     outbid: bool,
     /// The end under the highest epoch that one of them had taken.
@@ -71,7 +71,7 @@ impl Witness {
             epoch: floor,
             wish,
             robot,
-            yes: BTreeSet::new(),
+            yes: SortedSet::new(),
             outbid: false,
             taken: None,
             floor,
@@ -117,7 +117,7 @@ impl Witness {
         let end = ruling.wish.is_terminal();
         let epoch = ruling.floor.max(known).next(boot, me);
         (ruling.epoch, ruling.floor, ruling.next) = (epoch, epoch, now + pause);
-        (ruling.yes, ruling.outbid, ruling.taken) = (BTreeSet::new(), false, None);
+        (ruling.yes, ruling.outbid, ruling.taken) = (SortedSet::new(), false, None);
         match self.vote(me, task, epoch, end, now) {
             Ok(_) => {
                 self.send_all(&Between::Prepare { task, epoch, end });

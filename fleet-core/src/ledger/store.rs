@@ -1,6 +1,5 @@
 //! All that a witness knows of all tasks.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::digest::{Differences, Sums};
@@ -8,6 +7,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Scope;
 use crate::record::{TaskRecord, TaskState};
+use crate::sorted::{Sort, SortedMap};
 use crate::stop_result::{Results, StopResult};
 use crate::task::Task;
 use crate::time::Time;
@@ -82,19 +82,19 @@ pub(super) struct Tombstone {
 /// All that a witness knows of tasks. Of a task that ended long ago, only the end is kept.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Ledger {
-    known: BTreeMap<TaskId, Known>,
-    tombstones: BTreeMap<TaskId, Tombstone>,
+    known: SortedMap<TaskId, Known>,
+    tombstones: SortedMap<TaskId, Tombstone>,
     /// Over the tasks that are not settled.
     sums: Sums,
     /// Over the tasks that are.
     ended: u64,
     /// How many tasks that are not settled wait for each, or are of its team.
-    needed: BTreeMap<TaskId, u32>,
+    needed: SortedMap<TaskId, u32>,
     /// Of the known tasks that have any.
-    results: BTreeMap<TaskId, Results>,
+    results: SortedMap<TaskId, Results>,
     /// For the tasks that are not settled: the robots that were granted them and have not given them back, each with its
     /// latest epoch.
-    takers: BTreeMap<TaskId, BTreeMap<NodeId, Epoch>>,
+    takers: SortedMap<TaskId, SortedMap<NodeId, Epoch>>,
 }
 
 impl Ledger {
@@ -310,7 +310,7 @@ impl Ledger {
             .map(|(task, _)| *task)
             .take(limit + 1);
         let mut tasks: Vec<TaskId> = known.chain(tombstones).collect();
-        tasks.sort_unstable();
+        tasks.order();
         let more = tasks.len() > limit;
         tasks.truncate(limit);
         (tasks, more)

@@ -5,7 +5,6 @@
 //! because each witness forgets them in its own time. Each numbers its tasks in the order in which they were settled
 //! there. A witness that was away asks for those after the last number that it read.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::Witness;
@@ -13,6 +12,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::message::{Between, Digest, Scope};
 use crate::quorum::Quorum;
 use crate::record::{TaskRecord, TaskState};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 impl Witness {
@@ -273,7 +273,7 @@ impl Witness {
         echo: bool,
         now: Time,
     ) {
-        let mut known = BTreeSet::new();
+        let mut known = SortedSet::new();
         for record in records.iter().take(self.rules.batch) {
             known.insert(record.task.id());
             self.join(record, now);
@@ -310,7 +310,7 @@ impl Witness {
         &mut self,
         to: NodeId,
         told: impl Iterator<Item = TaskId>,
-        known: &BTreeSet<TaskId>,
+        known: &SortedSet<TaskId>,
         scope: Option<Scope>,
     ) {
         let told: Vec<TaskId> = told.collect();

@@ -1,6 +1,6 @@
 //! One witness: its settings, what it remembers, and what it wants done.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use core::time::Duration;
 
 use super::peers::Peers;
@@ -14,6 +14,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::message::Between;
 use crate::quorum::Quorum;
 use crate::record::TaskState;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// The settings of a witness: those parts of [`Config`](crate::Config) that the ledger needs.
@@ -100,10 +101,10 @@ pub struct Witness {
     pub(super) has_forgotten: bool,
     /// Whether the witness began without entries, and has not ticked since.
     pub(super) is_journal_empty: bool,
-    pub(super) pending: BTreeMap<TaskId, PendingQuorum>,
-    pub(super) rulings: BTreeMap<TaskId, Ruling>,
+    pub(super) pending: SortedMap<TaskId, PendingQuorum>,
+    pub(super) rulings: SortedMap<TaskId, Ruling>,
     /// Decisions of others that are answered when a lease has run out.
-    pub(super) owed: BTreeMap<TaskId, Owed>,
+    pub(super) owed: SortedMap<TaskId, Owed>,
     /// Ended tasks whose content is still kept, the earliest first.
     pub(super) ended: VecDeque<(Time, TaskId)>,
     /// Ended tasks without content, the earliest first.
@@ -114,7 +115,7 @@ pub struct Witness {
     pub(super) log: VecDeque<TaskId>,
     pub(super) log_from: u32,
     /// Tasks that somebody here has to know about and does not.
-    pub(super) missing: BTreeSet<TaskId>,
+    pub(super) missing: SortedSet<TaskId>,
     /// When the set of witnesses was last changed here.
     pub(super) changed_at: Time,
     pub(super) born: Option<Time>,
@@ -145,15 +146,15 @@ impl Witness {
             counts_on_robots: false,
             has_forgotten: false,
             is_journal_empty: false,
-            pending: BTreeMap::new(),
-            rulings: BTreeMap::new(),
-            owed: BTreeMap::new(),
+            pending: SortedMap::new(),
+            rulings: SortedMap::new(),
+            owed: SortedMap::new(),
             ended: VecDeque::new(),
             tombstones: VecDeque::new(),
             leaving: VecDeque::new(),
             log: VecDeque::new(),
             log_from: 0,
-            missing: BTreeSet::new(),
+            missing: SortedSet::new(),
             changed_at: Time::ZERO,
             born: None,
             frame: usize::MAX,

@@ -9,6 +9,7 @@ use super::roadmap::{Floor, Roadmap, is_on};
 use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
+use crate::sorted::Sort;
 
 /// The roadmap of a fleet with traffic control, and how robots use it.
 ///
@@ -70,7 +71,7 @@ impl Rules {
         }
         let lanes = (0..roadmap.lane_count() as u32).map(|lane| (roadmap.lane(lane), roadmap.bends(lane)));
         let mut lengths: Vec<f64> = lanes.clone().map(|(lane, _)| lane.length).collect();
-        lengths.sort_unstable_by(f64::total_cmp);
+        lengths.order_by(f64::total_cmp);
         let Some(median) = lengths.get(lengths.len() / 2) else {
             return Err(Invalid::new("roadmap", Problem::Other("has no lanes")));
         };
@@ -180,7 +181,7 @@ impl Rules {
             .iter()
             .filter_map(|place| self.vertex_for(*place))
             .collect();
-        vertices.sort_unstable();
+        vertices.order();
         vertices.dedup();
         vertices.into()
     }

@@ -1,6 +1,5 @@
 //! Who holds which floor: the document that a majority stores.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -13,6 +12,7 @@ use super::rules::Rules;
 use crate::agreement::{decode, encode};
 use crate::ids::RobotId;
 use crate::place::Point;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::store::{self, Store};
 
 /// The first byte of the document.
@@ -25,12 +25,12 @@ pub(super) struct Table {
     /// The hash of the roadmap.
     pub(super) roadmap: u64,
     /// `None` once the table grants. Until then: the robots that held floor in the table before it.
-    pub(super) waits_for: Option<BTreeSet<RobotId>>,
+    pub(super) waits_for: Option<SortedSet<RobotId>>,
     /// Whether robots have held floor that no table knows. Closures may be lost too, so only a person starts this one.
     pub(super) follows_a_loss: bool,
     pub(super) closures: Vec<Closure>,
     /// A robot that was removed stays, without floor, so that its late claims are refused.
-    pub(super) bases: BTreeMap<RobotId, Base>,
+    pub(super) bases: SortedMap<RobotId, Base>,
 }
 
 /// The floor of one robot: a point beside the roadmap, the straight line from there to a vertex, and lanes from there on.
@@ -61,7 +61,7 @@ impl Table {
             ),
             follows_a_loss: former.follows_a_loss && former.waits_for.is_some(),
             closures: former.closures.clone(),
-            bases: BTreeMap::new(),
+            bases: SortedMap::new(),
         }
     }
 
@@ -102,7 +102,7 @@ impl Table {
             rules
                 .robots
                 .filter(|_| !self.follows_a_loss)?
-                .max(self.waits_for.as_ref().map_or(0, BTreeSet::len)),
+                .max(self.waits_for.as_ref().map_or(0, SortedSet::len)),
         )
     }
 

@@ -1,6 +1,6 @@
 //! Lifts and resources as floor for one robot at a time, and as single vertices for the planner.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -8,6 +8,7 @@ use super::roadmap::{Floor, Roadmap, reaches};
 use super::rules::Rules;
 use crate::invalid::{Invalid, Problem};
 use crate::resource::{Region, Resource};
+use crate::sorted::{Sort, SortedMap};
 
 #[derive(Clone, Debug)]
 pub(super) struct Zones {
@@ -53,9 +54,9 @@ impl Zones {
             }
         };
         let mut inside: Vec<u32> = zones.iter().flatten().filter_map(vertex).collect();
-        inside.sort_unstable();
+        inside.order();
         let mut stations = [&rules.stations, &inside[..]].concat();
-        stations.sort_unstable();
+        stations.order();
         (rules.roadmap, rules.stations) = (roadmap.with_zones(&zones)?, stations.into());
         let hubs = roadmap.hubs(&zones);
         Ok(Zones {
@@ -85,7 +86,7 @@ impl Zones {
 
     /// The lanes from one vertex to another of the same hub, without leaving it.
     pub(super) fn across(&self, roadmap: &Roadmap, from: u32, to: u32) -> Vec<u32> {
-        let (mut next, mut queue) = (BTreeMap::new(), VecDeque::from([to]));
+        let (mut next, mut queue) = (SortedMap::new(), VecDeque::from([to]));
         while let Some(vertex) = queue.pop_front().filter(|vertex| *vertex != from) {
             for &lane in roadmap.lanes_to(vertex) {
                 let before = roadmap.lane(lane).from;

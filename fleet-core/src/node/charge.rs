@@ -1,7 +1,5 @@
 //! People's order to a robot to charge. A witness passes it on, and the robot says whether it obeys.
 
-use alloc::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use super::recording::Input;
@@ -10,6 +8,7 @@ use super::turn::Turn;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 use crate::travel::Travel;
@@ -37,7 +36,7 @@ struct Order {
 
 /// The orders that this witness has passed on lately.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct ChargeOrders(BTreeMap<RobotId, Order>);
+pub(super) struct ChargeOrders(SortedMap<RobotId, Order>);
 
 impl ChargeOrders {
     fn give(&mut self, robot: RobotId, cx: &mut Context<'_>) -> Result<bool, ChargeError> {

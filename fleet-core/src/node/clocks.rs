@@ -5,7 +5,6 @@
 //! answer repeats when the question was sent, which limits the reading from above too. A node changes its idea of
 //! another calendar only as far as these limits force it to. So a slow network makes no calendar look wrong.
 
-use alloc::collections::BTreeMap;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -17,6 +16,7 @@ use crate::config::Config;
 use crate::context::{CALENDARS_AGREE, ahead_of};
 use crate::ids::NodeId;
 use crate::message::Setting;
+use crate::sorted::SortedMap;
 use crate::time::{Time, UtcTime};
 
 /// The key of a reading among the settings of an introduction. Earlier builds ignore it.
@@ -56,7 +56,7 @@ impl Reading {
 /// Each calendar is kept as the microseconds that it is ahead of this node's monotonic clock.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Clocks {
-    others: BTreeMap<NodeId, Other>,
+    others: SortedMap<NodeId, Other>,
     /// When to drop the votes of robots that are gone.
     next_sweep: Time,
 }

@@ -1,12 +1,12 @@
 //! Frames that a node did not use, by cause.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::message::{KINDS, Message};
+use crate::sorted::SortedMap;
 use crate::wire::FrameError;
 
 /// Why a node could not use a frame.
@@ -80,7 +80,7 @@ pub struct Drops {
 /// All counts of a node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct DropCounts {
-    by_cause: BTreeMap<DropCause, Drops>,
+    by_cause: SortedMap<DropCause, Drops>,
     /// Frames that could not be read.
     unreadable: u64,
 }

@@ -3,7 +3,6 @@
 //! A part that the fleet does not use sends nothing, stores nothing and sets no timer. So earlier builds can still join
 //! that fleet and open its journals.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,6 +10,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
+use crate::sorted::SortedMap;
 use crate::store::{self, Store};
 use crate::time::Time;
 use crate::wire::{self, FrameError};
@@ -22,7 +22,7 @@ pub(super) struct Extensions {
     pub(super) movement: super::movement::Movement,
     pub(super) store: Store,
     /// Why the leader could not store its last decision, for each document.
-    pub(super) not_stored: BTreeMap<&'static str, String>,
+    pub(super) not_stored: SortedMap<&'static str, String>,
     pub(super) settings: super::settings::LiveSettings,
     pub(super) updates: super::updates::Updates,
     pub(super) charge_orders: super::charge::ChargeOrders,

@@ -6,7 +6,6 @@
 //! can object for long without being heard: who hears no objection for a [while](Gate::patience) enters. But a
 //! witness that knows of a rival does not count the time in which it hears nobody.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Node;
@@ -17,6 +16,7 @@ use crate::ids::NodeId;
 use crate::message::{Admission, Introduction, Setting};
 use crate::output::Outside;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// A robot waits so many times as long as usual for witnesses that are at the gate themselves: some may be kept out for
@@ -81,7 +81,7 @@ pub(super) struct Gate {
     /// Whether a robot's next round goes also to the witnesses that have answered.
     pub(super) asks_all: bool,
     pub(super) register: Register,
-    answers: BTreeMap<NodeId, (Time, Admission)>,
+    answers: SortedMap<NodeId, (Time, Admission)>,
     /// Why it stays outside, as it was last told.
     pub(super) told: Option<Outside>,
 }
@@ -109,7 +109,7 @@ impl Gate {
             next_round: Time::ZERO,
             asks_all: false,
             register: Register::new(),
-            answers: BTreeMap::new(),
+            answers: SortedMap::new(),
             told: None,
         }
     }

@@ -1,13 +1,12 @@
 //! Which witnesses a node hears, and which of them leads.
 
-use alloc::collections::{BTreeMap, BTreeSet};
-
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::message::Message;
 use crate::output::Event;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// What a node heard of the other witnesses.
@@ -15,12 +14,12 @@ use crate::time::Time;
 pub(super) struct Hearing {
     /// The first moment of this node.
     began: Option<Time>,
-    heard: BTreeMap<NodeId, Time>,
+    heard: SortedMap<NodeId, Time>,
     /// When a witness last told the robot on this node that it leads.
-    led: BTreeMap<NodeId, Time>,
+    led: SortedMap<NodeId, Time>,
     /// Witnesses whose link has ended, until they are heard again.
-    links_down: BTreeSet<NodeId>,
-    silent: BTreeSet<NodeId>,
+    links_down: SortedSet<NodeId>,
+    silent: SortedSet<NodeId>,
     leader: Option<NodeId>,
     pub(super) lacks_majority: bool,
 }

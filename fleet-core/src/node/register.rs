@@ -1,6 +1,5 @@
 //! Which process works under the name of each other node, as far as this one has heard.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -9,6 +8,7 @@ use crate::config::Config;
 use crate::ids::NodeId;
 use crate::membership::FIRST_ASK;
 use crate::message::{Admission, Between, Introduction, Message, Setting};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// Heartbeats of one process are numbered without such a gap.
@@ -95,11 +95,11 @@ pub(super) struct Met {
 
 /// All that a node has heard of others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Register(BTreeMap<NodeId, Known>);
+pub(super) struct Register(SortedMap<NodeId, Known>);
 
 impl Register {
     pub(super) const fn new() -> Self {
-        Register(BTreeMap::new())
+        Register(SortedMap::new())
     }
 
     pub(super) fn get(&self, node: NodeId) -> Option<&Known> {

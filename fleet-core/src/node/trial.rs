@@ -6,7 +6,6 @@
 //! decision as the next version, so of two leaders, or a leader and a person, only one succeeds. This part needs no
 //! timer, because every node wakes up at each heartbeat.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::ToString;
 use core::time::Duration;
 
@@ -15,6 +14,7 @@ use crate::context::Context;
 use crate::ids::RobotId;
 use crate::rollout::{KIND, Message};
 use crate::settings::{DOCUMENT, FleetSettings, Trial, Verdict};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 
@@ -30,10 +30,10 @@ pub(super) struct Evidence {
     has_relapsed: bool,
     leadership: Streak,
     /// When each robot has last reported that it has been healthy for long enough.
-    proven: BTreeMap<RobotId, Time>,
-    relapsed: BTreeSet<RobotId>,
+    proven: SortedMap<RobotId, Time>,
+    relapsed: SortedSet<RobotId>,
     /// The robots that still have a fault from before the trial.
-    excused: BTreeSet<RobotId>,
+    excused: SortedSet<RobotId>,
 }
 
 /// The health of this node's robot when it got the version on trial.
@@ -70,9 +70,9 @@ impl Evidence {
             before: if was_ill { Before::Ill } else { Before::Healthy },
             has_relapsed: false,
             leadership: Streak::default(),
-            proven: BTreeMap::new(),
-            relapsed: BTreeSet::new(),
-            excused: BTreeSet::new(),
+            proven: SortedMap::new(),
+            relapsed: SortedSet::new(),
+            excused: SortedSet::new(),
         }
     }
 

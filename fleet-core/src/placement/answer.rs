@@ -1,6 +1,5 @@
 //! The result of a placement.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -10,9 +9,10 @@ use serde::Serialize;
 
 use super::model::micros;
 use super::state::State;
+use crate::sorted::SortedMap;
 
 /// For each robot: the planned round trip to each server that it reaches.
-type RoundTrips = BTreeMap<String, BTreeMap<String, Duration>>;
+type RoundTrips = SortedMap<String, SortedMap<String, Duration>>;
 
 /// Where everything runs, now and after each single fault.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -27,7 +27,7 @@ pub struct Placement {
     pub(super) round_trips: RoundTrips,
     /// The longest round trip that each component allows.
     #[serde(skip)]
-    pub(super) bounds: BTreeMap<String, Duration>,
+    pub(super) bounds: SortedMap<String, Duration>,
 }
 
 impl Placement {
@@ -199,7 +199,7 @@ pub(super) fn round_trips(state: &State<'_>) -> RoundTrips {
     model.robots.iter().map(of_robot).collect()
 }
 
-pub(super) fn bounds(state: &State<'_>) -> BTreeMap<String, Duration> {
+pub(super) fn bounds(state: &State<'_>) -> SortedMap<String, Duration> {
     let components = state.model.site.components.iter();
     components
         .map(|(name, component)| (name.clone(), Duration::from_micros(micros(component.bound()))))

@@ -1,6 +1,5 @@
 //! Prepares what moves where after each single fault.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::answer::{Assignment, Fallback, Loss};
@@ -8,6 +7,7 @@ use super::model::Model;
 use super::network::{Fault, Network};
 use super::search;
 use super::state::State;
+use crate::sorted::{Sort, SortedSet};
 
 /// The fallbacks for machines, then for links, then for isolated robots. A follower prefers them in this order.
 pub(super) fn prepare(planned: &State<'_>) -> Vec<Fallback> {
@@ -47,7 +47,7 @@ fn affected_robot(model: &Model<'_>, fault: Fault) -> Option<usize> {
 
 fn moves(mut state: State<'_>, fault: Fault) -> Vec<Assignment> {
     let model = state.model;
-    let mut free = BTreeSet::new();
+    let mut free = SortedSet::new();
     for index in displace(&mut state, fault) {
         free.insert(index);
         // The robot's other instances may have to make room.
@@ -80,7 +80,7 @@ fn displace(state: &mut State<'_>, fault: Fault) -> Vec<usize> {
         Some(robot) => state.network.attach(model, robot, fault),
         None => state.network = Network::new(model, fault),
     }
-    affected.sort_by_key(|index| model.instances[*index].component.safety as u8);
+    affected.order_by_key(|index| model.instances[*index].component.safety as u8);
     affected.retain(|index| {
         let planned = state.planned(*index);
         planned.is_some_and(|host| {

@@ -1,12 +1,12 @@
 //! Switches one robot between prepared placements, by its measured links.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::answer::{Assignment, Loss, Placement};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// How long a link must stay bad, or good, before a [`Follower`] acts.
@@ -40,9 +40,9 @@ pub struct Follower {
     plans: Vec<(Option<Loss>, Vec<Assignment>)>,
     current: usize,
     /// The planned round trip to each server.
-    servers: BTreeMap<String, Duration>,
+    servers: SortedMap<String, Duration>,
     /// For each server, and each component that a plan puts there.
-    links: BTreeMap<(String, String), Link>,
+    links: SortedMap<(String, String), Link>,
     hysteresis: Hysteresis,
 }
 
@@ -88,7 +88,7 @@ impl Follower {
             };
             Some(((assignment.server()?.into(), assignment.component.clone()), link))
         };
-        let links: BTreeMap<(String, String), _> =
+        let links: SortedMap<(String, String), _> =
             plans.iter().flat_map(|(_, plan)| plan).filter_map(link).collect();
         let planned = |(server, _): &(String, String)| Some((server.clone(), *round_trips.get(server)?));
         Some(Follower {
@@ -110,7 +110,7 @@ impl Follower {
     /// Measures each server with `round_trip`, which returns `None` for a server that does not answer. Call this
     /// regularly. Returns whether the robot has switched to another placement.
     pub fn observe(&mut self, now: Time, mut round_trip: impl FnMut(&str) -> Option<Duration>) -> bool {
-        let measured: BTreeMap<_, _> = self
+        let measured: SortedMap<_, _> = self
             .servers
             .keys()
             .filter_map(|name| Some((name, round_trip(name)?)))

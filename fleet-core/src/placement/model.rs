@@ -1,12 +1,12 @@
 //! A checked site, with indices for names and whole numbers for amounts.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::ops::Range;
 
 use super::site::{Component, Resources, Safety, Site, Tier};
 use crate::invalid::{Invalid, Problem};
+use crate::sorted::{SortedMap, SortedSet};
 
 /// [`Resources`] in thousandths.
 pub(super) type Amounts = [i64; 4];
@@ -80,7 +80,7 @@ impl<'a> Model<'a> {
     }
 
     fn add_links(&mut self) -> Result<(), Invalid> {
-        let (mut machines, mut pairs) = (BTreeMap::new(), BTreeSet::new());
+        let (mut machines, mut pairs) = (SortedMap::new(), SortedSet::new());
         for (index, machine) in self.site.machines.iter().enumerate() {
             if machines.insert(machine.name.as_str(), index).is_some() {
                 return Err(Invalid::new("machines", Problem::Duplicate(machine.name.clone())));
@@ -124,7 +124,7 @@ impl<'a> Model<'a> {
         siblings
     }
 
-    fn add_flows(&mut self, ranges: &BTreeMap<&str, Range<usize>>) -> Result<(), Invalid> {
+    fn add_flows(&mut self, ranges: &SortedMap<&str, Range<usize>>) -> Result<(), Invalid> {
         for (k, flow) in self.site.flows.iter().enumerate() {
             let end =
                 |name| find(ranges, name).map_err(|problem| Invalid::new(format!("flows[{k}]"), problem));
@@ -138,7 +138,7 @@ impl<'a> Model<'a> {
     }
 }
 
-fn find<T: Clone>(known: &BTreeMap<&str, T>, name: &str) -> Result<T, Problem> {
+fn find<T: Clone>(known: &SortedMap<&str, T>, name: &str) -> Result<T, Problem> {
     known
         .get(name)
         .cloned()

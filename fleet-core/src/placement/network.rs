@@ -1,6 +1,5 @@
 //! The route from each machine to each server.
 
-use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -10,6 +9,7 @@ use petgraph::graph::{NodeIndex, UnGraph};
 use petgraph::visit::EdgeRef;
 
 use super::model::{Model, micros};
+use crate::sorted::{Sort, SortedMap};
 
 #[derive(Clone)]
 pub(super) struct Route {
@@ -58,7 +58,7 @@ impl Fault {
 #[derive(Clone)]
 pub(super) struct Network {
     /// For each machine: the routes to itself and to the servers that it reaches. Fallbacks share unchanged rows.
-    routes: Vec<Rc<BTreeMap<usize, Route>>>,
+    routes: Vec<Rc<SortedMap<usize, Route>>>,
 }
 
 impl Network {
@@ -78,7 +78,7 @@ impl Network {
 
     /// Finds the routes of one robot. No other route depends on them, because robots do not forward.
     pub(super) fn attach(&mut self, model: &Model<'_>, robot: usize, fault: Fault) {
-        let mut routes = BTreeMap::new();
+        let mut routes = SortedMap::new();
         if fault != Fault::Machine(robot) {
             routes.insert(robot, Route::LOCAL);
         }
@@ -114,7 +114,7 @@ fn latency(model: &Model<'_>, link: usize) -> u64 {
 /// The servers, and the working links between them.
 fn backbone(model: &Model<'_>, fault: Fault) -> UnGraph<usize, usize> {
     let mut graph = UnGraph::default();
-    let nodes: BTreeMap<_, _> = model
+    let nodes: SortedMap<_, _> = model
         .servers
         .iter()
         .map(|server| (server, graph.add_node(*server)))
@@ -131,14 +131,14 @@ fn shortest_routes(
     model: &Model<'_>,
     graph: &UnGraph<usize, usize>,
     source: NodeIndex,
-) -> BTreeMap<usize, Route> {
+) -> SortedMap<usize, Route> {
     let distances = dijkstra(graph, source, None, |edge| latency(model, *edge.weight()));
     let mut nearest_first: Vec<_> = distances
         .into_iter()
         .map(|(node, distance)| (distance, node))
         .collect();
-    nearest_first.sort_unstable();
-    let mut routes: BTreeMap<usize, Route> = BTreeMap::new();
+    nearest_first.order();
+    let mut routes: SortedMap<usize, Route> = SortedMap::new();
     for (distance, node) in nearest_first {
         let route = graph.edges(node).find_map(|edge| {
             let (before, link) = (routes.get(&graph[edge.target()])?, *edge.weight());

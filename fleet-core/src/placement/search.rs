@@ -8,6 +8,7 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
 use super::state::{Choice, Cost, Host, State};
+use crate::sorted::Sort;
 
 /// How much a search may work.
 #[derive(Clone, Copy)]
@@ -112,7 +113,7 @@ fn assign(state: &mut State<'_>, variables: &[&Variable], hosts: &[Option<Host>]
 fn fill(state: &mut State<'_>, variables: &[&Variable], shared_first: bool) {
     let mut stopped = variables.to_vec();
     stopped.retain(|variable| state.hosts[variable.index].is_none());
-    stopped.sort_by_key(|variable| {
+    stopped.order_by_key(|variable| {
         let instance = &state.model.instances[variable.index];
         let waits = shared_first && instance.robot.is_some();
         (

@@ -9,6 +9,7 @@ use super::answer::Obstacle;
 use super::model::{Amounts, Model, amounts, micros, thousandths};
 use super::network::{Fault, Network};
 use super::site::{Resources, Tier};
+use crate::sorted::Sort;
 
 /// Where an instance runs, and in which version.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -134,7 +135,7 @@ impl<'a> State<'a> {
             ))
         };
         let mut choices: Vec<Choice> = self.candidates(index).into_iter().filter_map(priced).collect();
-        choices.sort_by_key(|(cost, _)| *cost);
+        choices.order_by_key(|(cost, _)| *cost);
         let mut stopped = Cost::default();
         stopped.0[self.model.instances[index].component.safety as usize] = 1;
         choices.push((stopped, None));

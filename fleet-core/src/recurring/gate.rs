@@ -3,7 +3,6 @@
 //! The ledger does not say when a task has ended. So a later leader could not tell that a round was skipped, and would
 //! submit it.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::time::Duration;
 
@@ -12,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::agreement::{decode, encode};
 use crate::node::Node;
 use crate::node::turn::Turn;
+use crate::sorted::SortedMap;
 use crate::store::{Outcome, WriteId};
 use crate::time::UtcTime;
 
@@ -73,7 +73,7 @@ impl Decision {
     }
 }
 
-fn read(node: &Node) -> (u64, BTreeMap<String, Decision>) {
+fn read(node: &Node) -> (u64, SortedMap<String, Decision>) {
     let document = node.document(DOCUMENT);
     let all = document.and_then(|document| decode(document.value()));
     (

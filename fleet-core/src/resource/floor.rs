@@ -1,12 +1,12 @@
 //! How a witness learns an epoch that is at least as high as all that it has forgotten, or missed before a change of
 //! the witnesses. Until then it renews leases, but grants no new ones.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use core::time::Duration;
 
 use super::Stored;
 use crate::ids::NodeId;
 use crate::quorum::Quorum;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -17,9 +17,9 @@ pub(crate) struct Floor {
     /// Since when this witness asks.
     since: Option<Time>,
     /// The witnesses that have answered, and whether each had its memory.
-    heard: BTreeMap<NodeId, bool>,
+    heard: SortedMap<NodeId, bool>,
     /// The witnesses that have asked without memory. Such a question may be old, and tells no epoch.
-    askers: BTreeSet<NodeId>,
+    askers: SortedSet<NodeId>,
 }
 
 impl Floor {

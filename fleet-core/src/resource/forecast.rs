@@ -3,12 +3,12 @@
 //! This is list scheduling: in the order of the queue, each request books the slots that are free first. A forecast
 //! promises nothing. If it is wrong, robots lose time and the leases still hold.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::{Kind, Resource, Slot};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// The assumed length of a hold, until one was measured.
@@ -23,7 +23,7 @@ const SMOOTHING: u32 = 4;
 
 /// How long each resource is usually held.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Holds(BTreeMap<String, Duration>);
+pub(super) struct Holds(SortedMap<String, Duration>);
 
 impl Holds {
     pub(super) fn measure(&mut self, resource: &str, held: Duration) {
@@ -107,7 +107,7 @@ impl Turn {
 
 /// When the slots of all resources will be free.
 pub(super) struct Forecast<'a> {
-    rows: BTreeMap<&'a str, Row>,
+    rows: SortedMap<&'a str, Row>,
     now: Time,
 }
 

@@ -49,7 +49,6 @@ mod table;
 mod vacancies;
 mod way;
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -74,6 +73,7 @@ pub(crate) use way::{is_barred, is_near, is_open};
 
 use crate::ids::NodeId;
 use crate::place::Place;
+use crate::sorted::SortedMap;
 
 /// A request counts as this much older for each class of [`Priority`](crate::Priority) above the lowest.
 pub const HEAD_START: Duration = Duration::from_secs(20);
@@ -106,7 +106,7 @@ impl Grant {
 
 /// What a door or a lift controller checks before it obeys a robot. Store it, so that it outlasts a restart.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Fence(BTreeMap<u32, u64>);
+pub struct Fence(SortedMap<u32, u64>);
 
 impl Fence {
     /// Returns whether to obey the holder of `slot` under `epoch`. `false` once a later holder was admitted.

@@ -1,6 +1,5 @@
 //! The bodies that one witness knows in the resources, whether they have a lease or not.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,11 +7,12 @@ use super::presence::{Presence, PresenceRecord, Stamp};
 use super::{Grant, Kind, Resource, find};
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Occupancy {
-    robots: BTreeMap<NodeId, Presence>,
+    robots: SortedMap<NodeId, Presence>,
 }
 
 /// A robot that stands in a resource, or may stand there.
@@ -121,7 +121,7 @@ impl Occupancy {
         &mut self,
         robot: NodeId,
         stamp: Stamp,
-        resources: &BTreeMap<String, bool>,
+        resources: &SortedMap<String, bool>,
         bounds: Bounds<'_>,
     ) -> Option<PresenceRecord> {
         self.change(robot, bounds, |presence| presence.report(stamp, resources))

@@ -2,7 +2,6 @@
 //!
 //! These types are formats: enums get new variants at the end only.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::time::Duration;
 
@@ -10,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Grant, Resource, find};
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// The kind of frame that holds a [`PresenceMessage`].
@@ -43,7 +43,7 @@ pub(crate) struct Stamp {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Position {
     /// The resources that the body stands in (`true`), or may enter (`false`). `None` without a pose.
-    pub(crate) resources: Option<BTreeMap<String, bool>>,
+    pub(crate) resources: Option<SortedMap<String, bool>>,
     pub(crate) stall: Option<Stall>,
 }
 
@@ -61,7 +61,7 @@ pub(crate) enum Stall {
 pub(crate) struct Presence {
     /// The latest report. The robot was then in no resource but those with a mark of this stamp or a later one.
     reported: Stamp,
-    marks: BTreeMap<String, Mark>,
+    marks: SortedMap<String, Mark>,
 }
 
 /// What a witness stores about a robot's body, in [`Entry::Presence`](crate::ledger::Entry::Presence).
@@ -83,7 +83,7 @@ pub(super) struct Mark {
 impl Default for Position {
     fn default() -> Self {
         Position {
-            resources: Some(BTreeMap::new()),
+            resources: Some(SortedMap::new()),
             stall: None,
         }
     }
@@ -138,7 +138,7 @@ impl Presence {
         }
     }
 
-    pub(super) fn report(&mut self, stamp: Stamp, resources: &BTreeMap<String, bool>) {
+    pub(super) fn report(&mut self, stamp: Stamp, resources: &SortedMap<String, bool>) {
         if stamp < self.reported {
             return;
         }

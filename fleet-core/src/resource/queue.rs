@@ -1,6 +1,5 @@
 //! The requests that a witness has heard, and whose turn it is.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -13,13 +12,14 @@ use super::{
 };
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Queue {
-    entries: BTreeMap<Key, Queued>,
+    entries: SortedMap<Key, Queued>,
     /// Released requests, and until when late copies of them are ignored.
-    released: BTreeMap<Key, Time>,
+    released: SortedMap<Key, Time>,
     /// The epoch of the last offer.
     epoch: u64,
     /// Whether [`serve`](Self::serve) has something new to look at.
@@ -28,7 +28,7 @@ pub(crate) struct Queue {
     /// The latest measurement of [`Charge::filling`].
     filling: Option<Duration>,
     /// The robots that cannot ask, because the map has no path for them.
-    pathless: BTreeSet<NodeId>,
+    pathless: SortedSet<NodeId>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -174,7 +174,7 @@ impl Queue {
         self.entries.is_empty() && self.released.is_empty() && self.pathless.is_empty()
     }
 
-    pub(crate) fn note_pathless(&mut self, robots: BTreeSet<NodeId>) {
+    pub(crate) fn note_pathless(&mut self, robots: SortedSet<NodeId>) {
         self.pathless = robots;
     }
 
@@ -287,7 +287,7 @@ impl Queue {
             .iter()
             .filter(|(_, entry)| entry.until > now && names(entry))
             .collect();
-        entries.sort_by_key(|(_, entry)| entry.rank);
+        entries.order_by_key(|(_, entry)| entry.rank);
         let users = entries
             .into_iter()
             .map(|(key, entry @ Queued { request, .. })| User {
@@ -317,13 +317,13 @@ impl Queue {
 }
 
 /// The requests without slots, from the head of the queue.
-fn waiting(entries: &mut BTreeMap<Key, Queued>) -> Vec<(&Key, &mut Queued)> {
+fn waiting(entries: &mut SortedMap<Key, Queued>) -> Vec<(&Key, &mut Queued)> {
     let mut waiting: Vec<_> = entries
         .iter_mut()
         .filter(|(_, entry)| entry.grant().is_none())
         .collect();
     if !planted::is(Bug::UnfairQueue) {
-        waiting.sort_by_key(|(_, entry)| entry.rank);
+        waiting.order_by_key(|(_, entry)| entry.rank);
     }
     waiting
 }

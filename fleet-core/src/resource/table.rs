@@ -1,17 +1,17 @@
 //! The grants of one witness: at most one holder for each slot.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::message::Key;
 use super::{Grant, Slot, Stored};
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Table {
-    rows: BTreeMap<Slot, Row>,
+    rows: SortedMap<Slot, Row>,
     /// The highest epoch of all rows.
     highest: u64,
 }

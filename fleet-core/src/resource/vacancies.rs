@@ -1,12 +1,12 @@
 //! The slots that the leader can offer in one pass through the queue.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Kind, Need, Occupant, Resource, Slot};
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 
-pub(super) struct Vacancies<'a>(BTreeMap<&'a str, Row<'a>>);
+pub(super) struct Vacancies<'a>(SortedMap<&'a str, Row<'a>>);
 
 struct Row<'a> {
     resource: &'a Resource,
@@ -22,7 +22,7 @@ impl<'a> Vacancies<'a> {
             open: all_slots(resource),
             occupants: Vec::new(),
         };
-        let mut rows: BTreeMap<_, _> = resources.iter().map(|it| (it.name.as_str(), row(it))).collect();
+        let mut rows: SortedMap<_, _> = resources.iter().map(|it| (it.name.as_str(), row(it))).collect();
         for occupant in occupants {
             if let Some(row) = rows.get_mut(occupant.resource) {
                 row.occupants.push(*occupant);

@@ -1,6 +1,5 @@
 //! Which resources a way leads through, and where a robot can stand between them.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -8,6 +7,7 @@ use ordered_float::OrderedFloat;
 use super::{Kind, Region, Resource};
 use crate::place::{Place, Point};
 use crate::robot::Robot;
+use crate::sorted::{Sort, SortedSet};
 use crate::travel::Travel;
 
 /// Metres of way between a resource and the places where a robot waits for it and releases it.
@@ -18,7 +18,7 @@ pub(super) const TOLERANCE: f64 = 0.5;
 const TRIES: usize = 4;
 
 /// Resources, by their position in the settings.
-pub(super) type Needs = BTreeSet<usize>;
+pub(super) type Needs = SortedSet<usize>;
 
 /// Whether the way from where `robot` stands through `stops` leads through a resource that the robot may not use.
 pub(crate) fn is_barred(
@@ -214,7 +214,7 @@ impl<'a> Ways<'a> {
             [(min.x(), y), (max.x(), y), (x, min.y()), (x, max.y())].map(|(x, y)| Point::new(x, y))
         });
         let mut sides: Vec<Point> = sides.filter(|side| self.is_free((*side).into())).collect();
-        sides.sort_by_key(|side| OrderedFloat(point.distance(*side)));
+        sides.order_by_key(|side| OrderedFloat(point.distance(*side)));
         sides
             .into_iter()
             .take(tries)
@@ -290,7 +290,7 @@ impl Line {
         let mut crossings: Vec<_> = pairs
             .filter_map(|(piece, (k, area))| piece.cross(*k, area))
             .collect();
-        crossings.sort_by_key(|crossing| OrderedFloat(crossing.enter));
+        crossings.order_by_key(|crossing| OrderedFloat(crossing.enter));
         crossings
     }
 

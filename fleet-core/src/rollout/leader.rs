@@ -1,7 +1,5 @@
 //! What a witness remembers of the robots between two decisions. A restart may lose all of it.
 
-use alloc::collections::BTreeMap;
-
 use super::message::{Order, Status};
 use super::state::Rollout;
 use super::view::{Seen, View};
@@ -9,15 +7,16 @@ use crate::config::Config;
 use crate::context::Moment;
 use crate::ids::RobotId;
 use crate::membership::Member;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Leader {
-    statuses: BTreeMap<RobotId, (Status, Time)>,
+    statuses: SortedMap<RobotId, (Status, Time)>,
     /// Since when each robot of `statuses` has reported bad health.
-    ill_since: BTreeMap<RobotId, Time>,
+    ill_since: SortedMap<RobotId, Time>,
     /// The ticket of each robot's step, and when this witness first saw it.
-    steps: BTreeMap<RobotId, (u64, Time)>,
+    steps: SortedMap<RobotId, (u64, Time)>,
     /// Since when this witness has led without a break.
     since: Time,
     last_look: Option<Time>,
@@ -97,7 +96,7 @@ impl Leader {
             ..Seen::default()
         };
         let enrolled = rollout.iter().flat_map(|rollout| rollout.robots.keys());
-        let mut robots: BTreeMap<_, _> = enrolled.map(|robot| (*robot, unseen(*robot))).collect();
+        let mut robots: SortedMap<_, _> = enrolled.map(|robot| (*robot, unseen(*robot))).collect();
         for (member, is_in_service) in members {
             let robot = member.robot().id();
             let boot = rollout.and_then(|rollout| Some(rollout.robots.get(&robot)?.boot));

@@ -1,6 +1,5 @@
 //! The decisions of a leader: a function of the stored rollout and of what the leader sees.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use alloc::{format, vec};
@@ -14,6 +13,7 @@ use super::view::{Seen, View};
 use crate::ability::Ability;
 use crate::ids::RobotId;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 
 /// Why a robot whose turn has come is not updated yet.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -300,7 +300,7 @@ impl Rollout {
     }
 
     /// Why each robot waits whose turn has come.
-    pub(crate) fn waits(&self, view: &View<'_>) -> BTreeMap<RobotId, Wait> {
+    pub(crate) fn waits(&self, view: &View<'_>) -> SortedMap<RobotId, Wait> {
         let census = self.census(view);
         let moves = self.moves(view, &census).into_iter();
         moves

@@ -1,12 +1,12 @@
 //! What a leader sees of the robots of a rollout.
 
-use alloc::collections::BTreeMap;
 use core::time::Duration;
 
 use super::message::Status;
 use super::plan::Plan;
 use crate::ability::{Abilities, Ability};
 use crate::ids::RobotId;
+use crate::sorted::SortedMap;
 
 /// How long a rollout waits for a robot whose health check fails. A program that has just started is unhealthy for a
 /// moment.
@@ -14,7 +14,7 @@ const ILLNESS: Duration = Duration::from_secs(5);
 
 /// What a witness sees of the fleet. It has every robot of the rollout.
 pub(crate) struct View<'a> {
-    pub(super) robots: BTreeMap<RobotId, Seen<'a>>,
+    pub(super) robots: SortedMap<RobotId, Seen<'a>>,
     /// Seconds since 1970.
     pub(super) utc: i64,
     /// The most bytes of a stored rollout.

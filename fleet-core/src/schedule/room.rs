@@ -8,6 +8,7 @@ use super::job::Job;
 use super::{Insertion, Schedule};
 use crate::bid::{Bid, Decline};
 use crate::objective::Terms;
+use crate::sorted::Sort;
 use crate::time::UtcTime;
 use crate::travel::Travel;
 
@@ -131,7 +132,7 @@ impl Schedule {
         }
         let insertion = trial.best_insertion(job, travel).ok()?;
         trial.insert(job, &insertion);
-        out.sort_by_key(|other| core::cmp::Reverse(other.urgency()));
+        out.order_by_key(|other| core::cmp::Reverse(other.urgency()));
         let (mut displaced, mut price) = (Vec::new(), 0.0);
         for other in &out {
             match trial.best_insertion(other, travel) {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Parameter, Section, SettingsError, Value, built_in, invalid};
 use crate::ids::RobotId;
+use crate::sorted::{SortedMap, SortedSet};
 
 /// Longest name of a parameter or a group, in bytes.
 const NAME: usize = 64;
@@ -58,7 +59,7 @@ pub enum Item {
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Parameters {
     version: u64,
-    values: BTreeMap<String, (Value, Option<Layer>)>,
+    values: SortedMap<String, (Value, Option<Layer>)>,
 }
 
 impl fmt::Display for Layer {
@@ -90,7 +91,7 @@ impl Parameters {
             Layer::Group(group) => robot.is_some_and(|robot| is_member(all, group, robot)),
             Layer::Robot(other) => robot == Some(*other),
         };
-        let mut values = BTreeMap::new();
+        let mut values = SortedMap::new();
         // Keys are in the order of their layers, so later ones override.
         for entry in all {
             match entry {
@@ -143,7 +144,7 @@ pub fn differences<'a>(
     before: &'a Values,
     after: &'a Values,
 ) -> impl Iterator<Item = (&'a Key, Option<&'a Item>, Option<&'a Item>)> {
-    let keys: BTreeSet<&Key> = before.keys().chain(after.keys()).collect();
+    let keys: SortedSet<&Key> = before.keys().chain(after.keys()).collect();
     let pairs = keys.into_iter().map(|key| (key, before.get(key), after.get(key)));
     pairs.filter(|(_, before, after)| before != after)
 }
@@ -204,7 +205,7 @@ fn check_item(all: &Values, key: &Key, item: &Item) -> Result<(), String> {
 
 /// Groups have no order, so two groups of one robot must agree.
 fn check_groups(all: &Values) -> Result<(), SettingsError> {
-    let mut seen = BTreeMap::new();
+    let mut seen = SortedMap::new();
     for (key, item) in all {
         let Key::Value(Layer::Group(group), name) = key else {
             continue;

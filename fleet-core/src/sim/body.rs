@@ -1,6 +1,5 @@
 //! A robot's body: it drives along the map at its speed, works, and uses and takes up charge.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::happening::Doing;
@@ -13,6 +12,7 @@ use crate::load::Load;
 use crate::place::{Place, Point, Pose};
 use crate::robot::{Battery, Robot};
 use crate::settings::Parameters;
+use crate::sorted::SortedMap;
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -42,7 +42,7 @@ pub(super) struct Body {
     /// The stop of its latest work, and the action that it was given for it.
     pub(super) action: (usize, Option<Action>),
     /// What it carries, for each task. `None` stands for all finished tasks.
-    cargo: BTreeMap<Option<TaskId>, Load>,
+    cargo: SortedMap<Option<TaskId>, Load>,
     /// The stop of its latest work, how the end of that work changes its load, and whether the stop is the last.
     stop: (usize, Load, bool),
     safety: Safety,
@@ -93,7 +93,7 @@ impl Body {
             frozen: None,
             halts: 0,
             action: (0, None),
-            cargo: BTreeMap::new(),
+            cargo: SortedMap::new(),
             stop: (0, Load::ZERO, false),
             safety: Safety::default(),
             is_empty: false,
@@ -148,7 +148,7 @@ impl Body {
         }
     }
 
-    pub(super) const fn cargo(&self) -> &BTreeMap<Option<TaskId>, Load> {
+    pub(super) const fn cargo(&self) -> &SortedMap<Option<TaskId>, Load> {
         &self.cargo
     }
 

@@ -1,6 +1,6 @@
 //! How storms are drawn: half of what is drawn evenly from its range, half at the ends of it.
 
-use std::collections::BTreeMap;
+use alloc::collections::BTreeMap;
 use std::time::Duration;
 
 use rand::rngs::Xoshiro256PlusPlus;

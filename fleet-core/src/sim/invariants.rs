@@ -1,6 +1,5 @@
 //! What is promised, checked while a fleet runs. The numbers are those of the book's chapter on guarantees.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,6 +18,7 @@ use crate::ledger::Phase;
 use crate::output::Event;
 use crate::regime::Strategy;
 use crate::robot::Robot;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, Task};
 use crate::time::Time;
 
@@ -59,8 +59,8 @@ impl fmt::Debug for Process {
 /// Checks the promises of the library while a simulation runs. Use it as the [`Observer`] of the run, call
 /// [`look`](Self::look) after each step, and [`finish`](Self::finish) at the end.
 pub struct Invariants {
-    robots: BTreeMap<Process, Body>,
-    tasks: BTreeMap<TaskId, Known>,
+    robots: SortedMap<Process, Body>,
+    tasks: SortedMap<TaskId, Known>,
     calm: Time,
     /// How long an idle robot and a task that it could do may both wait once all is calm.
     idle: Duration,
@@ -82,7 +82,7 @@ pub struct Invariants {
     /// Within which time a process has to be let in that nothing speaks against, where processes ask.
     gate: Option<Duration>,
     /// Since when such processes are outside, by their places.
-    outside: BTreeMap<usize, Time>,
+    outside: SortedMap<usize, Time>,
     /// Whether there is one witness: if that loses its memory, what only it knew may be done again, under epochs that begin anew.
     alone: Option<NodeId>,
     /// Of which process of its name the next happening is.
@@ -106,16 +106,16 @@ struct Known {
     /// Who started it last, and under which epoch.
     started: Option<(Process, Epoch)>,
     /// All who ever did.
-    starters: BTreeSet<(Process, Epoch)>,
+    starters: SortedSet<(Process, Epoch)>,
     /// How it ended, and under which epoch; what every node says.
     ended: Option<(Phase, Epoch)>,
-    told: BTreeSet<(NodeId, u32)>,
+    told: SortedSet<(NodeId, u32)>,
     /// The only witness has forgotten how it ended.
     forgotten: bool,
     open_since: Option<Time>,
-    at_work: BTreeSet<Process>,
+    at_work: SortedSet<Process>,
     /// Of a task of a team: robots that wait at its first stop, or did until then; and whether any has ever begun.
-    waited: BTreeMap<Process, Time>,
+    waited: SortedMap<Process, Time>,
     begun: bool,
 }
 
@@ -188,7 +188,7 @@ impl Invariants {
                 .iter()
                 .map(|robot| (first(robot.id()), body(robot)))
                 .collect(),
-            tasks: BTreeMap::new(),
+            tasks: SortedMap::new(),
             calm,
             idle: longest_wait(config),
             traffic: Traffic::new(config, robots.len()),
@@ -202,7 +202,7 @@ impl Invariants {
             team_open: Time::ZERO,
             team: longest_wait(config) + config.team_found * 2 + (config.reoffer + config.commit) * 32,
             gate: None,
-            outside: BTreeMap::new(),
+            outside: SortedMap::new(),
             alone: Some(config.witnesses[0]).filter(|_| config.witnesses.len() == 1),
             process: 0,
             moment: (Time::ZERO, 0),
@@ -372,7 +372,7 @@ impl Invariants {
     /// L5: an idle able robot and an open feasible task do not both last longer than a bound.
     fn nobody_waits_in_vain(&mut self, sim: &Sim) {
         let now = sim.now();
-        let done: BTreeSet<TaskId> = self
+        let done: SortedSet<TaskId> = self
             .tasks
             .iter()
             .filter(|(_, known)| known.is_done())
@@ -392,7 +392,7 @@ impl Invariants {
         {
             body.idle_since = body.idle_since.map(|_| now);
         }
-        let open: BTreeMap<TaskId, Duration> = sim
+        let open: SortedMap<TaskId, Duration> = sim
             .records()
             .filter(|record| !committed.contains(&record.task.id()))
             .filter(|record| record.state.phase == Phase::Open && !record.order.stops())
@@ -658,13 +658,13 @@ impl Observer for Invariants {
                     task: Arc::clone(task),
                     accepted: false,
                     started: None,
-                    starters: BTreeSet::new(),
+                    starters: SortedSet::new(),
                     ended: None,
-                    told: BTreeSet::new(),
+                    told: SortedSet::new(),
                     forgotten: false,
                     open_since: None,
-                    at_work: BTreeSet::new(),
-                    waited: BTreeMap::new(),
+                    at_work: SortedSet::new(),
+                    waited: SortedMap::new(),
                     begun: false,
                 };
                 self.tasks.insert(task.id(), known);

@@ -4,6 +4,7 @@ use super::mishap::Wish;
 use super::network::Faults;
 use super::storm::Storm;
 use super::trial::run_storm;
+use crate::sorted::Sort;
 
 /// A kind of part.
 struct Kind {
@@ -139,7 +140,7 @@ pub fn without(storm: &Storm, parts: &[usize]) -> Storm {
             .filter_map(|part| part.checked_sub(first))
             .filter(|k| *k < many)
             .collect();
-        here.sort_unstable();
+        here.order();
         here.dedup();
         here.into_iter().rev().for_each(|k| (kind.remove)(&mut less, k));
     }
@@ -192,7 +193,7 @@ pub(super) fn shrink_numbers(
             progress(out.len(), all);
         }
         if size == 1 && out.len() == before {
-            out.sort_unstable();
+            out.order();
             return out;
         }
         size = size.div_ceil(2);

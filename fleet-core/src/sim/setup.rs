@@ -9,6 +9,7 @@ use crate::ids::{NodeId, RobotId};
 use crate::invalid::{Invalid, Problem};
 use crate::place::Place;
 use crate::robot::Robot;
+use crate::sorted::SortedSet;
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::{PlaceError, Travel};
@@ -109,7 +110,7 @@ impl Setup {
         if self.robots.is_empty() {
             return Err(SetupError::NoRobots);
         }
-        let mut ids = BTreeSet::new();
+        let mut ids = SortedSet::new();
         for robot in &self.robots {
             let id = robot.id();
             if !ids.insert(id) {

@@ -1,6 +1,6 @@
 //! A fleet, its tasks and its mishaps, from one number.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::clock::Clock;
@@ -11,6 +11,7 @@ use crate::config::Config;
 use crate::ids::NodeId;
 use crate::regime::Strategy;
 use crate::robot::Robot;
+use crate::sorted::SortedSet;
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::Euclidean;
@@ -132,7 +133,7 @@ impl Storm {
 
     pub(super) fn nodes(&self) -> Vec<NodeId> {
         let robots = self.robots.iter().map(|robot| robot.id().node());
-        let all: BTreeSet<NodeId> = self.config.witnesses.iter().copied().chain(robots).collect();
+        let all: SortedSet<NodeId> = self.config.witnesses.iter().copied().chain(robots).collect();
         all.into_iter().collect()
     }
 }

@@ -1,9 +1,8 @@
 //! What people remember of the tasks that they have submitted.
 
-use std::collections::BTreeMap;
-
 use super::world::{Sim, SimEvent};
 use crate::ids::TaskId;
+use crate::sorted::SortedMap;
 use crate::task::{Task, TaskSpec};
 
 /// One task that is being submitted.
@@ -18,9 +17,9 @@ pub(super) struct Submission {
 /// Tasks that were submitted and not acknowledged.
 #[derive(Debug, Default)]
 pub(super) struct Client {
-    pub(super) waiting: BTreeMap<TaskId, Submission>,
+    pub(super) waiting: SortedMap<TaskId, Submission>,
     /// Those that were acknowledged and have not ended, as far as people know.
-    accepted: BTreeMap<TaskId, Task>,
+    accepted: SortedMap<TaskId, Task>,
 }
 
 impl Client {
@@ -51,7 +50,7 @@ impl Sim {
         }
         let node = &self.slots[witness].node;
         let accepted = std::mem::take(&mut self.client.accepted);
-        let (known, lost): (BTreeMap<_, _>, BTreeMap<_, _>) = accepted
+        let (known, lost): (SortedMap<_, _>, SortedMap<_, _>) = accepted
             .into_iter()
             .partition(|(task, _)| node.record(*task).is_some());
         self.client.accepted = known;

@@ -1,7 +1,5 @@
 //! The promise L7: how many frames a fleet may send.
 
-use std::collections::BTreeSet;
-
 use super::happening::Happening;
 use super::mishap::Trouble;
 use crate::config::Config;
@@ -9,6 +7,7 @@ use crate::ids::NodeId;
 use crate::ledger::Phase;
 use crate::output::Event;
 use crate::regime::{Mode, Strategy};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 pub(super) struct Traffic {
@@ -18,7 +17,7 @@ pub(super) struct Traffic {
     per_second: f64,
     per_auction: f64,
     /// The robots of a centralized fleet that choose for themselves, and the frames a second that each may add.
-    choosers: BTreeSet<NodeId>,
+    choosers: SortedSet<NodeId>,
     per_chooser: f64,
     /// The frames that the time until `looked` allows.
     allowed: f64,
@@ -44,7 +43,7 @@ impl Traffic {
             again: 0,
             per_second,
             per_auction: robots * 40.0 * witnesses + 60.0 * witnesses * witnesses + nodes * nodes * 4.0,
-            choosers: BTreeSet::new(),
+            choosers: SortedSet::new(),
             per_chooser,
             allowed: per_second,
             looked: Time::ZERO,

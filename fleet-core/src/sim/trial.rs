@@ -1,6 +1,5 @@
 //! Runs storms, checks the promises of the library, and shrinks storms that break one.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::astray::Astray;
@@ -16,6 +15,7 @@ use crate::ledger::Phase;
 use crate::message::Forfeit;
 use crate::output::{Event, Outside, Reopened, StopReason};
 use crate::regime::Mode;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 pub use super::energy::COVERED_ENERGY;
@@ -25,7 +25,7 @@ pub use super::resources::COVERED_RESOURCES;
 
 /// Counts how often each fault and event happened, in one or many runs. So you can see which faults never occurred.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Coverage(BTreeMap<&'static str, u64>);
+pub struct Coverage(SortedMap<&'static str, u64>);
 
 impl Coverage {
     /// Returns the names of the faults and events, each with its count.

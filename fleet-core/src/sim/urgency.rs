@@ -1,6 +1,5 @@
 //! L1, seen from outside: whether a robot sets out for a task that keeps a more urgent one waiting.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,6 +9,7 @@ use crate::ids::TaskId;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::schedule::Planned;
+use crate::sorted::SortedMap;
 use crate::task::{Priority, Task};
 use crate::time::UtcTime;
 use crate::travel::{Euclidean, Travel};
@@ -30,7 +30,7 @@ impl Sim {
         &self,
         robot: Process,
         first: &Task,
-        tasks: &BTreeMap<TaskId, Arc<Task>>,
+        tasks: &SortedMap<TaskId, Arc<Task>>,
     ) -> Option<TaskId> {
         let node = self.process(robot)?;
         let body = node.body().filter(|body| body.battery().is_none())?;
@@ -59,10 +59,10 @@ impl Sim {
 fn ends<'a>(
     body: &Robot,
     visits: impl Iterator<Item = &'a (TaskId, Planned)>,
-    tasks: &BTreeMap<TaskId, Arc<Task>>,
+    tasks: &SortedMap<TaskId, Arc<Task>>,
     now: UtcTime,
-) -> BTreeMap<TaskId, UtcTime> {
-    let mut ends = BTreeMap::new();
+) -> SortedMap<TaskId, UtcTime> {
+    let mut ends = SortedMap::new();
     let (mut place, mut at) = (body.pose().place, now);
     for (task, visit) in visits {
         let release = tasks.get(task).and_then(|task| task.release());

@@ -1,6 +1,6 @@
 //! A simulated fleet: its nodes, network and bodies, and what observers see of them.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use super::agenda::Agenda;
@@ -20,6 +20,7 @@ use crate::invalid::Invalid;
 use crate::ledger::TaskRecord;
 use crate::node::Node;
 use crate::place::Place;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -109,7 +110,7 @@ pub struct RobotTotals {
 pub struct Sim {
     pub(super) now: Time,
     pub(super) slots: Vec<Slot>,
-    pub(super) index: BTreeMap<NodeId, usize>,
+    pub(super) index: SortedMap<NodeId, usize>,
     /// The places of the witnesses among the slots, and of the robots.
     pub(super) witnesses: Vec<usize>,
     pub(super) robots: Vec<usize>,
@@ -126,7 +127,7 @@ pub struct Sim {
     pub(super) tending: super::loads::Tending,
     pub(super) pool: bool,
     /// Tasks submitted and not ended.
-    pub(super) live: BTreeSet<TaskId>,
+    pub(super) live: SortedSet<TaskId>,
     pub(super) plight: Plight,
     pub(super) floor: super::movement::Bodies,
 }
@@ -160,7 +161,7 @@ impl Sim {
         let mut sim = Sim {
             now: Time::ZERO,
             slots: Vec::with_capacity(robots.len() + 1),
-            index: BTreeMap::new(),
+            index: SortedMap::new(),
             witnesses: Vec::new(),
             robots: Vec::new(),
             network: Network::new(faults, topology, seed)
@@ -177,11 +178,11 @@ impl Sim {
             operator: Operator::default(),
             tending: super::loads::Tending::default(),
             pool: false,
-            live: BTreeSet::new(),
+            live: SortedSet::new(),
             plight: Plight::default(),
             floor: super::movement::Bodies::new(seed),
         };
-        let bodies: BTreeSet<NodeId> = robots.iter().map(|robot| robot.id().node()).collect();
+        let bodies: SortedSet<NodeId> = robots.iter().map(|robot| robot.id().node()).collect();
         for witness in sim.config.witnesses.clone() {
             if !bodies.contains(&witness) {
                 let node = Node::coordinator(sim.config.clone(), witness, 1)?;
@@ -246,7 +247,7 @@ impl Sim {
     fn plan_arrivals(&mut self, arrivals: Arrivals) {
         match arrivals {
             Arrivals::Timed(mut tasks) => {
-                tasks.sort_by_key(|(after, _)| *after);
+                tasks.order_by_key(|(after, _)| *after);
                 for (after, task) in tasks {
                     self.coming.push_back((Time::ZERO + after, task));
                     self.agenda.enter(Time::ZERO + after, SimEvent::Submit);

@@ -14,7 +14,6 @@ mod share;
 mod sync;
 mod write;
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -24,6 +23,7 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
 use crate::ledger::{DocumentChange, Entry};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 use register::{Marks, Register};
 
@@ -74,7 +74,7 @@ pub(crate) enum StoreMessage {
     /// What a witness has, for the other witnesses.
     Summary {
         boot: u32,
-        marks: BTreeMap<String, Marks>,
+        marks: SortedMap<String, Marks>,
     },
     /// The shared documents that a witness has, for robots.
     Offer(share::Stamps),
@@ -104,7 +104,7 @@ pub(crate) struct Host {
 /// A node's part of the store.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Store {
-    registers: BTreeMap<String, Register>,
+    registers: SortedMap<String, Register>,
     writes: write::Writes,
     peers: sync::Peers,
     sharing: share::Sharing,

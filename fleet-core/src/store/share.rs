@@ -1,6 +1,5 @@
 //! Shared documents reach the robots: witnesses offer versions, and robots answer with the versions that they hold.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use super::send::{send, send_copy, send_to_witnesses};
@@ -8,19 +7,20 @@ use super::{Host, KIND, SHARED, Store, StoreMessage};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::{DocumentChange, Stamp};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 
 /// Heartbeats between two reports of a robot that lacks nothing.
 const REPORT: u32 = 10;
 
-pub(super) type Stamps = BTreeMap<String, Stamp>;
+pub(super) type Stamps = SortedMap<String, Stamp>;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Sharing {
     pub(super) has_changed: bool,
     /// At a witness: for each document, the version that each robot has reported.
-    versions: BTreeMap<String, BTreeMap<RobotId, u64>>,
+    versions: SortedMap<String, SortedMap<RobotId, u64>>,
     next_request: Time,
     next_report: Time,
 }

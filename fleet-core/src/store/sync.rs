@@ -2,7 +2,6 @@
 //!
 //! The summaries also show when a witness that is new, or has lost its journal, has caught up.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use super::register::Marks;
@@ -12,18 +11,19 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// A witness that asks so often for its memory and never sends a summary is of an earlier build, without a store.
 const REQUESTS: u32 = 240;
 
-type Summary = BTreeMap<String, Marks>;
+type Summary = SortedMap<String, Marks>;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Peers {
     /// The latest summary of each witness, with its restart count.
-    summaries: BTreeMap<NodeId, (u32, Summary)>,
-    recovering: BTreeMap<NodeId, Recovering>,
+    summaries: SortedMap<NodeId, (u32, Summary)>,
+    recovering: SortedMap<NodeId, Recovering>,
     /// What this witness had when this edition of the witnesses began.
     handover: Option<(u32, Summary)>,
 }

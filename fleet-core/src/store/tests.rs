@@ -1,10 +1,9 @@
 //! The bytes of the store's frames and journal entries, which all builds must read and write alike.
 
-use std::collections::BTreeMap;
-
 use super::register::Marks;
 use super::{Document, KIND, RoundId, StoreMessage};
 use crate::ledger::{DocumentChange, Entry};
+use crate::sorted::SortedMap;
 use crate::{Epoch, NodeId, UtcTime, wire};
 
 const NAME: &str = "shared/text";
@@ -56,7 +55,7 @@ fn the_recorded_frames_are_read_and_written() {
         accepted: ballot(3),
         committed: document().stamp,
     };
-    let stamps = BTreeMap::from([(NAME.into(), document().stamp)]);
+    let stamps = SortedMap::from_iter([(NAME.into(), document().stamp)]);
     let mut messages = vec![
         StoreMessage::Prepare {
             round: round(),
@@ -77,7 +76,7 @@ fn the_recorded_frames_are_read_and_written() {
         StoreMessage::Accepted { round: round() },
         StoreMessage::Summary {
             boot: 5,
-            marks: BTreeMap::from([(NAME.into(), marks)]),
+            marks: SortedMap::from_iter([(NAME.into(), marks)]),
         },
         StoreMessage::Offer(stamps.clone()),
         StoreMessage::Holds(stamps),

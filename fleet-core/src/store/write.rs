@@ -1,6 +1,5 @@
 //! The proposer: takes a write through rounds until its outcome is known.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -13,6 +12,7 @@ use crate::epoch::Epoch;
 use crate::ids::NodeId;
 use crate::ledger::{Document, DocumentChange};
 use crate::planted::{self, Bug};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::{Time, pause};
 
 /// A node keeps the outcomes of so many writes.
@@ -65,8 +65,8 @@ pub enum WriteError {
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Writes {
     count: u64,
-    running: BTreeMap<String, Proposer>,
-    outcomes: BTreeMap<WriteId, Outcome>,
+    running: SortedMap<String, Proposer>,
+    outcomes: SortedMap<WriteId, Outcome>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -92,7 +92,7 @@ struct Round {
     id: RoundId,
     /// `None` while the round collects promises.
     proposal: Option<Document>,
-    votes: BTreeSet<NodeId>,
+    votes: SortedSet<NodeId>,
 }
 
 impl Writes {
@@ -175,7 +175,7 @@ impl Store {
         if self.is_writing(name) {
             return Err(WriteError::Busy);
         }
-        let names: BTreeSet<_> = self.registers.keys().chain(self.writes.running.keys()).collect();
+        let names: SortedSet<_> = self.registers.keys().chain(self.writes.running.keys()).collect();
         if names.len() >= MAX_DOCUMENTS && !self.registers.contains_key(name) {
             return Err(WriteError::TooMany);
         }
@@ -268,7 +268,7 @@ impl Store {
                     ballot,
                 },
                 proposal: None,
-                votes: BTreeSet::new(),
+                votes: SortedSet::new(),
             })
             .clone();
         // The proposer stores each request first. A voter that loses its journal gets its votes back from there.
@@ -329,7 +329,7 @@ impl Store {
         proposer.round = Some(Round {
             id: id.clone(),
             proposal: Some(proposal),
-            votes: BTreeSet::new(),
+            votes: SortedSet::new(),
         });
         proposer.next = cx.now.time;
     }

@@ -1,15 +1,16 @@
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::rc::{Rc, Weak};
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::{Destination, Incoming, Outgoing, SendError, Transport};
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 
 /// Frames that one node has not received yet; more are refused, so that a node that never reads costs no memory.
 const QUEUE: usize = 65_536;
 
-type Claims = BTreeMap<(NodeId, bool), Weak<()>>;
+type Claims = SortedMap<(NodeId, bool), Weak<()>>;
 
 /// A network within one thread: every frame arrives at once, exactly once and in order. Each node is in direct reach of
 /// all others.
@@ -21,7 +22,7 @@ type Claims = BTreeMap<(NodeId, bool), Weak<()>>;
 /// The simulator has a network that loses, repeats, delays and reorders frames: `sim::Network`, with the feature `sim`.
 #[derive(Clone, Debug, Default)]
 pub struct MemoryNetwork {
-    queues: Rc<RefCell<BTreeMap<NodeId, VecDeque<Incoming>>>>,
+    queues: Rc<RefCell<SortedMap<NodeId, VecDeque<Incoming>>>>,
     /// The claim on each id, for a robot (`true`) or a coordinator. It ends with the transport that made it.
     claims: Rc<RefCell<Claims>>,
 }

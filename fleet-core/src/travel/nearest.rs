@@ -1,6 +1,7 @@
 use alloc::vec::Vec;
 
 use crate::place::Point;
+use crate::sorted::Sort;
 
 /// Finds the nearest of some points: sorted along x, looked at outwards from the question.
 #[derive(Clone)]
@@ -12,7 +13,7 @@ pub(crate) struct Nearest {
 impl Nearest {
     pub(crate) fn new(points: impl Iterator<Item = Point>) -> Self {
         let mut points: Vec<(Point, u32)> = points.zip(0..).collect();
-        points.sort_unstable();
+        points.order();
         Nearest { points }
     }
 

@@ -1,11 +1,11 @@
 //! Who must be told what: news travel over links, and no further than they have to.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Consensus;
 use crate::bundle::{Bundle, BundleNews, Followed};
 use crate::ids::{NodeId, RobotId};
+use crate::sorted::SortedMap;
 
 /// A set of neighbours, by their numbers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -43,7 +43,7 @@ impl Marks {
 /// The nodes in direct reach.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Neighbours {
-    numbers: BTreeMap<NodeId, usize>,
+    numbers: SortedMap<NodeId, usize>,
     all: Marks,
     /// For each neighbour those of them that it reaches by itself, and itself.
     reach: Vec<Marks>,
@@ -124,7 +124,7 @@ impl Told {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Gossip {
     neighbours: Neighbours,
-    told: BTreeMap<RobotId, Told>,
+    told: SortedMap<RobotId, Told>,
 }
 
 impl Gossip {
@@ -135,7 +135,7 @@ impl Gossip {
 
     /// Sets the neighbours of this participant. Each one comes with the list of its own neighbours.
     pub fn set_neighbours<'a>(&mut self, neighbours: impl IntoIterator<Item = (NodeId, &'a [NodeId])>) {
-        let neighbours: BTreeMap<NodeId, &[NodeId]> = neighbours.into_iter().collect();
+        let neighbours: SortedMap<NodeId, &[NodeId]> = neighbours.into_iter().collect();
         let nodes: Vec<NodeId> = neighbours.keys().copied().collect();
         let marks = |of: &mut dyn Iterator<Item = NodeId>| {
             let (mut marks, mut next) = (Marks::default(), 0);
@@ -157,7 +157,7 @@ impl Gossip {
             .iter()
             .map(|(node, reach)| marks(&mut reach.iter().copied().chain([*node])))
             .collect();
-        let numbers: BTreeMap<NodeId, usize> = nodes.into_iter().zip(0..).collect();
+        let numbers: SortedMap<NodeId, usize> = nodes.into_iter().zip(0..).collect();
         if numbers != self.neighbours.numbers {
             let forget = |told: &mut Told| told.who.clear();
             self.told.values_mut().for_each(forget);

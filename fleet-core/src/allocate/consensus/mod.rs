@@ -80,7 +80,6 @@ mod level;
 mod lots;
 mod standing;
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use bidder::Bidder;
@@ -93,6 +92,7 @@ use crate::bundle::{Bundle, BundleNews, Followed};
 use crate::ids::{RobotId, TaskId, scramble};
 use crate::objective::Cost;
 use crate::schedule::{Job, Schedule};
+use crate::sorted::SortedMap;
 use crate::standing::Urgency;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -117,7 +117,7 @@ pub struct Choice {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Consensus {
     lots: Lots,
-    seats: BTreeMap<RobotId, u32>,
+    seats: SortedMap<RobotId, u32>,
     others: Vec<Other>,
     standings: Standings,
     own: Option<Bidder>,
@@ -144,7 +144,7 @@ impl Consensus {
     pub fn relay(limit: usize) -> Self {
         Consensus {
             lots: Lots::default(),
-            seats: BTreeMap::new(),
+            seats: SortedMap::new(),
             others: Vec::new(),
             standings: Standings::default(),
             own: None,

@@ -10,6 +10,7 @@ use super::{Replanner, Seat};
 use crate::allocate::auction::{Auction, Rule};
 use crate::allocate::sale::{Bidders, Effects, Lot, sell};
 use crate::objective::Cost;
+use crate::sorted::Sort;
 use crate::standing::Urgency;
 use crate::travel::{Travel, way};
 
@@ -26,7 +27,7 @@ impl Replanner {
         if open.len() * self.seats.len() > MANY_PAIRS {
             // One urgency after the other, or less urgent tasks would take the room that distant urgent ones need.
             let urgency = |key: &u32| self.tasks[key].job.urgency();
-            open.sort_by_key(|key| Reverse(urgency(key)));
+            open.order_by_key(|key| Reverse(urgency(key)));
             let classes = open
                 .chunk_by(|a, b| urgency(a) == urgency(b))
                 .map(<[u32]>::to_vec);

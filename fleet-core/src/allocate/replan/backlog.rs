@@ -9,6 +9,7 @@ use core::cmp::Reverse;
 use super::snapshot::{RobotInPlan, TaskInPlan};
 use crate::objective::Objective;
 use crate::place::Place;
+use crate::sorted::Sort;
 use crate::standing::Urgency;
 use crate::task::Task;
 use crate::time::UtcTime;
@@ -104,7 +105,7 @@ impl Backlog {
             seconds,
         };
         backlog.entries = tasks.into_iter().zip(seconds).map(entry).collect();
-        backlog.entries.sort_by_key(|entry| Reverse(entry.class));
+        backlog.entries.order_by_key(|entry| Reverse(entry.class));
         backlog
     }
 

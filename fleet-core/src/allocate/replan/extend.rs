@@ -1,7 +1,7 @@
 //! Fills the routes of a plan from a [`Backlog`]: class by class, and in each class as a dispatcher would who sends the
 //! nearest robot. So a search begins with a plan that is as good as that dispatcher's, whatever the size of the backlog.
 
-use alloc::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use alloc::collections::BinaryHeap;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -14,6 +14,7 @@ use crate::bid::Decline;
 use crate::ids::{RobotId, TaskId};
 use crate::place::Place;
 use crate::schedule::Job;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::travel::Travel;
 
 /// A robot is passed over after its schedule has declined so many tasks. This only bounds the work: from 2 to 16, routes
@@ -27,10 +28,10 @@ const MISSES: usize = 8;
 #[derive(Default)]
 pub(crate) struct Extension<'a> {
     /// The robots that got tasks, and how many tasks these are.
-    pub(crate) robots: BTreeSet<RobotId>,
+    pub(crate) robots: SortedSet<RobotId>,
     pub(crate) tasks: usize,
     /// For each robot without a task: the first one for which it lacks the charge.
-    pub(crate) lacks_charge: BTreeMap<RobotId, TaskId>,
+    pub(crate) lacks_charge: SortedMap<RobotId, TaskId>,
     /// The tasks that fit at the end of no route, although no robot that is able to do them is full. The greatest class
     /// comes first.
     pub(crate) homeless: Vec<&'a TaskInPlan>,
@@ -116,7 +117,7 @@ impl Replanner {
         let is_idle =
             |seat: &usize| self.seats[*seat].schedule.is_empty() && fillings[*seat].lacks_charge.is_none();
         let idle = open.iter().copied().filter(is_idle);
-        let declined: BTreeSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
+        let declined: SortedSet<&TaskId> = idle.flat_map(|seat| &fillings[seat].declined).collect();
         left.filter(|entry| declined.contains(&entry.one.task.id()) || !self.waits_for_room(entry, fillings))
             .map(|entry| &entry.one)
             .collect()

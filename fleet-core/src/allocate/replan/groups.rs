@@ -1,6 +1,5 @@
 //! The search of a large plan, one group of neighbouring robots at a time.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
@@ -11,6 +10,7 @@ use crate::allocate::improve::Cluster;
 use crate::allocate::search::Budget;
 use crate::ids::RobotId;
 use crate::schedule::Schedule;
+use crate::sorted::SortedSet;
 use crate::travel::{Travel, way};
 
 /// Rounds of search on one group of robots, if there are more, so that each gets its turn. From 500 to 2,000, routes
@@ -102,7 +102,7 @@ impl Replanner {
         let Some(schedules) = self.search_group(group, spent, travel) else {
             return;
         };
-        let routed: BTreeSet<u32> = schedules.iter().flat_map(Schedule::keys).collect();
+        let routed: SortedSet<u32> = schedules.iter().flat_map(Schedule::keys).collect();
         for (robot, schedule) in group.iter().zip(schedules) {
             let before = core::mem::replace(&mut self.seats[*robot].schedule, schedule);
             self.waiting.extend(before.keys());

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::Replanner;
 use crate::ids::RobotId;
+use crate::sorted::Sort;
 use crate::standing::Urgency;
 use crate::travel::Travel;
 
@@ -18,7 +19,7 @@ impl Replanner {
     fn offered(&self) -> Vec<Urgency> {
         let urgency = |key: u32| self.tasks[&key].job.urgency();
         let mut offered: Vec<Urgency> = self.open().into_iter().map(urgency).collect();
-        offered.sort_unstable();
+        offered.order();
         offered
     }
 

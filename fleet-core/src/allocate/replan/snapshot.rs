@@ -1,6 +1,5 @@
 //! A plan as plain data, from which a coordinator or a scheduler builds a [`Replanner`].
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -12,6 +11,7 @@ use crate::objective::Objective;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::schedule::Start;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::UtcTime;
@@ -55,7 +55,7 @@ pub(crate) struct TaskInPlan {
     pub(crate) bound: bool,
     pub(crate) holder: Option<RobotId>,
     /// The robots that failed at the task.
-    pub(crate) barred: BTreeSet<RobotId>,
+    pub(crate) barred: SortedSet<RobotId>,
 }
 
 /// What a task must save to change robots: about a metre and a second. That second delays a few other tasks too.
@@ -126,7 +126,7 @@ impl Replanner {
             .tasks
             .iter()
             .filter_map(|one| Some((one.task.id(), one.holder?)));
-        let holders: BTreeMap<TaskId, RobotId> = holders.collect();
+        let holders: SortedMap<TaskId, RobotId> = holders.collect();
         let in_plan = |known: &KnownTask| TaskInPlan {
             // A plan needs no name and no actions, and a scheduler may be of an earlier build.
             task: Task::without_details(&Arc::new(known.task.clone())),

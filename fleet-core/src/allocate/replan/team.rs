@@ -1,6 +1,5 @@
 //! Teams in a plan that is kept up: all of a team is some robot's, each task another one's, or all of it waits.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -8,6 +7,7 @@ use super::Replanner;
 use super::seats::unable;
 use crate::allocate::assignment;
 use crate::ids::{RobotId, TaskId};
+use crate::sorted::{Sort, SortedMap};
 use crate::travel::Travel;
 
 impl Replanner {
@@ -31,8 +31,8 @@ impl Replanner {
     }
 
     /// The tasks of teams that have not begun.
-    fn teams(&self) -> BTreeMap<TaskId, Vec<u32>> {
-        let mut teams = BTreeMap::<TaskId, Vec<u32>>::new();
+    fn teams(&self) -> SortedMap<TaskId, Vec<u32>> {
+        let mut teams = SortedMap::<TaskId, Vec<u32>>::new();
         for (key, known) in self.tasks.iter().filter(|(_, known)| known.bound) {
             if let Some(lead) = known.task.lead() {
                 teams.entry(lead).or_default().push(*key);
@@ -69,7 +69,7 @@ impl Replanner {
         let urgency = |key: &u32| self.tasks[key].job.urgency();
         let teams = teams.map(|(lead, keys)| (Reverse(keys.iter().map(urgency).max()), lead, keys));
         let mut teams: Vec<_> = teams.collect();
-        teams.sort();
+        teams.order();
         for (_, _, keys) in teams {
             self.place_team(&keys, travel);
         }

@@ -1,6 +1,5 @@
 //! Where a task costs least: which gaps are looked at, and in which order tasks come.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::gaps::{Gap, Guest};
@@ -10,6 +9,7 @@ use super::route::View;
 use super::state::State;
 use super::ways::{Lines, Row};
 use crate::random::Random;
+use crate::sorted::SortedMap;
 
 /// How often a gap is not looked at.
 const BLINK: f64 = 0.01;
@@ -169,7 +169,7 @@ impl Orders {
 
 /// The places where robots begin, that of the first robot first, and who begins there.
 fn starts(model: &Model) -> Vec<(u32, Vec<u32>)> {
-    let mut index = BTreeMap::new();
+    let mut index = SortedMap::new();
     let mut starts: Vec<(u32, Vec<u32>)> = Vec::new();
     for (robot, spec) in (0..).zip(&model.robots) {
         let at = *index.entry(spec.start).or_insert_with(|| {

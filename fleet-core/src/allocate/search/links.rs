@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::spec::{Task, wrong};
 use crate::invalid::Invalid;
+use crate::sorted::Sort;
 
 /// Of longer chains of tasks those in front come first.
 const DEEP: u32 = 100;
@@ -52,7 +53,7 @@ impl Links {
         links.tell_depth()?;
         let linked = |task: &u32| links.is_linked(*task);
         links.tasks = (0..tasks.len() as u32).filter(linked).collect();
-        links.tasks.sort_by_key(|task| links.depth[*task as usize]);
+        links.tasks.order_by_key(|task| links.depth[*task as usize]);
         Ok(links)
     }
 

@@ -7,6 +7,7 @@ use super::part::Part;
 use super::state::State;
 use super::{COLD, HOT, Model, Search, Solution, Temperatures, whole_budget};
 use crate::random::Random;
+use crate::sorted::Sort;
 
 /// Stops of a part. Larger parts have fewer borders; the ways of smaller ones fit into the processor's caches.
 const SIZE: usize = 500;
@@ -213,7 +214,7 @@ impl<'a> Division<'a> {
         let first = parts / 2;
         let cut = |all: Vec<u32>, key: &dyn Fn(&u32) -> f64, size: &dyn Fn(&u32) -> usize| {
             let mut all: Vec<(f64, u32)> = all.iter().map(|one| (key(one), *one)).collect();
-            all.sort_by(|a, b| a.0.total_cmp(&b.0));
+            all.order_by(|a, b| a.0.total_cmp(&b.0));
             let whole: usize = all.iter().map(|(_, one)| size(one)).sum();
             let mut sum = 0;
             let middle = all.iter().take_while(|(_, one)| {

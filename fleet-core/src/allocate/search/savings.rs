@@ -13,6 +13,7 @@ use super::route::Route;
 use super::spec::Robot;
 use super::state::State;
 use crate::load::Load;
+use crate::sorted::Sort;
 
 /// The number of robots that a chain is offered to, the nearest first.
 const OFFERS: usize = 8;
@@ -56,7 +57,7 @@ pub(super) fn give_chains(state: &mut State, model: &Model, orders: &Orders) {
     savings.sort_unstable_by(|x, y| y.0.total_cmp(&x.0).then((x.1, x.2).cmp(&(y.1, y.2))));
     savings.into_iter().for_each(|(_, a, b)| chains.join(a, b));
     let mut chains = chains.into_stops();
-    chains.sort_by_key(|stops| core::cmp::Reverse(stops.len()));
+    chains.order_by_key(|stops| core::cmp::Reverse(stops.len()));
     let mut unused: Vec<u32> = (0..model.robots.len() as u32).collect();
     for stops in chains {
         if let Some(robot) = give(state, model, &unused, stops) {

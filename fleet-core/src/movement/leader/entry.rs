@@ -1,6 +1,6 @@
 //! Brings robots to where the planner can take them over: onto the roadmap, and out of a zone that others are in too.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -11,6 +11,7 @@ use crate::movement::rules::Rules;
 use crate::movement::table::Table;
 use crate::movement::zones::Zones;
 use crate::place::Point;
+use crate::sorted::SortedMap;
 use crate::travel;
 
 /// A robot beside the roadmap drives straight to a vertex within so many of the usual lanes. The nearest may be taken.
@@ -101,7 +102,7 @@ pub(super) fn leave_crowd(
     if !zones.contain(start) || !is_blocked(table, robot, Floor::Vertex(start), roadmap) {
         return false;
     }
-    let (mut before, mut queue) = (BTreeMap::new(), VecDeque::from([start]));
+    let (mut before, mut queue) = (SortedMap::new(), VecDeque::from([start]));
     while let Some(vertex) = queue.pop_front() {
         if let Some(base) = table.bases.get_mut(&robot).filter(|_| !zones.contain(vertex)) {
             let earlier = |lane: &u32| before.get(&roadmap.lane(*lane).from).copied();

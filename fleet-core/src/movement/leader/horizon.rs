@@ -4,7 +4,6 @@
 //! in the order of the planner's steps, so delays cannot make them wait in a circle (Hönig et al. 2019, "Persistent and
 //! robust execution of MAPF schedules in warehouses").
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -22,6 +21,7 @@ use crate::movement::table::{Base, Table};
 use crate::movement::zones::Zones;
 use crate::planted::{self, Bug};
 use crate::random::Random;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 /// The planner takes a step in this share of the time in which the fastest robot drives the usual lane. So it gets ahead
@@ -42,9 +42,9 @@ pub(super) struct Horizon {
     closed: Vec<u32>,
     /// The lanes that closures and robots beside the roadmap bar. To find them takes a look at all lanes.
     closures: (Vec<Closure>, Vec<u32>),
-    beside: BTreeMap<Line, Vec<u32>>,
+    beside: SortedMap<Line, Vec<u32>>,
     /// For each vertex, how long robots with a goal have waited there.
-    pub(super) lost: BTreeMap<u32, Duration>,
+    pub(super) lost: SortedMap<u32, Duration>,
 }
 
 /// A robot as the planner sees it.
@@ -97,8 +97,8 @@ impl Horizon {
             steps: 0,
             closed: Vec::new(),
             closures: Default::default(),
-            beside: BTreeMap::new(),
-            lost: BTreeMap::new(),
+            beside: SortedMap::new(),
+            lost: SortedMap::new(),
         })
     }
 
@@ -156,7 +156,7 @@ impl Horizon {
             }
         }
         let standing = all.iter().filter(|seen| seen.tracked.intent() == Intent::Stand);
-        let standing: BTreeSet<u32> = standing.filter_map(|seen| seen.base.vertex).collect();
+        let standing: SortedSet<u32> = standing.filter_map(|seen| seen.base.vertex).collect();
         for Seen { tracked, .. } in &mut all {
             tracked.is_goal_taken = tracked.goal.is_some_and(|goal| standing.contains(&goal));
         }
@@ -267,7 +267,7 @@ impl Horizon {
             .copied()
             .collect();
         closed.extend(entrances);
-        closed.sort_unstable();
+        closed.order();
         closed.dedup();
         closed
     }
@@ -277,7 +277,7 @@ impl Horizon {
 ///
 /// Ends conflict only where people have put robots too near to each other.
 fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap, zones: &Zones) -> Vec<bool> {
-    let mut ends = BTreeSet::new();
+    let mut ends = SortedSet::new();
     let is_apart = |seen: &mut Seen<'_>| {
         let is_apart = seen
             .base
@@ -299,7 +299,7 @@ fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap, zones: &Zones) -> Vec<boo
 
 fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<Mover> {
     let roadmap = &rules.roadmap;
-    let mut taken = BTreeSet::new();
+    let mut taken = SortedSet::new();
     if !rules.parking.is_empty() || !rules.stations.is_empty() {
         let stays = |seen: &&Seen<'_>| seen.is_fixed || seen.tracked.goal.is_none();
         taken.extend(all.iter().filter(stays).filter_map(|seen| seen.end(roadmap)));

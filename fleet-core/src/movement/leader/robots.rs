@@ -1,6 +1,6 @@
 //! What the leader knows of each robot, beyond the table. None of it is stored.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use core::time::Duration;
 
 use crate::config::Config;
@@ -10,13 +10,14 @@ use crate::movement::message::{Intent, Report};
 use crate::movement::planner::{DEAREST, Heading};
 use crate::movement::rules::Rules;
 use crate::movement::table::Base;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::travel;
 
 /// A robot counts as stalled when a step takes twice its time, and this much more.
 const STALL: Duration = Duration::from_secs(2);
 
-pub(super) type Robots = BTreeMap<RobotId, Tracked>;
+pub(super) type Robots = SortedMap<RobotId, Tracked>;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Tracked {

@@ -1,6 +1,6 @@
 //! Why a robot comes no nearer to its goal.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -11,6 +11,7 @@ use crate::ids::RobotId;
 use crate::movement::roadmap::{Floor, Roadmap, discs_overlap};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Table};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// A robot counts as blocked when it has come no nearer for so long.
@@ -70,7 +71,7 @@ impl Scene<'_> {
         };
         let others = || self.table.holders().filter(|(other, _)| *other != robot);
         let holders = others().flat_map(|(other, base)| base.floor().map(move |floor| (floor, other)));
-        let holders: BTreeMap<Floor, RobotId> = holders.collect();
+        let holders: SortedMap<Floor, RobotId> = holders.collect();
         let beside: Vec<_> = others()
             .filter_map(|(other, base)| Some((other, base.line_beside(roadmap)?)))
             .collect();

@@ -6,7 +6,6 @@
 
 mod parties;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use stateright::{Checker, HasDiscoveries, Model, Property};
@@ -15,6 +14,7 @@ use self::parties::{Frame, Robot, Witness, rules};
 use super::message::Intent;
 use super::roadmap::discs_overlap;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedSet;
 
 const T1: &str = "T1: two robots are never sent onto conflicting floor";
 
@@ -43,7 +43,7 @@ enum Event {
 struct State {
     witnesses: [Arc<Witness>; 3],
     robots: [Arc<Robot>; 2],
-    frames: BTreeSet<Frame>,
+    frames: SortedSet<Frame>,
     /// The steps that each script has taken.
     steps: Vec<usize>,
 }
@@ -61,7 +61,7 @@ impl State {
         let mut state = State {
             witnesses: [0, 1, 2].map(|k| Arc::new(Witness::new(k))),
             robots: [0, 1].map(|k| Arc::new(Robot::new(k))),
-            frames: BTreeSet::new(),
+            frames: SortedSet::new(),
             steps: vec![0; scripts],
         };
         state.take(Step::Lead(0));

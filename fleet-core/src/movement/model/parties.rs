@@ -1,6 +1,5 @@
 //! The witnesses and robots of the model.
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use crate::config::Config;
@@ -10,6 +9,7 @@ use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
 use crate::movement::{Follower, Leader, Posture, Roadmap, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
+use crate::sorted::SortedSet;
 use crate::store::{self, Host, Store, StoreMessage};
 use crate::time::Time;
 use crate::transport::Destination;
@@ -74,7 +74,12 @@ impl PartialOrd for Frame {
 type Mail = Vec<(NodeId, Arc<[u8]>)>;
 
 /// Lets a node act. Adds its frames about floor to `frames`, and returns those of the store.
-fn act(node: usize, seconds: u64, frames: &mut BTreeSet<Frame>, what: impl FnOnce(&mut Context<'_>)) -> Mail {
+fn act(
+    node: usize,
+    seconds: u64,
+    frames: &mut SortedSet<Frame>,
+    what: impl FnOnce(&mut Context<'_>),
+) -> Mail {
     static CONFIG: LazyLock<Config> = LazyLock::new(|| Config {
         witnesses: (0..ROBOTS).map(id).collect(),
         ..Config::new(id(0))
@@ -153,32 +158,32 @@ impl Witness {
         self.seconds = other.seconds;
     }
 
-    pub(super) fn lead(&mut self, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn lead(&mut self, frames: &mut SortedSet<Frame>) {
         self.leads = true;
         self.run(frames, |_, _, _| ());
     }
 
-    pub(super) fn tick(&mut self, seconds: u64, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn tick(&mut self, seconds: u64, frames: &mut SortedSet<Frame>) {
         self.seconds += seconds;
         self.mail.clear();
         self.run(frames, |_, _, _| ());
     }
 
-    pub(super) fn restart(&mut self, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn restart(&mut self, frames: &mut SortedSet<Frame>) {
         let before = std::mem::replace(self, Witness::new(self.number));
         self.copy(&before);
         self.boot = before.boot + 1;
         self.lead(frames);
     }
 
-    pub(super) fn hear(&mut self, robot: usize, report: Report, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn hear(&mut self, robot: usize, report: Report, frames: &mut SortedSet<Frame>) {
         self.run(frames, |witness, _, cx| {
             witness.leader.hear(id(ROBOTS + robot).robot(), report, cx)
         });
     }
 
     /// Unless the talk `is_whole`, this witness does not hear that `other` has accepted.
-    pub(super) fn talk(&mut self, other: &mut Witness, is_whole: bool, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn talk(&mut self, other: &mut Witness, is_whole: bool, frames: &mut SortedSet<Frame>) {
         while self.has_mail() {
             other.read(self, |_| true, frames);
             self.read(
@@ -193,7 +198,7 @@ impl Witness {
         &mut self,
         sender: &mut Witness,
         arrives: impl Fn(&StoreMessage) -> bool,
-        frames: &mut BTreeSet<Frame>,
+        frames: &mut SortedSet<Frame>,
     ) {
         for (to, frame) in std::mem::take(&mut sender.mail) {
             let (from, message) = (id(sender.number), decode(&frame));
@@ -207,7 +212,7 @@ impl Witness {
 
     fn run(
         &mut self,
-        frames: &mut BTreeSet<Frame>,
+        frames: &mut SortedSet<Frame>,
         input: impl FnOnce(&mut Witness, Host, &mut Context<'_>),
     ) {
         let me = id(self.number);
@@ -278,17 +283,17 @@ impl Robot {
         [self.here, self.sent_to.unwrap_or(self.here)]
     }
 
-    pub(super) fn repeat(&mut self, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn repeat(&mut self, frames: &mut SortedSet<Frame>) {
         self.seconds += 1;
         self.run(None, frames);
     }
 
-    pub(super) fn want(&mut self, intent: Intent, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn want(&mut self, intent: Intent, frames: &mut SortedSet<Frame>) {
         self.intent = intent;
         self.run(None, frames);
     }
 
-    pub(super) fn restart(&mut self, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn restart(&mut self, frames: &mut SortedSet<Frame>) {
         *self = Robot {
             boot: self.boot + 1,
             here: self.here,
@@ -297,12 +302,12 @@ impl Robot {
         self.want(Intent::Goal(self.goal()), frames);
     }
 
-    pub(super) fn drive(&mut self, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn drive(&mut self, frames: &mut SortedSet<Frame>) {
         self.here = self.line()[1];
         self.run(None, frames);
     }
 
-    pub(super) fn hear(&mut self, answer: &Answer, frames: &mut BTreeSet<Frame>) {
+    pub(super) fn hear(&mut self, answer: &Answer, frames: &mut SortedSet<Frame>) {
         // Each answer renews the lease, however late it is.
         let stamp = Stamp {
             boot: self.boot,
@@ -318,7 +323,7 @@ impl Robot {
         );
     }
 
-    fn run(&mut self, answer: Option<&Answer>, frames: &mut BTreeSet<Frame>) {
+    fn run(&mut self, answer: Option<&Answer>, frames: &mut SortedSet<Frame>) {
         let posture = Posture {
             intent: self.intent,
             here: Some(self.here),

@@ -4,7 +4,7 @@
 //! one. Where there is none, the robot is blocked in a dead end. Then the escort leads all robots out of that dead end,
 //! and lets no other in.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -12,6 +12,7 @@ use super::fields::{Field, Fields};
 use super::graph::{Graph, Link, Lists, NONE, STEP};
 use super::moves::{Aim, LONGEST, Mover};
 use super::table::Table;
+use crate::sorted::SortedMap;
 
 /// The escort gives up after so many steps in which no robot on its way moves up.
 const PATIENCE: u32 = 12;
@@ -238,7 +239,7 @@ fn nearest(
     open: impl Fn(&Link) -> bool,
     wanted: impl Fn(u32) -> bool,
 ) -> Option<Vec<u32>> {
-    let (mut before, mut queue) = (BTreeMap::from([(start, NONE)]), VecDeque::from([start]));
+    let (mut before, mut queue) = (SortedMap::from_iter([(start, NONE)]), VecDeque::from([start]));
     while let Some(vertex) = queue.pop_front() {
         if wanted(vertex) {
             let mut way = vec![vertex];

@@ -1,6 +1,6 @@
 //! Each robot's distances to its goal, within a limit on memory and on the work of a step.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -8,6 +8,7 @@ use super::distances::Distances;
 use super::graph::{Graph, NONE};
 use super::moves::{Aim, Mover};
 use crate::movement::Floor;
+use crate::sorted::SortedMap;
 
 /// A step searches so many states, or a field for one robot in `SHARE` if that is more.
 const STATES_A_STEP: usize = 1_500_000;
@@ -55,7 +56,7 @@ impl Field {
 pub(super) struct Fields {
     bytes: usize,
     /// By goal, while there is room for a whole field for each robot.
-    whole: BTreeMap<u32, Field>,
+    whole: SortedMap<u32, Field>,
     /// By robot, otherwise.
     strips: Vec<Option<Field>>,
     /// The vertices of robots that ways lead around, and the lanes that they close.
@@ -74,7 +75,7 @@ impl Fields {
     pub(super) fn new(graph: &Graph, bytes: usize) -> Self {
         Fields {
             bytes,
-            whole: BTreeMap::new(),
+            whole: SortedMap::new(),
             strips: Vec::new(),
             obstacles: Vec::new(),
             closed: vec![false; graph.prices.len()],

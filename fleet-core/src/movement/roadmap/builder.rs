@@ -1,6 +1,5 @@
 //! Cuts roads into lanes.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::lists::Lists;
@@ -9,6 +8,7 @@ use super::{Lane, RADII, Roadmap};
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::limits;
 use crate::place::{Place, Point};
+use crate::sorted::SortedMap;
 use crate::travel::RoadMapSpec;
 
 /// The least metres between two robots on one road.
@@ -26,8 +26,8 @@ pub struct RoadmapBuilder {
     radius: f64,
     points: Vec<Point>,
     /// The length of each road, forwards and backwards.
-    roads: BTreeMap<Course, [Option<f64>; 2]>,
-    rides: BTreeMap<(u32, u32), f64>,
+    roads: SortedMap<Course, [Option<f64>; 2]>,
+    rides: SortedMap<(u32, u32), f64>,
 }
 
 /// The start of a road, its end, and the bends between them.
@@ -51,8 +51,8 @@ impl RoadmapBuilder {
         Ok(RoadmapBuilder {
             radius: in_range("radius", radius, RADII[0], RADII[1])?,
             points: Vec::new(),
-            roads: BTreeMap::new(),
-            rides: BTreeMap::new(),
+            roads: SortedMap::new(),
+            rides: SortedMap::new(),
         })
     }
 

@@ -20,6 +20,7 @@ pub(crate) use sweep::{discs_overlap, is_on, reaches};
 
 use crate::invalid::{Invalid, at_most, in_range};
 use crate::place::Point;
+use crate::sorted::Sort;
 use crate::travel::{Cell, GridMap};
 
 /// The least and the greatest radius, in metres.
@@ -156,7 +157,7 @@ impl Roadmap {
     ) -> Self {
         let count = points.len();
         let mut sorted: Vec<_> = points.iter().copied().zip(0..).collect();
-        sorted.sort_unstable();
+        sorted.order();
         let (roles, dead_ends) = parts::roles(count, &lanes);
         Roadmap(Arc::new(Content {
             leaving: Lists::of(count, lanes.iter().map(|lane| lane.from).zip(0..)),
@@ -236,7 +237,7 @@ impl Roadmap {
         let mut near: Vec<_> = column
             .filter(|(other, _)| other.distance(point) <= metres)
             .collect();
-        near.sort_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)));
+        near.order_by(|a, b| a.0.distance(point).total_cmp(&b.0.distance(point)));
         near.into_iter().map(|(_, vertex)| *vertex).collect()
     }
 

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::Lane;
 use super::lists::Lists;
+use crate::sorted::Sort;
 
 const NONE: u32 = u32::MAX;
 
@@ -150,7 +151,7 @@ fn largest_block(near: &Lists<u32>) -> Vec<u32> {
                 if low >= depth[*parent] {
                     let mut block = pending.split_off(first);
                     block.push(*parent as u32);
-                    block.sort_unstable();
+                    block.order();
                     if block.len() > best.len().max(2) || block.len() == best.len() && block < best {
                         best = block;
                     }

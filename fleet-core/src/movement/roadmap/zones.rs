@@ -1,6 +1,5 @@
 //! Floor that holds one robot at a time although it has room for more, such as a lift or a door.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::lists::Lists;
@@ -8,6 +7,7 @@ use super::parts::strong_parts;
 use super::sweep::OVERLAPS;
 use super::{Floor, Lane, Roadmap};
 use crate::invalid::{Invalid, Problem};
+use crate::sorted::{Sort, SortedMap};
 
 impl Roadmap {
     /// For each lift, its stops and all lanes that begin or end at one.
@@ -18,7 +18,7 @@ impl Roadmap {
             .collect();
         let (parts, mut lifts) = (
             strong_parts(self.vertex_count(), &rides),
-            BTreeMap::<u32, Vec<Floor>>::new(),
+            SortedMap::<u32, Vec<Floor>>::new(),
         );
         for (stop, _) in rides {
             let lanes = self.lanes_from(stop).iter().chain(self.lanes_to(stop));
@@ -40,7 +40,7 @@ impl Roadmap {
                 Problem::Other("cover too many lanes for traffic control: make the regions smaller");
             return Err(Invalid::new("resources", problem));
         }
-        let mut more = BTreeMap::<Floor, Vec<Floor>>::new();
+        let mut more = SortedMap::<Floor, Vec<Floor>>::new();
         for zone in zones {
             zone.iter()
                 .for_each(|floor| more.entry(*floor).or_default().extend(zone));
@@ -79,7 +79,7 @@ impl Roadmap {
             Floor::Lane(_) => floor,
         };
         // A robot on a hub may be anywhere in it. One on a lane may first have to cross the hub that the lane leaves.
-        let mut users = BTreeMap::<Floor, Vec<Floor>>::new();
+        let mut users = SortedMap::<Floor, Vec<Floor>>::new();
         for floor in self.floors().filter(|floor| hub(*floor) != *floor) {
             let Floor::Vertex(vertex) = hub(floor) else {
                 continue;
@@ -96,7 +96,7 @@ impl Roadmap {
                 .cloned()
                 .unwrap_or_else(|| alloc::vec![hub(floor)])
         };
-        let mut conflicts = BTreeMap::<Floor, Vec<Floor>>::new();
+        let mut conflicts = SortedMap::<Floor, Vec<Floor>>::new();
         for floor in self.floors() {
             let others = in_order(self.conflicts(floor).iter().copied().map(hub).collect());
             let others: Vec<Floor> = others.into_iter().flat_map(users).collect();
@@ -129,7 +129,7 @@ impl Roadmap {
 }
 
 fn in_order(mut floors: Vec<Floor>) -> Vec<Floor> {
-    floors.sort_unstable();
+    floors.order();
     floors.dedup();
     floors
 }

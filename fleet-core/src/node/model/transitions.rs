@@ -3,12 +3,12 @@
 //! A world has far more states than its nodes have. So a real node runs once for each of its own transitions, and a
 //! state of the world is a few numbers.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::machine::{Frame, Machine, View, hash};
 use super::world::{Content, Index, Input, World};
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 
 pub(super) type MachineId = u32;
 pub(super) type FrameId = u16;
@@ -23,17 +23,17 @@ pub(super) struct Transitions {
     world: World,
     bug: Option<Bug>,
     machines: Vec<Known>,
-    machine_ids: BTreeMap<u64, MachineId>,
+    machine_ids: SortedMap<u64, MachineId>,
     frames: Vec<Frame>,
     /// `None` for a frame that the world does not carry.
-    frame_ids: BTreeMap<Frame, Option<FrameId>>,
+    frame_ids: SortedMap<Frame, Option<FrameId>>,
 }
 
 struct Known {
     machine: Box<Machine>,
     view_hash: u64,
-    heard: BTreeMap<FrameId, Transition>,
-    taken: BTreeMap<Input, Transition>,
+    heard: SortedMap<FrameId, Transition>,
+    taken: SortedMap<Input, Transition>,
 }
 
 impl Transitions {
@@ -43,9 +43,9 @@ impl Transitions {
             world: world.clone(),
             bug,
             machines: Vec::new(),
-            machine_ids: BTreeMap::new(),
+            machine_ids: SortedMap::new(),
             frames: Vec::new(),
-            frame_ids: BTreeMap::new(),
+            frame_ids: SortedMap::new(),
         };
         for node in 0..world.nodes() {
             transitions.machine_id(Box::new(Machine::new(node, world)));
@@ -115,8 +115,8 @@ impl Transitions {
             self.machines.push(Known {
                 view_hash: hash(&machine.view),
                 machine,
-                heard: BTreeMap::new(),
-                taken: BTreeMap::new(),
+                heard: SortedMap::new(),
+                taken: SortedMap::new(),
             });
             (self.machines.len() - 1).try_into().unwrap()
         })

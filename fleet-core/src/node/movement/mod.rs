@@ -3,7 +3,6 @@
 mod calls;
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::Parts;
@@ -12,6 +11,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::movement::{Follower, Leader, Message};
 use crate::output::Event;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// A robot is refused when it has not answered so many questions, one for each of its heartbeats. Fewer could all be lost.
@@ -24,9 +24,9 @@ pub(super) struct Movement {
     leader: Option<Box<Leader>>,
     /// At a robot: whether its application expects traffic control, and the witnesses that have said that there is none.
     is_expected: bool,
-    deniers: BTreeSet<NodeId>,
+    deniers: SortedSet<NodeId>,
     /// At a witness: which robots keep to grants.
-    robots: BTreeMap<RobotId, Conduct>,
+    robots: SortedMap<RobotId, Conduct>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,5 @@
 //! One request at the node that asks: it waits for an offer, claims the slots, and renews its lease.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -9,6 +8,7 @@ use crate::config::Config;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::resource::{Answer, Grant, Need, Request, Stage, Ticket};
+use crate::sorted::SortedMap;
 use crate::task::Priority;
 use crate::time::{Time, micros};
 
@@ -28,9 +28,9 @@ pub(super) struct Claim {
     /// When the leader expects the wait to end.
     turn: Time,
     /// When each witness last answered.
-    heard: BTreeMap<NodeId, Time>,
+    heard: SortedMap<NodeId, Time>,
     /// The latest request that each witness has granted: its edition, and when it was sent.
-    granted: BTreeMap<NodeId, (u32, Time)>,
+    granted: SortedMap<NodeId, (u32, Time)>,
 }
 
 /// What is due for a claim.
@@ -54,8 +54,8 @@ impl Claim {
             sent: None,
             floor: 0,
             turn: now,
-            heard: BTreeMap::new(),
-            granted: BTreeMap::new(),
+            heard: SortedMap::new(),
+            granted: SortedMap::new(),
         }
     }
 

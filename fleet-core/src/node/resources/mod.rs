@@ -12,7 +12,6 @@ mod send;
 mod versions;
 mod witness;
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -21,6 +20,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
 use crate::resource::{Guide, Message, PresenceMessage, Queue, Record};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use reporter::Reporter;
 use requests::Requests;
@@ -39,7 +39,7 @@ pub(super) struct Resources {
     next_charger: Time,
     /// How often the resources have changed, and those whose requests the robot has yet to end.
     changes: u64,
-    outdated: BTreeSet<String>,
+    outdated: SortedSet<String>,
     versions: Versions,
 }
 

@@ -1,6 +1,5 @@
 //! A witness keeps track of the bodies in the resources: it hears reports, asks for them, and shares what it knows.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -15,6 +14,7 @@ use crate::resource::{
     self, Bounds, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage,
     Stall, Stamp, Table,
 };
+use crate::sorted::{SortedMap, SortedSet};
 use crate::strategy::Coordinator;
 use crate::time::Time;
 
@@ -30,8 +30,8 @@ const LAPSE: u32 = 3;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Occupants {
     occupancy: Occupancy,
-    contacts: BTreeMap<NodeId, Contact>,
-    learners: BTreeMap<NodeId, Learner>,
+    contacts: SortedMap<NodeId, Contact>,
+    learners: SortedMap<NodeId, Learner>,
     next_question: Time,
 }
 
@@ -51,7 +51,7 @@ struct Learner {
     /// Its restart count, and the edition of the witnesses.
     start: (u32, u32),
     /// The robots that were inside at its first request, and whose record it has not confirmed.
-    lacks: BTreeSet<NodeId>,
+    lacks: SortedSet<NodeId>,
     requests: u32,
 }
 
@@ -181,7 +181,7 @@ impl Occupants {
 
     /// Returns whether `witness` may be told the floor, with which it begins to grant. It must know the bodies first.
     pub(super) fn lets_learn(&mut self, witness: NodeId, boot: u32, cx: &mut Context<'_>) -> bool {
-        let inside: BTreeSet<NodeId> = self.occupancy.occupants().map(|it| it.robot).collect();
+        let inside: SortedSet<NodeId> = self.occupancy.occupants().map(|it| it.robot).collect();
         if inside.is_empty() {
             return true;
         }
@@ -228,7 +228,7 @@ impl Occupants {
     pub(super) fn step(&mut self, table: &Table, coordinator: &Coordinator, cx: &mut Context<'_>) {
         let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
         let is_lapsed = |it: &Occupant<'_>| !table.has_leased(it.robot, it.resource, now);
-        let lapsed: BTreeSet<_> = self
+        let lapsed: SortedSet<_> = self
             .occupancy
             .occupants()
             .filter(is_lapsed)

@@ -3,7 +3,6 @@
 //! The table gives the floor of a resource to one robot at a time. So a robot asks only when it stands before the resource
 //! with that floor, and no other robot of the fleet can be ahead of it in the queue.
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -12,13 +11,14 @@ use crate::movement::{Path, Way, reaches};
 use crate::node::Parts;
 use crate::place::Point;
 use crate::resource::{Kind, Need, Purpose, Resource};
+use crate::sorted::SortedSet;
 use crate::task::Priority;
 
 /// A line that comes within so many metres of a resource needs it. This is below any tolerance, so the table has given the
 /// robot the zone of each resource that it asks for.
 const MARGIN: f64 = 0.005;
 
-type Names<'a> = BTreeSet<&'a String>;
+type Names<'a> = SortedSet<&'a String>;
 
 impl Parts<'_> {
     /// Returns the part of `way` for which the robot holds the resources. Asks for those that it needs next, and lets go

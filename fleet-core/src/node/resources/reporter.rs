@@ -1,13 +1,12 @@
 //! A robot tells the witnesses which resources its body stands in, and which it may enter.
 
-use alloc::collections::BTreeMap;
-
 use super::requests::Requests;
 use super::send::send_presence;
 use crate::context::Context;
 use crate::node::robot::RobotRole;
 use crate::place::Place;
 use crate::resource::{self, Position, PresenceMessage, Stall, Stamp};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -73,7 +72,7 @@ impl Reporter {
     fn position(&self, robot: &RobotRole, requests: &Requests, cx: &Context<'_>) -> Position {
         let (here, has_pose) = (robot.state().pose().place, self.has_pose == Some(true));
         let must_stand = robot.must_stand() || self.failed_at.is_some();
-        let mut resources = BTreeMap::new();
+        let mut resources = SortedMap::new();
         resources.extend(
             requests
                 .within_reach(cx.now.time)

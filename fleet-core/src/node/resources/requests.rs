@@ -1,6 +1,5 @@
 //! The requests for resources that a node has made.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,21 +10,22 @@ use crate::context::Context;
 use crate::ids::NodeId;
 use crate::output::{Event, Outbox};
 use crate::resource::{Answer, Change, Message, Need, Purpose, Ticket};
+use crate::sorted::SortedMap;
 use crate::task::Priority;
 use crate::time::Time;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Requests {
-    claims: BTreeMap<Purpose, Claim>,
-    releases: BTreeMap<Ticket, Release>,
+    claims: SortedMap<Purpose, Claim>,
+    releases: SortedMap<Ticket, Release>,
     /// Until when each watched robot needs each resource.
-    pub(super) watched: BTreeMap<(String, String), Time>,
+    pub(super) watched: SortedMap<(String, String), Time>,
     pub(super) process: u64,
     tickets: u64,
     /// The witnesses know of this restart count, though the node may have forgotten it.
     pub(super) least_boot: u32,
     /// The resources of lost leases, and until when the body may still roll into them.
-    braking: BTreeMap<String, Time>,
+    braking: SortedMap<String, Time>,
     pub(super) next: Option<Time>,
 }
 

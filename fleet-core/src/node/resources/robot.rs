@@ -128,7 +128,7 @@ impl Resources {
         }
         let without = match closed {
             Some(resource) => Some(Move::Forbidden(resource.name.clone())),
-            None if needs.len() == 0 => Some(step.then),
+            None if needs.clone().next().is_none() => Some(step.then),
             None => (step.stays && is_early && !is_inside).then_some(Move::Wait),
         };
         if let Some(answer) = without {

@@ -2,20 +2,19 @@
 //!
 //! A robot that lacks a resource drives through it. So a witness listens only to robots that have said that they know it.
 
-use alloc::collections::BTreeMap;
-
 use super::send::send_presence;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::output::Event;
 use crate::resource::PresenceMessage;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// A robot is refused when it has not answered so many questions, and for the length of a lease. Fewer could all be lost.
 const QUESTIONS: u32 = 10;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Versions(BTreeMap<RobotId, Known>);
+pub(super) struct Versions(SortedMap<RobotId, Known>);
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 struct Known {

@@ -1,6 +1,5 @@
 //! A witness answers requests for resources, and serves the queue while it leads.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::time::Duration;
 
@@ -15,12 +14,13 @@ use crate::resource::{
     Stored, Table, Usage, User,
 };
 use crate::robot::Robot;
+use crate::sorted::SortedMap;
 use crate::strategy::Coordinator;
 use crate::time::Time;
 use crate::transport::{Class, Destination};
 use crate::travel::way;
 
-type Holds = BTreeMap<(String, String), Time>;
+type Holds = SortedMap<(String, String), Time>;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Witness {

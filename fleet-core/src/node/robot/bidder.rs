@@ -5,7 +5,6 @@
 //! The robot then asks for each task what the task costs beside the rest of that part.
 
 use alloc::borrow::Cow;
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -24,6 +23,7 @@ use crate::message::{Answer, Award, Lot, Message, News};
 use crate::objective::Cost;
 use crate::output::StopReason;
 use crate::schedule::{Job, Quote, Schedule};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
@@ -31,7 +31,7 @@ use crate::transport::Class;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Bidder {
     /// Tasks for sale, by coordinator and lot.
-    lots: BTreeMap<(NodeId, u32), Offered>,
+    lots: SortedMap<(NodeId, u32), Offered>,
     /// What the coordinator's plan gives to this robot, in order.
     advised: Vec<TaskId>,
 }
@@ -111,7 +111,7 @@ impl Bidder {
                 cx.config.limits.frame,
             );
         }
-        let mut wanted: BTreeSet<u32> = core::mem::take(&mut award.rebid).into_iter().collect();
+        let mut wanted: SortedSet<u32> = core::mem::take(&mut award.rebid).into_iter().collect();
         let refusal = match work.tasks().get(task).map(Held::epoch) {
             Some(held) if held > epoch => return,
             Some(held) if held == epoch => None,
@@ -247,7 +247,7 @@ impl Bidder {
         }
         let lots = self.lots.range((from, 0)..=(from, u32::MAX));
         let for_sale = lots.filter_map(|(_, offered)| Some((offered.task.id(), offered.job.as_ref()?)));
-        let for_sale: BTreeMap<TaskId, &Job> =
+        let for_sale: SortedMap<TaskId, &Job> =
             for_sale.filter(|(task, _)| self.advised.contains(task)).collect();
         if for_sale.is_empty() {
             return None;
@@ -257,7 +257,7 @@ impl Bidder {
         let own = jobs
             .iter()
             .filter_map(|job| Some((plan.task_of(job.key())?, job)));
-        let mut own: BTreeMap<TaskId, &Job> = own.collect();
+        let mut own: SortedMap<TaskId, &Job> = own.collect();
         let advised = self.advised.iter();
         let advised = advised.filter_map(|task| own.remove(task).or_else(|| for_sale.get(task).copied()));
         let advised: Vec<&Job> = advised.collect();

@@ -1,6 +1,5 @@
 //! When and where the robot charges, and what it expects of the chargers that are resources.
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -16,6 +15,7 @@ use crate::place::Place;
 use crate::resource::{self, Bookings, FIRST_CHARGE, Resource};
 use crate::robot::Robot;
 use crate::schedule::{Chargers, Refill};
+use crate::sorted::{Sort, SortedSet};
 use crate::task::Priority;
 use crate::time::Time;
 
@@ -71,7 +71,7 @@ pub(super) struct Charging {
     /// charger.
     want: Option<Want>,
     /// The chargers at which the robot has failed since it last charged, how often it has, and when it tries again.
-    failed: BTreeSet<Place>,
+    failed: SortedSet<Place>,
     failures: u32,
     rests_until: Time,
     /// Where the robot was when it last compared its battery with its plan, and when it does so again.
@@ -305,7 +305,7 @@ impl Charging {
             Some(Choice { metres, name, place })
         };
         let mut choices: Vec<Choice> = all.into_iter().filter_map(choice).collect();
-        choices.sort();
+        choices.order();
         let docks = self.want.as_ref().map_or(&[][..], |want| &want.docks);
         prefer(&mut choices, |choice| docks.contains(&choice.place));
         if let Some((battery, nearest)) = robot.battery().zip(choices.first().map(|choice| choice.metres)) {

@@ -1,6 +1,5 @@
 //! The robot as the distributed strategy sees it, where it chooses its tasks itself.
 
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -17,6 +16,7 @@ use crate::message::{News, Refusal};
 use crate::output::StopReason;
 use crate::place::Place;
 use crate::schedule::{Job, Schedule};
+use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::strategy::{Claims, Robot};
 use crate::task::Task;
@@ -41,7 +41,7 @@ impl Robot for Chooser<'_> {
             .collect()
     }
 
-    fn take_refusals(&mut self) -> BTreeMap<TaskId, Refusal> {
+    fn take_refusals(&mut self) -> SortedMap<TaskId, Refusal> {
         self.work.take_refused()
     }
 

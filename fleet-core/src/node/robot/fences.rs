@@ -1,15 +1,14 @@
 //! Epochs under which the robot never takes a task again, however late an award arrives.
 
-use alloc::collections::BTreeMap;
-
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// For each task, the highest epoch that the robot refused or gave back, and when it last did.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Fences(BTreeMap<TaskId, (Epoch, Time)>);
+pub(super) struct Fences(SortedMap<TaskId, (Epoch, Time)>);
 
 impl Fences {
     /// Bars the task under `epoch` and all earlier ones.

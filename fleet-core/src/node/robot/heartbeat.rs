@@ -1,6 +1,5 @@
 //! The robot's heartbeats, which renew its leases, and its introduction to witnesses that do not know it.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -12,6 +11,7 @@ use crate::context::Context;
 use crate::ids::NodeId;
 use crate::ledger::change::ChangeMessage;
 use crate::message::{Heard, Heartbeat, Message};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -32,7 +32,7 @@ pub(super) struct Heartbeats {
     boot: u32,
     next: Time,
     /// Witnesses that know this robot.
-    known: BTreeSet<NodeId>,
+    known: SortedSet<NodeId>,
     /// Whether a witness has said since the last heartbeat that it does not know this robot.
     is_stranger: bool,
     /// When all witnesses are told of the restriction again. Never, if the robot has always been healthy.
@@ -45,7 +45,7 @@ impl Heartbeats {
         Heartbeats {
             boot,
             next: Time::ZERO,
-            known: BTreeSet::new(),
+            known: SortedSet::new(),
             is_stranger: false,
             next_hello: Time::NEVER,
             leader: Leader::Missed,

@@ -1,6 +1,6 @@
 //! How the robot's tasks ended. The robot repeats such news until a majority of the witnesses has noted it.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -10,6 +10,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::message::{Heard, News, Refusal};
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::stop_result::{Results, StopResult};
 use crate::task::Task;
 
@@ -19,13 +20,13 @@ const DONE: usize = 256;
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct FinalNews {
     /// What no majority of witnesses has noted.
-    pending: BTreeMap<TaskId, Pending>,
+    pending: SortedMap<TaskId, Pending>,
     /// Tasks that the robot finished, the latest last.
     done: VecDeque<(TaskId, Epoch)>,
     /// What it failed at since its strategy last asked.
     failed: Vec<TaskId>,
     /// Of the tasks that the robot has, and of those with pending news.
-    results: BTreeMap<TaskId, Results>,
+    results: SortedMap<TaskId, Results>,
 }
 
 /// Final news, and who has answered to it.
@@ -35,9 +36,9 @@ struct Pending {
     task: Arc<Task>,
     epoch: Epoch,
     news: News,
-    noted: BTreeSet<NodeId>,
+    noted: SortedSet<NodeId>,
     /// Witnesses that know no such task.
-    unknown: BTreeSet<NodeId>,
+    unknown: SortedSet<NodeId>,
 }
 
 impl FinalNews {
@@ -66,8 +67,8 @@ impl FinalNews {
                 task: held.task().clone(),
                 epoch,
                 news,
-                noted: BTreeSet::new(),
-                unknown: BTreeSet::new(),
+                noted: SortedSet::new(),
+                unknown: SortedSet::new(),
             };
             self.pending.insert(task, pending);
         }

@@ -1,6 +1,5 @@
 //! The order in which the robot does its tasks: its schedule, and which task each job of the schedule is.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::time::Duration;
@@ -14,6 +13,7 @@ use crate::load::Load;
 use crate::place::Place;
 use crate::robot::{Battery, Robot};
 use crate::schedule::{Chargers, Job, Planned, Quote, SPARE, Schedule, Start};
+use crate::sorted::{Sort, SortedMap};
 use crate::time::UtcTime;
 
 /// Rounds of search for a better order, for each task.
@@ -30,7 +30,7 @@ const ROUNDING: f64 = 1e-6;
 pub(super) struct Plan {
     schedule: Schedule,
     /// The tasks of the schedule, by the numbers used there.
-    keys: BTreeMap<u32, TaskId>,
+    keys: SortedMap<u32, TaskId>,
     next_key: u32,
     /// Whether a task has come since the last search for a better order.
     has_grown: bool,
@@ -43,7 +43,7 @@ impl Plan {
         let start = Start::new(robot.pose().place, UtcTime::default());
         Plan {
             schedule: Schedule::new(robot, config.objective.breaking_ties(), start),
-            keys: BTreeMap::new(),
+            keys: SortedMap::new(),
             next_key: 0,
             has_grown: false,
             has_shrunk: false,
@@ -194,7 +194,7 @@ impl Plan {
             .filter_map(|key| self.schedule.remove(*key, cx.travel));
         let mut out: Vec<Job> = out.collect();
         self.schedule.begin();
-        out.sort_by_key(|job| Reverse(job.urgency()));
+        out.order_by_key(|job| Reverse(job.urgency()));
         out
     }
 

@@ -1,6 +1,5 @@
 //! What a robot knows of tasks, for a witness that has lost its memory.
 
-use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -11,6 +10,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{Message, News};
 use crate::record::{Phase, TaskRecord, TaskState};
+use crate::sorted::SortedSet;
 use crate::task::Task;
 use crate::transport::Class;
 
@@ -65,7 +65,7 @@ pub(super) fn send_records<'a>(
             .filter(|(_, ready)| *ready)
             .map(|(record, _)| &record.task),
     );
-    let before: BTreeSet<TaskId> = ready.flat_map(|task| task.after()).copied().collect();
+    let before: SortedSet<TaskId> = ready.flat_map(|task| task.after()).copied().collect();
     let before = before.into_iter().map(|task| (task, Epoch::ZERO));
     // First of all what is done: a task that others know as open must not be done again.
     let done: Vec<_> = news.done().chain(before).take(cx.config.limits.batch).collect();

@@ -3,7 +3,6 @@
 //! This part says which tasks the robot must give up. Its caller gives them up, because the plan and the body must
 //! follow.
 
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -20,6 +19,7 @@ use crate::place::Place;
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
 use crate::record::Order;
+use crate::sorted::SortedMap;
 use crate::task::{Assurance, Task};
 use crate::time::{Time, UtcTime};
 
@@ -123,22 +123,22 @@ impl Held {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Tasks {
-    held: BTreeMap<TaskId, Held>,
+    held: SortedMap<TaskId, Held>,
     claimant: Claimant,
     /// Whether a claim is new, or has changed, since the last heartbeat.
     has_new_claim: bool,
     /// Why the witnesses refused tasks that the robot chose itself.
-    refusals: BTreeMap<TaskId, Refusal>,
+    refusals: SortedMap<TaskId, Refusal>,
 }
 
 /// Taking tasks, and working on them.
 impl Tasks {
     pub(super) const fn new(claimant: Claimant) -> Self {
         Tasks {
-            held: BTreeMap::new(),
+            held: SortedMap::new(),
             claimant,
             has_new_claim: false,
-            refusals: BTreeMap::new(),
+            refusals: SortedMap::new(),
         }
     }
 
@@ -302,7 +302,7 @@ impl Tasks {
         held.has_begun() && held.is_exclusive() && !self.was_granted(held.id())
     }
 
-    pub(super) fn take_refusals(&mut self) -> BTreeMap<TaskId, Refusal> {
+    pub(super) fn take_refusals(&mut self) -> SortedMap<TaskId, Refusal> {
         core::mem::take(&mut self.refusals)
     }
 

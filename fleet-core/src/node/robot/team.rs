@@ -7,13 +7,12 @@
 //! No protocol over links that lose messages makes all robots begin in one instant, or makes sure that all do, because
 //! the last message may be lost.
 
-use alloc::collections::BTreeMap;
-
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::Claimant;
 use crate::message::Fellows;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedMap;
 use crate::task::Task;
 use crate::time::Time;
 
@@ -21,7 +20,7 @@ use crate::time::Time;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Team {
     /// What each witness last said, and to which ask.
-    words: BTreeMap<NodeId, (u32, Fellows)>,
+    words: SortedMap<NodeId, (u32, Fellows)>,
     /// Since when it does not know of a robot for each of the others.
     missing: Option<Time>,
     /// Since when it waits at the first stop, and the first ask that says so.
@@ -45,7 +44,7 @@ impl Team {
     /// Of a task that is taken at `now`; `None` if it has no team.
     pub(super) fn of(task: &Task, now: Time) -> Option<Self> {
         (!task.team().is_empty()).then_some(Team {
-            words: BTreeMap::new(),
+            words: SortedMap::new(),
             missing: Some(now),
             there: None,
             told: false,

@@ -6,7 +6,6 @@
 mod reports;
 mod resume;
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -34,6 +33,7 @@ use crate::record::Order;
 use crate::resource::Bookings;
 use crate::robot::Robot;
 use crate::schedule::{Job, Quote};
+use crate::sorted::SortedMap;
 use crate::task::Alone;
 use crate::time::Time;
 use crate::transport::Class;
@@ -332,7 +332,7 @@ impl Work {
     }
 
     /// What the witnesses refused of the robot's own choices, since the last call.
-    pub(super) fn take_refused(&mut self) -> BTreeMap<TaskId, Refusal> {
+    pub(super) fn take_refused(&mut self) -> SortedMap<TaskId, Refusal> {
         self.tasks.take_refusals()
     }
 

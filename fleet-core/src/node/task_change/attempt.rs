@@ -1,6 +1,5 @@
 //! One change of a task, at the witness that has taken it from people.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 
 use super::error::ChangeError;
@@ -9,6 +8,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::change::{ChangeMessage, Vote};
 use crate::ledger::{TaskRecord, TaskState, Witness};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, Task, TaskChange};
 use crate::time::Time;
 
@@ -26,10 +26,10 @@ pub(super) struct Attempt {
     /// A higher epoch that a witness has named.
     outbid: Option<Epoch>,
     /// The witnesses that have agreed in this phase.
-    yes: BTreeSet<NodeId>,
+    yes: SortedSet<NodeId>,
     /// The robots that are asked to give the task back: under which epoch they had it, and since when they are asked.
-    asked: BTreeMap<NodeId, (Epoch, Time)>,
-    returned: BTreeMap<NodeId, Epoch>,
+    asked: SortedMap<NodeId, (Epoch, Time)>,
+    returned: SortedMap<NodeId, Epoch>,
     /// Whether a witness may have stored the change.
     has_written: bool,
     began: Time,
@@ -44,9 +44,9 @@ impl Attempt {
             epoch: Epoch::ZERO,
             is_storing: false,
             outbid: Some(Epoch::ZERO),
-            yes: BTreeSet::new(),
-            asked: BTreeMap::new(),
-            returned: BTreeMap::new(),
+            yes: SortedSet::new(),
+            asked: SortedMap::new(),
+            returned: SortedMap::new(),
             has_written: false,
             began: now,
             next: now,

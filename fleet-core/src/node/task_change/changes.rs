@@ -1,6 +1,6 @@
 //! The changes that a witness has taken from people, and how they have ended.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 
@@ -11,6 +11,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::ledger::change::{ChangeMessage, Vote};
 use crate::membership::Member;
+use crate::sorted::SortedMap;
 use crate::strategy::Coordinator;
 use crate::task::TaskChange;
 use crate::time::Time;
@@ -45,11 +46,11 @@ impl Hash for Ended {
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(in super::super) struct Changes {
-    attempts: BTreeMap<TaskId, (ChangeId, Attempt)>,
+    attempts: SortedMap<TaskId, (ChangeId, Attempt)>,
     ended: VecDeque<Ended>,
     taken: u64,
     /// The nodes that can read changed tasks, each with the restart count that it had then.
-    able: BTreeMap<NodeId, u32>,
+    able: SortedMap<NodeId, u32>,
     next_probe: Time,
 }
 

@@ -25,7 +25,7 @@ impl Node {
     pub fn rollout_waits(&self, now: Time) -> BTreeMap<RobotId, Wait> {
         let known = self.rollout().zip(self.rollout_view(now));
         known
-            .map(|(rollout, view)| rollout.waits(&view))
+            .map(|(rollout, view)| rollout.waits(&view).into_iter().collect())
             .unwrap_or_default()
     }
 

@@ -1,13 +1,12 @@
 //! Which witnesses lack their memory, which names two processes have, and how much more the fleet can bear.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::Incident;
 use crate::ids::NodeId;
 use crate::node::Node;
 use crate::sim::invariants::Process;
 use crate::sim::mishap::Trouble;
 use crate::sim::world::Sim;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// What a simulation keeps of what goes astray in it; empty in a usual one.
@@ -17,10 +16,10 @@ pub(in crate::sim) struct Plight {
     pub(in crate::sim) asks: bool,
     pub(super) incidents: Vec<Incident>,
     /// The second processes, by the numbers of their incidents.
-    pub(super) twins: BTreeMap<usize, Twin>,
+    pub(super) twins: SortedMap<usize, Twin>,
     /// Witnesses that have lost their memory, or may have, and did not get it back.
-    pub(super) forgetful: BTreeSet<NodeId>,
-    pub(super) befell: BTreeMap<&'static str, u64>,
+    pub(super) forgetful: SortedSet<NodeId>,
+    pub(super) befell: SortedMap<&'static str, u64>,
 }
 
 /// Two processes of one name, by their slots.

@@ -2,7 +2,6 @@
 //!
 //! What is true comes from the bodies. What the witnesses say is only compared with that.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use crate::ids::{RobotId, TaskId};
@@ -12,15 +11,16 @@ use crate::sim::happening::{Doing, Happening};
 use crate::sim::mishap::Wish;
 use crate::sim::slot::Slot;
 use crate::sim::world::Sim;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Assurance, OnLoss, Task};
 use crate::time::Time;
 
 #[derive(Default)]
 pub(in crate::sim) struct Checks {
     /// The exclusive tasks that have a load or ask.
-    tasks: BTreeMap<TaskId, Known>,
+    tasks: SortedMap<TaskId, Known>,
     /// The robots that have begun to work at a stop of such a task since the last look.
-    begun: BTreeSet<RobotId>,
+    begun: SortedSet<RobotId>,
     next_look: Time,
 }
 

@@ -1,7 +1,5 @@
 //! A person takes stranded loads off their robots, and reopens the tasks that wait for people.
 
-use std::collections::BTreeSet;
-
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::Commitment;
 use crate::ledger::commitment::Key;
@@ -9,6 +7,7 @@ use crate::node::Node;
 use crate::sim::happening::Observer;
 use crate::sim::mishap::Wish;
 use crate::sim::world::Sim;
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::waiting::Waiting;
 
@@ -17,8 +16,8 @@ use crate::waiting::Waiting;
 pub(in crate::sim) struct Tending {
     /// Before this time the person leaves tasks and loads alone.
     pub(in crate::sim) from: Time,
-    loads: BTreeSet<Key>,
-    tasks: BTreeSet<TaskId>,
+    loads: SortedSet<Key>,
+    tasks: SortedSet<TaskId>,
 }
 
 impl Sim {
@@ -29,7 +28,7 @@ impl Sim {
     }
 
     /// The tasks and the robots of which a witness says that they wait for a commitment.
-    pub(in crate::sim) fn kept_by_commitments(&self) -> (BTreeSet<TaskId>, BTreeSet<RobotId>) {
+    pub(in crate::sim) fn kept_by_commitments(&self) -> (SortedSet<TaskId>, SortedSet<RobotId>) {
         let barring = self
             .nodes()
             .filter(|node| self.config.is_witness(node.id()))
@@ -58,7 +57,7 @@ impl Sim {
                 Some(Waiting::Committed { .. } | Waiting::RobotGone { ask: true, .. })
             )
         };
-        let tasks: BTreeSet<TaskId> = self.live.iter().filter(needs_person).copied().collect();
+        let tasks: SortedSet<TaskId> = self.live.iter().filter(needs_person).copied().collect();
         let loads = node.stranded_loads();
         let seen = std::mem::replace(
             &mut self.tending.loads,

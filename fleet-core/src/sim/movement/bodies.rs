@@ -1,9 +1,8 @@
 //! Which bodies are on the floor.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::overlaps::Counter;
 use crate::sim::body::Body;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// Robots are named by their slots.
@@ -12,9 +11,9 @@ pub(in crate::sim) struct Bodies {
     pub(super) seed: u64,
     pub(super) counter: Option<Counter>,
     /// Since when each node is down that will not come back.
-    pub(super) lost: BTreeMap<usize, Time>,
+    pub(super) lost: SortedMap<usize, Time>,
     /// The robots that a person has taken off the floor.
-    pub(super) removed: BTreeSet<usize>,
+    pub(super) removed: SortedSet<usize>,
 }
 
 impl Bodies {
@@ -22,8 +21,8 @@ impl Bodies {
         Bodies {
             seed,
             counter: None,
-            lost: BTreeMap::new(),
-            removed: BTreeSet::new(),
+            lost: SortedMap::new(),
+            removed: SortedSet::new(),
         }
     }
 

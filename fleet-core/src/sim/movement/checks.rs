@@ -1,6 +1,5 @@
 //! The promises T1, T2 and T4, checked from the bodies and from what people are told.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::condition::Condition;
@@ -10,6 +9,7 @@ use crate::place::Point;
 use crate::resource::{Purpose, Region};
 use crate::sim::happening::{Doing, Happening, Observer};
 use crate::sim::world::Sim;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// T4: a robot that is on its way for so long after the calm, on a small map, was reported as blocked.
@@ -21,7 +21,7 @@ pub(super) struct Checks {
     /// The robots whose bodies have got a command since the last look.
     commanded: Vec<RobotId>,
     /// What each robot on its way drives to, and since when without a report that it is blocked.
-    trips: BTreeMap<RobotId, (Doing, Time)>,
+    trips: SortedMap<RobotId, (Doing, Time)>,
     next_look: Time,
     pub(super) has_reported: bool,
     pub(super) has_made_way: bool,
@@ -33,7 +33,7 @@ impl Checks {
             radius,
             calm,
             commanded: Vec::new(),
-            trips: BTreeMap::new(),
+            trips: SortedMap::new(),
             next_look: calm,
             has_reported: false,
             has_made_way: false,

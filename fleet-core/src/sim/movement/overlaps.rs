@@ -1,11 +1,10 @@
 //! Counts how often two bodies overlap. It knows only how they move, and nothing of grants.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use crate::ids::RobotId;
 use crate::movement::is_on;
 use crate::place::Point;
 use crate::sim::body::Body;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 /// Discs that overlap by fewer metres only touch.
@@ -26,9 +25,9 @@ pub(super) struct Counter {
     radius: f64,
     /// By slot.
     motions: Vec<Option<Motion>>,
-    robots: BTreeMap<usize, RobotId>,
+    robots: SortedMap<usize, RobotId>,
     /// The pairs that overlapped when they were last compared.
-    touching: BTreeSet<(usize, usize)>,
+    touching: SortedSet<(usize, usize)>,
     overlaps: Overlaps,
 }
 
@@ -59,12 +58,12 @@ impl Motion {
 }
 
 impl Counter {
-    pub(super) fn new(radius: f64, robots: BTreeMap<usize, RobotId>) -> Self {
+    pub(super) fn new(radius: f64, robots: SortedMap<usize, RobotId>) -> Self {
         Counter {
             radius,
             motions: vec![None; robots.last_key_value().map_or(0, |(slot, _)| slot + 1)],
             robots,
-            touching: BTreeSet::new(),
+            touching: SortedSet::new(),
             overlaps: Overlaps::default(),
         }
     }
@@ -118,7 +117,7 @@ impl Counter {
                 .filter(|at| (since..now).contains(at))
                 .chain([since, now])
                 .collect();
-            times.sort_unstable();
+            times.order();
             let apart = |time: Time| {
                 let (a, b) = (one.at(time), other.at(time));
                 Point::new(a.x() - b.x(), a.y() - b.y())

@@ -16,6 +16,7 @@ use crate::sim::network::{Faults, Topology};
 use crate::sim::storm::{LAST, Scale, Storm};
 use crate::sim::trial::{Coverage, Verdict};
 use crate::sim::world::Sim;
+use crate::sorted::Sort;
 use crate::store::{self, Document};
 use crate::task::{Task, TaskSpec};
 use crate::time::Time;
@@ -130,7 +131,7 @@ impl FloorStorm {
         if random.chance(0.2) {
             incidents.push((time(random.between(0.0, LAST)), Incident::LoseTable));
         }
-        incidents.sort_by_key(|(at, _)| *at);
+        incidents.order_by_key(|(at, _)| *at);
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
         traits.extend((stalls.0 > 0.0).then_some("robot: stalls"));
         FloorStorm {

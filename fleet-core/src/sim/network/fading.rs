@@ -1,12 +1,12 @@
 //! Links that are good and bad by turns.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
 use crate::ids::NodeId;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// The ends of a link, the lower one first.
@@ -45,14 +45,14 @@ impl Ends {
 #[derive(Debug)]
 pub(super) struct Air {
     seed: u64,
-    links: BTreeMap<Ends, Link>,
+    links: SortedMap<Ends, Link>,
 }
 
 impl Air {
     pub(super) fn new(seed: u64) -> Self {
         Air {
             seed,
-            links: BTreeMap::new(),
+            links: SortedMap::new(),
         }
     }
 

@@ -1,11 +1,12 @@
 //! Who hears whom, and who passes on for whom.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use super::topology::Topology;
 use crate::ids::NodeId;
 use crate::place::Point;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 /// How often a radio network looks who is where.
@@ -32,10 +33,10 @@ pub(super) struct Mesh {
     nodes: Vec<NodeId>,
     /// The processes on each machine: usually one.
     machines: Vec<(NodeId, Vec<usize>)>,
-    down: BTreeSet<usize>,
+    down: SortedSet<usize>,
     looked: Option<Time>,
     neighbours: Vec<Vec<usize>>,
-    trees: BTreeMap<(Root, usize), Tree>,
+    trees: SortedMap<(Root, usize), Tree>,
 }
 
 impl Mesh {
@@ -44,10 +45,10 @@ impl Mesh {
             topology,
             nodes: Vec::new(),
             machines: Vec::new(),
-            down: BTreeSet::new(),
+            down: SortedSet::new(),
             looked: None,
             neighbours: Vec::new(),
-            trees: BTreeMap::new(),
+            trees: SortedMap::new(),
         }
     }
 
@@ -116,7 +117,7 @@ impl Mesh {
             let mut all: Vec<usize> = reached
                 .flat_map(|other| self.machines[*other].1.iter().copied())
                 .collect();
-            all.sort_unstable();
+            all.order();
             for node in &self.machines[machine].1 {
                 neighbours[*node] = all.iter().copied().filter(|other| other != node).collect();
             }

@@ -19,6 +19,7 @@ use self::mesh::{Mesh, Root};
 use self::partition::Partitions;
 use crate::ids::NodeId;
 use crate::place::Point;
+use crate::sorted::{Sort, SortedSet};
 use crate::time::Time;
 use crate::transport::Destination;
 
@@ -57,7 +58,7 @@ pub struct Network {
     mesh: Mesh,
     partitions: Partitions,
     spikes: Vec<Spike>,
-    lose: BTreeSet<u64>,
+    lose: SortedSet<u64>,
     sent: u64,
     random: Xoshiro256PlusPlus,
     seed: u64,
@@ -76,7 +77,7 @@ impl Network {
             mesh: Mesh::new(topology),
             partitions: Partitions::default(),
             spikes: Vec::new(),
-            lose: BTreeSet::new(),
+            lose: SortedSet::new(),
             sent: 0,
             random: Xoshiro256PlusPlus::seed_from_u64(seed),
             seed,
@@ -109,7 +110,7 @@ impl Network {
     /// order of sending, with a number of its own for each receiver.
     #[must_use]
     pub fn with_lost(mut self, lose: BTreeSet<u64>) -> Self {
-        self.lose = lose;
+        self.lose = lose.into_iter().collect();
         self
     }
 
@@ -195,7 +196,7 @@ impl Network {
             [Some(first), Some(second)] => {
                 let (first, second) = (self.hop(now, first, from, to), self.hop(now, second, from, to));
                 let mut all = [first[0], first[1], second[0], second[1]];
-                all.sort_by_key(|at| at.unwrap_or(Time::NEVER));
+                all.order_by_key(|at| at.unwrap_or(Time::NEVER));
                 [all[0], all[1]]
             }
         }

@@ -1,10 +1,9 @@
 //! Which node is at which site, and what the links between sites are like.
 
-use std::collections::BTreeMap;
-
 use super::faults::Faults;
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem};
+use crate::sorted::SortedMap;
 
 /// The sites of the nodes, and the faults of links inside and between sites.
 ///
@@ -28,8 +27,8 @@ use crate::invalid::{Invalid, Problem};
 /// ```
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Sites {
-    at: BTreeMap<NodeId, u32>,
-    links: BTreeMap<(u32, u32), Faults>,
+    at: SortedMap<NodeId, u32>,
+    links: SortedMap<(u32, u32), Faults>,
 }
 
 impl Sites {

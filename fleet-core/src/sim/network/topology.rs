@@ -1,9 +1,9 @@
-use std::collections::BTreeSet;
-
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem, positive};
 use crate::limits;
 use crate::place::Point;
+use crate::sorted::Sort;
+use alloc::collections::BTreeSet;
 
 /// Which nodes are direct neighbours. A node receives what its neighbours send, unless a fault prevents it.
 ///
@@ -79,7 +79,7 @@ impl Topology {
         }
         for (node, list) in neighbours.iter_mut().enumerate() {
             list.retain(|other| *other != node);
-            list.sort_unstable();
+            list.order();
             list.dedup();
         }
         neighbours

@@ -1,12 +1,12 @@
 //! The promise B2: never more bodies in a resource than its capacity. This reads the bodies, and no lease or record.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use crate::ids::NodeId;
 use crate::place::Place;
 use crate::resource::{Kind, Resource};
 use crate::sim::{Doing, Sim};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// No robot of a storm gets through a resource between two looks, except by a corner.
@@ -15,9 +15,9 @@ const LOOK: Duration = Duration::from_millis(100);
 #[derive(Default)]
 pub(super) struct Bodies {
     /// Each resource and body that is in it, and whether the fleet can know of that body.
-    inside: BTreeMap<(usize, usize), bool>,
+    inside: SortedMap<(usize, usize), bool>,
     /// Each robot that stands on a charger, and the name of that charger.
-    docked: BTreeSet<(NodeId, String)>,
+    docked: SortedSet<(NodeId, String)>,
     /// `None` before the first look.
     next_look: Option<Time>,
 }

@@ -1,6 +1,5 @@
 //! The promises R1 to R4 and B2 of [`crate::resource`], checked after each step of a storm.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::bodies::Bodies;
@@ -11,6 +10,7 @@ use crate::place::Point;
 use crate::resource::{self, Change, Grant, Purpose, Resource, Slot, User};
 use crate::sim::body::Body;
 use crate::sim::{Doing, Happening, Sim, Storm, Trouble, Violation};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// The names in the coverage of storms [with resources](Storm::with_resources). Crowded ones also count watched robots.
@@ -26,7 +26,7 @@ pub(in crate::sim) struct Checks {
     config: Config,
     waits: Waits,
     bodies: Bodies,
-    epochs: BTreeMap<Slot, u64>,
+    epochs: SortedMap<Slot, u64>,
     pub(in crate::sim) process: u32,
     /// Whether a lease or a body has changed in this step.
     changed: bool,
@@ -41,7 +41,7 @@ impl Checks {
             config: config.clone(),
             waits: Waits::new(storm),
             bodies: Bodies::default(),
-            epochs: BTreeMap::new(),
+            epochs: SortedMap::new(),
             process: 0,
             changed: false,
             next_look: Time::ZERO,
@@ -174,7 +174,7 @@ impl Checks {
     }
 
     fn look_at_robots(&self, sim: &Sim) -> Result<(), (&'static str, String)> {
-        let (now, mut taken) = (sim.now(), BTreeSet::new());
+        let (now, mut taken) = (sim.now(), SortedSet::new());
         for place in sim.slots.iter().filter(|place| place.up) {
             let (id, clock) = (place.node.id(), place.clock.show(now));
             let grants =

@@ -1,6 +1,6 @@
 //! The resources of a storm.
 
-use std::collections::BTreeSet;
+use alloc::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::place::Point;

@@ -1,6 +1,5 @@
 //! The promise R4: holds end, free resources are handed on, the queue keeps its order, and so waits are bounded.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::watched::LONGEST_VISIT;
@@ -8,6 +7,7 @@ use crate::ids::NodeId;
 use crate::place::{Place, Point};
 use crate::resource::{Grant, HEAD_START, Kind, Purpose, Resource};
 use crate::sim::Storm;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 
@@ -23,17 +23,17 @@ pub(super) struct Waits {
     /// From the end of one hold to the next grant, even if the holder is lost.
     handover: Duration,
     /// The longest drive of each robot.
-    drives: BTreeMap<NodeId, Duration>,
+    drives: SortedMap<NodeId, Duration>,
     /// The most stops of a task, and the longest time that a robot stands at the stops of one.
     stops: u32,
     work: Duration,
     charging: Duration,
-    waiting: BTreeMap<Asker, Wait>,
-    holding: BTreeMap<Asker, Hold>,
+    waiting: SortedMap<Asker, Wait>,
+    holding: SortedMap<Asker, Hold>,
     /// All requests for watched robots so far.
-    watched: BTreeSet<Asker>,
+    watched: SortedSet<Asker>,
     /// The longest hold of a way and of a charger, by whether it was a charger.
-    longest: BTreeMap<bool, Duration>,
+    longest: SortedMap<bool, Duration>,
 }
 
 struct Wait {
@@ -80,10 +80,10 @@ impl Waits {
                 .unwrap_or(0),
             work: tasks.map(work).max().unwrap_or_default(),
             charging: storm.setup().charging_time,
-            waiting: BTreeMap::new(),
-            holding: BTreeMap::new(),
-            watched: BTreeSet::new(),
-            longest: BTreeMap::new(),
+            waiting: SortedMap::new(),
+            holding: SortedMap::new(),
+            watched: SortedSet::new(),
+            longest: SortedMap::new(),
         }
     }
 
@@ -295,7 +295,7 @@ impl Waits {
         if asker.2 == Purpose::Charging {
             return wait.names.iter().any(|name| self.free_slots(name) > 0);
         }
-        let mut names: BTreeSet<&String> = wait.names.iter().collect();
+        let mut names: SortedSet<&String> = wait.names.iter().collect();
         for _ in 1..self.waiting.len() {
             for rival in self.waiting.values() {
                 if rival.names.iter().any(|name| names.contains(name)) {

@@ -1,6 +1,5 @@
 //! The second half of a storm: good and bad versions go on trial, and the leader promotes or rolls back each.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use rand::RngExt;
@@ -12,6 +11,7 @@ use crate::node::Node;
 use crate::output::Event;
 use crate::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Parameters, Value, Values};
 use crate::sim::Faults;
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 /// The groups in their order, with their robots. Robot 0 gets a version only when all do.
@@ -43,9 +43,9 @@ struct Trials {
     defects: Vec<Option<Defect>>,
     runs: [Option<Run>; ROBOTS],
     /// Each robot and version where the robot has been healthy for long enough.
-    proven: BTreeSet<(usize, u64)>,
+    proven: SortedSet<(usize, u64)>,
     /// Each robot and version where the robot was ill when it got the version.
-    excused: BTreeSet<(usize, u64)>,
+    excused: SortedSet<(usize, u64)>,
     /// The newest settings that a node has had.
     latest: FleetSettings,
 }

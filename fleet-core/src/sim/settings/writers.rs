@@ -1,7 +1,5 @@
 //! The writers of a storm, and the checks against a simple model of what each of them wanted.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use rand::RngExt;
 
 use super::{Broken, MACHINES, ROBOTS, Random};
@@ -10,6 +8,7 @@ use crate::output::Event;
 use crate::settings::{Change, FleetSettings, Item, Key, Layer, Parameter, Parameters, Value};
 use crate::sim::cluster::Cluster;
 use crate::sim::trial::Coverage;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::store::{Outcome, WriteId};
 
 /// Each change gives both parameters the same value, so half of a change would show.
@@ -34,8 +33,8 @@ pub(super) struct Writers {
     /// The machine, the write there, and the request.
     running: Vec<(usize, WriteId, u64)>,
     /// The request that made each version.
-    versions: BTreeMap<u64, u64>,
-    refused: BTreeSet<u64>,
+    versions: SortedMap<u64, u64>,
+    refused: SortedSet<u64>,
     /// The latest version of the document at each machine.
     held: [u64; MACHINES],
     /// The version that the application on each machine was last told to run.

@@ -15,6 +15,7 @@ use super::world::Sim;
 use crate::health::{Effect, Restriction};
 use crate::ids::RobotId;
 use crate::rollout::{Artefact, Command, CommandError, DOCUMENT, Job, Plan, Rollout, Software, Stage};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// Time between two looks of the robots' programs at their nodes.
@@ -92,7 +93,7 @@ struct Machine {
 #[derive(Clone, Debug)]
 pub struct Updates {
     setup: UpdateSetup,
-    machines: BTreeMap<RobotId, Machine>,
+    machines: SortedMap<RobotId, Machine>,
     next_tick: Time,
     /// The command that the operator repeats, and its id.
     command: Option<Command>,
@@ -114,7 +115,7 @@ impl Updates {
             )),
             changed: setup.at,
             setup,
-            machines: BTreeMap::new(),
+            machines: SortedMap::new(),
             next_tick: Time::ZERO,
             id: 0,
             refusal: None,

@@ -1,6 +1,5 @@
 //! A rollout in a storm.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::{Defect, UpdateSetup, Updates};
@@ -10,6 +9,7 @@ use crate::rollout::{Command, Group, OnFailure, Plan, Progress, Resume, Stage, T
 use crate::sim::draw::{Random, time};
 use crate::sim::trial::Coverage;
 use crate::sim::{Faults, Invariants, Scale, Sim, Storm, Topology, Violation, Wish};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 /// The names in the [`Coverage`] of [`storm`]. Each counts the storms in which it happened.
@@ -42,7 +42,7 @@ pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
         updates: Updates::new(draw(storm, &mut random)),
         abort: random.chance(0.2).then(|| time(random.between(10.0, 120.0))),
         retries: random.below(3),
-        seen: BTreeSet::new(),
+        seen: SortedSet::new(),
     };
     for robot in &storm.robots {
         if random.chance(0.15) {
@@ -98,7 +98,7 @@ struct Trial {
     updates: Updates,
     abort: Option<Time>,
     retries: u32,
-    seen: BTreeSet<&'static str>,
+    seen: SortedSet<&'static str>,
 }
 
 impl Trial {

@@ -3,7 +3,6 @@
 //! An audience begins with a few robots near the task. While the task stays open, idle robots are added, twice as many
 //! each time. So a task that only a distant robot can do reaches that robot in O(log robots) steps.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -15,6 +14,7 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
 use crate::regime::Strategy;
+use crate::sorted::SortedMap;
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::way;
@@ -50,7 +50,7 @@ struct Audience {
 
 /// The audiences of all open tasks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Audiences(BTreeMap<TaskId, Audience>);
+pub(super) struct Audiences(SortedMap<TaskId, Audience>);
 
 /// A robot that takes work, and the number of audiences that it is in.
 struct Listener<'a> {
@@ -58,7 +58,7 @@ struct Listener<'a> {
     audiences: usize,
 }
 
-type Listeners<'a> = BTreeMap<RobotId, Listener<'a>>;
+type Listeners<'a> = SortedMap<RobotId, Listener<'a>>;
 
 impl Audiences {
     /// Brings all audiences up to date and returns them, those of the most urgent tasks first. O(robots) for each
@@ -126,7 +126,7 @@ impl Audience {
         let size = first_size(facts.strategy, config) + task.team().len();
         let has_room = |member: &Member| {
             let mut holds = member.holds.iter();
-            holds.len() < config.limits.plan || holds.any(|held| facts.is_for_later(*held, cx.now.utc))
+            member.holds.len() < config.limits.plan || holds.any(|held| facts.is_for_later(*held, cx.now.utc))
         };
         let with_room = self
             .robots

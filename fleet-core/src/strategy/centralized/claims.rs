@@ -1,6 +1,5 @@
 //! What robots say: that they are there, what they claim, and what became of it.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::Coordinator;
@@ -13,6 +12,7 @@ use crate::ledger::{Commitment, Phase, Said};
 use crate::membership::Arrival;
 use crate::message::{Claim, Forfeit, Heard, Heartbeat, Message, News, Refusal};
 use crate::output::{Event, Reopened};
+use crate::sorted::SortedSet;
 use crate::task::Assurance;
 use crate::transport::Class;
 
@@ -196,7 +196,7 @@ impl Coordinator {
         let Some(member) = self.facts.members.get(from) else {
             return;
         };
-        let named: BTreeSet<TaskId> = beat.claims.iter().map(|claim| claim.task).collect();
+        let named: SortedSet<TaskId> = beat.claims.iter().map(|claim| claim.task).collect();
         let unnamed: Vec<TaskId> = member.holds.difference(&named).copied().collect();
         for task in unnamed {
             let facts = &mut self.facts;

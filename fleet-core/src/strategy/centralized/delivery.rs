@@ -8,7 +8,6 @@
 //!
 //! The witnesses still grant each task, and a robot that hears no advice goes by what it knows itself.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -21,6 +20,7 @@ use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::Phase;
 use crate::message::Message;
+use crate::sorted::{Sort, SortedMap};
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -38,7 +38,7 @@ pub(super) struct Dispatch {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Delivery {
     /// The advice that each robot was sent last.
-    told: BTreeMap<RobotId, Vec<TaskId>>,
+    told: SortedMap<RobotId, Vec<TaskId>>,
     /// When advice is repeated, and when tasks are sold or called back.
     repeats: Option<Time>,
     dispatches: Option<Time>,
@@ -144,7 +144,7 @@ impl Delivery {
         // If there is no room for all lots, the first task of each robot comes before the second of any.
         let next = plan.commitments().flat_map(|(_, tasks)| tasks.iter().enumerate());
         let mut next: Vec<(usize, TaskId)> = next.map(|(place, task)| (place, *task)).collect();
-        next.sort_by_key(|(place, _)| *place);
+        next.order_by_key(|(place, _)| *place);
         let next = next
             .into_iter()
             .map(|(_, task)| task)

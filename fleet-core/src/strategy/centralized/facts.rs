@@ -2,7 +2,6 @@
 //!
 //! Only the coordinator's inputs change it. The stages read it.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::services::Services;
@@ -15,6 +14,7 @@ use crate::ledger::{Commitments, Phase, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::Activity;
 use crate::regime::Strategy;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::Urgency;
 use crate::task::Assurance;
 use crate::time::{Time, UtcTime};
@@ -35,7 +35,7 @@ pub(super) struct Facts {
     pub(super) leading: bool,
     pub(super) has_quorum: bool,
     /// Robots that hear no coordinator that leads, and that this one hears.
-    pub(super) adrift: BTreeSet<RobotId>,
+    pub(super) adrift: SortedSet<RobotId>,
     /// When the first robot joined a fleet without robots, and the latest of those that began with it.
     joins: (Time, Time),
 }
@@ -51,7 +51,7 @@ impl Facts {
             strategy,
             leading: false,
             has_quorum: false,
-            adrift: BTreeSet::new(),
+            adrift: SortedSet::new(),
             joins: (Time::ZERO, Time::ZERO),
         }
     }
@@ -154,7 +154,7 @@ impl Facts {
     }
 
     /// All of these robots.
-    pub(super) fn barred(&self, task: TaskId, now: Time) -> BTreeSet<RobotId> {
+    pub(super) fn barred(&self, task: TaskId, now: Time) -> SortedSet<RobotId> {
         let barred = self.tasks.get(task).map(|row| row.barred(now));
         barred.into_iter().flatten().collect()
     }
@@ -206,7 +206,7 @@ impl Facts {
     }
 
     /// What robots say that they have, owned by the ledger or not yet.
-    pub(super) fn claimed(&self) -> BTreeMap<TaskId, RobotId> {
+    pub(super) fn claimed(&self) -> SortedMap<TaskId, RobotId> {
         let alive = self.members.iter().filter(|(_, member)| member.is_alive());
         alive
             .flat_map(|(robot, member)| member.holds.iter().map(move |task| (*task, robot)))

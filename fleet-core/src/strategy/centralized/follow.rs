@@ -1,6 +1,5 @@
 //! What follows when the ledger changes, here or by what another witness says, and when the market has news.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
@@ -14,6 +13,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Effect, Phase, TaskState};
 use crate::message::{Forfeit, Message};
 use crate::output::{Event, Reopened};
+use crate::sorted::SortedSet;
 use crate::transport::Class;
 
 impl Coordinator {
@@ -230,7 +230,7 @@ impl Coordinator {
             let done_by = |owner: &(RobotId, Epoch)| (state.robot.unwrap_or(owner.0), state.epoch);
             let owner = row.owner().filter(|owner| *owner != done_by(owner));
             let at_work = [owner, self.market.offered(task), self.market.taker(task)];
-            for (robot, epoch) in at_work.into_iter().flatten().collect::<BTreeSet<_>>() {
+            for (robot, epoch) in at_work.into_iter().flatten().collect::<SortedSet<_>>() {
                 let cancel = Message::Cancel { task, epoch };
                 cx.out.send(robot.node(), Class::Safety, cancel);
             }

@@ -57,7 +57,7 @@ mod team;
 mod timers;
 mod waiting;
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -85,6 +85,7 @@ use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
 use crate::regime::Strategy;
 use crate::resource;
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -106,7 +107,7 @@ pub(crate) struct Coordinator {
     /// Decisions to be made, in order.
     decisions: VecDeque<Decision>,
     /// Work that was done twice, as far as it was told, until the task is forgotten.
-    duplicates: BTreeSet<(TaskId, RobotId)>,
+    duplicates: SortedSet<(TaskId, RobotId)>,
     /// What robots tell, if it began without the memory of a former start.
     recall: Option<Recall>,
 }
@@ -126,7 +127,7 @@ impl Coordinator {
             posts: Posts::default(),
             timers: Timers::new(),
             decisions: VecDeque::new(),
-            duplicates: BTreeSet::new(),
+            duplicates: SortedSet::new(),
             recall: None,
         }
     }

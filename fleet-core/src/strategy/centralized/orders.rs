@@ -1,6 +1,5 @@
 //! What people order of robots, and what robots and other witnesses tell of such orders.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Coordinator;
@@ -12,6 +11,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Entry, Phase};
 use crate::message::{Between, Drain, Halt, Heartbeat, Message};
 use crate::output::Event;
+use crate::sorted::SortedMap;
 use crate::strategy::Recalled;
 use crate::transport::Class;
 
@@ -53,7 +53,7 @@ impl Coordinator {
     /// Robots that choose for themselves pass on what people ordered, and who owns what, as witnesses said it. Those may all
     /// have forgotten since, and robots would obey for ever what no witness knows of, or leave a task to an owner that is
     /// gone, of which no person is told.
-    pub(crate) fn be_reminded(&mut self, tasks: BTreeMap<TaskId, Recalled>, cx: &Context<'_>) {
+    pub(crate) fn be_reminded(&mut self, tasks: SortedMap<TaskId, Recalled>, cx: &Context<'_>) {
         let (facts, now) = (&mut self.facts, cx.now.time);
         for (task, Recalled { order, owner }) in tasks {
             let Some(record) = facts.record(task) else {

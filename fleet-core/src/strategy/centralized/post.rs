@@ -1,6 +1,5 @@
 //! What those who choose for themselves are told of tasks: which there are, and how they stand.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::facts::Facts;
@@ -8,6 +7,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::{Phase, TaskState};
 use crate::message::Posting;
+use crate::sorted::SortedSet;
 
 /// The tasks that others are to be told of.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -15,7 +15,7 @@ pub(super) struct Posts {
     /// Whether anybody is told.
     told: bool,
     /// Those that have changed since.
-    changed: BTreeSet<TaskId>,
+    changed: SortedSet<TaskId>,
 }
 
 impl Posts {

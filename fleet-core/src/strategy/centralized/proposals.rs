@@ -1,6 +1,6 @@
 //! Asks a [custom allocator](crate::allocate::custom) in place of the horizon, and checks what it proposes.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -12,6 +12,7 @@ use crate::bid::Decline;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -19,7 +20,7 @@ pub(super) struct Proposals {
     due: Option<Time>,
     /// Why a robot has refused a task, and until when it is not awarded that task again. Without this pause, an
     /// allocator that insists would fill the network.
-    refused: BTreeMap<TaskId, BTreeMap<RobotId, (Decline, Time)>>,
+    refused: SortedMap<TaskId, SortedMap<RobotId, (Decline, Time)>>,
 }
 
 impl Proposals {
@@ -78,7 +79,7 @@ impl Proposals {
             .map(|record| self.open_task(record, facts, cx))
             .partition(|open| facts.is_bound(open.task.id()));
         dispatch.lots = of_teams.iter().map(|open| order(open, None)).collect();
-        open.sort_by_key(|open| (Reverse(open.standing.urgency), open.standing.since));
+        open.order_by_key(|open| (Reverse(open.standing.urgency), open.standing.since));
         open.truncate(cx.config.limits.lots);
         let mut view = View {
             now: cx.now.utc,
@@ -89,7 +90,7 @@ impl Proposals {
             return dispatch;
         }
         let open = view.open.iter().map(|open| (open.task.id(), open));
-        let (open, mut given): (BTreeMap<_, _>, _) = (open.collect(), BTreeSet::new());
+        let (open, mut given): (SortedMap<_, _>, _) = (open.collect(), SortedSet::new());
         for (task, robot) in allocator.propose(&view, cx.travel) {
             let awarded = match open.get(&task) {
                 None => Err(Rejection::NotOpen),
@@ -123,7 +124,7 @@ impl Proposals {
 }
 
 fn candidates<'a>(facts: &'a Facts, market: &Market, cx: &Context<'_>) -> Vec<Candidate<'a>> {
-    let mut awarded = BTreeMap::<RobotId, BTreeSet<TaskId>>::new();
+    let mut awarded = SortedMap::<RobotId, BTreeSet<TaskId>>::new();
     for task in facts.tasks.ids() {
         if let Some(robot) = market.winner(task) {
             awarded.entry(robot).or_default().insert(task);

@@ -1,6 +1,5 @@
 //! The open tasks that no charge allows any robot to do.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::facts::Facts;
@@ -9,12 +8,13 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::output::Event;
 use crate::schedule::{Job, Reach, Trip};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::travel::way;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Ranges {
-    out_of_range: BTreeSet<TaskId>,
+    out_of_range: SortedSet<TaskId>,
     /// When open tasks are next compared with the batteries, and behind which task that goes on.
     next: (Time, Option<TaskId>),
 }

@@ -1,6 +1,5 @@
 //! A coordinator that has lost its memory learns from robots which tasks there are.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Coordinator;
@@ -10,6 +9,7 @@ use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::output::Event;
+use crate::sorted::SortedMap;
 
 /// A robot that was asked so often and has not told all does not know the question: it runs an earlier version.
 /// Any value does that is above the number of losses in a row. More only delays a recovery beside such robots.
@@ -19,7 +19,7 @@ const ASKED: u32 = 20;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Recall {
     /// How far each of them has come.
-    told: BTreeMap<RobotId, Told>,
+    told: SortedMap<RobotId, Told>,
     /// Whether leases of a former start cannot run any more, and people know what is left.
     over: bool,
 }

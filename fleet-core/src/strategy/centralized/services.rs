@@ -1,12 +1,11 @@
 //! What people ordered of robots: to leave service, to stand still, and to come back from it.
 
-use alloc::collections::BTreeMap;
-
 use crate::ids::RobotId;
 use crate::ledger::Entry;
 use crate::membership::HaltState;
 use crate::message::{Drain, Halt};
 use crate::record::{Latest, Order};
+use crate::sorted::SortedMap;
 use crate::time::UtcTime;
 
 /// One order to a robot.
@@ -31,7 +30,7 @@ struct Service {
 
 /// What people ordered of robots.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Services(BTreeMap<RobotId, Service>);
+pub(super) struct Services(SortedMap<RobotId, Service>);
 
 impl Services {
     pub(super) fn replay(entries: &[Entry]) -> Self {

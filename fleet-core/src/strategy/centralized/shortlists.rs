@@ -6,7 +6,6 @@
 //!
 //! The witness sends a list when it changes, and its digest and the rivals with each heartbeat.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
@@ -17,6 +16,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::ledger::fingerprint;
 use crate::message::{Message, Posting, Scope, Sign};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -48,7 +48,7 @@ impl Sent {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Shortlists {
     audiences: Audiences,
-    sent: BTreeMap<NodeId, Sent>,
+    sent: SortedMap<NodeId, Sent>,
     /// When all nodes get their digests again.
     next_round: Time,
     /// When the lists are looked at next. `None` while the fleet needs none.
@@ -174,8 +174,8 @@ struct Listed {
 
 /// The shortlists of all nodes, as they should be now.
 struct Lists {
-    of_node: BTreeMap<NodeId, BTreeSet<TaskId>>,
-    tasks: BTreeMap<TaskId, Listed>,
+    of_node: SortedMap<NodeId, SortedSet<TaskId>>,
+    tasks: SortedMap<TaskId, Listed>,
     /// The most tasks of a list: it is sent in one frame.
     longest: usize,
 }
@@ -187,8 +187,8 @@ impl Lists {
         let witnesses = cx.config.witnesses.iter().chain(&cx.config.successors);
         let nodes = alive.map(|(robot, _)| robot.node()).chain(witnesses.copied());
         Lists {
-            of_node: nodes.map(|node| (node, BTreeSet::new())).collect(),
-            tasks: BTreeMap::new(),
+            of_node: nodes.map(|node| (node, SortedSet::new())).collect(),
+            tasks: SortedMap::new(),
             longest: cx.config.limits.frame / Posting::BYTES,
         }
     }
@@ -231,8 +231,8 @@ fn rivals(node: NodeId, list: &[&Listed]) -> Vec<NodeId> {
     // The first readers of a task are the nearest ones, and so the likely winners.
     let readers = open.flat_map(|one| one.readers.iter().take(MOST_RIVALS));
     let mut others: Vec<NodeId> = readers.copied().filter(|other| *other != node).collect();
-    others.sort_unstable();
+    others.order();
     let mut shares: Vec<&[NodeId]> = others.chunk_by(PartialEq::eq).collect();
-    shares.sort_by_key(|share| Reverse(share.len()));
+    shares.order_by_key(|share| Reverse(share.len()));
     shares.iter().take(MOST_RIVALS).map(|share| share[0]).collect()
 }

@@ -1,12 +1,12 @@
 //! What a coordinator knows of each task that has not ended, besides its record.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::FIRST_ASK;
 use crate::output::Reopened;
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -29,7 +29,7 @@ pub(super) struct Row {
     pub(super) why: Option<Reopened>,
     pub(super) changing: Changing,
     /// Robots that failed at it, and until when others are to have it.
-    failed: BTreeMap<RobotId, Time>,
+    failed: SortedMap<RobotId, Time>,
 }
 
 /// What a coordinator keeps of the changes of one task.
@@ -118,9 +118,9 @@ impl Row {
 /// All tasks that have not ended.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Tasks {
-    rows: BTreeMap<TaskId, Row>,
+    rows: SortedMap<TaskId, Row>,
     /// For each task that others wait for: which.
-    followers: BTreeMap<TaskId, Vec<TaskId>>,
+    followers: SortedMap<TaskId, Vec<TaskId>>,
 }
 
 impl Tasks {

@@ -1,6 +1,5 @@
 //! How teams stand: tasks that are begun together, each by another robot, or not at all.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,6 +10,7 @@ use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Phase, TaskState};
 use crate::message::{Claim, Fellows};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 /// Whether work on it has begun, and was not given up since.
@@ -105,7 +105,7 @@ impl Facts {
         let waiting = claims.iter().filter(|claim| claim.stops_done.is_none());
         let word = |claim: &Claim| {
             let team = self.record(claim.task)?.task.team();
-            let mut robots = BTreeSet::from([robot.node()]);
+            let mut robots = SortedSet::from([robot.node()]);
             let begun = self.team_has_begun(claim.task, team);
             let words = team
                 .iter()
@@ -117,7 +117,7 @@ impl Facts {
 
     /// How one of a team stands; `robots` are those that the others have. What has ended will not come any more: if the team
     /// has begun, the others go on without it.
-    fn fellow(&self, fellow: TaskId, begun: bool, robots: &mut BTreeSet<NodeId>, now: Time) -> Fellows {
+    fn fellow(&self, fellow: TaskId, begun: bool, robots: &mut SortedSet<NodeId>, now: Time) -> Fellows {
         let over = |state: &TaskState| has_begun(state) || (begun && state.phase.is_terminal());
         if self.witness.ledger().state(fellow).is_some_and(over) {
             return Fellows::There;

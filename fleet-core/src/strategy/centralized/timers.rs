@@ -1,8 +1,7 @@
 //! What a part of the coordinator looks at again later.
 
-use alloc::collections::BTreeSet;
-
 use crate::ids::{RobotId, TaskId};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 /// The timers of the coordinator's inputs. A timer whose reason has gone does nothing.
@@ -31,11 +30,11 @@ pub(super) enum Timer {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Timers<T>(BTreeSet<(Time, T)>);
+pub(super) struct Timers<T>(SortedSet<(Time, T)>);
 
 impl<T: Copy + Ord> Timers<T> {
     pub(super) const fn new() -> Self {
-        Timers(BTreeSet::new())
+        Timers(SortedSet::new())
     }
 
     pub(super) fn set(&mut self, at: Time, timer: T) {

@@ -1,19 +1,18 @@
 //! What a node has still to think about and to tell, and when it will.
 
-use alloc::collections::{BTreeMap, BTreeSet};
-
 use super::board::Board;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::message::Scope;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Agenda {
     /// Tasks to be told of, and whether with their content.
-    to_tell: BTreeMap<TaskId, bool>,
+    to_tell: SortedMap<TaskId, bool>,
     /// Tasks that may have become open to bids, or closed.
-    to_look_at: BTreeSet<TaskId>,
+    to_look_at: SortedSet<TaskId>,
     /// When to think and tell, if there is something to.
     due: Time,
 }
@@ -21,8 +20,8 @@ pub(super) struct Agenda {
 impl Agenda {
     pub(super) const fn new() -> Self {
         Agenda {
-            to_tell: BTreeMap::new(),
-            to_look_at: BTreeSet::new(),
+            to_tell: SortedMap::new(),
+            to_look_at: SortedSet::new(),
             due: Time::NEVER,
         }
     }
@@ -61,7 +60,7 @@ impl Agenda {
         self.look_at(board.live(Scope::ALL));
     }
 
-    pub(super) fn take_to_look_at(&mut self) -> BTreeSet<TaskId> {
+    pub(super) fn take_to_look_at(&mut self) -> SortedSet<TaskId> {
         core::mem::take(&mut self.to_look_at)
     }
 
@@ -70,7 +69,7 @@ impl Agenda {
         *self.to_tell.entry(task).or_default() |= with_content;
     }
 
-    pub(super) fn take_to_tell(&mut self) -> BTreeMap<TaskId, bool> {
+    pub(super) fn take_to_tell(&mut self) -> SortedMap<TaskId, bool> {
         core::mem::take(&mut self.to_tell)
     }
 }

@@ -1,7 +1,6 @@
 //! The robot's side: which tasks it may bid for, and when it claims what it chose.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -18,6 +17,7 @@ use crate::message::Refusal;
 use crate::output::{Awarded, Event};
 use crate::place::Place;
 use crate::schedule::{Job, Schedule};
+use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::task::Task;
 use crate::time::{UtcTime, pause};
@@ -30,7 +30,7 @@ pub(crate) trait Robot {
     /// What it claims or owns.
     fn claims(&self) -> Claims;
     /// What was refused to it since it was last asked, and why.
-    fn take_refusals(&mut self) -> BTreeMap<TaskId, Refusal>;
+    fn take_refusals(&mut self) -> SortedMap<TaskId, Refusal>;
     /// What it failed at since it was last asked.
     fn take_failures(&mut self) -> Vec<TaskId>;
     /// Its plan, as of now.

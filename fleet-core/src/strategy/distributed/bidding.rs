@@ -1,6 +1,5 @@
 //! What a robot minds of the tasks that it bids for.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::board::Post;
@@ -8,6 +7,7 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::TaskId;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// So many times [`Config::commit`](crate::Config::commit) a task has to be open to be anybody's, whatever cell it is left
@@ -15,24 +15,24 @@ use crate::time::Time;
 pub(super) const STRAY: u32 = 4;
 
 /// What a robot claims: the epoch, and whether a majority has granted it.
-pub(crate) type Claims = BTreeMap<TaskId, (Epoch, bool)>;
+pub(crate) type Claims = SortedMap<TaskId, (Epoch, bool)>;
 
 /// What a robot minds of its bids.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Bidding {
     claims: Claims,
     /// Tasks that it does not bid for until then, and how often in a row it did not get them.
-    rests: BTreeMap<TaskId, (Time, u32)>,
+    rests: SortedMap<TaskId, (Time, u32)>,
     /// Tasks that it failed at: it leaves them to others until then. And how often it did.
-    failed: BTreeMap<TaskId, (Time, u32)>,
+    failed: SortedMap<TaskId, (Time, u32)>,
     /// Epochs that it was told of.
-    floors: BTreeMap<TaskId, Epoch>,
+    floors: SortedMap<TaskId, Epoch>,
     /// The revisions of the changed tasks, as the robot has looked at them.
-    revisions: BTreeMap<TaskId, Epoch>,
+    revisions: SortedMap<TaskId, Epoch>,
     /// Since when it knows tasks to be open, whether it rests from them or not.
-    opened: BTreeMap<TaskId, Time>,
+    opened: SortedMap<TaskId, Time>,
     /// Tasks that have ended, as a witness said, whatever is heard of them under this epoch.
-    over: BTreeMap<TaskId, Epoch>,
+    over: SortedMap<TaskId, Epoch>,
     /// Whether it bids only for what can begin now.
     only_now: bool,
     /// The restriction under which the robot last looked at the tasks.
@@ -41,9 +41,9 @@ pub(super) struct Bidding {
     planned: Option<Time>,
     /// Since when it has nothing to do, and what it may take therefore, whoever it was left to.
     idle: Option<Time>,
-    strays: BTreeSet<TaskId>,
+    strays: SortedSet<TaskId>,
     /// Of what it chose of teams: whether there are robots for the others, and since when.
-    teams: BTreeMap<TaskId, (bool, Time)>,
+    teams: SortedMap<TaskId, (bool, Time)>,
 }
 
 impl Bidding {
@@ -200,11 +200,11 @@ impl Bidding {
                     .filter(|(_, since)| **since + commit * STRAY <= now);
                 old.map(|(task, _)| *task).collect()
             }
-            None if !self.claims.is_empty() => BTreeSet::new(),
+            None if !self.claims.is_empty() => SortedSet::new(),
             _ => return None,
         };
         let before = core::mem::replace(&mut self.strays, strays);
-        (before != self.strays).then(|| before.union(&self.strays).copied().collect())
+        (before != self.strays).then(|| (&before | &self.strays).into_iter().collect())
     }
 
     /// Takes the tasks of teams that the robot chose, each with whether there are robots for the others.

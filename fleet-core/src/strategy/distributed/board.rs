@@ -1,6 +1,6 @@
 //! The tasks that a node has heard of, and how they stand: what witnesses say, passed on from neighbour to neighbour.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
@@ -12,6 +12,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Differences, Order, Phase, Sums, TaskRecord, TaskState};
 use crate::message::{Posting, Scope};
 use crate::place::Place;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{OnLoss, Task};
 use crate::time::{Time, UtcTime};
 
@@ -151,16 +152,16 @@ pub(super) enum Heard {
 /// All of them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Board {
-    posts: BTreeMap<TaskId, Post>,
+    posts: SortedMap<TaskId, Post>,
     sums: Sums,
     /// Those that have ended, the earliest first.
     ended: VecDeque<(Time, TaskId)>,
     /// Those that have an owner. In a wave these are few of all.
-    owned: BTreeSet<TaskId>,
+    owned: SortedSet<TaskId>,
     /// Those that their owners do not claim: under which epoch, and since when.
-    unclaimed: BTreeMap<TaskId, (Epoch, Time)>,
+    unclaimed: SortedMap<TaskId, (Epoch, Time)>,
     /// Those that may still lack their actions, and when a robot may be asked for them again.
-    incomplete: BTreeSet<TaskId>,
+    incomplete: SortedSet<TaskId>,
     next_question: Time,
 }
 
@@ -240,7 +241,7 @@ impl Board {
     }
 
     /// Forgets all live tasks but `tasks`, and returns the forgotten ones.
-    pub(super) fn keep_only(&mut self, tasks: &BTreeSet<TaskId>) -> Vec<TaskId> {
+    pub(super) fn keep_only(&mut self, tasks: &SortedSet<TaskId>) -> Vec<TaskId> {
         let others: Vec<TaskId> = self
             .live(Scope::ALL)
             .filter(|task| !tasks.contains(task))
@@ -323,7 +324,7 @@ impl Board {
         claims: impl Fn(RobotId, TaskId) -> Option<bool>,
     ) -> Vec<TaskId> {
         let mut changed = Vec::new();
-        let mut unclaimed = BTreeMap::new();
+        let mut unclaimed = SortedMap::new();
         for task in &self.owned {
             let Some(post) = self.posts.get_mut(task) else {
                 continue;

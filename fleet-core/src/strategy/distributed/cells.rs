@@ -8,7 +8,6 @@
 //!
 //! Nobody needs a leader: if it is lost, its robots go on with each other until they have found another.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -17,6 +16,7 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::{self, Beacon};
 use crate::objective::Cost;
 use crate::place::Place;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 use crate::travel::way;
 
@@ -58,15 +58,15 @@ pub(super) struct Cells {
     boot: u32,
     /// Beacons sent.
     number: u32,
-    peers: BTreeMap<NodeId, Peer>,
-    known: BTreeMap<RobotId, Known>,
+    peers: SortedMap<NodeId, Peer>,
+    known: SortedMap<RobotId, Known>,
     /// Whose cell it is in, or wants to be in.
     follows: Option<RobotId>,
     /// How often in a row it was found to be in no cell, and to be alone in its own.
     outside: u32,
     alone: u32,
     /// With whom it chooses.
-    circle: BTreeSet<NodeId>,
+    circle: SortedSet<NodeId>,
     /// Whether a cell is elsewhere than before, asks another price, or is there no more.
     moved: bool,
 }
@@ -77,12 +77,12 @@ impl Cells {
             me,
             boot,
             number: 0,
-            peers: BTreeMap::new(),
-            known: BTreeMap::new(),
+            peers: SortedMap::new(),
+            known: SortedMap::new(),
             follows: None,
             outside: 0,
             alone: 0,
-            circle: BTreeSet::new(),
+            circle: SortedSet::new(),
             moved: false,
         }
     }
@@ -93,7 +93,7 @@ impl Cells {
     }
 
     /// Who is in the same cell, but for this node.
-    pub(super) const fn circle(&self) -> &BTreeSet<NodeId> {
+    pub(super) const fn circle(&self) -> &SortedSet<NodeId> {
         &self.circle
     }
 
@@ -198,7 +198,7 @@ impl Cells {
     }
 
     /// All that its leader names; until it is in another cell, those of its last one.
-    fn gather(&self) -> BTreeSet<NodeId> {
+    fn gather(&self) -> SortedSet<NodeId> {
         let Some(cell) = self.leader().and_then(|leader| self.known.get(&leader)) else {
             return self.circle.clone();
         };
@@ -286,7 +286,7 @@ impl Cells {
             let far = metres(body.place, peer.place, cx);
             rivals.push((far, *node));
         }
-        rivals.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+        rivals.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
         let mut nearest = rivals.iter().take(cx.config.limits.cell.saturating_sub(1));
         let company = rivals.first().map_or(f64::INFINITY, |(far, _)| *far);
         (nearest.all(|(_, node)| self.me < *node), company)
@@ -336,7 +336,7 @@ impl Cells {
             let far = metres(place, peer.place, cx);
             members.push((new, far, node.robot()));
         }
-        members.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
+        members.order_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
         let members = members.iter().take(cx.config.limits.cell.saturating_sub(1));
         members.map(|(.., robot)| *robot).collect()
     }

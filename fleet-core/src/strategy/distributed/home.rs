@@ -1,6 +1,5 @@
 //! Which tasks the robots of a cell may bid for: those that are left to it.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -10,6 +9,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{self, Message, Scope};
 use crate::schedule::Schedule;
+use crate::sorted::SortedSet;
 use crate::task::Task;
 use crate::time::Time;
 use crate::transport::Class;
@@ -119,7 +119,7 @@ impl Distributed {
         }
         let bids = bundles().flat_map(|bundle| bundle.bids().map(|bid| bid.task));
         let claims = bundles().flat_map(|bundle| bundle.claims().iter().copied());
-        let wanted: BTreeSet<TaskId> = bids.chain(claims).collect();
+        let wanted: SortedSet<TaskId> = bids.chain(claims).collect();
         let now = cx.now.time;
         let mut passes = Vec::new();
         for task in self.board.live(Scope::ALL) {

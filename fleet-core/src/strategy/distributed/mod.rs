@@ -25,7 +25,7 @@ mod shortlist;
 mod talk;
 mod team;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use advice::Advice;
@@ -45,6 +45,7 @@ use crate::ledger::{Order, TaskRecord};
 use crate::message::{Message, Posting, Scope};
 use crate::regime::Strategy;
 use crate::schedule::Schedule;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 pub(crate) use bid::Robot;
@@ -86,7 +87,7 @@ pub(crate) struct Distributed {
     holds_back: bool,
     agenda: Agenda,
     /// What others told of tasks, until a witness on this node has been reminded of it.
-    recalled: BTreeMap<TaskId, Recalled>,
+    recalled: SortedMap<TaskId, Recalled>,
     bidding: Bidding,
     /// Signs given.
     number: u32,
@@ -129,7 +130,7 @@ impl Distributed {
             called: false,
             holds_back: false,
             agenda: Agenda::new(),
-            recalled: BTreeMap::new(),
+            recalled: SortedMap::new(),
             bidding: Bidding::default(),
             number: 0,
             named: None,
@@ -248,7 +249,7 @@ impl Distributed {
     }
 
     /// What others told of tasks, for a witness on this node.
-    pub(crate) fn take_recalled(&mut self) -> BTreeMap<TaskId, Recalled> {
+    pub(crate) fn take_recalled(&mut self) -> SortedMap<TaskId, Recalled> {
         core::mem::take(&mut self.recalled)
     }
 
@@ -259,7 +260,7 @@ impl Distributed {
             self.neighbours_changed();
         }
         self.look_at_cells(robot, cx);
-        let known: BTreeSet<NodeId> = self.consensus.bundles().map(|(robot, _)| robot.node()).collect();
+        let known: SortedSet<NodeId> = self.consensus.bundles().map(|(robot, _)| robot.node()).collect();
         for (node, absent) in self.neighbours.presences(now, cx.config.absence) {
             if node != self.me && known.contains(&node) {
                 self.consensus.set_absent(node.robot(), absent);

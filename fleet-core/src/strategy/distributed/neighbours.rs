@@ -1,11 +1,11 @@
 //! Which nodes are neighbours, and which are there at all.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use crate::ids::{NodeId, RobotId};
 use crate::message::Sign;
+use crate::sorted::{Sort, SortedMap};
 use crate::time::Time;
 
 /// A node with more neighbours than this sends their names only to nodes that ask. It assumes that a neighbour hears the same
@@ -69,8 +69,8 @@ struct Presence {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Neighbours {
     me: NodeId,
-    neighbours: BTreeMap<NodeId, Neighbour>,
-    presences: BTreeMap<NodeId, Presence>,
+    neighbours: SortedMap<NodeId, Neighbour>,
+    presences: SortedMap<NodeId, Presence>,
     /// They by their names, and the sum over them and this node.
     all: Vec<NodeId>,
     reach: u64,
@@ -85,8 +85,8 @@ impl Neighbours {
     pub(super) fn new(me: NodeId) -> Self {
         Neighbours {
             me,
-            neighbours: BTreeMap::new(),
-            presences: BTreeMap::new(),
+            neighbours: SortedMap::new(),
+            presences: SortedMap::new(),
             all: Vec::new(),
             reach: sum([&me]),
         }
@@ -123,7 +123,7 @@ impl Neighbours {
         let other = core::mem::replace(&mut neighbour.reach, sign.reach) != sign.reach;
         neighbour.steady = if other { 0 } else { neighbour.steady + 1 };
         let mut named = sign.near.take();
-        named.iter_mut().for_each(|nodes| nodes.sort_unstable());
+        named.iter_mut().for_each(|nodes| nodes.order());
         let named = named.filter(|nodes| *nodes != neighbour.neighbours);
         let changed = new || other || named.is_some();
         if let Some(nodes) = named {

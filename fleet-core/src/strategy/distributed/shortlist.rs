@@ -3,7 +3,6 @@
 //! The leading witness draws up the shortlists. While a node has one, it sends nothing to all its neighbours. If no
 //! witness sends one for a while, the node goes back to its neighbours, and shares with them the tasks that it knows.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -12,6 +11,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::fingerprint;
 use crate::message::{Compare, Message, Posting, Scope, Sign};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -26,7 +26,7 @@ pub(super) struct Shortlist {
     /// The witness that sends it, and when that witness was heard last.
     from: NodeId,
     heard: Time,
-    tasks: BTreeSet<TaskId>,
+    tasks: SortedSet<TaskId>,
     /// The digest of the list here, and the latest one that the witness named.
     digest: u64,
     expected: u64,
@@ -34,7 +34,7 @@ pub(super) struct Shortlist {
     next_question: Option<Time>,
     rivals: Vec<NodeId>,
     /// When the bundle of each other robot was heard last.
-    bundles: BTreeMap<RobotId, Time>,
+    bundles: SortedMap<RobotId, Time>,
     /// The version of the own bundle that the rivals were sent last, and at the last heartbeat.
     told: u32,
     repeated: u32,
@@ -58,7 +58,7 @@ impl Shortlist {
 }
 
 /// Asks `witness` for those of `tasks` that are known by name only. Returns whether there are any.
-fn ask_for_content(board: &Board, witness: NodeId, tasks: &BTreeSet<TaskId>, cx: &mut Context<'_>) -> bool {
+fn ask_for_content(board: &Board, witness: NodeId, tasks: &SortedSet<TaskId>, cx: &mut Context<'_>) -> bool {
     let nameless = board.nameless(tasks.iter().copied());
     for tasks in nameless.chunks(cx.config.limits.batch) {
         cx.out.send(
@@ -139,7 +139,7 @@ impl Distributed {
         let Some(list) = self.listen_to(from, cx) else {
             return;
         };
-        let tasks: BTreeSet<TaskId> = postings.iter().map(|posting| posting.task).collect();
+        let tasks: SortedSet<TaskId> = postings.iter().map(|posting| posting.task).collect();
         let before = core::mem::replace(&mut list.tasks, tasks.clone());
         list.digest = postings.iter().map(fingerprint).fold(0, u64::wrapping_add);
         list.ask_by(now + cx.config.retry);

@@ -1,6 +1,5 @@
 //! What a node says to its neighbours, what they say, and what it answers.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::{Distributed, Heard, Recalled};
@@ -10,6 +9,7 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::Order;
 use crate::message::{Compare, Message, Posting, Scope, Sign};
+use crate::sorted::{Sort, SortedSet};
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -141,7 +141,7 @@ impl Distributed {
     pub(super) fn compare(&mut self, from: NodeId, compare: Compare, cx: &mut Context<'_>) {
         match compare {
             Compare::Bundles(known) => {
-                let named: BTreeSet<RobotId> = known.iter().map(|(robot, ..)| *robot).collect();
+                let named: SortedSet<RobotId> = known.iter().map(|(robot, ..)| *robot).collect();
                 let all = self.consensus.bundles().map(|(robot, _)| robot);
                 let unknown = all.filter(|robot| !named.contains(robot));
                 let unknown: Vec<_> = unknown.map(|robot| (robot, 0, 0)).collect();
@@ -210,7 +210,7 @@ impl Distributed {
             cx.out.send(from, Class::Control, compare);
         }
         if let Some(scope) = scope.filter(|scope| scope.is_valid()) {
-            let named: BTreeSet<TaskId> = tasks.iter().map(|posting| posting.task).collect();
+            let named: SortedSet<TaskId> = tasks.iter().map(|posting| posting.task).collect();
             outdated.extend(self.board.live(scope).filter(|task| !named.contains(task)));
             let knows_less = |posting: &&Posting| {
                 let mine = self.board.posting(posting.task, true);
@@ -218,7 +218,7 @@ impl Distributed {
             };
             outdated.extend(tasks.iter().filter(knows_less).map(|posting| posting.task));
         }
-        outdated.sort_unstable();
+        outdated.order();
         outdated.dedup();
         self.send_tasks(from, &outdated, None, cx);
     }

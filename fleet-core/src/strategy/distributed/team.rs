@@ -1,11 +1,10 @@
 //! Teams, where robots choose: a robot claims its task of a team when there are robots for all others.
 
-use alloc::collections::BTreeSet;
-
 use super::Distributed;
 use crate::allocate::consensus::Choice;
 use crate::context::Context;
 use crate::ids::TaskId;
+use crate::sorted::SortedSet;
 use crate::standing::Urgency;
 use crate::task::Task;
 use crate::time::{Time, pause};
@@ -49,7 +48,7 @@ impl Distributed {
         if self.advice.names(task) || (self.bidding.is_stray(task) && first()) {
             return true;
         }
-        let mut robots = BTreeSet::from([self.me.robot()]);
+        let mut robots = SortedSet::from([self.me.robot()]);
         fellows.iter().all(|fellow| {
             let owner = self.board.get(*fellow).and_then(|post| post.owner());
             let taker = owner.into_iter().chain(self.consensus.takers(*fellow));

@@ -1,12 +1,13 @@
 //! Ways over large floors.
 
-use alloc::collections::{BTreeMap, BinaryHeap};
+use alloc::collections::BinaryHeap;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::mem::size_of;
 
 use super::corners::{Corners, apart};
 use super::{Cell, GridMap};
+use crate::sorted::SortedMap;
 use crate::travel::CacheStats;
 use crate::travel::pairs::Pairs;
 
@@ -22,9 +23,9 @@ pub(super) struct FarWays {
     /// For each corner where the corners around it begin in `around`, and how many there are; none as long as nobody asked.
     links: Vec<Option<(u32, u32)>>,
     around: Vec<u32>,
-    places: BTreeMap<Cell, Vec<u32>>,
+    places: SortedMap<Cell, Vec<u32>>,
     /// Of a place the steps to each corner, and when they were last used.
-    fields: BTreeMap<Cell, (u64, Vec<u32>)>,
+    fields: SortedMap<Cell, (u64, Vec<u32>)>,
     pairs: Pairs<u32>,
     room: usize,
     clock: u64,
@@ -39,8 +40,8 @@ impl FarWays {
             links: alloc::vec![None; corners.spots().len()],
             corners,
             around: Vec::new(),
-            places: BTreeMap::new(),
-            fields: BTreeMap::new(),
+            places: SortedMap::new(),
+            fields: SortedMap::new(),
             pairs: Pairs::within(0, NONE),
             room: 1,
             clock: 0,

@@ -7,7 +7,6 @@
 mod outcome;
 mod witnesses;
 
-use alloc::collections::BTreeSet;
 use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -24,6 +23,7 @@ use crate::message::{Forfeit, News, Refusal};
 use crate::place::Place;
 use crate::planted::{self, Bug};
 use crate::quorum::Quorum;
+use crate::sorted::SortedSet;
 use crate::task::{Assurance, OnLoss, Task};
 use crate::time::Time;
 
@@ -40,9 +40,9 @@ pub(super) struct Commitments {
     own: Vec<Own>,
     /// The number of the latest change, and the witnesses that have stored it.
     ask: u32,
-    stored_by: BTreeSet<NodeId>,
+    stored_by: SortedSet<NodeId>,
     /// The witnesses of earlier builds, which keep no commitments.
-    earlier: BTreeSet<NodeId>,
+    earlier: SortedSet<NodeId>,
     next_send: Time,
 }
 
@@ -131,8 +131,8 @@ impl Commitments {
             boot,
             own: Vec::new(),
             ask: 1,
-            stored_by: BTreeSet::new(),
-            earlier: BTreeSet::new(),
+            stored_by: SortedSet::new(),
+            earlier: SortedSet::new(),
             next_send: Time::NEVER,
         }
     }

@@ -1,6 +1,5 @@
 //! How much of its route a robot is to have now. The rest stays open, so that the plan can change it without a message.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::arrivals::long_trip;
@@ -11,6 +10,7 @@ use crate::context::Context;
 use crate::ids::TaskId;
 use crate::membership::Member;
 use crate::schedule::Schedule;
+use crate::sorted::SortedSet;
 use crate::travel::way;
 
 /// A robot gets so many tasks at a time. From 3 to 6, routes hardly differ. With fewer, a lost message leaves a robot
@@ -50,7 +50,7 @@ impl Horizon {
             .flat_map(|task| facts.team_of(*task))
             .collect();
         auctioned.extend(fellows);
-        let mut named = BTreeSet::new();
+        let mut named = SortedSet::new();
         auctioned.retain(|task| named.insert(*task));
         let has_backlog = work.len() > self.plan.tasks().count();
         self.plan.close(auctioned, !idle.is_empty(), has_backlog);

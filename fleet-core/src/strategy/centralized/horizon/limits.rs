@@ -1,6 +1,5 @@
 //! What the plan has learnt of robots and tasks that the map and the abilities do not show.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::Facts;
@@ -10,6 +9,7 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
 use crate::resource;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// If another robot than the planned one gets a task so often, it keeps the task: it knows its costs better. At 1, one
@@ -18,11 +18,11 @@ const OUTBID: u32 = 2;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Limits {
-    outbid: BTreeMap<TaskId, u32>,
+    outbid: SortedMap<TaskId, u32>,
     /// The robots that have declined a task of their route, and until when they get no further one.
-    paused: BTreeMap<RobotId, Time>,
+    paused: SortedMap<RobotId, Time>,
     /// For some tasks: the robots that may not use a resource on their way, and until when plans rely on that.
-    closed: BTreeMap<TaskId, (BTreeSet<RobotId>, Time)>,
+    closed: SortedMap<TaskId, (SortedSet<RobotId>, Time)>,
 }
 
 impl Limits {
@@ -56,7 +56,7 @@ impl Limits {
         work: &Work<'_>,
         facts: &Facts,
         now: Time,
-    ) -> BTreeSet<RobotId> {
+    ) -> SortedSet<RobotId> {
         let (mut barred, holder) = (facts.barred(task, now), work.held.get(&task));
         let closed = self.closed.get(&task).into_iter().flat_map(|(robots, _)| robots);
         barred.extend(closed.filter(|robot| Some(*robot) != holder));

@@ -16,7 +16,6 @@ mod search;
 mod start;
 mod work;
 
-use alloc::collections::BTreeMap;
 use core::time::Duration;
 
 use ordered_float::OrderedFloat;
@@ -35,6 +34,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
+use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::time::Time;
 
@@ -49,7 +49,7 @@ const TASKS_PER_PAUSE: usize = 50;
 pub(super) struct Horizon {
     plan: Plan,
     /// Who had which task when the plan was made.
-    held: BTreeMap<TaskId, RobotId>,
+    held: SortedMap<TaskId, RobotId>,
     /// The mean seconds of a planned task, with the way to it.
     pace: OrderedFloat<f64>,
     peers: Peers,

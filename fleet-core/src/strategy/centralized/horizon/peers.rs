@@ -3,12 +3,11 @@
 //! If tasks of one priority were done strictly by age, a robot could choose its next task only among a few, and would
 //! drive far for it. So tasks within the [leeway](crate::urgency::PriorityScheme::leeway) of an older one get its urgency.
 
-use alloc::collections::{BTreeMap, BTreeSet};
-
 use super::Facts;
 use super::work::Work;
 use crate::context::Context;
 use crate::ledger::TaskRecord;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::{Standing, Urgency};
 use crate::task::Priority;
 use crate::time::Time;
@@ -16,11 +15,11 @@ use crate::time::Time;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Peers {
     /// When a task of each priority was submitted last, or waited.
-    in_use: BTreeMap<Priority, Time>,
+    in_use: SortedMap<Priority, Time>,
     /// The greatest urgency of each group of peers.
-    leaders: BTreeSet<(Priority, Urgency)>,
+    leaders: SortedSet<(Priority, Urgency)>,
     /// The urgencies that tasks have, each with their priorities.
-    waiting: BTreeSet<(Urgency, Priority)>,
+    waiting: SortedSet<(Urgency, Priority)>,
 }
 
 impl Peers {
@@ -38,7 +37,7 @@ impl Peers {
             return;
         }
         let held = work.held.keys().filter_map(|task| facts.record(*task));
-        let mut all = BTreeMap::new();
+        let mut all = SortedMap::new();
         for record in held
             .chain(work.open.iter().copied())
             .filter(|record| !record.task.is_for_later(cx.now.utc))

@@ -1,11 +1,11 @@
 //! The plan as it was made last: each robot's route, and how much of it the robot is to have now.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::allocate::Routes;
 use crate::ids::{RobotId, TaskId};
 use crate::membership::Member;
+use crate::sorted::{SortedMap, SortedSet};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Route {
@@ -18,8 +18,8 @@ struct Route {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Plan {
-    routes: BTreeMap<RobotId, Route>,
-    robots: BTreeMap<TaskId, RobotId>,
+    routes: SortedMap<RobotId, Route>,
+    robots: SortedMap<TaskId, RobotId>,
     /// The tasks for which no route has a place, and the tasks of teams.
     auctioned: Vec<TaskId>,
     has_idle_robot: bool,
@@ -125,7 +125,7 @@ impl Plan {
     }
 
     /// The robots that will do more than they know of: planned tasks, or with `or_waiting` also those of the backlog.
-    pub(crate) fn booked(&self, or_waiting: bool) -> BTreeSet<RobotId> {
+    pub(crate) fn booked(&self, or_waiting: bool) -> SortedSet<RobotId> {
         let goes_on = |route: &Route| or_waiting && self.has_backlog && !route.tasks.is_empty();
         let booked = self
             .routes
@@ -150,7 +150,7 @@ impl Plan {
 }
 
 /// Returns the robot of each planned task.
-pub(super) fn robots_of(routes: &[(RobotId, Vec<TaskId>)]) -> BTreeMap<TaskId, RobotId> {
+pub(super) fn robots_of(routes: &[(RobotId, Vec<TaskId>)]) -> SortedMap<TaskId, RobotId> {
     let pairs = routes
         .iter()
         .flat_map(|(robot, tasks)| tasks.iter().map(|task| (*task, *robot)));

@@ -1,6 +1,5 @@
 //! Where a revision begins: with what is left of the last plan, and with the tasks that wait besides.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::commit::NEXT;
@@ -12,6 +11,7 @@ use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
 use crate::membership::Member;
+use crate::sorted::{SortedMap, SortedSet};
 
 /// A route is filled up to so many tasks. From 8 to 18, routes hardly differ. The work of a revision grows with it.
 const DEPTH: usize = 12;
@@ -32,7 +32,7 @@ impl Horizon {
         let robots = self.robots_in_plan(work, &routes, depth, facts, cx);
         let in_plan = |record: &TaskRecord| self.task_in_plan(record, work, facts, market, cx);
         let open: Vec<TaskInPlan> = work.open.iter().copied().map(in_plan).collect();
-        let routed: BTreeSet<&TaskId> = routes.iter().flat_map(|(_, tasks)| tasks).collect();
+        let routed: SortedSet<&TaskId> = routes.iter().flat_map(|(_, tasks)| tasks).collect();
         let held = work.held.keys().filter_map(|task| facts.record(*task));
         let kept = open.iter().filter(|one| routed.contains(&one.task.id()));
         let tasks = held.map(in_plan).chain(kept.cloned()).collect();
@@ -62,14 +62,14 @@ impl Horizon {
             .held
             .iter()
             .filter(|(task, robot)| is_new(task, robot) && self.plan.robot_of(**task) != Some(**robot));
-        let taken: BTreeMap<TaskId, RobotId> = taken.map(|(task, robot)| (*task, *robot)).collect();
+        let taken: SortedMap<TaskId, RobotId> = taken.map(|(task, robot)| (*task, *robot)).collect();
         for (task, robot) in &taken {
             if self.plan.robot_of(*task).is_some() {
                 self.limits.note_outbid(*task);
             }
             self.search.stir([*robot]);
         }
-        let open: BTreeSet<TaskId> = work
+        let open: SortedSet<TaskId> = work
             .open
             .iter()
             .map(|record| record.task.id())
@@ -104,8 +104,8 @@ impl Horizon {
             .iter()
             .filter(|_| keeps_lengths)
             .map(|(robot, tasks)| (*robot, tasks.len()));
-        let planned: BTreeMap<RobotId, usize> = planned.collect();
-        let mut holds = BTreeMap::<RobotId, usize>::new();
+        let planned: SortedMap<RobotId, usize> = planned.collect();
+        let mut holds = SortedMap::<RobotId, usize>::new();
         work.held
             .values()
             .for_each(|robot| *holds.entry(*robot).or_default() += 1);

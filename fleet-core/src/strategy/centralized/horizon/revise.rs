@@ -1,6 +1,5 @@
 //! One revision of the plan: what is left of the routes is filled up from the backlog, searched, and committed.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::plan::Plan;
@@ -11,6 +10,7 @@ use crate::allocate::search::Rounds;
 use crate::allocate::{Effort, Replanner, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
+use crate::sorted::SortedSet;
 
 /// The search takes ten tasks together for each new one, but at least and at most so many. With twice as many, routes
 /// hardly differ. The work of a step grows with the square.
@@ -47,7 +47,7 @@ impl Horizon {
         let changes = plan.replan(cx.now.utc, &mut Rounds(0), cx.travel);
         let mut changed = core::mem::take(&mut extension.robots);
         changed.extend(changes.iter().filter_map(|change| change.to));
-        let tried: BTreeSet<&TaskId> = self.plan.auctioned().iter().collect();
+        let tried: SortedSet<&TaskId> = self.plan.auctioned().iter().collect();
         if changed.is_empty()
             && extension
                 .homeless
@@ -88,7 +88,7 @@ impl Horizon {
         &mut self,
         plan: &mut Replanner,
         mut snapshot: Snapshot,
-        (mut changed, new): (BTreeSet<RobotId>, usize),
+        (mut changed, new): (SortedSet<RobotId>, usize),
         was_draft: bool,
         work: &Work<'_>,
         cx: &mut Context<'_>,

@@ -1,7 +1,6 @@
 //! The coordinator's side of a scheduler: one search at a time, done elsewhere and taken as advice.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -10,6 +9,7 @@ use crate::allocate::{Effort, PlanReply, PlanRequest, Routes, Snapshot};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::output::Event;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -25,9 +25,9 @@ pub(super) struct Scheduler {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Pending {
     deadline: Time,
-    unsearched: BTreeSet<RobotId>,
+    unsearched: SortedSet<RobotId>,
     /// The tasks that the scheduler may move, each with the robot that it was planned for.
-    movable: BTreeMap<TaskId, Option<RobotId>>,
+    movable: SortedMap<TaskId, Option<RobotId>>,
 }
 
 impl Pending {
@@ -40,7 +40,7 @@ impl Scheduler {
     pub(super) fn request(
         &mut self,
         snapshot: Snapshot,
-        unsearched: BTreeSet<RobotId>,
+        unsearched: SortedSet<RobotId>,
         effort: Effort,
         cx: &mut Context<'_>,
     ) -> Pending {
@@ -78,7 +78,7 @@ impl Scheduler {
 
     /// Ends a request: takes the reply into `routes`, or gives up on the scheduler. Returns the robots that have yet to
     /// be searched.
-    pub(super) fn finish(&mut self, pending: Pending, routes: &mut Routes) -> BTreeSet<RobotId> {
+    pub(super) fn finish(&mut self, pending: Pending, routes: &mut Routes) -> SortedSet<RobotId> {
         // A reply without progress would keep a new plan from the robots for ever.
         let has_progress = |reply: &PlanReply| !pending.unsearched.is_subset(&reply.unsearched);
         let Some(reply) = self.reply.take().filter(has_progress) else {
@@ -91,11 +91,11 @@ impl Scheduler {
 }
 
 /// Takes `proposed` into `routes`. A task that has come or changed its robot during the search stays where it is now.
-fn merge(routes: &mut Routes, proposed: Routes, movable: &BTreeMap<TaskId, Option<RobotId>>) {
+fn merge(routes: &mut Routes, proposed: Routes, movable: &SortedMap<TaskId, Option<RobotId>>) {
     let current = robots_of(routes);
     let is_unchanged = |task: &TaskId| movable.get(task) == Some(&current.get(task).copied());
-    let mut proposed: BTreeMap<RobotId, Vec<TaskId>> = proposed.into_iter().collect();
-    let mut placed = BTreeSet::new();
+    let mut proposed: SortedMap<RobotId, Vec<TaskId>> = proposed.into_iter().collect();
+    let mut placed = SortedSet::new();
     for (robot, tasks) in routes {
         let mut route = proposed.remove(robot).unwrap_or_default();
         route.retain(|task| is_unchanged(task) && placed.insert(*task));

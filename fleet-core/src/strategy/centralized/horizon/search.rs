@@ -1,12 +1,12 @@
 //! The search for a better plan, in steps: one group of near robots at a time, here or on a scheduler.
 
-use alloc::collections::BTreeSet;
 use core::time::Duration;
 
 use super::scheduler::{Pending, Scheduler};
 use crate::allocate::{Effort, PlanReply, Replanner, Routes, Snapshot};
 use crate::context::Context;
 use crate::ids::RobotId;
+use crate::sorted::SortedSet;
 use crate::time::Time;
 
 /// The most rounds of search for each second of the fleet's work. A round takes some 50 µs, so the coordinator keeps up
@@ -22,9 +22,9 @@ pub(super) struct Search {
     /// The search that a scheduler is doing.
     pending: Option<Pending>,
     /// The robots around which the search has yet to look.
-    unsearched: BTreeSet<RobotId>,
+    unsearched: SortedSet<RobotId>,
     /// The robots that have yet to be searched before a mostly new plan is committed.
-    draft: BTreeSet<RobotId>,
+    draft: SortedSet<RobotId>,
     /// The time up to which the search has used its [`ROUNDS_A_SECOND`].
     used_until: Time,
 }

@@ -1,6 +1,5 @@
 //! What there is to plan: the robots that take part, the tasks that they hold, and the open tasks.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::{Facts, Market};
@@ -8,17 +7,18 @@ use crate::ids::{RobotId, TaskId};
 use crate::ledger::{Phase, TaskRecord};
 use crate::membership::Member;
 use crate::regime::Strategy;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::time::Time;
 
 pub(super) struct Work<'a> {
     /// In the order of their ids.
     pub(super) robots: Vec<&'a Member>,
     /// Tasks that robots have or are about to have, and that others may get instead.
-    pub(super) held: BTreeMap<TaskId, RobotId>,
+    pub(super) held: SortedMap<TaskId, RobotId>,
     /// Tasks that nobody has, those first that were submitted first.
     pub(super) open: Vec<&'a TaskRecord>,
     /// The robots that have a task of a team that has not begun.
-    pub(super) in_teams: BTreeSet<RobotId>,
+    pub(super) in_teams: SortedSet<RobotId>,
 }
 
 impl<'a> Work<'a> {
@@ -30,9 +30,9 @@ impl<'a> Work<'a> {
             .filter(|member| facts.plans_for(member.robot().id(), now));
         let mut work = Work {
             robots: robots.collect(),
-            held: BTreeMap::new(),
+            held: SortedMap::new(),
             open: Vec::new(),
-            in_teams: BTreeSet::new(),
+            in_teams: SortedSet::new(),
         };
         for (task, row) in facts.tasks.iter() {
             let Some(record) = facts.record(task) else {
@@ -57,7 +57,7 @@ impl<'a> Work<'a> {
                 work.held.insert(task, robot);
             }
         }
-        work.open.sort_by_key(|record| record.submitted);
+        work.open.order_by_key(|record| record.submitted);
         work
     }
 

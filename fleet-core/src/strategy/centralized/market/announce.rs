@@ -1,6 +1,5 @@
 //! Asking robots what tasks would cost them: announcing, waiting for answers, closing.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::bidders::Bidders;
@@ -12,6 +11,7 @@ use crate::config::Limits;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::message::{Answer, Lot, Message};
+use crate::sorted::SortedMap;
 use crate::standing::Standing;
 use crate::time::Time;
 use crate::transport::Class;
@@ -30,7 +30,7 @@ fn batches(lots: Vec<Lot>, limits: &Limits) -> Vec<Vec<Lot>> {
     limits.batches(lots, |lot| lot.task.size_bound())
 }
 
-fn announce_to(lots: BTreeMap<RobotId, Vec<Lot>>, cx: &mut Context<'_>) {
+fn announce_to(lots: SortedMap<RobotId, Vec<Lot>>, cx: &mut Context<'_>) {
     for (robot, lots) in lots {
         for batch in batches(lots, &cx.config.limits) {
             cx.out
@@ -49,7 +49,7 @@ impl Market {
         cx: &mut Context<'_>,
     ) -> bool {
         let responsive = facts.members.responsive(cx.now.time, cx.config);
-        let (mut to_all, mut to_some) = (Vec::new(), BTreeMap::<RobotId, Vec<Lot>>::new());
+        let (mut to_all, mut to_some) = (Vec::new(), SortedMap::<RobotId, Vec<Lot>>::new());
         let (from, mut has_room) = (self.lots.next(), true);
         for order in orders {
             // Teams come as a whole.
@@ -122,7 +122,7 @@ impl Market {
 
     /// Asks those again who have not answered.
     pub(super) fn repeat(&mut self, from: u32, until: u32, facts: &Facts, cx: &mut Context<'_>) {
-        let mut again = BTreeMap::<RobotId, Vec<Lot>>::new();
+        let mut again = SortedMap::<RobotId, Vec<Lot>>::new();
         for (number, sale) in self.lots.waiting(from, until) {
             let Some(record) = facts.record(sale.task) else {
                 continue;

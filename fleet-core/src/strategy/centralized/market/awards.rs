@@ -1,7 +1,6 @@
 //! Offering tasks to the robots that won them, until these accept or refuse; and taking them back.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::announce::{Order, declined};
@@ -18,6 +17,7 @@ use crate::message::{Answer, Award, Lot, Message};
 use crate::objective::Cost;
 use crate::output::{Awarded, Event};
 use crate::planted::{self, Bug};
+use crate::sorted::SortedSet;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -269,7 +269,7 @@ impl Market {
     }
 
     /// Closes those of `lots` for which nobody is waited for any more, and awards what can be.
-    pub(crate) fn close_answered(&mut self, lots: &BTreeSet<u32>, facts: &Facts, cx: &mut Context<'_>) {
+    pub(crate) fn close_answered(&mut self, lots: &SortedSet<u32>, facts: &Facts, cx: &mut Context<'_>) {
         for lot in lots {
             let sale = self.lots.get(*lot);
             if sale.is_some_and(|sale| sale.is_closed() || sale.waiting.is_empty()) {
@@ -280,14 +280,14 @@ impl Market {
     }
 
     /// Nobody waits for the bids of `robot`, or reckons with them, any more. Returns the lots that it was asked for.
-    pub(crate) fn forget_bids(&mut self, robot: RobotId, facts: &Facts) -> BTreeSet<u32> {
+    pub(crate) fn forget_bids(&mut self, robot: RobotId, facts: &Facts) -> SortedSet<u32> {
         let seat = facts.members.get(robot).map(|member| member.seat);
         let lots = seat.map(|seat| self.lots.forget_bidder(robot, seat));
         lots.unwrap_or_default()
     }
 
     /// `robot` will answer no award any more. Returns the tasks that it was awarded or has accepted.
-    pub(crate) fn give_up_on(&mut self, robot: RobotId) -> BTreeSet<TaskId> {
+    pub(crate) fn give_up_on(&mut self, robot: RobotId) -> SortedSet<TaskId> {
         self.lots.answered(robot);
         let tasks = self.sales.keys().copied();
         tasks.filter(|task| self.winner(*task) == Some(robot)).collect()

@@ -1,6 +1,5 @@
 //! Which robots are asked to bid for a task.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
@@ -10,6 +9,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::membership::Member;
+use crate::sorted::{Sort, SortedSet};
 use crate::task::Task;
 use crate::time::Time;
 
@@ -20,13 +20,13 @@ const RIVALS: usize = 3;
 #[derive(Default)]
 pub(crate) struct Bidders {
     /// The robots that will do more than they know of.
-    booked: BTreeSet<RobotId>,
+    booked: SortedSet<RobotId>,
     /// Whether tasks wait that no robot is to have yet, in the plan or outside it.
     is_more_to_come: bool,
 }
 
 impl Bidders {
-    pub(crate) const fn new(booked: BTreeSet<RobotId>, is_more_to_come: bool) -> Self {
+    pub(crate) const fn new(booked: SortedSet<RobotId>, is_more_to_come: bool) -> Self {
         Bidders {
             booked,
             is_more_to_come,
@@ -108,6 +108,6 @@ fn first_there(
         times.truncate(most);
     }
     let mut nearest: Vec<RobotId> = times.into_iter().map(|(_, _, robot)| robot).collect();
-    nearest.sort_unstable();
+    nearest.order();
     nearest
 }

@@ -1,7 +1,6 @@
 //! Many auctions at once: which lots there are, who bids for them, and who wins.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::allocate::{Auction, Award, Rule};
@@ -9,6 +8,7 @@ use crate::ids::{RobotId, TaskId};
 use crate::message::Answer;
 use crate::objective::Cost;
 use crate::output::Awarded;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::{Standing, Urgency};
 use crate::time::UtcTime;
 
@@ -16,15 +16,15 @@ use crate::time::UtcTime;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Lots {
     auction: Auction,
-    lots: BTreeMap<u32, Bidding>,
+    lots: SortedMap<u32, Bidding>,
     /// The lot in each slot of the auction.
-    slots: BTreeMap<usize, u32>,
+    slots: SortedMap<usize, u32>,
     next: u32,
-    bidders: BTreeMap<RobotId, Bidder>,
+    bidders: SortedMap<RobotId, Bidder>,
     /// Lots that are awarded together with those of their team, once the waiting for answers is over.
-    bound: BTreeSet<u32>,
+    bound: SortedSet<u32>,
     /// Bidders that are kept for a team until others of it have answered.
-    reserved: BTreeSet<usize>,
+    reserved: SortedSet<usize>,
 }
 
 /// One lot.
@@ -35,8 +35,8 @@ pub(super) struct Bidding {
     pub(super) opened: UtcTime,
     /// Who was asked, by id.
     invited: Vec<RobotId>,
-    pub(super) waiting: BTreeSet<RobotId>,
-    pub(super) answers: BTreeMap<RobotId, (usize, Answer)>,
+    pub(super) waiting: SortedSet<RobotId>,
+    pub(super) answers: SortedMap<RobotId, (usize, Answer)>,
     /// Why the robot that is offered the lot won it. Other robots go on bidding until that robot has accepted.
     pub(super) explanation: Option<Box<Awarded>>,
     /// Its place in the auction, once the waiting is over and until it is awarded.
@@ -68,7 +68,7 @@ impl Bidding {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Bidder {
     /// The lots that it was invited to and that are open.
-    lots: BTreeSet<u32>,
+    lots: SortedSet<u32>,
     /// Whether it was offered a task and has not answered.
     offered: bool,
 }
@@ -77,12 +77,12 @@ impl Lots {
     pub(super) fn new(rule: Rule) -> Self {
         Lots {
             auction: Auction::new(rule),
-            lots: BTreeMap::new(),
-            slots: BTreeMap::new(),
+            lots: SortedMap::new(),
+            slots: SortedMap::new(),
             next: 1,
-            bidders: BTreeMap::new(),
-            bound: BTreeSet::new(),
-            reserved: BTreeSet::new(),
+            bidders: SortedMap::new(),
+            bound: SortedSet::new(),
+            reserved: SortedSet::new(),
         }
     }
 
@@ -134,7 +134,7 @@ impl Lots {
             opened: now,
             waiting: invited.iter().copied().collect(),
             invited,
-            answers: BTreeMap::new(),
+            answers: SortedMap::new(),
             explanation: None,
             slot: None,
             closed: false,
@@ -240,7 +240,7 @@ impl Lots {
             .get(&robot)
             .into_iter()
             .flat_map(|bidder| &bidder.lots);
-        let others: BTreeSet<u32> = lots.copied().filter(|other| *other != lot).collect();
+        let others: SortedSet<u32> = lots.copied().filter(|other| *other != lot).collect();
         let mut latest: Vec<u32> = others.into_iter().rev().take(most).collect();
         latest.reverse();
         latest
@@ -290,7 +290,7 @@ impl Lots {
     }
 
     /// Nobody waits for the bids of a robot, or reckons with them, any more. Returns the lots that it was asked for.
-    pub(super) fn forget_bidder(&mut self, robot: RobotId, seat: usize) -> BTreeSet<u32> {
+    pub(super) fn forget_bidder(&mut self, robot: RobotId, seat: usize) -> SortedSet<u32> {
         let bidder = self.bidders.get_mut(&robot);
         let lots = bidder.map(|bidder| core::mem::take(&mut bidder.lots));
         let lots = lots.unwrap_or_default();

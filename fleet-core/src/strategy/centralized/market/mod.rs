@@ -11,7 +11,7 @@ mod queue;
 mod sales;
 mod team_award;
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 pub(super) use announce::Order;
@@ -25,6 +25,7 @@ use crate::allocate::Rule;
 use crate::bid::Decline;
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
+use crate::sorted::SortedMap;
 use crate::time::Time;
 
 /// What the coordinator has to follow up.
@@ -60,7 +61,7 @@ pub(super) struct Market {
     /// The restart count of this coordinator: its epochs are told by it.
     boot: u32,
     /// The tasks that have been for sale here, until they end.
-    sales: BTreeMap<TaskId, Sale>,
+    sales: SortedMap<TaskId, Sale>,
     lots: Lots,
     timers: Timers<Timer>,
     news: VecDeque<News>,
@@ -70,7 +71,7 @@ impl Market {
     pub(super) fn new(boot: u32, rule: Rule) -> Self {
         Market {
             boot,
-            sales: BTreeMap::new(),
+            sales: SortedMap::new(),
             lots: Lots::new(rule),
             timers: Timers::new(),
             news: VecDeque::new(),

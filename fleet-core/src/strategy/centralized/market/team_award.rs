@@ -1,6 +1,5 @@
 //! Awarding all tasks of a team together, to as many robots, or none.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::lots::price;
@@ -10,6 +9,7 @@ use crate::allocate::{Award as Winner, assignment};
 use crate::context::Context;
 use crate::ids::{RobotId, TaskId};
 use crate::objective::Cost;
+use crate::sorted::{Sort, SortedMap, SortedSet};
 use crate::standing::Urgency;
 
 /// The lots of a team, and the robot that is to have each.
@@ -36,7 +36,7 @@ impl Market {
     /// tasks is not for sale, are taken off the market.
     pub(super) fn team_awards(&mut self, facts: &Facts, cx: &mut Context<'_>) -> Vec<TeamAward> {
         self.lots.release_reserved();
-        let mut teams = BTreeMap::<TaskId, Vec<u32>>::new();
+        let mut teams = SortedMap::<TaskId, Vec<u32>>::new();
         for lot in self.lots.bound() {
             let task = self.lots.get(lot).map(|sale| sale.task);
             let lead = task.filter(|task| facts.is_bound(*task));
@@ -53,7 +53,7 @@ impl Market {
                 Verdict::Waits => {}
             }
         }
-        awards.sort_by_key(|award| {
+        awards.order_by_key(|award| {
             (
                 award.urgency,
                 award.winners.first().map(|(lot, ..)| core::cmp::Reverse(*lot)),
@@ -67,7 +67,7 @@ impl Market {
         let Some(sale) = lots.iter().find_map(|lot| self.lots.get(*lot)) else {
             return Verdict::Waits;
         };
-        let mut taken = BTreeSet::new();
+        let mut taken = SortedSet::new();
         for fellow in facts.team_of(sale.task) {
             if facts.tasks.get(fellow).is_none() {
                 return Verdict::Impossible;
@@ -86,10 +86,10 @@ impl Market {
             .map_or(Verdict::Impossible, Verdict::Award)
     }
 
-    fn cheapest(&self, lots: &[u32], taken: &BTreeSet<RobotId>) -> Option<TeamAward> {
+    fn cheapest(&self, lots: &[u32], taken: &SortedSet<RobotId>) -> Option<TeamAward> {
         let sales = || lots.iter().filter_map(|lot| self.lots.get(*lot));
         let bidders = sales().flat_map(|sale| sale.answers.keys().copied());
-        let robots: BTreeSet<RobotId> = bidders.filter(|robot| !taken.contains(robot)).collect();
+        let robots: SortedSet<RobotId> = bidders.filter(|robot| !taken.contains(robot)).collect();
         let robots: Vec<RobotId> = robots.into_iter().collect();
         let cost = |lot: u32, robot: RobotId| {
             let (_, answer) = self.lots.get(lot)?.answers.get(&robot)?;
