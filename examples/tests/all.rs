@@ -1,5 +1,6 @@
 //! All tests of this crate, as one program: each further program would have to be linked, and would run after the others.
 
+mod builds;
 mod compare;
 mod embedding;
 mod grants;
@@ -8,6 +9,7 @@ mod left_out;
 #[cfg(unix)]
 mod old_folders;
 mod program;
+mod random;
 mod readers;
 mod report;
 mod rooms;

@@ -8,7 +8,7 @@ use rand::rngs::Xoshiro256PlusPlus;
 use serde::Deserialize;
 
 use super::Area;
-use super::draw::{between, exponential, weighted};
+use super::random::{between, exponential, weighted};
 
 /// The kind of a random task.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]

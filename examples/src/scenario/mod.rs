@@ -11,6 +11,7 @@ mod faults;
 mod floor;
 pub(crate) mod generate;
 mod links;
+mod random;
 mod regions;
 mod site;
 mod toml;
@@ -31,8 +32,9 @@ pub use links::{TOPOLOGIES, fading_name, topology_name};
 pub use site::Site;
 
 pub(crate) use check::check_tasks;
-pub(crate) use draw::{Area, generator};
+pub(crate) use draw::Area;
 pub(crate) use fleet_site::Wrong;
+pub(crate) use random::generator;
 pub(crate) use regions::Regions;
 pub(crate) use toml::operations::Operations;
 pub(crate) use toml::{origin_of, read as read_toml};

@@ -6,7 +6,7 @@ use rand::rngs::Xoshiro256PlusPlus;
 use super::floor::{Zones, place};
 use super::keys::{BatteryKeys, RobotsKeys};
 use super::values::{self, At, Spot};
-use crate::scenario::draw::between;
+use crate::scenario::random::between;
 use crate::scenario::{NamedRobot, Wrong, generator};
 
 /// Robots of a scenario file.
