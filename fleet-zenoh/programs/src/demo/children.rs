@@ -2,14 +2,16 @@
 
 use std::ffi::OsStr;
 use std::fs::{self, File};
-use std::net::TcpListener;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_zenoh::FleetId;
 use serde::Serialize;
+use tokio::net::TcpSocket;
 
 use super::floor::Spot;
 use super::releases::Releases;
@@ -58,18 +60,29 @@ pub(super) fn robot(k: usize) -> String {
     format!("robot-{}", k + 1)
 }
 
-/// Where so many programs can listen: ports that nobody uses just now.
+/// Where so many programs can listen: ports that nobody uses.
+///
+/// On Linux a socket stays bound to each, and never listens. So nobody else is given the port before its program listens there,
+/// or while that is down. Other systems would refuse the program too.
 pub(super) fn endpoints(protocol: &str, count: usize) -> Result<Vec<String>, String> {
-    let free = || {
-        TcpListener::bind("127.0.0.1:0").and_then(|listener| Ok((listener.local_addr()?.port(), listener)))
+    static KEPT: Mutex<Vec<TcpSocket>> = Mutex::new(Vec::new());
+    let free = || -> std::io::Result<_> {
+        let socket = TcpSocket::new_v4()?;
+        socket.set_reuseaddr(cfg!(target_os = "linux"))?;
+        socket.bind((Ipv4Addr::LOCALHOST, 0).into())?;
+        Ok((socket.local_addr()?.port(), socket))
     };
     // All are held before any is let go, so that no two are the same.
     let ports: Result<Vec<_>, _> = (0..count).map(|_| free()).collect();
     let ports = ports.map_err(|error| format!("no port is free: {error}"))?;
-    Ok(ports
-        .iter()
-        .map(|(port, _)| format!("{protocol}/127.0.0.1:{port}"))
-        .collect())
+    let (ports, sockets): (Vec<_>, Vec<_>) = ports.into_iter().unzip();
+    if cfg!(target_os = "linux")
+        && let Ok(mut kept) = KEPT.lock()
+    {
+        kept.extend(sockets);
+    }
+    let endpoint = |port| format!("{protocol}/127.0.0.1:{port}");
+    Ok(ports.iter().map(endpoint).collect())
 }
 
 /// A free address for the page of each orchestrator. Nobody listens at the endpoints that are `taken` yet.
