@@ -110,8 +110,9 @@ fn an_orchestrator_that_lost_its_folder_learns_its_tasks_from_the_robots() {
 
 #[test]
 fn a_robot_takes_over_the_lease_of_its_fleet() {
-    let fleet = Fleet::new("lease", 1);
-    let text = fs::read_to_string(fleet.folder.join("fleet.toml")).unwrap() + "\n[timing]\nlease = 30\n";
+    let fleet = Fleet::with("lease", 1, "timing.lease = 5");
+    let text = fs::read_to_string(fleet.folder.join("fleet.toml")).unwrap();
+    let text = text.replace("timing.lease = 5", "timing.lease = 30");
     let (_robot, heard) = start("robot", &fleet.folder, "robot-2", &text, &["--id", "robot-2"]);
     says(&heard, "timing.lease is 5s (drift 0.001), not 30s (drift 0.001)");
     until("both are there", || (fleet.alive() == 2).then_some(()));

@@ -158,7 +158,7 @@ fn speed_slows_the_robot_and_only_a_group_with_robots_is_staged_to() {
     let began = std::time::Instant::now();
     fleet.ctl_with(&["submit"], r#"{"id": "far", "stops": [{"x": 101, "y": 0}]}"#);
     let driven = until("the robot drives", || {
-        let x = fleet.json(&["status"])[0]["robots"][0]["x"].as_f64()?;
+        let x = fleet.status()["robots"][0]["x"].as_f64()?;
         (x > 1.1).then_some(x - 1.0)
     });
     assert!(driven <= 0.1 * began.elapsed().as_secs_f64(), "{driven} m");
@@ -173,7 +173,7 @@ fn cancel_says_that_a_task_was_done_long_ago() {
     let fleet = Fleet::with("cancel-done", 1, "timing.keep = 1");
     fleet.ctl_with(&["submit"], r#"{"id": "near", "stops": [{"x": 2, "y": 0}]}"#);
     until("the task is done", || {
-        (fleet.json(&["status"])[0]["tasks"]["done"] == 1).then_some(())
+        (fleet.status()["tasks"]["done"] == 1).then_some(())
     });
     until_ok("only its end is remembered", || {
         let list = out(&fleet.ctl(&["list", "--json"]));

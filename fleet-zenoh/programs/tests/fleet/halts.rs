@@ -152,7 +152,7 @@ fn an_order_to_resume_that_a_halt_has_overtaken_is_refused() {
     assert!(answer.contains("robot-1 stays halted"), "{answer}");
     assert!(is_resumed("robot-2"));
     until("it stands", || {
-        (fleet.json(&["status"])[0]["robots"][0]["halt"] == "halted").then_some(())
+        (fleet.status()["robots"][0]["halt"] == "halted").then_some(())
     });
     ask("status", "?order=1", "");
     assert!(is_resumed("robot-1"));

@@ -64,7 +64,7 @@ fn done_by(fleet: &Fleet, task: &str) -> String {
 #[track_caller]
 fn after_driving(fleet: &Fleet, metres: f64) -> Value {
     until_ok(&format!("it has driven {metres} m"), || {
-        let robot = fleet.json(&["status"])[0]["robots"][0].take();
+        let robot = fleet.status()["robots"][0].take();
         let driven = 2e3 * (1.0 - robot["battery"].as_f64().unwrap());
         if (driven - metres).abs() < 0.04 {
             Ok(robot)
@@ -80,7 +80,7 @@ fn a_robot_gets_the_map_and_drives_around_the_wall() {
     add_robot(&mut fleet, "a", &["--at", "-0.25,-2.75", "--speed", "4"]);
     submit(&fleet, "id,x,y\nbehind,0.75,-2.75");
     until("it is done", || {
-        let status = &fleet.json(&["status"])[0];
+        let status = &fleet.status();
         let [x, y] = ["x", "y"].map(|axis| status["robots"][0][axis].as_f64().unwrap());
         assert!(y > 1.0 || !(0.0..0.5).contains(&x), "in the wall: {x}, {y}");
         (status["tasks"]["done"] == 1).then_some(())

@@ -7,8 +7,8 @@ use crate::processes::{Fleet, Process, err, out, until};
 
 /// What a robot does, and where it is.
 fn robot(fleet: &Fleet, name: &str) -> (String, f64) {
-    let status = fleet.json(&["status"]);
-    let robots = status[0]["robots"].as_array().unwrap();
+    let status = fleet.status();
+    let robots = status["robots"].as_array().unwrap();
     let robot = robots.iter().find(|robot| robot["robot"] == name).unwrap();
     (
         robot["halt"].as_str().unwrap().to_owned(),
@@ -200,7 +200,7 @@ fn a_robot_that_is_sent_to_charge_finishes_its_task_first_and_then_works_again()
     });
     assert_eq!(fleet.task("begun").0, "done");
     until("it has charged before", || {
-        (fleet.json(&["status"])[0]["robots"][0]["battery"].as_f64() > Some(0.85)).then_some(())
+        (fleet.status()["robots"][0]["battery"].as_f64() > Some(0.85)).then_some(())
     });
 }
 

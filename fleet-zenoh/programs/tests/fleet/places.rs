@@ -19,8 +19,8 @@ impl Fleet {
     }
 
     fn robot_number(&self, robot: usize) -> Value {
-        let status = self.json(&["status"]);
-        let mut robots = status[0]["robots"].as_array().unwrap().iter();
+        let status = self.status();
+        let mut robots = status["robots"].as_array().unwrap().iter();
         let found = robots.find(|it| it["robot"] == format!("robot-{robot}"));
         found.cloned().unwrap_or_default()
     }

@@ -6,10 +6,14 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use fleet_deploy::answers;
+use fleet_deploy::ask::Client;
+use fleet_site::protocol::Explain;
+use fleet_zenoh::ZenohSettings;
 use serde_json::Value;
 
 pub(crate) use crate::left_out::leave_out;
@@ -17,6 +21,12 @@ pub(crate) use crate::ports::free_port;
 
 /// Nothing here takes longer, however busy the machine is.
 pub(crate) const LONG: Duration = Duration::from_secs(120);
+
+/// The least and the most time between two looks of a wait.
+const PAUSES: [Duration; 2] = [Duration::from_millis(20), Duration::from_millis(200)];
+
+/// A new orchestrator grants nothing for one lease, so a [`Fleet`] has a short one unless its settings name another.
+const SHORT_LEASE: &str = "timing.lease = 3.0\n";
 
 const PROGRAMS: [(&str, &str); 5] = [
     ("orchestrator", env!("CARGO_BIN_EXE_orchestrator")),
@@ -105,12 +115,14 @@ pub(crate) fn until<T>(what: &str, mut found: impl FnMut() -> Option<T>) -> T {
 pub(crate) fn until_ok<T, E: Display>(what: &str, mut found: impl FnMut() -> Result<T, E>) -> T {
     let end = Instant::now() + LONG;
     loop {
+        let begun = Instant::now();
         let why = match found() {
             Ok(found) => return found,
             Err(why) => why,
         };
         assert!(Instant::now() < end, "waited in vain until {what} {why}");
-        thread::sleep(Duration::from_millis(20));
+        // A look that starts a program would otherwise take a core from those that it waits for.
+        thread::sleep((3 * begun.elapsed()).clamp(PAUSES[0], PAUSES[1]));
     }
 }
 
@@ -152,6 +164,8 @@ pub(crate) struct Fleet {
     pub(crate) robots: Vec<Process>,
     pub(crate) endpoint: String,
     is_secured: bool,
+    name: String,
+    client: OnceLock<Client>,
 }
 
 impl Fleet {
@@ -218,7 +232,10 @@ impl Fleet {
 
     fn begin(name: &str, robots: usize, folder: &Path, protocol: &str, more: &str) -> Self {
         let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
-        let text = format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\nrobot.speed = 50.0\n{more}");
+        let has_lease = more.contains("timing.lease") || more.contains("timing = {");
+        let lease = if has_lease { "" } else { SHORT_LEASE };
+        let text =
+            format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\nrobot.speed = 50.0\n{lease}{more}");
         fs::write(folder.join("fleet.toml"), text).unwrap();
         let mut fleet = Fleet {
             folder: folder.to_owned(),
@@ -226,6 +243,8 @@ impl Fleet {
             robots: Vec::new(),
             endpoint,
             is_secured: protocol == "tls",
+            name: name.to_owned(),
+            client: OnceLock::new(),
         };
         fleet.start_orchestrator();
         if !fleet.is_up() {
@@ -238,6 +257,8 @@ impl Fleet {
     }
 
     pub(crate) fn start_orchestrator(&mut self) {
+        // A new client need not wait for its next try to connect.
+        self.client.take();
         let process = self
             .command_of("orchestrator", "orchestrator-1")
             .args(["--id", "orchestrator-1", "--listen", &self.endpoint])
@@ -327,13 +348,44 @@ impl Fleet {
         serde_json::from_slice(&output.stdout).unwrap()
     }
 
+    /// A client in this process, so that a wait starts no program for each look. A fleet with certificates has none: its
+    /// tests revoke them, and count who connects.
+    fn client(&self) -> Option<&Client> {
+        let open = || {
+            let link = ZenohSettings {
+                connect: vec![self.endpoint.clone()],
+                retry: Duration::from_millis(200),
+                ..ZenohSettings::default()
+            };
+            Client {
+                session: link.open().unwrap(),
+                fleet: self.name.parse().unwrap(),
+                caller: "tests".into(),
+                within: LONG,
+            }
+        };
+        (!self.is_secured).then(|| self.client.get_or_init(open))
+    }
+
+    /// What the orchestrator says of the fleet.
+    #[track_caller]
+    pub(crate) fn status(&self) -> Value {
+        match self.client() {
+            Some(client) => client.status().unwrap(),
+            None => self.json(&["status"])[0].take(),
+        }
+    }
+
     pub(crate) fn alive(&self) -> usize {
-        answers::alive(&self.json(&["status"])[0])
+        answers::alive(&self.status())
     }
 
     /// The phase and the robot of a task.
     pub(crate) fn task(&self, id: &str) -> (String, Option<String>) {
-        let answer = self.json(&["explain", id]);
+        let answer = match self.client() {
+            Some(client) => client.request(&Explain::new(id)).unwrap().into_json(),
+            None => self.json(&["explain", id]),
+        };
         (
             answer["phase"].as_str().unwrap().to_owned(),
             answer["robot"].as_str().map(str::to_owned),

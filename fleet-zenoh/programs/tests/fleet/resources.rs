@@ -42,7 +42,7 @@ fn robots_wait_outside_a_bay_for_a_forklift_and_then_take_turns() {
     assert!(submitted.status.success(), "{}", err(&submitted));
     until_used_by(&fleet, 1, 2);
     assert!(out(&fleet.ctl(&["resources"])).contains("forklift"));
-    for robot in fleet.json(&["status"])[0]["robots"].as_array().unwrap() {
+    for robot in fleet.status()["robots"].as_array().unwrap() {
         assert!(robot["x"].as_f64().unwrap() < 10.0, "{robot}");
     }
     let unknown = fleet.ctl(&["resources", "hold", "bey", "--for", "forklift"]);
@@ -120,7 +120,7 @@ fn two_robots_charge_at_one_charger_in_turn() {
         robot.battery = { capacity = 1e6, level = 0.1, reserve = 0.0, per_metre = 1.0, per_second = 0.0 }\n";
     let fleet = Fleet::with("plug", 2, settings);
     until_ok("both have charged", || {
-        let robots = fleet.json(&["status"])[0]["robots"].take();
+        let robots = fleet.status()["robots"].take();
         let is_full = |k: usize| robots[k]["battery"].as_f64() > Some(0.85);
         (is_full(0) && is_full(1)).then_some(()).ok_or(robots)
     });

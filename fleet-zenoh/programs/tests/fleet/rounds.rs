@@ -30,9 +30,7 @@ fn a_round_that_is_due_while_the_orchestrator_is_down_runs_once_afterwards() {
     );
     let mut fleet = Fleet::with("rounds", 2, &round);
     until("a task is done", || {
-        fleet.json(&["status"])[0]["tasks"]["done"]
-            .as_u64()
-            .filter(|done| *done > 0)
+        fleet.status()["tasks"]["done"].as_u64().filter(|done| *done > 0)
     });
     fleet.orchestrator = None;
     let missed = fleet.json(&["rounds", "--next", "1"])[0].clone();

@@ -21,7 +21,7 @@ fn a_robot_whose_safety_check_fails_stays_in_its_aisle_and_holds_it() {
     let check = format!("health.checks.safety = {{ file = {button:?}, recover_after = 0 }}\n");
     fs::write(&settings, fs::read_to_string(&settings).unwrap() + &check).unwrap();
     fleet.robots.push(fleet.start_robot(1));
-    let x = || fleet.json(&["status"])[0]["robots"][0]["x"].as_f64();
+    let x = || fleet.status()["robots"][0]["x"].as_f64();
 
     // The work keeps the robot in the aisle, however late the button is pressed.
     let task = json!({ "id": "t", "stops": [{ "x": 150, "y": 0, "service": 600 }] });
@@ -34,13 +34,14 @@ fn a_robot_whose_safety_check_fails_stays_in_its_aisle_and_holds_it() {
         log.contains(r#""stop""#).then_some(())
     });
     let place = || {
-        let robot = fleet.json(&["status"])[0]["robots"][0].take();
+        let robot = fleet.status()["robots"][0].take();
         (robot["x"].as_f64().unwrap(), robot["y"].as_f64().unwrap())
     };
     // Several heartbeats, each of which would show a drive.
     let end = Instant::now() + Duration::from_secs(3);
     while Instant::now() < end {
         assert_eq!(place(), (150.0, 0.0));
+        std::thread::sleep(Duration::from_millis(50)); // leaves the processor to the fleet
     }
     assert_eq!(fleet.json(&["resources"])[0]["holders"][0]["robot"], "robot-1");
 
@@ -113,7 +114,7 @@ fn a_lost_robot_in_an_aisle_is_in_the_status_of_an_orchestrator_that_has_restart
             .status
             .success()
     );
-    let robot = |fleet: &Fleet| fleet.json(&["status"])[0]["robots"][0].clone();
+    let robot = |fleet: &Fleet| fleet.status()["robots"][0].clone();
     until("it works in the aisle", || {
         (robot(&fleet)["x"] == 20.0).then_some(())
     });

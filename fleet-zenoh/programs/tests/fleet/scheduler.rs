@@ -49,7 +49,7 @@ fn work(fleet: &Fleet, round: u64) {
     let tasks: Value = (0..10).map(task).collect();
     assert!(fleet.ctl_with(&["submit"], &tasks.to_string()).status.success());
     until("all tasks are done", || {
-        (fleet.json(&["status"])[0]["tasks"]["done"] == round * 10).then_some(())
+        (fleet.status()["tasks"]["done"] == round * 10).then_some(())
     });
 }
 

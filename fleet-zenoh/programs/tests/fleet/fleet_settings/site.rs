@@ -84,7 +84,7 @@ fn a_place_a_door_and_a_round_come_and_go_while_500_tasks_are_done() {
     feed();
     // This ends only if the round has ended.
     until_ok("all is done", || {
-        let tasks = fleet.json(&["status"])[0]["tasks"].take();
+        let tasks = fleet.status()["tasks"].take();
         (tasks["done"] == 501 + rounds()).then_some(()).ok_or(tasks)
     });
     assert_eq!(fleet.json(&["resources"]), json!([]));

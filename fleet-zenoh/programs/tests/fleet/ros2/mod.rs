@@ -86,8 +86,8 @@ fn amcl(ros: &Session, x: f64, y: f64) {
 }
 
 fn status_of_robot(fleet: &Fleet) -> Value {
-    let status = fleet.json(&["status"]);
-    let mut robots = status[0]["robots"].as_array().unwrap().iter();
+    let status = fleet.status();
+    let mut robots = status["robots"].as_array().unwrap().iter();
     robots
         .find(|robot| robot["robot"] == "robot-7")
         .cloned()
