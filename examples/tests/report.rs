@@ -1,7 +1,6 @@
 //! The report of a run: what the file holds, and what a browser makes of it.
 
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -317,15 +316,8 @@ fn browser() -> Option<PathBuf> {
         .flat_map(|name| std::env::split_paths(&path).map(move |dir| dir.join(name)));
     let browser = named.or_else(|| found.into_iter().find(|file| file.is_file()));
     if browser.is_none() {
-        let advice = "install one (`apt-get install chromium`) or set CHROMIUM to its path";
-        assert!(
-            std::env::var_os("FLEET_REQUIRE_BROWSER").is_none_or(|value| value != "1"),
-            "no browser: {advice}"
-        );
-        // Past the capture of the test harness, so that it is seen.
-        let thread = std::thread::current();
-        let test = thread.name().unwrap_or_default();
-        let _ = writeln!(std::io::stderr(), "left out: {test}: no browser; {advice}");
+        let why = "no browser; install one (`apt-get install chromium`) or set CHROMIUM to its path";
+        crate::left_out::leave_out("FLEET_REQUIRE_BROWSER", why);
     }
     browser
 }

@@ -140,7 +140,7 @@ fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_correcte
         .args(["map", "--help"])
         .output();
     if !help.unwrap().status.success() {
-        return eprintln!("skipped: the earlier build has no maps");
+        return crate::left_out::say("the earlier build has no maps");
     }
     let mut site = Site::new("upgrade-levels");
     (0..5).for_each(|k| site.start(k, &earlier));
