@@ -19,8 +19,9 @@ fn below_the_core(packages: &[&str]) -> BTreeSet<String> {
     );
     let tree = String::from_utf8(ended.stdout).unwrap();
     let lines = tree.lines().filter_map(|line| line.split_once(' '));
-    // As a root, the core would bring its dev-dependencies too.
-    let mut lines = lines.skip_while(|(depth, line)| *depth != "1" || !line.starts_with("fleet-core "));
+    // As a root, the core would bring its dev-dependencies too. It is one of them itself, which Cargo marks with a star.
+    let is_core = |line: &str| line.starts_with("fleet-core ") && !line.ends_with("(*)");
+    let mut lines = lines.skip_while(|(depth, line)| *depth != "1" || !is_core(line));
     let core = lines.next().unwrap();
     let below = lines.take_while(|(depth, _)| !["0", "1"].contains(depth));
     below.chain([core]).map(|(_, line)| line.to_owned()).collect()
