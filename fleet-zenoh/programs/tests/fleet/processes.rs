@@ -352,11 +352,9 @@ impl Fleet {
     /// tests revoke them, and count who connects.
     fn client(&self) -> Option<&Client> {
         let open = || {
-            let link = ZenohSettings {
-                connect: vec![self.endpoint.clone()],
-                retry: Duration::from_millis(200),
-                ..ZenohSettings::default()
-            };
+            let mut link = ZenohSettings::default();
+            link.connect = vec![self.endpoint.clone()];
+            link.retry = Duration::from_millis(200);
             Client {
                 session: link.open().unwrap(),
                 fleet: self.name.parse().unwrap(),
