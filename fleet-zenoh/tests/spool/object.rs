@@ -69,6 +69,7 @@ fn a_folder_that_is_not_there_yet_is_waited_for() {
 #[cfg(not(feature = "s3"))]
 #[test]
 fn what_was_not_built_in_is_named() {
+    crate::left_out::say("the tests of `s3::` need --features fleet-zenoh/s3");
     let error = ObjectSink::open(&"s3://bulk/site".parse().unwrap(), LONG).unwrap_err();
     assert!(
         error.to_string().starts_with("`to` is s3://bulk/site, ")
