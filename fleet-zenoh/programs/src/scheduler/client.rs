@@ -100,7 +100,16 @@ impl Client {
 
     /// Sends requests to one scheduler until the scheduler fails or the node ends.
     fn serve(&self, name: &str, node: &Handle) -> Result<(), String> {
-        for request in &self.requests {
+        loop {
+            let request = match self.requests.recv_timeout(PATIENCE) {
+                Ok(request) => request,
+                Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                Err(RecvTimeoutError::Timeout) => {
+                    // The node gives up without a word, also on a request that was for the scheduler before this one.
+                    let _ = node.post(|turn| turn.use_scheduler(Some(PATIENCE)));
+                    continue;
+                }
+            };
             let answer = self
                 .ask(name, "search", request.encode())
                 .next()
@@ -115,7 +124,6 @@ impl Client {
                 posted.map_err(|error| error.to_string())?;
             }
         }
-        Ok(())
     }
 
     fn ask(

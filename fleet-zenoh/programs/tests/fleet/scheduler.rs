@@ -57,25 +57,32 @@ fn work(fleet: &Fleet, round: u64) {
 fn the_fleet_uses_a_scheduler_and_outlives_it() {
     let mut fleet = Fleet::secured_with("scheduler", 2, "algorithm = 'plan-based'\nevents.record = true");
     let log = Log::of(&mut fleet);
-    let start = || Process(scheduler(&fleet, "scheduler").spawn().unwrap());
-
-    let first = start();
+    let first = Process(scheduler(&fleet, "scheduler").spawn().unwrap());
     log.wait_for("searches the plans");
-    let second = start();
+    let file = fleet.folder.join("second.err");
+    let mut second = scheduler(&fleet, "scheduler");
+    second.args(["--log-level", "info,fleet_deploy::scheduler=debug"]);
+    let second = Process(second.stderr(fs::File::create(&file).unwrap()).spawn().unwrap());
+    let said = || fs::read_to_string(&file).unwrap();
     first.signal("STOP");
     work(&fleet, 1);
     log.wait_for("searches by itself");
 
     log.wait_for("searches the plans");
-    work(&fleet, 2);
+    // On a busy machine the orchestrator may run out of patience, and search a round by itself.
+    let mut rounds = 2..;
+    until("the second one has searched", || {
+        work(&fleet, rounds.next().unwrap());
+        said().contains("searched a plan").then_some(())
+    });
     second.signal("TERM");
-    let (code, said) = second.end();
+    let (code, said) = (second.end().0, said());
     assert_eq!(code, Some(0), "{said}");
     assert!(
         said.contains("stopped after") && !said.contains("after 0 "),
         "{said}"
     );
-    work(&fleet, 3);
+    work(&fleet, rounds.start);
 
     crate::reports::stopped(fleet.orchestrator.take().unwrap());
     let replayed = fleet.json(&["replay", fleet.folder.join("data").to_str().unwrap()]);
