@@ -41,25 +41,30 @@ pub(crate) fn fleet_over(
     change: impl Fn(Member) -> Member,
 ) -> Option<Site> {
     let names: Vec<String> = (1..=ORCHESTRATORS).map(orchestrator).collect();
-    let links: Vec<String> = (1..=named)
-        .map(|k| format!("{protocol}/10.0.0.{k}:7447"))
-        .collect();
-    let gossip = named < ORCHESTRATORS;
-    let file = folder(&format!("{name}-settings")).join("fleet.toml");
-    let text = format!(
-        "fleet = {name:?}\norchestrators = {names:?}\nsize = {ROBOTS}\n\
-         link = {{ connect = {links:?}, listen = ['{protocol}/0.0.0.0:7447'], gossip = {gossip} }}\n{more}"
-    );
-    fs::write(&file, text).unwrap();
+    let settings = folder(&format!("{name}-settings"));
+    let write = |file: &str, named: usize| {
+        let links: Vec<String> = (1..=named)
+            .map(|k| format!("{protocol}/10.0.0.{k}:7447"))
+            .collect();
+        let gossip = named < ORCHESTRATORS;
+        let text = format!(
+            "fleet = {name:?}\norchestrators = {names:?}\nsize = {ROBOTS}\n\
+             link = {{ connect = {links:?}, listen = ['{protocol}/0.0.0.0:7447'], gossip = {gossip} }}\n{more}"
+        );
+        fs::write(settings.join(file), text).unwrap();
+        settings.join(file)
+    };
+    // People name all orchestrators: `fleetctl` asks at once, often before gossip has found the others.
+    let (file, people) = (write("fleet.toml", named), write("people.toml", ORCHESTRATORS));
     let orchestrators = (1..=ORCHESTRATORS).map(|k| Member::new("orchestrator", k, &orchestrator(k), &file));
     let robots = (1..=ROBOTS).map(|k| Member::new("robot", ORCHESTRATORS + k, &robot(k), &file));
     let network = Network::new(name, ORCHESTRATORS + ROBOTS)?;
-    if gossip {
+    if named < ORCHESTRATORS {
         // If both ends connect, a pair has two links. Zenoh does not always recover when these break one after the other.
         network.connect_only_downwards(7447);
     }
     let members = orchestrators.chain(robots).map(change).collect();
-    Some(Site::on(network, name, members, (None, file)))
+    Some(Site::on(network, name, members, (None, people)))
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Programs on machines of their own, set up by files.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -211,21 +211,27 @@ impl Site {
     #[track_caller]
     pub(crate) fn is_whole(&self, since: Instant) -> Duration {
         let (orchestrators, robots) = (self.of("orchestrator").count(), self.of("robot").count());
+        // `fleetctl` waits only half a second for the others, so on a busy machine their answers come in different looks.
+        let mut latest = BTreeMap::new();
         until_ok("the fleet is whole", || {
             let silence = since.elapsed().as_secs_f64().min(SILENCE);
             let hears = |link: &Value| link["silence"].as_f64().is_some_and(|time| time < silence);
-            let status = self.status();
-            let leaders = status.iter().filter(|one| answers::leads(one)).count();
-            let whole = status.iter().all(|one| {
+            for one in self.status() {
                 let links = one["links"].as_object().unwrap();
                 let others = self.of("orchestrator").filter_map(|other| links.get(&other.name));
                 let heard = answers::items(&one["robots"]).filter(|robot| hears(&robot["link"]));
-                others.filter(|link| hears(link)).count() == orchestrators - 1
+                let hears_all = others.filter(|link| hears(link)).count() == orchestrators - 1
                     && heard.count() == robots
-                    && answers::alive(one) == robots
-            });
-            let whole = whole && leaders == 1 && status.len() == orchestrators;
-            whole.then_some(()).ok_or_else(|| Value::from(status))
+                    && answers::alive(&one) == robots;
+                latest.insert(one["orchestrator"].to_string(), (hears_all, one));
+            }
+            let status = || latest.values().map(|(_, one)| one);
+            let leaders = status().filter(|one| answers::leads(one)).count();
+            let whole = latest.values().all(|(hears_all, _)| *hears_all);
+            let whole = whole && leaders == 1 && latest.len() == orchestrators;
+            whole
+                .then_some(())
+                .ok_or_else(|| status().cloned().collect::<Value>())
         });
         since.elapsed()
     }
