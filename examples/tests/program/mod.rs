@@ -6,8 +6,8 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Mutex;
 use std::time::{Duration, Instant, SystemTime};
 
-/// No run in the tests takes anywhere near as long.
-const PATIENCE: Duration = Duration::from_secs(120);
+/// No run in the tests takes anywhere near as long, even with an eighth of two slow cores.
+const PATIENCE: Duration = Duration::from_secs(900);
 
 /// The example program `name`, as new as its sources.
 ///
