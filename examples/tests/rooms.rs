@@ -85,7 +85,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/live/src",
         &[
-            "acknowledgements assets http origin shapes",
+            "acknowledgements assets http origin picture shapes",
             "reasons site",
             "backend",
             "day history schedule routes report v1",
