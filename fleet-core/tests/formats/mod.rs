@@ -17,10 +17,13 @@ pub(crate) const FIRST: &str = "first";
 /// All recorded formats with their names, the earliest first. A release whose types have more variants adds its own.
 pub(crate) fn recorded() -> Vec<(&'static str, Types)> {
     let read = |(name, text)| (name, Types(serde_json::from_str(text).unwrap()));
-    [(FIRST, include_str!("first.json"))]
-        .into_iter()
-        .map(read)
-        .collect()
+    [
+        (FIRST, include_str!("first.json")),
+        ("facd32eb", include_str!("facd32eb.json")),
+    ]
+    .into_iter()
+    .map(read)
+    .collect()
 }
 
 /// The types of a format, by their names.

@@ -1,7 +1,10 @@
 //! What the programs of the first build wrote that fleets were run with, in the hands of this build. `record.sh` in the folder
-//! `tests/formats` has recorded it.
+//! `tests/formats` has recorded it. The modules have what later releases added.
 
 #![allow(deprecated)] // the frozen types of settings must go on reading what they read
+
+mod body;
+mod site;
 
 use std::fs;
 use std::path::{Path, PathBuf};
