@@ -219,9 +219,11 @@ impl Site {
             for one in self.status() {
                 let links = one["links"].as_object().unwrap();
                 let others = self.of("orchestrator").filter_map(|other| links.get(&other.name));
-                let heard = answers::items(&one["robots"]).filter(|robot| hears(&robot["link"]));
+                let heard = answers::items(&one["robots"])
+                    .filter(|robot| hears(&robot["link"]))
+                    .count();
                 let hears_all = others.filter(|link| hears(link)).count() == orchestrators - 1
-                    && heard.count() == robots
+                    && heard == robots
                     && answers::alive(&one) == robots;
                 latest.insert(one["orchestrator"].to_string(), (hears_all, one));
             }
