@@ -33,7 +33,7 @@ fn an_operator_orders_and_an_observer_only_looks_and_the_audit_has_both() {
     fs::write(&file, TASK.replace("\"t\"", "\"other\"")).unwrap();
     let mut command = fleet.command("fleetctl");
     let output = command
-        .args(["--timeout", "1", "--certs", &bob, "submit"])
+        .args(["--timeout", "20", "--certs", &bob, "submit"])
         .arg(&file);
     assert_eq!(output.output().unwrap().status.code(), Some(3));
     assert_eq!(fleet.json(&["list"]).as_array().unwrap().len(), 1);

@@ -15,7 +15,7 @@ use rand::seq::SliceRandom;
 use serde_json::Value;
 
 use crate::chaos::{ORCHESTRATORS, fleet_of, fleet_over, orchestrator};
-use crate::processes::{Build, err, folder, outside_of_fleets};
+use crate::processes::{Build, err, folder, outside_of_fleets, until};
 use crate::site::{Member, Site};
 
 /// Tasks that are submitted before each restart.
@@ -65,7 +65,10 @@ fn commands_work(fleet: &mut Site, build: &Build, id: &str) {
     assert!(cancelled.any(|task| task["id"] == id), "{cancelled:?}");
     ask(&["drain", "robot-1", "--wait"]);
     ask(&["drain", "robot-1", "--undo"]);
-    assert_eq!(ask(&["status"]).as_array().unwrap().len(), ORCHESTRATORS);
+    // `fleetctl` waits only half a second for the others.
+    until("all orchestrators answer", || {
+        (ask(&["status"]).as_array().unwrap().len() == ORCHESTRATORS).then_some(())
+    });
 }
 
 #[test]
