@@ -67,6 +67,7 @@ impl<K, V> SortedMap<K, V> {
         Some((key, value))
     }
 
+    #[cfg_attr(not(feature = "sim"), allow(dead_code))]
     pub(crate) fn last_key_value(&self) -> Option<(&K, &V)> {
         let (key, value) = self.0.last()?;
         Some((key, value))
