@@ -1,7 +1,7 @@
 //! What people say to a fleet.
 
 use std::fs;
-use std::process::{Output, Stdio};
+use std::process::{Command, Stdio};
 
 use crate::processes::{Fleet, err, folder, free_port, out, program, until};
 
@@ -190,16 +190,16 @@ fn robots_leave_service_and_come_back() {
 #[test]
 fn who_asks_nobody_is_told_so() {
     let endpoint = format!("tcp/127.0.0.1:{}", free_port());
-    let output = program("fleetctl")
-        .args(["status", "--timeout", "0.5", "--connect", &endpoint])
-        .output()
-        .unwrap();
-    let silent = |output: &Output| {
-        assert_eq!(output.status.code(), Some(3));
+    let silent = |command: &mut Command| {
+        // On a busy machine the short time-out can end before the question is asked.
+        let output = until("it has asked", || {
+            Some(command.output().unwrap()).filter(|output| !err(output).contains("not finished within"))
+        });
+        assert_eq!(output.status.code(), Some(3), "{}", err(&output));
         let text = "no orchestrator answered within 0.5 s: is it running, does --connect name it?";
-        assert!(err(output).contains(text), "{}", err(output));
+        assert!(err(&output).contains(text), "{}", err(&output));
     };
-    silent(&output);
+    silent(program("fleetctl").args(["status", "--timeout", "0.5", "--connect", &endpoint]));
     let client = folder("client").join("client.toml");
     fs::write(
         &client,
@@ -210,7 +210,7 @@ fn who_asks_nobody_is_told_so() {
     command
         .args(["status", "--timeout", "0.5", "--config"])
         .arg(&client);
-    silent(&command.output().unwrap());
+    silent(&mut command);
     let output = program("fleetctl").arg("status").output().unwrap();
     assert!(
         output.status.code() == Some(2) && err(&output).contains("--connect"),

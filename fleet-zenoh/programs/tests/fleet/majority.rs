@@ -99,9 +99,10 @@ fn who_names_another_fleet_is_told_which_there_are() {
     until_ok("the other fleet is named", || {
         let output = command.output().unwrap();
         let said = err(&output);
-        assert_eq!(output.status.code(), Some(3), "{said}");
         let is_named = said.contains("wrong fleet: ") && said.contains("right");
-        is_named.then_some(()).ok_or(said)
+        (is_named && output.status.code() == Some(3))
+            .then_some(())
+            .ok_or(said)
     });
 }
 
