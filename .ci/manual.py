@@ -92,6 +92,7 @@ FOREIGN = {
     "--name",
     "--no-default-features",
     "--no-recreate",
+    "--no-run",
     "--nocapture",
     "--now",
     "--once",
