@@ -60,7 +60,7 @@ pub(super) fn robot(k: usize) -> String {
     format!("robot-{}", k + 1)
 }
 
-/// Where so many programs can listen: ports that nobody uses.
+/// Returns `count` endpoints on loopback, each with a free port.
 ///
 /// On Linux a socket stays bound to each, and never listens. So nobody else is given the port before its program listens there,
 /// or while that is down. Other systems would refuse the program too.
