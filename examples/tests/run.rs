@@ -1,6 +1,7 @@
 //! What the summary and the report say of a run, counted again from what happened in it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 use fleet_core::ledger::Phase;
 use fleet_core::sim::{Doing, Happening, Observer, Sim};
@@ -74,7 +75,8 @@ impl Observer for Count {
 
 struct Ran {
     scenario: Scenario,
-    sim: Sim,
+    /// How many tasks the coordinator knows as done.
+    known_done: usize,
     count: Count,
     summary: Summary,
     report: Report,
@@ -105,9 +107,10 @@ fn run(until: u64) -> Ran {
     let summary = Summary::new(&scenario, &choices, &count.recorder, &sim, 1.0);
     let report = report(&scenario, &count.recorder, &sim, &summary);
     let end = now.as_secs_f64();
+    let records = sim.records();
     Ran {
         scenario,
-        sim,
+        known_done: records.filter(|record| record.state.phase == Phase::Done).count(),
         count,
         summary,
         report,
@@ -115,9 +118,13 @@ fn run(until: u64) -> Ran {
     }
 }
 
-/// In the middle of things, and at the end.
-fn runs() -> [Ran; 2] {
-    [run(1000), run(3600)]
+/// The run in the middle of things. Each run takes seconds, so the tests share them.
+static MIDDLE: LazyLock<Ran> = LazyLock::new(|| run(1000));
+/// The run at its end.
+static END: LazyLock<Ran> = LazyLock::new(|| run(3600));
+
+fn runs() -> [&'static Ran; 2] {
+    [&MIDDLE, &END]
 }
 
 fn near(a: f64, b: f64, what: &str) {
@@ -160,11 +167,7 @@ fn tasks_and_their_times() {
         assert_eq!(tasks.submitted, ran.count.submitted.len());
         assert_eq!(tasks.done, ran.done().count());
         assert!(tasks.done > 100);
-        let ledger = ran
-            .sim
-            .records()
-            .filter(|record| record.state.phase == Phase::Done);
-        assert_eq!(tasks.done, ledger.count(), "what the coordinator knows");
+        assert_eq!(tasks.done, ran.known_done, "what the coordinator knows");
         let flowtimes = ran.done().map(|(task, t)| {
             let timed = ran.scenario.tasks.iter().find(|timed| timed.task.id() == *task);
             let release = timed.and_then(|timed| timed.task.release());
@@ -323,7 +326,7 @@ fn robots_stay_on_free_ground() {
 
 #[test]
 fn states_have_no_gaps_and_show_what_went_wrong() {
-    let ran = run(1000);
+    let ran = &*MIDDLE;
     let robot = |name: &str| {
         let found = ran.report.robots.iter().find(|robot| robot.name == name);
         found.expect("it is in the scenario")
@@ -361,7 +364,7 @@ fn states_have_no_gaps_and_show_what_went_wrong() {
 
 #[test]
 fn every_award_names_its_winner_and_its_price() {
-    let ran = run(1000);
+    let ran = &*MIDDLE;
     for task in &ran.report.tasks {
         let id = ran.count.awards.iter().find(|(id, _)| id.to_string() == task.id);
         assert_eq!(
