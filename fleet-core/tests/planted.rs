@@ -1,6 +1,7 @@
 //! Storms find bugs that are put back. `model.rs` finds others in small worlds.
 //!
-//! No test names a seed: another message makes another run of each seed. Each test searches from seed 0, within a budget.
+//! No test depends on a seed: another message makes another run of each seed. Each test tries the seeds that have found
+//! its bug before, and then searches from seed 0, within a budget.
 
 use fleet_core::planted::{Bug, plant};
 use fleet_core::sim::trial::run_storm;
@@ -16,16 +17,29 @@ const ONE_WITNESS: Scale = Scale {
     ..Scale::SMALL
 };
 
+/// The seeds of `planted-seeds.txt` for this bug. The file is read at run time, so a new line compiles nothing.
+fn found_before(bug: Bug) -> Vec<u64> {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/planted-seeds.txt");
+    let text = std::fs::read_to_string(path).expect(path);
+    let lines = text.lines().filter_map(|line| line.split_once(' '));
+    let seeds = lines.filter(|(name, _)| *name == bug.name());
+    seeds.map(|(_, seed)| seed.parse().expect("a seed")).collect()
+}
+
 /// Plants `bug`, and runs one seed after the other until a run breaks `promise`.
 #[track_caller]
 pub(crate) fn search(bug: Bug, promise: &str, run: impl Fn(u64) -> Option<Violation>) {
     plant(Some(bug));
-    let found = (0..BUDGET).find(|seed| run(*seed).is_some_and(|broken| broken.promise == promise));
+    let mut seeds = found_before(bug)
+        .into_iter()
+        .filter(|seed| *seed < BUDGET)
+        .chain(0..BUDGET);
+    let found = seeds.find(|seed| run(*seed).is_some_and(|broken| broken.promise == promise));
     plant(None);
     let Some(seed) = found else {
         panic!("with {bug:?}, none of {BUDGET} seeds breaks {promise}");
     };
-    println!("with {bug:?}, seed {seed} breaks {promise}");
+    println!("{promise} is broken by: {} {seed}", bug.name());
     assert_eq!(run(seed), None, "seed {seed} fails without {bug:?} too");
 }
 
