@@ -51,3 +51,7 @@ mod travel;
 mod turn;
 mod urgency;
 mod wire;
+
+/// The model checks copy states all the time, and with the system's allocator that is a third of their work.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

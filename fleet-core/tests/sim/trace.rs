@@ -1,5 +1,7 @@
 //! Prints everything that happens, for a seed that is looked at: `FLEET_TRACE=1`.
 
+use std::sync::LazyLock;
+
 use fleet_core::Time;
 use fleet_core::sim::{Happening, Observer};
 use fleet_core::wire;
@@ -9,7 +11,8 @@ pub(crate) struct Trace;
 
 impl Observer for Trace {
     fn observe(&mut self, now: Time, happening: &Happening<'_>) {
-        if std::env::var_os("FLEET_TRACE").is_some() {
+        static ASKED: LazyLock<bool> = LazyLock::new(|| std::env::var_os("FLEET_TRACE").is_some());
+        if *ASKED {
             print(now, happening);
         }
     }

@@ -221,10 +221,28 @@ fn robot_falls_silent() -> Vec<Vec<Step>> {
     vec![vec![Step::Tick(0, 1), Step::Tick(0, 3), Step::Tick(0, 3)]]
 }
 
-#[test]
-fn no_order_of_events_sends_both_robots_over_the_crossing() {
-    for world in [two_leaders, leader_restarts, robot_gives_back, robot_falls_silent] {
-        assert_eq!(World::search(world(), None), None);
+/// One test for each world, so that the searches run side by side.
+mod no_order_of_events_sends_both_robots_over_the_crossing {
+    use super::World;
+
+    #[test]
+    fn with_two_leaders() {
+        assert_eq!(World::search(super::two_leaders(), None), None);
+    }
+
+    #[test]
+    fn if_the_leader_restarts() {
+        assert_eq!(World::search(super::leader_restarts(), None), None);
+    }
+
+    #[test]
+    fn if_a_robot_gives_back() {
+        assert_eq!(World::search(super::robot_gives_back(), None), None);
+    }
+
+    #[test]
+    fn if_a_robot_falls_silent() {
+        assert_eq!(World::search(super::robot_falls_silent(), None), None);
     }
 }
 
