@@ -1,3 +1,5 @@
+use std::sync::LazyLock;
+
 use serde_json::Value;
 
 use crate::program::{folder, run};
@@ -18,6 +20,9 @@ fn summary(test: &str, options: &[&str]) -> Value {
     summary
 }
 
+/// The summary of the whole run without options.
+static DEFAULT: LazyLock<Value> = LazyLock::new(|| summary("default", &[]));
+
 fn number(summary: &Value, pointer: &str) -> f64 {
     let found = summary.pointer(pointer).and_then(Value::as_f64);
     found.unwrap_or_else(|| panic!("no number {pointer} in {summary}"))
@@ -31,7 +36,7 @@ fn results(mut summary: Value) -> Value {
 
 #[test]
 fn the_same_options_give_the_same_numbers() {
-    assert_eq!(summary("same-1", &[]), summary("same-2", &[]));
+    assert_eq!(summary("same", &[]), *DEFAULT);
 }
 
 #[test]
@@ -39,7 +44,7 @@ fn every_choice_changes_the_run() {
     // A quarter of an hour shows it, and in a ring the rest would take minutes.
     let quarter = ["--duration", "900"];
     let usual = results(summary("usual", &quarter));
-    for options in [
+    let choices = [
         ["--priority", "earliest-due"],
         ["--priority", "slack"],
         ["--objective", "minisum"],
@@ -56,7 +61,8 @@ fn every_choice_changes_the_run() {
         ["--reorder", "0.9"],
         ["--delay", "0.1,0.2"],
         ["--duration", "600"],
-    ] {
+    ];
+    let changes_the_run = |options: [&str; 2]| {
         let rest = if options[0] == quarter[0] {
             &[][..]
         } else {
@@ -65,10 +71,20 @@ fn every_choice_changes_the_run() {
         let changed = summary(&options.join("-"), &[&options, rest].concat());
         assert_eq!(number(&changed, "/tasks/failed"), 0.0, "{options:?}");
         assert_ne!(results(changed), usual, "{options:?} changes nothing");
-    }
-    // Within its leeway the age of a task does not count, so this shows only in the whole run.
+    };
+    // One after the other they would outlast all other tests.
+    std::thread::scope(|scope| {
+        for some in choices.chunks(4) {
+            scope.spawn(move || some.iter().copied().for_each(changes_the_run));
+        }
+    });
+}
+
+/// Within its leeway the age of a task does not count, so this shows only in the whole run.
+#[test]
+fn ageing_changes_the_run() {
     let fixed = summary("fixed-classes", &["--priority", "fixed-classes"]);
-    assert_ne!(results(fixed), results(summary("ageing", &[])));
+    assert_ne!(results(fixed), results(DEFAULT.clone()));
 }
 
 /// Many tasks at once: where they come one by one there is nothing to choose between.

@@ -1,8 +1,9 @@
 use std::fs;
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::left_out;
+use crate::left_out::assert_within;
 use crate::program::{Ended, folder, run};
 
 const MAP: &str = "type octile\nheight 2\nwidth 3\nmap\n..@\n...\n";
@@ -63,7 +64,7 @@ fn file(test: &str, open: &str, name: &str, bytes: impl AsRef<[u8]>, begins: &st
     fs::write(folder.join(name), bytes).expect("the scratch folder");
     let began = Instant::now();
     refused(&run("simulate", &folder, &[open]), &folder, begins, says);
-    assert!(began.elapsed().as_secs() < 20, "{:?}", began.elapsed());
+    assert_within(began.elapsed(), Duration::from_secs(20));
 }
 
 /// The good scenario with its only `from` replaced is refused.
