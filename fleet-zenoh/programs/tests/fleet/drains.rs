@@ -8,7 +8,8 @@ use crate::processes::{Fleet, until};
 fn a_robot_that_is_told_to_stop_finishes_what_it_is_at_and_gives_back_the_rest() {
     let mut fleet = Fleet::new("drains", 2);
     assert!(fleet.ctl(&["drain", "robot-2"]).status.success());
-    let task = |k: u32| format!(r#"{{"id": "t{k}", "stops": [{{"x": 1, "y": {k}, "service": 1}}]}}"#);
+    // The robot must still hold tasks when the signal comes, and on a busy machine a look takes seconds.
+    let task = |k: u32| format!(r#"{{"id": "t{k}", "stops": [{{"x": 1, "y": {k}, "service": 10}}]}}"#);
     let tasks: String = (0..4).map(task).collect();
     assert!(fleet.ctl_with(&["submit"], &tasks).status.success());
     let log = fleet.folder.join("robot-1.jsonl");

@@ -8,10 +8,12 @@ use serde_json::Value;
 use super::{Language, python};
 use crate::processes::{err, out, program};
 
-/// A busy machine holds up a good body too, so all get more time to stop than a real one.
-const ARGUMENTS: [&str; 9] = [
+/// A busy machine holds up a good body too, so all get more time to start and to stop than a real one.
+const ARGUMENTS: [&str; 11] = [
     "check-body",
     "--json",
+    "--timeout",
+    "120",
     "--stopping",
     "2",
     "--speed",
