@@ -39,14 +39,31 @@ fn the_same_options_give_the_same_numbers() {
     assert_eq!(summary("same", &[]), *DEFAULT);
 }
 
+/// Each of these options makes another run out of the first `seconds`.
+fn change_the_run(seconds: &str, choices: &[[&str; 2]]) {
+    let duration = ["--duration", seconds];
+    let usual = results(summary(&format!("usual-{seconds}"), &duration));
+    for options in choices {
+        let rest = if options[0] == duration[0] {
+            &[][..]
+        } else {
+            &duration
+        };
+        let changed = summary(&options.join("-"), &[options, rest].concat());
+        assert_eq!(number(&changed, "/tasks/failed"), 0.0, "{options:?}");
+        assert_ne!(results(changed), usual, "{options:?} changes nothing");
+    }
+}
+
+/// Tasks must queue before their order counts, which takes a quarter of an hour.
 #[test]
-fn every_choice_changes_the_run() {
-    // A quarter of an hour shows it, and in a ring the rest would take minutes.
-    let quarter = ["--duration", "900"];
-    let usual = results(summary("usual", &quarter));
+fn every_priority_changes_the_run() {
+    change_the_run("900", &[["--priority", "earliest-due"], ["--priority", "slack"]]);
+}
+
+#[test]
+fn every_other_choice_changes_the_run() {
     let choices = [
-        ["--priority", "earliest-due"],
-        ["--priority", "slack"],
         ["--objective", "minisum"],
         ["--objective", "minimax"],
         ["--objective", "miniave"],
@@ -60,24 +77,9 @@ fn every_choice_changes_the_run() {
         ["--duplicate", "0.5"],
         ["--reorder", "0.9"],
         ["--delay", "0.1,0.2"],
-        ["--duration", "600"],
+        ["--duration", "200"],
     ];
-    let changes_the_run = |options: [&str; 2]| {
-        let rest = if options[0] == quarter[0] {
-            &[][..]
-        } else {
-            &quarter
-        };
-        let changed = summary(&options.join("-"), &[&options, rest].concat());
-        assert_eq!(number(&changed, "/tasks/failed"), 0.0, "{options:?}");
-        assert_ne!(results(changed), usual, "{options:?} changes nothing");
-    };
-    // One after the other they would outlast all other tests.
-    std::thread::scope(|scope| {
-        for some in choices.chunks(4) {
-            scope.spawn(move || some.iter().copied().for_each(changes_the_run));
-        }
-    });
+    change_the_run("300", &choices);
 }
 
 /// Within its leeway the age of a task does not count, so this shows only in the whole run.

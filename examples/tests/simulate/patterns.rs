@@ -148,8 +148,8 @@ fn watched(scenario: &Scenario) -> (Watch, Summary) {
 
 #[test]
 fn no_pattern_breaks_a_promise_whatever_the_seed() {
-    for (bundled, name, _, tasks) in ALL {
-        for seed in 1..=5 {
+    let keep_the_promises = |seed| {
+        for (bundled, name, _, tasks) in ALL {
             let (watch, summary) = watched(&bundled.read(Some(seed)));
             let broken = watch.promises.violation();
             assert!(broken.is_none(), "{name}, seed {seed}: {broken:?}");
@@ -160,7 +160,13 @@ fn no_pattern_breaks_a_promise_whatever_the_seed() {
             );
             assert_eq!(summary.tasks.done as u64, tasks, "{name}, seed {seed}");
         }
-    }
+    };
+    // One after the other, the seeds would outlast all other tests.
+    std::thread::scope(|scope| {
+        for seed in 1..=5 {
+            scope.spawn(move || keep_the_promises(seed));
+        }
+    });
 }
 
 #[test]

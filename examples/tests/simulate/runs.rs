@@ -53,7 +53,8 @@ fn tables_are_plain_text_in_a_pipe() {
 #[test]
 fn quiet_is_quiet() {
     let folder = folder("quiet");
-    let ended = run("simulate", &folder, &["--quiet", "--report", "here.html"]);
+    let arguments = ["--scenario", "robot-edge", "--quiet", "--report", "here.html"];
+    let ended = run("simulate", &folder, &arguments);
     assert_eq!(
         (ended.code, ended.out.as_str(), ended.err.as_str()),
         (Some(0), "", "")
