@@ -53,6 +53,19 @@ fn an_old_folder_has_the_features_and_programs_of_the_new_one() {
     }
 }
 
+/// `cargo install` takes the profile from the folder that it is given.
+#[test]
+fn the_old_folder_of_the_programs_has_the_release_profile() {
+    let profile = |folder: &str| {
+        let text = fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
+        text.parse::<toml::Table>().unwrap()["profile"]["release"].clone()
+    };
+    let mut ours = profile(".");
+    // The programs do not depend on the benches, and Cargo warns of a package that it does not build.
+    ours["package"].as_table_mut().unwrap().remove("fleet-benches");
+    assert_eq!(profile("examples/deploy"), ours);
+}
+
 /// With plain links Cargo refuses this: it finds a package under two paths.
 #[test]
 fn one_program_can_depend_on_all_old_folders() {
