@@ -31,6 +31,8 @@ mod pattern;
 mod pilot;
 mod placement;
 mod planted;
+#[path = "shared/planted_search.rs"]
+mod planted_search;
 mod precedence;
 mod replan;
 mod resources;

@@ -9,38 +9,15 @@ use fleet_core::sim::{Astray, Scale, Storm, Violation};
 
 use crate::sim::one_frame;
 
-/// Seeds that a search may try. The rarest bug shows in about one storm of a hundred.
-const BUDGET: u64 = 1_000;
-
 const ONE_WITNESS: Scale = Scale {
     witnesses: 1,
     ..Scale::SMALL
 };
 
-/// The seeds of `planted-seeds.txt` for this bug. The file is read at run time, so a new line compiles nothing.
-fn found_before(bug: Bug) -> Vec<u64> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/planted-seeds.txt");
-    let text = std::fs::read_to_string(path).expect(path);
-    let lines = text.lines().filter_map(|line| line.split_once(' '));
-    let seeds = lines.filter(|(name, _)| *name == bug.name());
-    seeds.map(|(_, seed)| seed.parse().expect("a seed")).collect()
-}
-
 /// Plants `bug`, and runs one seed after the other until a run breaks `promise`.
 #[track_caller]
 pub(crate) fn search(bug: Bug, promise: &str, run: impl Fn(u64) -> Option<Violation>) {
-    plant(Some(bug));
-    let mut seeds = found_before(bug)
-        .into_iter()
-        .filter(|seed| *seed < BUDGET)
-        .chain(0..BUDGET);
-    let found = seeds.find(|seed| run(*seed).is_some_and(|broken| broken.promise == promise));
-    plant(None);
-    let Some(seed) = found else {
-        panic!("with {bug:?}, none of {BUDGET} seeds breaks {promise}");
-    };
-    println!("{promise} is broken by: {} {seed}", bug.name());
-    assert_eq!(run(seed), None, "seed {seed} fails without {bug:?} too");
+    crate::planted_search::search(bug, &[promise], run);
 }
 
 fn storms(scale: Scale) -> impl Fn(u64) -> Option<Violation> {

@@ -3,6 +3,9 @@
 mod layouts;
 #[path = "../../tests/shared/left_out.rs"]
 mod left_out;
+#[cfg(debug_assertions)]
+#[path = "../../tests/shared/planted_search.rs"]
+mod planted_search;
 mod reading;
 mod rig;
 mod schemas;
