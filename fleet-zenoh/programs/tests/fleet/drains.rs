@@ -6,12 +6,15 @@ use crate::processes::{Fleet, until};
 
 #[test]
 fn a_robot_that_is_told_to_stop_finishes_what_it_is_at_and_gives_back_the_rest() {
-    let mut fleet = Fleet::new("drains", 2);
+    let settings = "robot.drain_within = 600\nresources = [{ name = 'gate', kind = 'door', regions = [[5, -9, 6, 9]] }]\n";
+    let mut fleet = Fleet::with("drains", 2, settings);
     assert!(fleet.ctl(&["drain", "robot-2"]).status.success());
-    // The robot must still hold tasks when the signal comes, and on a busy machine a look takes seconds.
-    let task = |k: u32| format!(r#"{{"id": "t{k}", "stops": [{{"x": 1, "y": {k}, "service": 10}}]}}"#);
-    let tasks: String = (0..4).map(task).collect();
-    assert!(fleet.ctl_with(&["submit"], &tasks).status.success());
+    // The robot must still hold its tasks when the signal comes. So it waits at a gate until the test lets it through.
+    fleet.json(&["resources", "hold", "gate", "--for", "test", "--seconds", "600"]);
+    let task = |k: u32| {
+        format!(r#"{{"id": "t{k}", "stops": [{{"x": 1, "y": {k}, "service": 0.2}}, {{"x": 9, "y": {k}}}]}}"#)
+    };
+    assert!(fleet.ctl_with(&["submit"], &task(0)).status.success());
     let log = fleet.folder.join("robot-1.jsonl");
     let wrote = |what: &str| {
         fs::read_to_string(&log)
@@ -20,12 +23,21 @@ fn a_robot_that_is_told_to_stop_finishes_what_it_is_at_and_gives_back_the_rest()
             .then_some(())
     };
     until("it works", || wrote(r#""what":"begin""#));
-    until("it has all", || {
-        let list = fleet.json(&["list", "--phase", "held,running"]);
-        (list.as_array().unwrap().len() >= 3).then_some(())
-    });
+    // Only now, or it could turn from one task to another on its way, and write that down as a stop.
+    let tasks: String = (1..4).map(task).collect();
+    assert!(fleet.ctl_with(&["submit"], &tasks).status.success());
+    let has = || {
+        fleet
+            .json(&["list", "--phase", "held,running"])
+            .as_array()
+            .unwrap()
+            .len()
+    };
+    until("it has all", || (has() >= 3).then_some(()));
+    fleet.robots[0].signal("TERM");
+    until("it keeps one", || (has() == 1).then_some(()));
+    fleet.json(&["resources", "release", "gate", "--for", "test"]);
     let robot = fleet.robots.remove(0);
-    robot.signal("TERM");
     let (code, said) = robot.end();
     assert_eq!(code, Some(0), "{said}");
     assert!(
