@@ -99,6 +99,12 @@ fn two_sites_are_joined_by_routers_and_either_may_be_lost() {
         let after = site.is_whole(Instant::now());
         println!("whole {after:?} after {router} was killed");
         site.start(router);
+        // All programs are with the other router now, so an answer by this one shows that the two are joined again.
+        let endpoint = format!("tcp/10.0.0.{}:7447", site.machine(router));
+        until("the routers are joined", || {
+            let asked = site.ctl(&["--connect", &endpoint, "status"]).output().unwrap();
+            asked.status.success().then_some(())
+        });
     }
     site.cut_and_heal("router-1", Duration::from_secs(4));
     site.ends_well();
