@@ -83,6 +83,8 @@ fn holds_outlast_a_killed_leader_and_no_robot_gets_in_between() {
             &format!("resources hold {name} --for forklift --seconds 600"),
         )
     };
+    // Another orchestrator may lead for a moment at the start, and would keep its leases when the first is killed.
+    trio.until_all(|status| fleet_deploy::answers::leads(status) == (status["orchestrator"] == "o1"));
     let [_, first] = ["bay", "yard"].map(hold);
     // The bay keeps its lease if a follower was faster than the leader. The yard always gets a new one.
     let are_held = |status: &Value, before: &Value| {
