@@ -125,7 +125,7 @@ impl Witness {
         if !self.rules.panel.is_majority(has) {
             return;
         }
-        let (firm, told) = (pending.firm.clone(), pending.tries > 0);
+        let pending = pending.clone();
         self.pending.remove(&task);
         self.change(task, now, |record| {
             if record.state.phase.is_terminal() {
@@ -135,28 +135,29 @@ impl Witness {
             }
             true
         });
-        if told {
-            self.tell_outcome(task, &firm);
+        if pending.tries > 0 {
+            self.tell_outcome(task, &pending);
         }
     }
 
     /// Tells those who do not know yet that a majority has it.
-    fn tell_outcome(&mut self, task: TaskId, firm: &SortedSet<NodeId>) {
-        let Some(known) = self.ledger.get(task) else {
+    fn tell_outcome(&mut self, task: TaskId, pending: &PendingQuorum) {
+        let Some(record) = self.ledger.get(task).map(|known| known.record.clone()) else {
             return;
         };
-        let state = known.record.state.clone();
-        let message = if state.settled {
-            Between::Ended(alloc::vec![(task, state)])
-        } else {
-            Between::Records {
-                records: alloc::vec![known.record.clone()],
-                scope: None,
-                echo: false,
-            }
-        };
-        for peer in self.peers.ids().into_iter().filter(|peer| !firm.contains(peer)) {
-            self.send(peer, message.clone());
+        let peers = self.peers.ids().into_iter();
+        for peer in peers.filter(|peer| !pending.firm.contains(peer)) {
+            // A witness that gets only the end of an unknown task keeps a tombstone, and never asks for the content.
+            let message = if record.state.settled && pending.agree.contains(&peer) {
+                Between::Ended(alloc::vec![(task, record.state.clone())])
+            } else {
+                Between::Records {
+                    records: alloc::vec![record.clone()],
+                    scope: None,
+                    echo: false,
+                }
+            };
+            self.send(peer, message);
         }
     }
 

@@ -282,14 +282,12 @@ impl Witness {
         if !self.is_ready() {
             return;
         }
-        let told = records
-            .iter()
-            .map(|record| record.task.id())
-            .take(self.rules.batch);
+        let told = records.iter().take(self.rules.batch);
         if echo {
-            self.answer(from, told, &known, scope);
+            self.answer(from, told.map(|record| record.task.id()), &known, scope);
         } else {
-            self.tell_ended(from, told);
+            let live = told.filter(|record| !record.state.settled);
+            self.tell_ended(from, live.map(|record| record.task.id()));
         }
     }
 

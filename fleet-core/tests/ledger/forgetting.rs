@@ -155,3 +155,18 @@ fn the_ledger_takes_no_more_than_its_limit() {
     }
     assert_eq!(books.ledger().len(), 100);
 }
+
+#[test]
+fn a_witness_that_is_back_just_as_an_unknown_task_ends_gets_its_content() {
+    let mut fleet = Fleet::new(short(3), 1);
+    fleet.side = vec![0, 0, 1];
+    fleet.submit(0, task(0));
+    fleet.run(secs(2));
+    fleet.rule(0, id(0), Phase::Cancelled);
+    let is_cancelled = |fleet: &Fleet| fleet.phase(1, id(0)) == Some(Phase::Cancelled);
+    fleet.run_till(secs(1), "the end is stored", is_cancelled);
+    assert!(!is_known(&fleet, 2));
+    fleet.side = vec![0, 0, 0];
+    fleet.run(secs(2));
+    assert!(has_content(&fleet, 2));
+}
