@@ -94,7 +94,8 @@ fn an_orchestrator_that_lost_its_folder_learns_its_tasks_from_the_robots() {
     let mut fleet = Fleet::new("forgetful", 2);
     assert!(fleet.ctl_with(&["submit"], &tasks(13, 1.0)).status.success());
     let count = |phase| fleet.json(&["list", "--phase", phase]).as_array().unwrap().len();
-    until("they work", || (count("running") == 2).then_some(()));
+    let has_begun = |k| lines(&[fleet.log(k)]).iter().any(|line| line.what == "begin");
+    until("they work", || (has_begun(1) && has_begun(2)).then_some(()));
     // A robot gets only its next few tasks, and knows no others.
     until("they have all tasks", || (count("open") == 0).then_some(()));
     fleet.orchestrator = None; // as kill -9 does
@@ -156,11 +157,12 @@ fn an_orchestrator_with_another_order_is_kept_out_until_its_file_is_mended() {
     drop(three);
     let (_three, heard) = begin("three", 2, &right);
     says(&heard, "It has learned of");
-    let robot = |k: usize| {
-        let text = format!("{right}robot = {{ id = 'robot-{k}', at = [{k}.0, 0.0], speed = 20.0 }}\n");
+    let robot = |k: usize, speed: f64| {
+        let text = format!("{right}robot = {{ id = 'robot-{k}', at = [0.0, 0.0], speed = {speed:?} }}\n");
         start("robot", &folder, &format!("robot-{k}"), &text, &[]).0
     };
-    let mut robots = vec![robot(1), robot(2)];
+    // It begins at once, and is too slow ever to finish.
+    let slow = robot(1, 0.1);
     let ctl = |arguments: &[&str], input: &str| {
         let mut command = program("fleetctl");
         command
@@ -173,17 +175,50 @@ fn an_orchestrator_with_another_order_is_kept_out_until_its_file_is_mended() {
         let list: Value = serde_json::from_slice(&ctl(&["list"], "").stdout).ok()?;
         Some((list[0]["phase"].clone(), list[0]["robot"].as_str()?.to_owned()))
     };
-    let submitted = ctl(&["submit"], &tasks(1, 4.0));
+    let submitted = ctl(
+        &["submit"],
+        r#"{"id": "t", "stops": [{"x": 0, "y": 0}, {"x": 30, "y": 0}]}"#,
+    );
     assert!(submitted.status.success(), "{}", err(&submitted));
     let (_, worker) = until("a robot works at it", || {
         task().filter(|(phase, _)| phase == "running")
     });
     // First the leader dies, then the robot at work: the next orchestrator leads, and gives the task to the other robot.
     drop(one);
-    drop(robots.remove(usize::from(worker == "robot-2")));
+    drop(slow);
+    let _other = robot(2, 50.0);
     until("the other one has done it", || {
         task().filter(|(phase, robot)| phase == "done" && *robot != worker)
     });
+}
+
+#[test]
+fn a_site_keeps_the_lease_that_an_earlier_build_has_derived_from_its_link() {
+    let folder = folder("earlier-lease");
+    let (endpoints, text) = three_orchestrators("earlier-lease", &folder);
+    let text = text + "link.assumed = { round_trip = 0.05, loss = 0.05, outage = 2.0 }\n";
+    let begin = |k: usize| {
+        let name = format!("o{}", k + 1);
+        start(
+            "orchestrator",
+            &folder,
+            &name,
+            &text,
+            &["--id", &name, "--listen", &endpoints[k]],
+        )
+    };
+    // Only a journal is there, as an earlier build leaves it.
+    for name in ["o1", "o2"] {
+        fleet_deploy::node::journal(&folder.join(format!("{name}.data")), name).unwrap();
+    }
+    let upgraded = [0, 1].map(begin);
+    upgraded
+        .iter()
+        .for_each(|(_, said)| says(said, "takes part in the fleet"));
+    says(&upgraded[0].1, "write `timing.lease = 4.975`");
+    let (_new, said) = begin(2);
+    says(&said, "keeps the lease of an earlier build");
+    says(&said, "o3 takes part in the fleet");
 }
 
 /// The files and commands of the manual, as they stand there but for the port.

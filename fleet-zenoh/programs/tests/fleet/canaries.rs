@@ -172,8 +172,9 @@ fn speed_slows_the_robot_and_only_a_group_with_robots_is_staged_to() {
 fn cancel_says_that_a_task_was_done_long_ago() {
     let fleet = Fleet::with("cancel-done", 1, "timing.keep = 1");
     fleet.ctl_with(&["submit"], r#"{"id": "near", "stops": [{"x": 2, "y": 0}]}"#);
+    // The status counts the task only for the second that it is kept. The robot's log lasts.
     until("the task is done", || {
-        (fleet.status()["tasks"]["done"] == 1).then_some(())
+        fs::read_to_string(fleet.log(1)).ok()?.find(r#""what":"end""#)
     });
     until_ok("only its end is remembered", || {
         let list = out(&fleet.ctl(&["list", "--json"]));

@@ -79,8 +79,9 @@ fn clocks_that_are_wrong_or_set_cost_no_task_and_give_none_to_two() {
     });
     let Some(mut fleet) = fleet else { return };
     for (k, seconds) in [(1, 3_600.0), (2, -7_200.0), (1, -86_400.0)] {
-        fleet.submit(20);
+        // Counted first, because all new tasks may be done before a slow answer comes.
         let done = fleet.done();
+        fleet.submit(20);
         until("some work is done", || (fleet.done() > done).then_some(()));
         set(&file(&orchestrator(k)), seconds);
     }

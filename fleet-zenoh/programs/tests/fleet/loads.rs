@@ -9,7 +9,19 @@ use crate::processes::{Fleet, Process, err, folder, out, until};
 /// With a short lease, so that outages are short.
 const CARRIERS: &str = "robot.capacity = [10]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n";
 
-/// Submits a delivery that fills a robot for six seconds, and waits until a robot is on its way with the load.
+/// A fleet whose robot-1 stands at the first stop, and is too slow to reach the second, however late the test acts.
+/// Robots that start later are fast.
+fn with_slow_robot(name: &str, more: &str) -> Fleet {
+    let mut fleet = Fleet::with(name, 0, more);
+    let mut robot = fleet.command("robot");
+    robot.args(["--id", "robot-1", "--at", "1,0", "--speed", "0.1"]);
+    robot.arg("--log").arg(fleet.log(1));
+    fleet.robots.push(Process(robot.spawn().unwrap()));
+    until("the robot is there", || (fleet.alive() == 1).then_some(()));
+    fleet
+}
+
+/// Submits a delivery that fills a robot, and waits until a robot is on its way with the load.
 fn load(fleet: &Fleet, on_loss: Option<&str>) {
     let stops = json!([{"x": 1, "y": 0, "load": [10]}, {"x": 300, "y": 0, "load": [-10]}]);
     let task = json!({"id": "box", "stops": stops, "on_loss": on_loss});
@@ -48,7 +60,7 @@ fn kill(process: Process) {
 
 #[test]
 fn a_robot_with_a_load_goes_on_after_an_outage_and_after_its_restart() {
-    let mut fleet = Fleet::with("load-outage", 1, CARRIERS);
+    let mut fleet = with_slow_robot("load-outage", CARRIERS);
     load(&fleet, Some("ask"));
     kill(fleet.orchestrator.take().unwrap());
     until("its lease has run out", || {
@@ -72,7 +84,7 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
     fs::write(&safety, "OK\n").unwrap();
     let more =
         format!("{CARRIERS}on_loss_with_load = 'ask'\nhealth.checks.safety = {{ file = {safety:?} }}\n");
-    let mut fleet = Fleet::with("load-safety", 1, &more);
+    let mut fleet = with_slow_robot("load-safety", &more);
     load(&fleet, None);
     assert_eq!(listed(&fleet)["on_loss"], "ask");
     fs::write(&safety, "ERROR pressed\n").unwrap();
@@ -110,11 +122,7 @@ fn a_failed_safety_check_leaves_a_delivery_to_a_person_where_the_site_says_so() 
 
 #[test]
 fn a_load_on_a_dead_robot_is_named_until_a_person_clears_it() {
-    let mut fleet = Fleet::with(
-        "load-stranded",
-        1,
-        &format!("{CARRIERS}on_loss_with_load = 'ask'\n"),
-    );
+    let mut fleet = with_slow_robot("load-stranded", &format!("{CARRIERS}on_loss_with_load = 'ask'\n"));
     load(&fleet, Some("retry"));
     kill(fleet.robots.remove(0));
     fleet.robots.push(fleet.start_robot(2));

@@ -171,17 +171,21 @@ fn a_paused_task_rests_and_the_audit_knows_who_ordered_it() {
 
 #[test]
 fn a_robot_that_is_sent_to_charge_finishes_its_task_first_and_then_works_again() {
-    let settings = "chargers = [[0, 0]]\nrobot.charging_time = 4.0\n\
+    let settings = "chargers = [[12, 0]]\nrobot.charging_time = 4.0\n\
+        resources = [{ name = 'gate', kind = 'door', regions = [[5, -9, 6, 9]] }]\n\
         robot.battery = { capacity = 1e6, level = 0.5, per_metre = 1.0, per_second = 0.0 }\n";
     let fleet = Fleet::with("sent-to-charge", 1, settings);
-    let tasks = r#"{"id": "begun", "stops": [{"x": 5, "y": 0, "service": 3}]}
-        {"id": "next", "stops": [{"x": 6, "y": 0, "service": 600}], "after": ["begun"]}"#;
+    // The task must not end before the halt. So the robot waits at a gate between its stops.
+    fleet.json(&["resources", "hold", "gate", "--for", "test", "--seconds", "600"]);
+    let tasks = r#"{"id": "begun", "stops": [{"x": 1, "y": 0, "service": 0.2}, {"x": 9, "y": 0}]}
+        {"id": "next", "stops": [{"x": 10, "y": 0, "service": 600}], "after": ["begun"]}"#;
     assert!(fleet.ctl_with(&["submit"], tasks).status.success());
     until("it has begun", || {
         (fleet.task("begun").0 == "running").then_some(())
     });
     // A halt keeps the robot at this task for as long as the order takes.
     assert!(fleet.ctl(&["halt", "robot-1"]).status.success());
+    fleet.json(&["resources", "release", "gate", "--for", "test"]);
     let output = fleet.ctl(&["charge", "robot-1", "nobody"]);
     let said = "nobody: it has not reported here; the others go to charge";
     assert!(

@@ -106,7 +106,9 @@ fn a_wrong_setting_is_named() {
 
 #[test]
 fn a_report_of_format_1_is_read_and_others_are_dropped() {
-    let recorded = include_str!("../../formats/health-1.json");
+    // The report must still be valid when a slow `fleetctl` asks for it.
+    let recorded =
+        include_str!("../../formats/health-1.json").replace(r#""valid_for":2.2"#, r#""valid_for":600.0"#);
     let fleet = Fleet::new("formats", 0);
     let session = stock::open("client", "connect/endpoints", &fleet.endpoint).unwrap();
     let newer = recorded.replace(r#""version":1"#, r#""version":2"#);
@@ -114,7 +116,7 @@ fn a_report_of_format_1_is_read_and_others_are_dropped() {
         for (sender, text) in [
             ("newer", &newer[..]),
             ("damaged", &recorded[..50]),
-            ("recorded", recorded),
+            ("recorded", &recorded[..]),
         ] {
             session
                 .put(format!("fleet/formats/health/{sender}/*"), text)
