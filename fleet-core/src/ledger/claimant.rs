@@ -226,6 +226,18 @@ impl Claimant {
             .all(answered)
     }
 
+    /// Whether a majority of the witnesses has granted or refused the claim to `task` within the last lease.
+    pub(crate) fn is_before_majority(&self, task: TaskId) -> bool {
+        let has_answered = |node| {
+            let answer = self
+                .quorum
+                .seat(node)
+                .and_then(|seat| self.leases.get(&task)?.answers[seat]);
+            answer.is_some_and(|answer| self.asked_at(answer.ask).is_some())
+        };
+        self.quorum.is_majority(has_answered)
+    }
+
     /// Returns the witnesses that the robot asks.
     pub const fn quorum(&self) -> &Quorum {
         &self.quorum

@@ -23,6 +23,8 @@ impl Node {
         self.note(|| Input::Utc(now, utc));
         let before = self.calendar;
         self.calendar.set(now, utc);
+        let step = self.calendar.own.saturating_sub(before.own);
+        self.clocks.follow_drift(step, now, &self.config);
         if !self.clocks.is_empty() {
             self.vote_on_calendar(now, before);
             if before.own.abs_diff(self.calendar.own) > CALENDARS_AGREE {

@@ -8,6 +8,7 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -59,6 +60,8 @@ pub(super) struct Clocks {
     others: SortedMap<NodeId, Other>,
     /// When to drop the votes of robots that are gone.
     next_sweep: Time,
+    /// When this node's own calendar was last set.
+    set_at: Time,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -96,6 +99,23 @@ fn agree(one: i64, other: i64) -> bool {
 impl Clocks {
     pub(super) fn is_empty(&self) -> bool {
         self.others.is_empty()
+    }
+
+    /// This node's own calendar was set, and is `step` microseconds further ahead of its clock.
+    ///
+    /// If the clock's drift since a reading explains the step, that calendar has made it too. Otherwise old readings would come to
+    /// outvote a calendar that is right.
+    pub(super) fn follow_drift(&mut self, step: i64, now: Time, config: &Config) {
+        let (set_at, size) = (core::mem::replace(&mut self.set_at, now), step.unsigned_abs());
+        let is_explained = |other: &&mut Other| {
+            let elapsed = now.since(set_at.max(other.heard));
+            Duration::from_micros(size) <= elapsed.mul_f64(2.0 * config.lease.drift())
+        };
+        for other in self.others.values_mut().filter(is_explained) {
+            for ahead in [&mut other.ahead, &mut other.counted].into_iter().flatten() {
+                *ahead = ahead.saturating_add(step);
+            }
+        }
     }
 
     /// The calendar of `from` has shown `shown`, after this node `asked` if it did. A calendar that is new counts as
@@ -197,8 +217,6 @@ impl Clocks {
 
 #[cfg(test)]
 mod tests {
-    use core::time::Duration;
-
     use super::*;
 
     const NOW: Time = Time::from_secs(1_000);

@@ -6,7 +6,7 @@ use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Grant, Kind, Resource, Slot, check_name, find};
+use super::{Grant, Kind, Resource, Slot, Stamp, check_name, find};
 use crate::ids::NodeId;
 use crate::task::Priority;
 use crate::time::Time;
@@ -69,6 +69,17 @@ pub(crate) struct Request {
     /// An offer must have a higher epoch than this.
     pub(crate) floor: u64,
     pub(crate) stage: Stage,
+}
+
+impl Request {
+    /// When the sender began to wait, or to hold.
+    pub(crate) fn began(&self) -> Stamp {
+        let age = crate::time::micros(self.age);
+        Stamp {
+            boot: self.ticket.boot,
+            at: Time::from_micros(self.sent.as_micros().saturating_sub(age)),
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]

@@ -24,6 +24,8 @@ pub(crate) struct Occupant<'a> {
     pub(super) slots: u64,
     /// Whether it has reported that it is inside.
     pub(super) stands: bool,
+    /// The stamp of its latest report.
+    pub(super) reported: Stamp,
     /// Since when it has been there without a lease.
     pub(crate) lapsed: Option<Time>,
     /// Whether nobody knows when it will leave.
@@ -60,6 +62,7 @@ impl Occupancy {
                 resource,
                 slots: mark.slots,
                 stands: mark.stands,
+                reported: presence.reported(),
                 lapsed: None,
                 is_stuck: false,
             })

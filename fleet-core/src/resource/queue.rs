@@ -263,7 +263,9 @@ impl Queue {
         let mut offers = Vec::new();
         for (key, entry) in waiting(&mut self.entries) {
             let robot = entry.request.watched.is_none().then_some(key.0);
-            if !entry.passes(&free, robot, now)
+            let is_in_doubt = |(need, robot)| free.may_have_left(need, robot, entry.request.began());
+            if !entry.need().zip(robot).is_some_and(is_in_doubt)
+                && !entry.passes(&free, robot, now)
                 && let Some(slots) = entry.need().and_then(|need| free.take(need, robot))
             {
                 self.epoch = self.epoch.max(highest).max(entry.request.floor).saturating_add(1);

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Kind, Need, Occupant, Resource, Slot};
+use super::{Kind, Need, Occupant, Resource, Slot, Stamp};
 use crate::ids::NodeId;
 use crate::sorted::SortedMap;
 
@@ -13,6 +13,8 @@ struct Row<'a> {
     /// One bit for each slot that is not leased, offered or reserved.
     open: u64,
     occupants: Vec<Occupant<'a>>,
+    /// Whether an earlier request of this pass has found no slot.
+    is_awaited: bool,
 }
 
 impl<'a> Vacancies<'a> {
@@ -21,6 +23,7 @@ impl<'a> Vacancies<'a> {
             resource,
             open: all_slots(resource),
             occupants: Vec::new(),
+            is_awaited: false,
         };
         let mut rows: SortedMap<_, _> = resources.iter().map(|it| (it.name.as_str(), row(it))).collect();
         for occupant in occupants {
@@ -34,6 +37,15 @@ impl<'a> Vacancies<'a> {
     /// Whether `robot` could get a slot. A watched robot is `None`: no body is known to be its own.
     pub(super) fn has(&self, name: &str, robot: Option<NodeId>) -> bool {
         self.0.get(name).is_some_and(|row| row.slot_for(robot).is_some())
+    }
+
+    /// Whether `robot`, which asks `since` then, may have left a resource of `need` that an earlier request waits for.
+    ///
+    /// A robot gets the place that it stands in before all others. So its report must be as new as its request.
+    pub(super) fn may_have_left(&self, need: &Need, robot: NodeId, since: Stamp) -> bool {
+        let rows = need.names().iter().filter_map(|name| self.0.get(name.as_str()));
+        let mut occupants = rows.filter(|row| row.is_awaited).flat_map(|row| &row.occupants);
+        occupants.any(|it| it.robot == robot && !it.is_stuck && it.reported < since)
     }
 
     pub(super) fn remove(&mut self, slot: &Slot) {
@@ -72,8 +84,11 @@ impl<'a> Vacancies<'a> {
     }
 
     fn take_one(&mut self, name: &str, robot: Option<NodeId>) -> Option<Slot> {
+        let row = self.0.get_mut(name)?;
+        let number = row.slot_for(robot);
+        row.is_awaited |= number.is_none();
         let slot = Slot {
-            number: self.0.get(name)?.slot_for(robot)?,
+            number: number?,
             resource: name.into(),
         };
         self.remove(&slot);
@@ -156,6 +171,7 @@ mod tests {
             resource: "charger",
             slots: 1,
             stands: false,
+            reported: Stamp::default(),
             lapsed: None,
             is_stuck: false,
         };
@@ -178,6 +194,7 @@ mod tests {
             resource: "zone",
             slots: 0b10,
             stands: true,
+            reported: Stamp::default(),
             lapsed: None,
             is_stuck: false,
         };

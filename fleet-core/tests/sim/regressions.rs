@@ -1,9 +1,11 @@
 //! Faults that storms have found, each as a small [`Script`]. A comment says what breaks without the fix.
 
-use fleet_core::Priority;
 use fleet_core::Strategy::{Centralized, Distributed};
+use fleet_core::ledger::LeaseTerms;
 use fleet_core::message::Drain;
+use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::{Direction, Slip, Wish};
+use fleet_core::{Ability, Assurance, Point, Priority, UtcTime};
 
 use crate::sim::script::{Script, W1, W2, W3, robot, secs, task};
 
@@ -197,5 +199,58 @@ fn processes_that_doubt_each_other_do_not_flood_the_network() {
         .slip(12.0, 1, successor(CALENDAR, 38.0))
         .cut(12.0, 7.5, &[W1], Direction::In)
         .task(115.0, 1, &[(0.0, 0.0, 1.0)])
+        .keeps_the_promises();
+}
+
+/// L1: the robot's slow clock carries the witnesses' last readings away from its own calendar, which is right. It follows
+/// the readings, and thinks that it has time for task 2 before task 1 is released.
+#[test]
+fn a_slow_clock_does_not_make_a_robot_give_up_a_right_calendar() {
+    Script::new(Centralized, &[W1, W2, W3])
+        .joining()
+        .config(|config| config.lease = LeaseTerms::new(secs(5.0), 0.1).unwrap())
+        .robot(1, (0.0, 0.0), 1.0)
+        .clock(1, -100_000)
+        // Only a node whose clock is wrong has its calendar set.
+        .clock(W1, 1)
+        .cut(5.0, 50.0, &[1], Direction::Both)
+        .task(50.0, 1, &[(0.0, 0.0, 1.0)])
+        .with(|spec| (spec.priority, spec.release) = (Priority::Critical, Some(UtcTime::from_secs(80))))
+        .task(50.0, 2, &[(0.0, 0.0, 26.5)])
+        .keeps_the_promises();
+}
+
+/// L5: robot 1 begins the task by the grant of W3 alone, and the others open it again when robot 2 is lost. Without W2 no
+/// majority ever refuses robot 1, and robot 3 leaves the open task to it.
+#[test]
+fn a_best_effort_task_that_no_majority_ever_granted_is_not_kept_against_the_ledger() {
+    Script::new(Distributed, &[W1, W2, W3])
+        .robot(1, (1.0, 0.0), 1.0)
+        .robot(2, (0.0, 0.0), 1.0)
+        .robot(3, (25.0, 0.0), 1.0)
+        .task(3.0, 1, &[(0.0, 0.0, 200.0)])
+        .with(|spec| spec.assurance = Assurance::BestEffort)
+        .crash(0.0, 3, 60.0)
+        .cut(3.15, 47.0, &[W3, 1], Direction::Both)
+        .kill(20.0, 2)
+        .kill(40.0, W2)
+        .keeps_the_promises();
+}
+
+/// R4: robot 1 leaves the zone and asks for it again. Its request overtakes its report, so the leader thinks that it is still
+/// inside, and serves it before robot 2.
+#[test]
+fn a_robot_that_has_just_left_a_zone_does_not_get_it_back_out_of_turn() {
+    let mut zone = Resource::new("zone", Kind::Zone);
+    zone.regions = vec![Region::between(Point::new(2.0, -20.0), Point::new(8.0, 20.0))];
+    let only = |number| [Ability::of_robot(robot(number))].into();
+    Script::new(Centralized, &[W1])
+        .config(|config| config.resources = vec![zone])
+        .robot(1, (0.0, 0.0), 1.0)
+        .robot(2, (0.0, 5.0), 1.0)
+        .task(0.0, 1, &[(5.0, 0.0, 140.0), (9.0, 0.0, 0.0), (5.0, 0.0, 1.0)])
+        .with(|spec| spec.needs = only(1))
+        .task(20.0, 2, &[(5.0, 5.0, 1.0)])
+        .with(|spec| spec.needs = only(2))
         .keeps_the_promises();
 }

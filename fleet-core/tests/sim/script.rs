@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::sim::{
-    Astray, Command, Direction, Faults, Incident, Mishap, Partition, Scale, Slip, Storm, Topology, Trouble,
-    Wish,
+    Astray, Clock, Command, Direction, Faults, Incident, Mishap, Partition, Scale, Slip, Storm, Topology,
+    Trouble, Wish,
 };
 use fleet_core::{
     Config, NodeId, Place, Robot, RobotId, RobotSpec, Stop, Strategy, Task, TaskId, TaskSpec, Time,
@@ -109,6 +109,16 @@ impl Script {
         self
     }
 
+    /// The clock of the node is too fast by so many millionths.
+    pub(super) fn clock(mut self, node: u128, ppm: i32) -> Self {
+        let clock = Clock {
+            ppm,
+            ..Clock::default()
+        };
+        self.0.storm.clocks.insert(NodeId::from_u128(node), clock);
+        self
+    }
+
     pub(super) fn network(mut self, change: impl FnOnce(&mut Faults)) -> Self {
         change(&mut self.0.storm.faults);
         self
@@ -133,6 +143,12 @@ impl Script {
     /// The node is down for `span`, and keeps its journal.
     pub(super) fn crash(self, at: f64, node: u128, span: f64) -> Self {
         let (restart, memory) = (Some(secs(span)), true);
+        self.trouble(at, node, Trouble::Crash { restart, memory })
+    }
+
+    /// The node never returns.
+    pub(super) fn kill(self, at: f64, node: u128) -> Self {
+        let (restart, memory) = (None, true);
         self.trouble(at, node, Trouble::Crash { restart, memory })
     }
 

@@ -94,15 +94,7 @@ impl Occupants {
 
     /// Whether the bodies leave room for the `grant` that `request` claims or renews.
     pub(super) fn admits(&mut self, from: NodeId, request: &Request, grant: &Grant, config: &Config) -> bool {
-        let began = request
-            .sent
-            .as_micros()
-            .saturating_sub(crate::time::micros(request.age));
-        let since = Stamp {
-            boot: request.ticket.boot,
-            at: Time::from_micros(began),
-        };
-        let asker = request.watched.is_none().then_some((from, since));
+        let asker = request.watched.is_none().then_some((from, request.began()));
         // A majority has made room for a holder already.
         let is_holder = matches!(request.stage, Stage::Holding(_));
         let is_holder = is_holder || planted::is(Bug::TrustOffers);

@@ -1,11 +1,12 @@
 //! A robot tells the witnesses which resources its body stands in, and which it may enter.
 
+use super::claim::Claim;
 use super::requests::Requests;
 use super::send::send_presence;
 use crate::context::Context;
 use crate::node::robot::RobotRole;
 use crate::place::Place;
-use crate::resource::{self, Position, PresenceMessage, Stall, Stamp};
+use crate::resource::{self, Position, PresenceMessage, Purpose, Stall, Stamp};
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
@@ -20,6 +21,7 @@ pub(super) struct Reporter {
     /// Where a drive out of a resource has failed, until the body is elsewhere.
     pub(super) failed_at: Option<Place>,
     told: Position,
+    told_at: Time,
     /// No question is answered before this time.
     quiet_until: Time,
     /// When the report is repeated. `None` while the robot is outside, and free to move.
@@ -52,7 +54,10 @@ impl Reporter {
     ) {
         let (now, here) = (cx.now.time, robot.state().pose().place);
         self.failed_at.take_if(|place| !resource::is_near(*place, here));
-        let is_due = self.next.is_some_and(|next| next <= now);
+        // The leader serves a robot that is inside a resource out of turn, but only by a report from the time of its request.
+        let waits_since = requests.get(&Purpose::Way).and_then(Claim::waits_since);
+        let asks_anew = waits_since.is_some_and(|since| since > self.told_at);
+        let is_due = self.next.is_some_and(|next| next <= now || asks_anew);
         if self.has_pose.is_none() && !is_due {
             return;
         }
@@ -61,7 +66,7 @@ impl Reporter {
             return;
         }
         self.next = (position != Position::default()).then(|| now + cx.config.heartbeat);
-        (self.told, self.quiet_until) = (position.clone(), now + cx.config.retry);
+        (self.told, self.told_at, self.quiet_until) = (position.clone(), now, now + cx.config.retry);
         let boot = requests.boot(robot.boot());
         let report = PresenceMessage::Report(Stamp { boot, at: now }, position);
         for witness in cx.config.quorum().all().iter().filter(|_| may_send) {

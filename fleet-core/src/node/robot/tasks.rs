@@ -320,11 +320,18 @@ impl Tasks {
         })
     }
 
-    /// The best-effort tasks whose lease ran out long ago and that a witness has passed on, each with its barrier. While
+    /// The best-effort tasks that have had no lease for long and that a witness has passed on, each with its barrier. While
     /// another witness is silent, no majority may ever refuse them, and other robots would wait for this one.
     pub(super) fn passed_on(&self, now: Time, config: &Config) -> Vec<(TaskId, Epoch)> {
         let passed_on = |(task, lease): (TaskId, &Lease)| {
-            let is_old = lease.until()? + config.suspicion <= now;
+            // On the small side of a split, a robot begins such a task by the grant of one witness.
+            let begun = self
+                .get(task)
+                .filter(|held| held.has_begun() && !held.is_exclusive());
+            let until = lease
+                .until()
+                .or(begun.map(|held| held.taken + config.lease.length()));
+            let is_old = until? + config.suspicion <= now;
             (is_old && lease.is_barred()).then_some((task, lease.barrier()?))
         };
         self.claimant.leases().filter_map(passed_on).collect()

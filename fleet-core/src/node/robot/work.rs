@@ -324,7 +324,8 @@ impl Work {
             self.withdraw_claim(task, StopReason::Revoked, barrier, cx);
         }
         for (task, barrier) in self.tasks.passed_on(now, config) {
-            if self.motion.task() != Some(task) {
+            // The work in hand goes on for as long as the network is split.
+            if self.motion.task() != Some(task) || self.tasks.claimant().is_before_majority(task) {
                 self.not_granted(task, Refusal::Stale(barrier), cx);
             }
         }
