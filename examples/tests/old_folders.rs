@@ -83,6 +83,7 @@ fn one_program_can_depend_on_all_old_folders() {
             root().join(old)
         );
     }
+    // As a program that was written before the patch for TCP links.
     let fix = root().join("fleet-zenoh/link-tls");
     manifest += &format!("[patch.crates-io]\nzenoh-link-tls = {{ path = {fix:?} }}\n");
     fs::write(user.join("Cargo.toml"), manifest).unwrap();

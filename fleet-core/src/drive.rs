@@ -312,6 +312,9 @@ impl<T: Transport, S: Storage> Driver<T, S> {
             journal.count_from(*boot);
             return self.write_anew();
         }
+        if self.failing.is_some() {
+            return; // the next step writes the whole memory, with this entry
+        }
         self.unsynced = true;
         let taken = match journal.append(&entry.encode()) {
             // There is no room before what was taken is written, or before what is out of date is dropped.

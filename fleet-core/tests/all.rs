@@ -37,6 +37,7 @@ mod precedence;
 mod replan;
 mod resources;
 mod roadmap;
+mod room;
 mod routes;
 mod schedule;
 mod search;

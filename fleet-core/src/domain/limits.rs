@@ -3,6 +3,7 @@
 //! The limits are far above any real fleet, and far below what would overflow the arithmetic. Times are kept in
 //! microseconds in an `i64`, loads in millionths in an `i64`, and distances in an `f64`.
 
+use alloc::string::String;
 use core::time::Duration;
 
 /// Most stops of one task.
@@ -56,3 +57,11 @@ pub const SERVICE: Duration = Duration::from_secs(30 * 24 * 3600);
 pub const UTC_MICROS: i64 = 3_200_000_000_000_000_000;
 /// Most witnesses of one fleet.
 pub const WITNESSES: usize = 64;
+
+/// The whole characters in the first `bytes` of `text`.
+pub(crate) fn shortened_to(mut text: String, bytes: usize) -> String {
+    let most = text.len().min(bytes);
+    let end = (0..=most).rev().find(|end| text.is_char_boundary(*end));
+    text.truncate(end.unwrap_or(0));
+    text
+}

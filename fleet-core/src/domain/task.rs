@@ -456,6 +456,10 @@ impl Task {
         self.1.is_some()
     }
 
+    pub(crate) fn details(&self) -> Option<&Details> {
+        self.1.as_deref()
+    }
+
     /// Leaves what an earlier build knows of the task.
     pub(crate) fn drop_details(&mut self) {
         self.1 = None;

@@ -7,8 +7,8 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::Entry;
 use super::commitment::{Commitment, Key};
+use super::{Entry, sizes};
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::sorted::SortedMap;
 use crate::time::{Time, UtcTime};
@@ -40,6 +40,8 @@ pub(crate) struct Commitments {
     leaving: VecDeque<(Time, Key)>,
     /// The witnesses that ask for their memory: under which restart count, and since when.
     recovering: SortedMap<NodeId, (u32, Time)>,
+    /// Of all of them, in the journal.
+    bytes: usize,
 }
 
 impl Open {
@@ -66,6 +68,10 @@ impl Commitments {
 
     pub(crate) fn len(&self) -> usize {
         self.open.len() + self.over.len()
+    }
+
+    pub(crate) const fn bytes(&self) -> usize {
+        self.bytes
     }
 
     pub(crate) fn get(&self, key: Key) -> Option<&Commitment> {
@@ -108,6 +114,7 @@ impl Commitments {
         if !joined.join(other) && known.is_some() {
             return None;
         }
+        self.bytes = self.bytes + sizes::of_entry(&joined) - known.map_or(0, sizes::of_entry);
         if joined.is_over() {
             self.open.remove(&key);
             if self.over.insert(key, joined.clone()).is_none() {
@@ -145,8 +152,8 @@ impl Commitments {
         for (_, key) in due {
             if self.over.get(&key).is_some_and(&is_needed) {
                 self.leaving.push_back((now, key));
-            } else {
-                self.over.remove(&key);
+            } else if let Some(over) = self.over.remove(&key) {
+                self.bytes -= sizes::of_entry(&over);
             }
         }
     }

@@ -30,7 +30,8 @@ pub enum Entry {
         /// People's latest order for the task.
         order: Order,
     },
-    /// The witness has granted an epoch to a robot, or promised it to a node that decides on the task.
+    /// The witness has granted an epoch to a robot, or promised it to a node that decides on the task. After
+    /// [`Buried`](Entry::Buried), and with epoch zero, it holds a digest of the task in `to`.
     Promise {
         /// The task that the epoch is for.
         task: TaskId,
@@ -104,6 +105,7 @@ impl Entry {
     pub(crate) fn is_final(&self) -> bool {
         match self {
             Entry::Record(record) => record.state.settled,
+            Entry::Promise { epoch, lease, .. } => *epoch == Epoch::ZERO && !lease, // the digest of an ended task
             Entry::Buried { .. } | Entry::Drain { .. } | Entry::Halt(_) | Entry::Commitment(_) => true,
             _ => false,
         }

@@ -1,6 +1,6 @@
 //! Tasks that have ended.
 //!
-//! A witness forgets an ended task in three steps. After `keep` its content goes, and a tombstone stays. After
+//! A witness forgets an ended task in three steps. After `keep` its content goes, and a tombstone with its digest stays. After
 //! `remember`, and when every other witness was seen to have the same open tasks since, no witness takes the task for
 //! open any more. After another `remember`, in which the last frames from before have arrived or never will, the
 //! tombstone goes. A task that open tasks come after is kept.
@@ -18,7 +18,7 @@ impl Witness {
         }
         if self.ledger.get(task).is_some() {
             self.change(task, now, |record| record.state.join(state));
-        } else if self.ledger.state(task).is_none() && self.ledger.len() < self.rules.tasks {
+        } else if self.ledger.state(task).is_none() && self.has_room() {
             self.leave_tombstone(task, state.clone(), now);
             self.log.push_back(task);
             self.changed(task, None, state.clone());
@@ -79,10 +79,7 @@ impl Witness {
     }
 
     fn pop_ended(&mut self, now: Time) -> Option<(Time, TaskId)> {
-        let due = self
-            .ended
-            .front()
-            .is_some_and(|(at, _)| *at + self.rules.keep <= now);
+        let due = self.ended.front().is_some_and(|(at, _)| *at + self.keep() <= now);
         due.then(|| self.ended.pop_front()).flatten()
     }
 }

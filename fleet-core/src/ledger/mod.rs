@@ -52,10 +52,13 @@ mod peers;
 mod pending;
 mod records;
 mod recovery;
+mod room;
 mod ruling;
+mod sizes;
 mod step;
 mod store;
 mod sync;
+mod tombstone;
 mod witness;
 
 pub use claimant::{Claimant, Lease};

@@ -294,8 +294,7 @@ impl Witness {
     pub(super) fn join_from(&mut self, floor: Epoch, other: &TaskRecord, now: Time) {
         let task = other.task.id();
         let Some(known) = self.ledger.get(task) else {
-            let room = self.ledger.len() < self.rules.tasks;
-            if self.ledger.state(task).is_none() && room {
+            if self.ledger.state(task).is_none() && self.has_room() {
                 self.insert(other.clone(), now);
                 self.stir(task, now, false);
             }

@@ -59,7 +59,7 @@ impl Witness {
         let pending = self.pending.values().map(|pending| pending.next).min();
         let rulings = self.rulings.values().map(|ruling| ruling.next).min();
         let owed = self.owed.values().map(|owed| owed.at).min();
-        let ended = self.ended.front().map(|(at, _)| *at + self.rules.keep);
+        let ended = self.ended.front().map(|(at, _)| *at + self.keep());
         let tombstones = self
             .tombstones
             .front()

@@ -1,8 +1,11 @@
 //! All that a witness knows of all tasks.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::digest::{Differences, Sums};
+use super::sizes;
+use super::tombstone::{TaskDigest, Tombstone};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
 use crate::message::Scope;
@@ -70,13 +73,8 @@ pub struct Known {
     pub promise: Promise,
     /// When it was settled here.
     pub(super) ended: Option<Time>,
-}
-
-/// What is left of a task that ended a while ago.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Tombstone {
-    pub(super) state: TaskState,
-    pub(super) ended: Time,
+    /// The bytes of the task in the journal.
+    bytes: usize,
 }
 
 /// All that a witness knows of tasks. Of a task that ended long ago, only the end is kept.
@@ -95,6 +93,8 @@ pub struct Ledger {
     /// For the tasks that are not settled: the robots that were granted them and have not given them back, each with its
     /// latest epoch.
     takers: SortedMap<TaskId, SortedMap<NodeId, Epoch>>,
+    /// The sum of [`bytes_of`](Self::bytes_of) all tasks.
+    bytes: usize,
 }
 
 impl Ledger {
@@ -129,6 +129,25 @@ impl Ledger {
         self.tombstones.len()
     }
 
+    /// The bytes that all tasks take in the journal, or will take by their ends.
+    pub(super) const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    fn bytes_of(&self, task: TaskId) -> usize {
+        let Some(Known { record, bytes, .. }) = self.get(task) else {
+            return self.state(task).map_or(0, sizes::of_state);
+        };
+        let results: usize = self.results(task).iter().map(StopResult::size_bound).sum();
+        let reserve = sizes::reserve(&record.task) * usize::from(!record.state.settled);
+        bytes + sizes::of_state(&record.state) + results + reserve
+    }
+
+    /// Whether `task` is the one that ended a while ago under its id. `None` if the witness cannot tell.
+    pub(crate) fn has_ended_as(&self, task: &Task) -> Option<bool> {
+        Some(self.tombstones.get(&task.id())?.digest?.matches(task))
+    }
+
     /// Whether `task` is live, and came through an earlier build that dropped its actions.
     pub(super) fn lacks_actions(&self, task: TaskId) -> bool {
         let record = self.get(task).map(|known| &known.record);
@@ -141,9 +160,11 @@ impl Ledger {
 
     /// Keeps the result of a stop of a known task. Returns whether it is new.
     pub(super) fn join_result(&mut self, result: &StopResult) -> bool {
-        let known = self.known.get(&result.task());
+        let (task, known) = (result.task(), self.known.get(&result.task()));
         known.is_some_and(|known| result.stop() < known.record.task.stops().len())
-            && self.results.entry(result.task()).or_default().join(result)
+            && self.note(task, |ledger| {
+                ledger.results.entry(task).or_default().join(result)
+            })
     }
 
     /// A record, the first of its task or one with another content.
@@ -153,6 +174,7 @@ impl Ledger {
         self.note(task, |ledger| {
             let ended = record.state.settled.then_some(now);
             let known = Known {
+                bytes: sizes::of_entry(&record.task),
                 record,
                 promise,
                 ended,
@@ -172,7 +194,11 @@ impl Ledger {
             let Some(known) = ledger.known.get_mut(&task) else {
                 return false;
             };
+            let content = Arc::as_ptr(&known.record.task);
             let changed = change(&mut known.record);
+            if Arc::as_ptr(&known.record.task) != content {
+                known.bytes = sizes::of_entry(&known.record.task);
+            }
             if known.record.state.settled {
                 known.ended.get_or_insert(now);
             }
@@ -180,15 +206,16 @@ impl Ledger {
         })
     }
 
-    /// Makes a change to `task`, and keeps the sums and what live tasks wait for up to date.
+    /// Makes a change to `task`, and keeps the sums, the bytes and what live tasks wait for up to date.
     fn note<T>(&mut self, task: TaskId, change: impl FnOnce(&mut Self) -> T) -> T {
         let had_ended = self.has_ended(task);
         let live = |ledger: &Self| {
             let record = ledger.known.get(&task).map(|known| &known.record);
             record.filter(|record| !record.state.settled).cloned()
         };
-        let before = live(self);
+        let (before, bytes) = (live(self), self.bytes_of(task));
         let result = change(self);
+        self.bytes = self.bytes + self.bytes_of(task) - bytes;
         let after = live(self);
         if before != after {
             before.iter().for_each(|record| self.need(&record.task, false));
@@ -273,17 +300,23 @@ impl Ledger {
         self.sums.tasks(scope).filter_map(record)
     }
 
-    /// Keeps of a task only how it ended. `state` must be settled.
+    /// Keeps of a task only how it ended, and its digest if the content was there. `state` must be settled.
     pub(super) fn leave_tombstone(&mut self, task: TaskId, state: TaskState, now: Time) {
-        self.results.remove(&task);
         self.note(task, |ledger| {
-            let ended = ledger.known.remove(&task).and_then(|known| known.ended);
-            let ended = ended.unwrap_or(now);
-            ledger
-                .tombstones
-                .entry(task)
-                .or_insert(Tombstone { state, ended });
+            ledger.results.remove(&task);
+            let known = ledger.known.remove(&task);
+            let ended = known.as_ref().and_then(|known| known.ended).unwrap_or(now);
+            let digest = known.map(|known| TaskDigest::of(&known.record.task));
+            let tombstone = Tombstone { state, ended, digest };
+            ledger.tombstones.entry(task).or_insert(tombstone);
         });
+    }
+
+    /// Gives the tombstone of `task`, if there is one, the digest that the journal has.
+    pub(super) fn restore_digest(&mut self, task: TaskId, digest: TaskDigest) {
+        if let Some(tombstone) = self.tombstones.get_mut(&task) {
+            tombstone.digest = Some(digest);
+        }
     }
 
     pub(super) fn forget(&mut self, task: TaskId) {

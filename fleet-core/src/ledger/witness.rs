@@ -8,6 +8,7 @@ use super::pending::PendingQuorum;
 use super::recovery::Recovery;
 use super::ruling::{Owed, Ruling};
 use super::store::{Ledger, Promise};
+use super::tombstone::TaskDigest;
 use super::{Entry, LeaseTerms};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
@@ -121,6 +122,8 @@ pub struct Witness {
     pub(super) born: Option<Time>,
     /// The most bytes of a frame.
     pub(super) frame: usize,
+    /// The bytes that share the room for tasks with the ledger.
+    pub(super) bytes_beside: usize,
     out: VecDeque<Effect>,
 }
 
@@ -158,6 +161,7 @@ impl Witness {
             changed_at: Time::ZERO,
             born: None,
             frame: usize::MAX,
+            bytes_beside: 0,
             out: VecDeque::new(),
         };
         let mut entries = entries.into_iter().peekable();
@@ -189,6 +193,8 @@ impl Witness {
                 }
                 if lease {
                     self.ledger.note_grant(task, to, epoch);
+                } else if epoch == Epoch::ZERO {
+                    self.ledger.restore_digest(task, TaskDigest::read(to));
                 }
             }
             Entry::Buried { task, state } => self.ledger.leave_tombstone(task, state, Time::ZERO),
@@ -208,9 +214,10 @@ impl Witness {
 
     /// Returns all that the witness must remember, as the entries of a new journal.
     pub fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        let tombstones = self.ledger.tombstones().map(|(task, tombstone)| Entry::Buried {
-            task,
-            state: tombstone.state.clone(),
+        let tombstones = self.ledger.tombstones().flat_map(|(task, tombstone)| {
+            let state = tombstone.state.clone();
+            let digest = tombstone.digest.map(|digest| digest.entry(task));
+            [Entry::Buried { task, state }].into_iter().chain(digest)
         });
         let records = self.ledger.iter().flat_map(|(task, known)| {
             let Promise { epoch, to, owner, .. } = known.promise;

@@ -29,6 +29,12 @@ impl Node {
         Ok(())
     }
 
+    /// Returns the share of this witness's room for tasks that is taken: by their number, or by their bytes in the journal.
+    /// From 1 on, it refuses new tasks. `None` if this node is no witness.
+    pub fn fullness(&self) -> Option<f64> {
+        Some(self.coordinator.as_ref()?.witness().fullness())
+    }
+
     /// Cancels a task, at any witness. Returns `false` if the task had ended already.
     ///
     /// The task ends as soon as a majority of the witnesses agrees, even if its robot does not answer. If the robot has

@@ -128,8 +128,13 @@ impl Task {
         if self.2 == other.2 {
             return self.0 == other.0;
         }
+        self.fixed_fields() == other.fixed_fields()
+    }
+
+    /// The plain fields, with defaults in those that people may change.
+    pub(crate) fn fixed_fields(&self) -> TaskSpec {
         let blank = TaskChange::new().priority(Priority::default()).robot(None);
         let blank = blank.release(None).due(None).deadline(None);
-        blank.set_in(self.0.clone()) == blank.set_in(other.0.clone())
+        blank.set_in(self.0.clone())
     }
 }

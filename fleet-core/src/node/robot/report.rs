@@ -61,12 +61,5 @@ pub enum ReportError {
 
 /// At most [`limits::NOTE_BYTES`] of it: it is repeated with every heartbeat until it is noted.
 pub(super) fn shortened(reason: String) -> String {
-    shortened_to(reason, limits::NOTE_BYTES)
-}
-
-pub(super) fn shortened_to(mut reason: String, bytes: usize) -> String {
-    let most = reason.len().min(bytes);
-    let end = (0..=most).rev().find(|end| reason.is_char_boundary(*end));
-    reason.truncate(end.unwrap_or(0));
-    reason
+    limits::shortened_to(reason, limits::NOTE_BYTES)
 }

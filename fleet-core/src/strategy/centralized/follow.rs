@@ -10,7 +10,8 @@ use super::{Coordinator, Decision};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
-use crate::ledger::{Effect, Phase, TaskState};
+use crate::ledger::{Commitment, Effect, Phase, TaskState};
+use crate::limits::shortened_to;
 use crate::message::{Forfeit, Message};
 use crate::output::{Event, Reopened};
 use crate::sorted::SortedSet;
@@ -20,6 +21,9 @@ impl Coordinator {
     /// Does what the ledger wants done, and makes the decisions that are due, until there is nothing more. Called at
     /// the end of every call from outside.
     pub(super) fn catch_up(&mut self, cx: &mut Context<'_>) {
+        self.facts
+            .witness
+            .set_bytes_beside(self.facts.commitments.bytes());
         loop {
             if let Some(news) = self.market.poll() {
                 self.follow_up(news, cx);
@@ -199,6 +203,9 @@ impl Coordinator {
         self.market.take_back(task, facts, cx);
         if state.failures >= cx.config.attempts && facts.leading {
             let reason = match why {
+                Some(Reopened::Failed(reason)) if facts.witness.is_crowded() => {
+                    shortened_to(reason, Commitment::REASON)
+                }
                 Some(Reopened::Failed(reason)) => reason,
                 _ => format!("failed {} times", state.failures),
             };

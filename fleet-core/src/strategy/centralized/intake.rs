@@ -53,6 +53,16 @@ pub enum SubmitError {
     /// The task needs the ability of an action that none of its stops has: see [`Task::lacks_actions`].
     #[error("needs: names {0}, but no stop has that action: name the action at its stop")]
     Action(Ability),
+    /// The tasks that this witness keeps take this many bytes, which is all the room that its journal has for them. Tasks
+    /// that end give most of their room back.
+    #[error("no room: the stored tasks fill the {} MiB that a journal has for them; cancel some, or wait until they end. If most have ended, lower `remember`", .0 >> 20)]
+    NoRoom(usize),
+    /// A task with this id has ended, and this witness does not know whether it was the same one: it has learnt only the end
+    /// from the others, or an earlier build has dropped the content.
+    #[error(
+        "id: a task called {0} has ended, and its content is no longer known: if this one is new, take another id"
+    )]
+    Ended(TaskId),
 }
 
 impl Coordinator {
@@ -83,7 +93,11 @@ impl Coordinator {
             return Ok(());
         }
         if facts.witness.ledger().state(id).is_some() {
-            return Ok(()); // it ended long ago
+            return match facts.witness.ledger().has_ended_as(&task) {
+                Some(true) => Ok(()),
+                Some(false) => Err(SubmitError::OtherContent(id)),
+                None => Err(SubmitError::Ended(id)),
+            };
         }
         facts.check(&task, cx)?;
         self.facts.witness.submit(Arc::new(task), cx.now.utc, cx.now.time);
@@ -163,6 +177,9 @@ impl Facts {
         let kept = self.witness.ledger().len();
         if kept >= cx.config.limits.tasks {
             return Err(SubmitError::Full(kept));
+        }
+        if let Some(limit) = self.witness.reached_limit() {
+            return Err(SubmitError::NoRoom(limit));
         }
         for (k, stop) in task.stops().iter().enumerate() {
             cx.travel

@@ -146,6 +146,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
             },
         ),
         ("disk", with(Effect::Drain, low("MB free", 500.0, 4.0, 4.0))),
+        ("journal", high("% of the room for tasks", 90.0, Some(99.0), 2.0)),
         ("network", high("ms round trip", 250.0, None, 50.0)),
         ("battery", low("%", 20.0, 5.0, 2.0)),
         ("clock", high("s jump", 1.0, None, 0.0)),

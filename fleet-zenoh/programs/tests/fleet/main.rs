@@ -46,6 +46,7 @@ mod recorded;
 mod relay;
 mod reports;
 mod resources;
+mod room;
 mod ros2;
 mod rounds;
 mod safety;

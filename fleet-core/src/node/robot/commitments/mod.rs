@@ -11,7 +11,6 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::report::shortened_to;
 use super::tasks::{Held, Tasks};
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -430,7 +429,7 @@ impl Commitments {
         let has_acted = own.stage != Stage::NotBegun;
         let is_untouched = own.is_untouched && !has_acted && own.commitment.stops_done() == 0;
         let why = match why {
-            News::Failed(reason) => News::Failed(shortened_to(reason, Commitment::REASON)),
+            News::Failed(reason) => News::Failed(crate::limits::shortened_to(reason, Commitment::REASON)),
             why => why,
         };
         self.change(index, here, cx, |report| {

@@ -84,8 +84,12 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
     };
     let battery = node.body().and_then(|robot| robot.battery());
     let battery = battery.map(|battery| Status::measured("battery", 100.0 * battery.level()));
+    let journal = node
+        .fullness()
+        .map(|share| Status::measured("journal", 100.0 * share));
     [membership, network]
         .into_iter()
+        .chain(journal)
         .chain(battery)
         .chain(bandwidth(node))
         .collect()
