@@ -311,6 +311,14 @@ pub enum Outside {
         "a robot and a coordinator both have the number {0}: give the coordinator a number that no robot has"
     )]
     SameNumber(NodeId),
+    /// The journal of this witness is a [copy](crate::Node::copied), and no witness with a memory of its own is heard. If
+    /// there is none any more, a person must decide to go on from the copies.
+    #[error("the journal is a copy, and no witness with a memory of its own answers")]
+    Copy,
+    /// This witness has no memory, and that other one has only a [copy](Outside::Copy). To begin an empty fleet would
+    /// lose what the copy holds.
+    #[error("this witness has no memory, and the journal of {0} is a copy")]
+    BesideCopy(NodeId),
 }
 
 impl Outside {

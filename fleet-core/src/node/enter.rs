@@ -12,7 +12,7 @@ use crate::agreement;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
 use crate::ledger::Entry;
-use crate::message::{Admission, Introduction, Message};
+use crate::message::{Admission, Between, Introduction, Message};
 use crate::output::{Event, Outside};
 use crate::planted::{self, Bug};
 use crate::regime::Regime;
@@ -62,8 +62,12 @@ impl Node {
     /// Tells the node that its journal is a copy, or was restored from a backup. Call this after
     /// [`joining`](Self::joining).
     ///
-    /// The process with the other journal may have made more promises since. So if another witness answers, this
-    /// witness takes part as one that has lost its memory, and learns from the others.
+    /// The process with the other journal may have made more promises since. So this witness is [kept out](Outside::Copy)
+    /// until it hears another one that has a memory of its own. Then it takes part as one that has lost its memory, and
+    /// learns from the others. The only witness of a fleet goes on from the copy, unless a robot knows of later starts.
+    ///
+    /// If the journals of all witnesses are copies, none takes part, and each keeps its content. To go on from these, stop
+    /// all nodes, and start the witnesses without this call.
     #[must_use]
     pub fn copied(mut self) -> Self {
         self.note(|| Input::Copied);
@@ -101,7 +105,7 @@ impl Node {
         self.gate.fleet_map(&self.config).map(|(_, hash)| hash)
     }
 
-    /// Returns whether the journal of this node is a [copy](Self::copied), and no other witness has answered yet. While
+    /// Returns whether the journal of this node is a [copy](Self::copied), and no witness with a memory was heard yet. While
     /// this is true, call [`copied`](Self::copied) again at the next start.
     pub const fn is_copy(&self) -> bool {
         self.gate.copied
@@ -119,7 +123,6 @@ impl Node {
     }
 
     /// Whether this witness does not know all that the fleet has agreed on: it has lost its memory, or never took part.
-    #[cfg(feature = "sim")]
     pub(crate) fn lacks_memory(&self) -> bool {
         let is_new = !self.takes_part() && !self.remembers;
         let coordinator = self.coordinator.as_ref();
@@ -127,7 +130,7 @@ impl Node {
     }
 
     /// Whether this process takes part as a witness that knows all of that. The journal of a [copy](Self::copied)
-    /// counts only until another witness answers.
+    /// does not count.
     #[cfg(feature = "sim")]
     pub(crate) fn has_memory(&self) -> bool {
         self.takes_part() && self.coordinator.is_some() && !self.is_copy() && !self.lacks_memory()
@@ -173,6 +176,10 @@ impl Node {
             true => Passage::Free,
             false => self.gate.register.pass(from, message, now, &self.config),
         };
+        if let Message::Witness(_, Between::Digest(digest)) = message {
+            let is_witness = self.config.is_witness(from) && passage != Passage::Stranger;
+            self.gate.has_heard_memory |= self.gate.copied && is_witness && digest.ready;
+        }
         if !self.takes_part() || self.gate.is_unsure() {
             return false;
         }
@@ -310,7 +317,8 @@ impl Node {
         }
         let mut taught = false;
         loop {
-            match self.gate.look(self.id, self.boot, now, &self.config) {
+            let start = (self.boot, self.lacks_memory());
+            match self.gate.look(self.id, start, now, &self.config) {
                 Step::Wait => break,
                 Step::Recount(boot) => {
                     self.leave(now, travel);
@@ -360,11 +368,13 @@ impl Node {
     fn stay_outside(&mut self, outside: Outside, now: Time, travel: &mut dyn Travel) {
         let worked = self.gate.inside;
         self.leave(now, travel);
-        // A process that has just ended is still thought to be there for a moment.
+        // A process that has just ended is still thought to be there for a moment, and a copy soon hears the others.
+        let may_pass = matches!(
+            outside,
+            Outside::NameInUse { .. } | Outside::Copy | Outside::BesideCopy(_)
+        );
         let since = self.gate.objected.unwrap_or(now);
-        let lasts = worked
-            || !matches!(outside, Outside::NameInUse { .. })
-            || now.since(since) >= patience(&self.config);
+        let lasts = worked || !may_pass || now.since(since) >= patience(&self.config);
         let known = self.gate.told.as_ref().is_some_and(|told| told.is_like(&outside));
         if lasts && !known {
             self.out.event(Event::KeptOut(outside.clone()));

@@ -5,6 +5,9 @@
 //! stays outside while somebody hears a rival, and a witness while most of the others are set up in another way. Nobody
 //! can object for long without being heard: who hears no objection for a [while](Gate::patience) enters. But a
 //! witness that knows of a rival does not count the time in which it hears nobody.
+//!
+//! A witness whose journal is a copy stays outside, with all that the copy holds, until it hears a witness that has a memory
+//! of its own. Meanwhile witnesses without memory stay outside too.
 
 use alloc::vec::Vec;
 
@@ -58,6 +61,8 @@ pub(super) struct Gate {
     pub(super) is_newcomer: bool,
     /// Whether its journal is a copy: the process that has the other one may have gone on.
     pub(super) copied: bool,
+    /// Whether it has heard another witness that takes part and has its memory.
+    pub(super) has_heard_memory: bool,
     /// The hash of its map, if the application has told it.
     pub(super) map: Option<u64>,
     /// The application's settings that witnesses must share.
@@ -97,6 +102,7 @@ impl Gate {
             heard: None,
             is_newcomer: false,
             copied: false,
+            has_heard_memory: false,
             map: None,
             agreed: Agreed::new(),
             doubts_calendar: false,
@@ -212,6 +218,7 @@ impl Gate {
         let mut settings = agreement::settings(config);
         settings.extend(self.map.map(agreement::map_setting));
         settings.extend_from_slice(self.agreed.settings());
+        settings.extend(self.copied.then(agreement::copy_setting));
         Introduction {
             process: self.process,
             boot,
@@ -332,8 +339,26 @@ impl Gate {
         !self.answers.is_empty()
     }
 
-    /// What to do now.
-    pub(super) fn look(&mut self, me: NodeId, boot: u32, now: Time, config: &Config) -> Step {
+    /// Why a witness must wait for one with a memory of its own. The only witness has nobody to wait for.
+    fn wait_for_memory(&self, me: NodeId, is_blank: bool, config: &Config) -> Option<Outside> {
+        let witnesses = config.witnesses.iter().chain(&config.successors).copied();
+        let mut others = witnesses.filter(|node| *node != me && config.is_witness(me));
+        if self.copied {
+            let waits = !self.inside && !self.has_heard_memory && others.next().is_some();
+            return waits.then_some(Outside::Copy);
+        }
+        let copy = others.find(|node| is_blank && self.register.waits_as_copy(*node));
+        copy.map(Outside::BesideCopy)
+    }
+
+    /// What to do now. A witness `is_blank` if it lacks its memory.
+    pub(super) fn look(
+        &mut self,
+        me: NodeId,
+        (boot, is_blank): (u32, bool),
+        now: Time,
+        config: &Config,
+    ) -> Step {
         let patience = patience(config);
         self.answers
             .retain(|_, (at, _)| *at + patience > now || self.inside);
@@ -353,7 +378,8 @@ impl Gate {
             self.calm = Some(now);
         }
         let calm = *self.calm.get_or_insert(now);
-        if let Some(outside) = self.objection(me, config) {
+        let objection = self.objection(me, config);
+        if let Some(outside) = objection.or_else(|| self.wait_for_memory(me, is_blank, config)) {
             self.calm = Some(now);
             self.objected.get_or_insert(now);
             self.has_rival |= matches!(outside, Outside::NameInUse { .. });
@@ -370,10 +396,7 @@ impl Gate {
             return Step::Recount(least);
         }
         // Others may know of a promise that is in the other journal only.
-        let works = |node: &NodeId| {
-            config.is_witness(*node) && self.register.get(*node).is_some_and(|known| known.inside)
-        };
-        if is_witness && self.copied && self.answers.keys().any(works) {
+        if is_witness && self.copied && self.has_heard_memory {
             self.copied = false;
             self.answers.clear();
             return Step::Recount(boot.saturating_add(1));
@@ -492,7 +515,7 @@ mod tests {
             other.inside = true;
             gate.meet(WITNESS, &other, 3, NOW, &config);
         }
-        matches!(gate.look(ROBOT, 3, NOW, &config), Step::Stay(_))
+        matches!(gate.look(ROBOT, (3, false), NOW, &config), Step::Stay(_))
     }
 
     #[test]

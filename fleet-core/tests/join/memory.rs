@@ -2,6 +2,7 @@
 
 use fleet_core::ledger::Phase;
 use fleet_core::membership::HaltState;
+use fleet_core::output::Outside;
 use fleet_core::travel::Euclidean;
 use fleet_core::{Event, Node};
 
@@ -184,4 +185,70 @@ fn a_witness_that_does_not_know_all_still_knows_what_has_ended() {
     site.wait(15.0, |site| site.is_inside(copy));
     assert!(!site.is_ready(copy));
     assert_eq!(site.phase(copy, 1), Some(Phase::Done));
+}
+
+/// A site that had the open task 7, and whose witnesses start again: each from a copy of its journal (`true`), or without one.
+fn restored(copies: [bool; 3]) -> (Site, Vec<usize>) {
+    let config = config(3);
+    let mut site = Site::of(&config, 0);
+    site.submit(0, 7, 5.0, 60);
+    site.run(1.0);
+    let memories: Vec<Vec<Vec<u8>>> = (0..3).map(|k| site.node(k).memory().collect()).collect();
+    (0..3).for_each(|k| site.kill(k));
+    let start = |(k, memory): (usize, Vec<Vec<u8>>)| {
+        let node = Node::coordinator(config.clone(), config.witnesses[k], 2).unwrap();
+        site.start(match copies[k] {
+            true => node.with_memory(memory).unwrap().joining(k as u64).copied(),
+            false => node.joining(k as u64),
+        })
+    };
+    let places = memories.into_iter().enumerate().map(start).collect();
+    (site, places)
+}
+
+#[test]
+fn copies_keep_their_tasks_and_wait_while_no_witness_has_a_memory_of_its_own() {
+    for copies in [[true; 3], [true, true, false], [true, false, false]] {
+        let (mut site, places) = restored(copies);
+        site.run(60.0);
+        for (place, is_copy) in places.into_iter().zip(copies) {
+            let why = if is_copy {
+                Outside::Copy
+            } else {
+                Outside::BesideCopy(CHIEF)
+            };
+            assert_eq!(site.node(place).kept_out(), Some(&why), "{copies:?}");
+            assert_eq!(site.phase(place, 7), is_copy.then_some(Phase::Open), "{copies:?}");
+            assert_eq!(site.node(place).is_copy(), is_copy);
+        }
+    }
+}
+
+#[test]
+fn witnesses_without_memory_begin_no_empty_fleet_while_a_copy_is_away() {
+    let (mut site, places) = restored([true, false, false]);
+    site.run(10.0);
+    site.cut(places[0], true);
+    site.run(60.0);
+    site.cut(places[0], false);
+    site.run(10.0);
+    assert_eq!(site.phase(places[0], 7), Some(Phase::Open));
+}
+
+#[test]
+fn a_copy_that_has_waited_learns_from_the_first_witness_with_a_memory() {
+    let config = config(3);
+    let mut site = Site::of(&config, 0);
+    let memory: Vec<Vec<u8>> = site.node(0).memory().collect();
+    site.submit(0, 7, 5.0, 60);
+    site.run(1.0);
+    site.kill(0);
+    let copy = Node::coordinator(config, CHIEF, 2).unwrap();
+    let copy = site.start(copy.with_memory(memory).unwrap().joining(9).copied());
+    site.cut(copy, true);
+    site.run(30.0);
+    assert_eq!(site.kept_out(copy), [Outside::Copy]);
+    site.cut(copy, false);
+    site.wait(20.0, |site| site.is_ready(copy));
+    assert_eq!(site.phase(copy, 7), Some(Phase::Open));
 }

@@ -4,12 +4,14 @@
 //! `<name>.folder` what the file system gives a folder and no copy of it: its number, and when it was made. Moving a folder on
 //! one disk changes neither.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
+use std::{fs, io};
 
 /// Before what is written down: the version of the format.
 const FORMAT: &str = "1";
+/// What a backup has written down. No folder has this number and time.
+const BACKUP: &str = "1 0 0\n";
 
 /// The data folder of one orchestrator.
 #[derive(Debug)]
@@ -18,6 +20,7 @@ pub(crate) struct Folder {
     /// What it is now; none if the file system does not tell.
     now: Option<String>,
     copied: bool,
+    is_backup: bool,
 }
 
 impl Folder {
@@ -26,10 +29,16 @@ impl Folder {
         let (note, now) = (data.join(format!("{name}.folder")), identity(data));
         let before = fs::read_to_string(&note).ok();
         let before = before.filter(|before| before.split_whitespace().next() == Some(FORMAT));
-        let copied = before.is_some() && now.is_some() && before != now;
-        let folder = Folder { note, now, copied };
+        let is_backup = before.as_deref() == Some(BACKUP);
+        let copied = is_backup || (before.is_some() && now.is_some() && before != now);
+        let folder = Folder {
+            note,
+            now,
+            copied,
+            is_backup,
+        };
         if before.is_none() {
-            folder.settle();
+            let _ = folder.settle(); // the journal says why a folder cannot be written
         }
         folder
     }
@@ -39,11 +48,19 @@ impl Folder {
         self.copied
     }
 
-    /// From now on it is a folder of its own. If that cannot be written down, the next start says again that it is a copy.
-    pub(crate) fn settle(&self) {
-        if let Some(now) = &self.now {
-            let _ = fs::write(&self.note, now);
-        }
+    /// Whether it was such a copy, and was [marked](Self::mark_as_copy) as one.
+    pub(crate) const fn is_backup(&self) -> bool {
+        self.is_backup
+    }
+
+    /// From now on it is a folder of its own.
+    pub(crate) fn settle(&self) -> io::Result<()> {
+        fs::write(&self.note, self.now.as_deref().unwrap_or_default())
+    }
+
+    /// Marks `folder` as a copy of that of the orchestrator `name`, also where the file system does not tell.
+    pub(crate) fn mark_as_copy(folder: &Path, name: &str) -> io::Result<()> {
+        fs::write(folder.join(format!("{name}.folder")), BACKUP)
     }
 }
 
@@ -80,7 +97,7 @@ mod tests {
         let copied = Folder::of(&copy, "c1");
         assert!(copied.is_copy());
         assert!(Folder::of(&copy, "c1").is_copy(), "until it has asked the others");
-        copied.settle();
+        copied.settle().unwrap();
         assert!(!Folder::of(&copy, "c1").is_copy());
         fs::remove_dir_all(place).unwrap();
     }

@@ -35,6 +35,16 @@ const KEEP: usize = 48 << 20;
 /// Changes of tasks that wait for the writer. If there are more, it lists all tasks.
 const ROOM: usize = 8_192;
 
+/// The feed of the orchestrator `name`, if it has one, is a copy. It must not give numbers again that readers have seen.
+pub(crate) fn take_new_origin(settings: &Settings, name: &str) -> Result<(), String> {
+    let path = settings.data.join(format!("{name}.feed"));
+    if !path.exists() {
+        return Ok(());
+    }
+    let (mut file, lines) = File::open(&path, settings.keys()?, true)?;
+    file.replace(&lines)
+}
+
 /// A feed that nobody writes yet.
 pub(crate) struct Opened {
     feed: Feed,

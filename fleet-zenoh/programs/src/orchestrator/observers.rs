@@ -43,7 +43,8 @@ impl Observers {
         if let Event::Joined { boot, .. } = event {
             self.joined.store(boot, Ordering::Relaxed);
             if self.folder.is_copy() && !turn.node.is_copy() {
-                self.folder.settle();
+                // If that cannot be written down, the next start says again that it is a copy.
+                let _ = self.folder.settle();
             }
         }
         self.history.note(&event, turn);

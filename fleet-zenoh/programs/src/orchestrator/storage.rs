@@ -78,7 +78,18 @@ pub(super) fn open(
     if folder.is_copy() {
         node = node.copied();
         let data = settings.data.display();
-        warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
+        if settings.config.witnesses.len() > 1 {
+            warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
+        } else if folder.is_backup() {
+            return Err(format!(
+                "data: {data} is a backup: to go on from it, first run this command once with --trust-copy"
+            ));
+        } else {
+            warn!(
+                "data: {data} is a copy: {name} goes on from it, but drops its open tasks if a robot knows of later starts. \
+                 --trust-copy makes the folder its own"
+            );
+        }
     }
     let reports = Reports::open(settings, &name, "audit", &path, || true)?;
     let restored = Restored {

@@ -77,6 +77,15 @@ pub fn kept_out(me: &str, outside: &Outside) -> String {
                 compare(differences, me, &with)
             )
         }
+        Outside::Copy => format!(
+            "{me} waits: its data folder is a copy, and no orchestrator with a memory of its own answers. Start the others. \
+             If their folders are lost or copies too: stop all programs, and run `orchestrator --trust-copy` for each copy"
+        ),
+        Outside::BesideCopy(other) => format!(
+            "{me} waits: it has no memory, and the data folder of {0} is a copy. Start the other orchestrators. If none has its \
+             own folder: stop all programs, and run `orchestrator --trust-copy` for {0}",
+            names::node(*other)
+        ),
         other => format!(
             "{me} is kept out of the fleet: {}",
             names::readable(&other.to_string())
