@@ -16,7 +16,7 @@ Json = dict[str, Any]
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 # Only the benches use the first, and only Zenoh the second.
-WITHOUT_API = {"fleet-benches", "zenoh-link-tls"}
+WITHOUT_API = {"fleet-benches", "zenoh-link-tcp", "zenoh-link-tls"}
 
 
 def output(*command: str, cwd: Path = ROOT) -> bytes:

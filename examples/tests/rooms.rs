@@ -96,7 +96,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-zenoh/src",
         &[
-            "arrivals blocklist clock quality tls_fix",
+            "arrivals blocklist clock quality tcp_fix tls_fix",
             "key runner",
             "access certs link presence spool",
             "audit offload ros2 tls transport",

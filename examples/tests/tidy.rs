@@ -18,7 +18,7 @@ const NOT_IN_CORE: &[(&str, &str)] = &[
 /// Macros of work that is not finished; spelt so that this file has none of them.
 const UNFINISHED: &[&str] = &["todo", "unimplemented", "dbg"];
 
-/// The version of Zenoh whose own links over TLS are known to damage memory: fleet-zenoh/link-tls stands in for them.
+/// The version of Zenoh whose own links have the faults that fleet-zenoh/link-tcp and fleet-zenoh/link-tls describe.
 const ZENOH: &str = "1.10.2";
 
 /// Folders at the root of somebody's own machine.
@@ -129,7 +129,7 @@ fn every_link_between_pages_leads_somewhere() {
 }
 
 #[test]
-fn the_link_crate_is_still_needed() {
+fn the_link_crates_are_still_needed() {
     let lock = read(&root().join("Cargo.lock"));
     let locked = |name: &str| {
         let packages = lock.split("[[package]]\n");
@@ -145,15 +145,17 @@ fn the_link_crate_is_still_needed() {
     assert_eq!(
         locked("zenoh").0,
         ZENOH,
-        "Zenoh has moved. See whether its own crate zenoh-link-tls now has one lock for reading and writing a connection: \
-         then remove fleet-zenoh/link-tls and its [patch.crates-io]. If not, give that crate the new version, compare \
-         its interface with Zenoh's, run its tests, and change this number"
+        "Zenoh has moved. See whether it still has the faults that fleet-zenoh/link-tcp and fleet-zenoh/link-tls describe. \
+         If not, remove these crates and their [patch.crates-io]. If so, give them the new version, compare their \
+         interfaces with Zenoh's, run their tests, and change this number"
     );
-    assert_eq!(
-        locked("zenoh-link-tls"),
-        (ZENOH.to_owned(), false),
-        "Zenoh's own crate zenoh-link-tls is used, not fleet-zenoh/link-tls"
-    );
+    for name in ["zenoh-link-tcp", "zenoh-link-tls"] {
+        assert_eq!(
+            locked(name),
+            (ZENOH.to_owned(), false),
+            "Zenoh's own crate {name} is used, not ours"
+        );
+    }
 }
 
 #[test]

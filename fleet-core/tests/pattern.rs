@@ -228,3 +228,15 @@ fn leases_of_a_robot_at_work_end_as_rarely_as_was_stated() {
     assert!(f64::from(leases.lost) < expected + 4.0 * expected.sqrt());
     assert!(leases.lost > 100, "the test has something to count");
 }
+
+#[test]
+fn over_tcp_an_outage_lasts_until_the_nodes_are_connected_again() {
+    assert_eq!(LinkBudget::SITE.over_tcp().outage, Duration::from_millis(3_300));
+    for outage in [Duration::ZERO, Duration::from_secs(3_600)] {
+        let link = LinkBudget {
+            outage,
+            ..LinkBudget::SITE
+        };
+        assert_eq!(link.over_tcp(), link);
+    }
+}

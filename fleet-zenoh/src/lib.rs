@@ -23,6 +23,7 @@ mod settings;
 pub mod site;
 #[cfg(feature = "spool")]
 pub mod spool;
+mod tcp_fix;
 #[cfg(feature = "tls")]
 mod tls;
 #[cfg(feature = "tls")]
@@ -38,6 +39,7 @@ pub use key::{FleetId, FleetIdError};
 pub use presence::{Change, Presence};
 pub use runner::{Answer, AskError, Handle, PostError, Runner, StopError, Turn};
 pub use settings::{Mode, SettingsError, ZenohSettings};
+pub use tcp_fix::has_tcp_fix;
 #[cfg(feature = "tls")]
 pub use tls::Tls;
 #[cfg(feature = "tls")]

@@ -14,9 +14,9 @@ use crate::tls::Tls;
 const SHORTEST_LEASE: Duration = Duration::from_millis(20);
 /// Shorter is no time to wait.
 const SHORTEST_RETRY: Duration = Duration::from_millis(1);
-/// If an attempt to connect runs out in the last moment of its handshake, Zenoh keeps a link that sends and never reads,
-/// and the other end refuses each new one. Linux repeats an unanswered request after 1 and 3 s, or each second up to
-/// 5 s, and next after 7 s. So at this time an attempt has long succeeded, or has had no answer.
+/// An attempt that runs out in the last moment of its handshake leaves a link that sends and never reads. Our links end
+/// it after 3 s, and Zenoh's own never do. Linux repeats an unanswered request after 1 and 3 s, or each second up to 5 s,
+/// and next after 7 s. So with Zenoh's links, an attempt has long succeeded at this time, or has had no answer.
 const ATTEMPT: Duration = Duration::from_millis(6500);
 /// What a silent router has parted comes together within 3 s, and a client soon tries its next router.
 const ROUTED_ATTEMPT: Duration = Duration::from_secs(2);
@@ -59,8 +59,8 @@ pub struct ZenohSettings {
     /// Time until the node retries a link that is lost or could not be opened. At least 1 ms; the default is 250 ms.
     pub retry: Duration,
     /// How long one attempt to connect may take. It is raised to two leases, and a client or router takes at most 2 s
-    /// or two leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. Lower it only
-    /// in a program that ends soon: an attempt that runs out during its handshake can leave the link dead until a restart.
+    /// or two leases. Closing the session waits for an attempt that has no answer. The default is 6.5 s. An attempt
+    /// that runs out during its handshake can leave the link dead: for 3 s, or [without the fix](crate::has_tcp_fix) for good.
     pub attempt: Duration,
     /// Silence of this node after which the **other end** gives up the link. This node goes by the lease of the other
     /// end, so set both. At least 20 ms; the default is 1 s. Zenoh's own default is 10 s, and the router of ROS 2 has 60 s.

@@ -34,6 +34,12 @@ const COMMIT: Duration = Duration::from_secs(5);
 /// Less would part a team before a lost robot of it is replaced.
 const TEAM_FOUND: Duration = Duration::from_secs(30);
 
+/// After a gap, a node asks for a new connection within 250 ms, and TCP takes as long to repeat a lost packet of the handshake.
+/// A machine that has lost its neighbours' addresses asks for them only once a second.
+const RECONNECT: Duration = Duration::from_secs(1);
+/// The round trips until a new link carries frames: one of TCP, one of TLS, three of Zenoh, and one for a lost packet.
+const HANDSHAKES: u32 = 6;
+
 /// The assumed quality of the worst link that ownership depends on. These are the links between robots and witnesses,
 /// and those between robots that choose tasks for themselves. [`apply`](Self::apply) derives all timings from it.
 ///
@@ -98,6 +104,17 @@ impl LinkBudget {
         outage: Duration::from_secs(10),
         risk: 1e-9,
     };
+
+    /// Returns the budget for the same link under TCP, as `fleet-zenoh` uses it. An outage ends the connection there, so it
+    /// lasts longer for the nodes: by a second and six round trips, in which they connect again.
+    #[must_use]
+    pub fn over_tcp(mut self) -> Self {
+        if !self.outage.is_zero() && self.check().is_ok() {
+            let outage = self.outage + RECONNECT + self.round_trip * HANDSHAKES;
+            self.outage = outage.min(Duration::from_secs_f64(OUTAGE));
+        }
+        self
+    }
 
     /// Checks that all fields are in their ranges.
     ///

@@ -1,19 +1,14 @@
 //! What users can set, beside [certificates and keys](crate::pem).
 
-use std::any::type_name;
-use std::net::SocketAddr;
-use std::str::FromStr;
 use std::time::Duration;
 
 use secrecy::ExposeSecret;
-use zenoh_link_commons::tcp::TcpSocketConfig;
 use zenoh_link_commons::tls::config::{
     TLS_CLOSE_LINK_ON_EXPIRATION, TLS_CLOSE_LINK_ON_EXPIRATION_DEFAULT, TLS_ENABLE_MTLS,
     TLS_HANDSHAKE_TIMEOUT_MS, TLS_HANDSHAKE_TIMEOUT_MS_DEFAULT, TLS_VERIFY_NAME_ON_CONNECT,
 };
-use zenoh_link_commons::{
-    BIND_INTERFACE, BIND_SOCKET, ConfigurationInspector, TCP_SO_RCV_BUF, TCP_SO_SND_BUF, parse_dscp,
-};
+use zenoh_link_commons::{ConfigurationInspector, TCP_SO_RCV_BUF, TCP_SO_SND_BUF};
+use zenoh_link_tcp::value;
 use zenoh_protocol::core::endpoint::Config;
 use zenoh_protocol::core::parameters;
 use zenoh_result::ZResult;
@@ -92,47 +87,20 @@ impl ConfigurationInspector<zenoh_config::Config> for TlsConfigurator {
 }
 
 /// What holds for both ends of a link.
-pub(crate) struct Common<'a> {
-    pub(crate) socket: TcpSocketConfig<'a>,
+pub(crate) struct Common {
     /// How long a handshake may take.
     pub(crate) handshake: Duration,
     /// Whether to close a link when the certificate at its other end expires.
     pub(crate) closes_on_expiration: bool,
 }
 
-impl<'a> Common<'a> {
-    pub(crate) async fn read(config: &'a Config<'_>) -> ZResult<Self> {
-        let bind = match config.get(BIND_SOCKET) {
-            Some(address) => Some(resolve(address).await?),
-            None => None,
-        };
-        let (send, receive) = (value(config, TCP_SO_SND_BUF)?, value(config, TCP_SO_RCV_BUF)?);
-        let interface = config.get(BIND_INTERFACE);
+impl Common {
+    pub(crate) fn read(config: &Config<'_>) -> ZResult<Self> {
         let handshake = value(config, TLS_HANDSHAKE_TIMEOUT_MS)?.unwrap_or(TLS_HANDSHAKE_TIMEOUT_MS_DEFAULT);
         let closes = value(config, TLS_CLOSE_LINK_ON_EXPIRATION)?;
         Ok(Common {
-            socket: TcpSocketConfig::new(send, receive, interface, bind, parse_dscp(config)?),
             handshake: Duration::from_millis(handshake),
             closes_on_expiration: closes.unwrap_or(TLS_CLOSE_LINK_ON_EXPIRATION_DEFAULT),
         })
     }
-}
-
-/// The first address of a `host:port`.
-pub(crate) async fn resolve(address: &str) -> ZResult<SocketAddr> {
-    let found = tokio::net::lookup_host(address).await;
-    let mut found = found.map_err(|error| format!("{address}: {error}"))?;
-    found
-        .next()
-        .ok_or_else(|| format!("{address} has no address").into())
-}
-
-/// A number or a flag.
-pub(crate) fn value<T: FromStr>(config: &Config<'_>, key: &str) -> ZResult<Option<T>> {
-    let Some(text) = config.get(key) else {
-        return Ok(None);
-    };
-    let value = text.parse().ok();
-    let value = value.ok_or_else(|| format!("{key}: `{text}` is no {}", type_name::<T>()))?;
-    Ok(Some(value))
 }

@@ -11,10 +11,10 @@ use zenoh_link_commons::tls::WebPkiVerifierAnyServerName;
 use zenoh_link_commons::tls::config::{
     TLS_ENABLE_MTLS, TLS_ENABLE_MTLS_DEFAULT, TLS_VERIFY_NAME_ON_CONNECT, TLS_VERIFY_NAME_ON_CONNECT_DEFAULT,
 };
+use zenoh_link_tcp::value;
 use zenoh_protocol::core::endpoint::Config;
 use zenoh_result::ZResult;
 
-use crate::config::value;
 use crate::pem::{AUTHORITIES, CONNECT_CERTIFICATE, CONNECT_KEY, LISTEN_CERTIFICATE, LISTEN_KEY};
 use crate::pem::{authorities, identity};
 

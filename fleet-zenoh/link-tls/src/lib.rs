@@ -3,7 +3,8 @@
 //! Zenoh reads a link with one thread and writes to it with another, and rustls keeps one state for both directions. Zenoh's
 //! own crate of this name locks each direction by itself, so that the threads can damage that state and end the process.
 //! This crate has the same interface, locators and settings, and one lock around each connection.
-//! Its listeners also read their certificate again for each connection, so a renewal needs no restart.
+//! Its listeners also read their certificate again for each connection, so a renewal needs no restart. It connects,
+//! and ends a link that Zenoh never reads, as `fleet-zenoh/link-tcp` does.
 //!
 //! Programs do not use this crate: a `[patch.crates-io]` section gives it to Zenoh.
 

@@ -9,6 +9,7 @@ use async_trait::async_trait;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsStream;
 use zenoh_link_commons::{LinkAuthId, LinkUnicastTrait, get_ip_interface_names};
+use zenoh_link_tcp::Watchdog;
 use zenoh_protocol::core::{Locator, Priority};
 use zenoh_protocol::transport::BatchSize;
 use zenoh_result::ZResult;
@@ -25,6 +26,7 @@ const CALENDAR: Duration = Duration::from_secs(60);
 
 pub(crate) struct Link {
     connection: Connection,
+    watchdog: Watchdog,
     from: SocketAddr,
     source: Locator,
     destination: Locator,
@@ -44,6 +46,7 @@ impl Link {
         let locator = |address: SocketAddr| Locator::new(TLS_LOCATOR_PREFIX, address.to_string(), "");
         let link = Arc::new(Link {
             connection: Connection::new(stream),
+            watchdog: Watchdog::default(),
             from,
             source: locator(from)?,
             destination: locator(to)?,
@@ -114,22 +117,28 @@ impl LinkUnicastTrait for Link {
     }
 
     async fn write(&self, buffer: &[u8], _: Option<Priority>) -> ZResult<usize> {
-        let written = self.connection.write(buffer).await;
-        written.map_err(|error| self.failed("cannot write to", error))
+        let write = async {
+            self.watchdog.check()?;
+            self.connection.write(buffer).await
+        };
+        write.await.map_err(|error| self.failed("cannot write to", error))
     }
 
     async fn write_all(&self, buffer: &[u8], _: Option<Priority>) -> ZResult<()> {
-        let written = self.connection.write_all(buffer).await;
-        written.map_err(|error| self.failed("cannot write to", error))
+        let write = async {
+            self.watchdog.check()?;
+            self.connection.write_all(buffer).await
+        };
+        write.await.map_err(|error| self.failed("cannot write to", error))
     }
 
     async fn read(&self, buffer: &mut [u8], _: Option<Priority>) -> ZResult<usize> {
-        let read = self.connection.read(buffer).await;
+        let read = self.watchdog.during(self.connection.read(buffer)).await;
         read.map_err(|error| self.failed("cannot read from", error))
     }
 
     async fn read_exact(&self, buffer: &mut [u8], _: Option<Priority>) -> ZResult<()> {
-        let read = self.connection.read_exact(buffer).await;
+        let read = self.watchdog.during(self.connection.read_exact(buffer)).await;
         read.map_err(|error| self.failed("cannot read from", error))
     }
 

@@ -15,16 +15,15 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::{TlsConnector, TlsStream};
 use tokio_util::sync::CancellationToken;
-use zenoh_link_commons::tcp::get_tcp_addrs;
 use zenoh_link_commons::{
-    BIND_INTERFACE, BIND_SOCKET, LinkManagerUnicastTrait, LinkUnicast, LinkUnicastTrait, ListenersUnicastIP,
-    NewLinkChannelSender,
+    LinkManagerUnicastTrait, LinkUnicast, LinkUnicastTrait, ListenersUnicastIP, NewLinkChannelSender,
 };
+use zenoh_link_tcp::{resolve, socket_options};
 use zenoh_protocol::core::{EndPoint, Locator};
 use zenoh_result::ZResult;
 
 use crate::acceptor::Acceptor;
-use crate::config::{Common, resolve};
+use crate::config::Common;
 use crate::ends;
 use crate::link::Link;
 use crate::peer::Peer;
@@ -69,9 +68,10 @@ impl LinkManagerUnicastTrait for LinkManagerUnicastTls {
         let failed = |error| format!("cannot listen for TLS links on {}: {error}", endpoint.address());
         let address = resolve(endpoint.address().as_str()).await.map_err(failed)?;
         let parameters = endpoint.config();
-        let common = Common::read(&parameters).await.map_err(failed)?;
+        let common = Common::read(&parameters).map_err(failed)?;
+        let options = socket_options(&parameters).await.map_err(failed)?;
         let acceptor = Arc::new(Acceptor::open(endpoint.clone()).await.map_err(failed)?);
-        let (socket, address) = common.socket.new_listener(&address).map_err(failed)?;
+        let (socket, address) = options.new_listener(&address).map_err(failed)?;
 
         // With the port that the system has chosen if none was asked for.
         let here = format!("{}:{}", host(&endpoint)?, address.port());
@@ -111,19 +111,15 @@ impl LinkManagerUnicastTrait for LinkManagerUnicastTls {
 
 async fn connect(endpoint: &EndPoint) -> ZResult<Arc<Link>> {
     let parameters = endpoint.config();
-    if parameters.get(BIND_INTERFACE).is_some() && parameters.get(BIND_SOCKET).is_some() {
-        return Err(format!("give either `{BIND_INTERFACE}` or `{BIND_SOCKET}`, not both").into());
-    }
     // An address of IPv6 is in brackets because of the port.
     let name = host(endpoint)?
         .trim_start_matches('[')
         .trim_end_matches(']')
         .to_owned();
     let name = ServerName::try_from(name)?;
-    let common = Common::read(&parameters).await?;
+    let common = Common::read(&parameters)?;
     let connector = TlsConnector::from(Arc::new(ends::client(&parameters).await?));
-    let addresses = get_tcp_addrs(endpoint.address()).await?;
-    let (stream, from, to) = common.socket.new_link_first_reachable(addresses).await?;
+    let (stream, from, to) = zenoh_link_tcp::connect(endpoint).await?;
     let stream = within(common.handshake, connector.connect(name, stream)).await?;
     let stream = TlsStream::from(stream);
     let peer = Peer::of(stream.get_ref().1)?;
@@ -180,8 +176,16 @@ impl Listener {
 
     async fn greet(&self, stream: TcpStream, from: SocketAddr) -> ZResult<()> {
         let here = stream.local_addr()?;
-        let handshake = async { self.acceptor.current().await.accept(stream).await };
-        let stream = TlsStream::from(within(self.handshake, handshake).await?);
+        let handshake = async {
+            // After a gap, several requests of one node arrive together, and it ends all connections but one unused.
+            if stream.peek(&mut [0]).await.unwrap_or(0) == 0 {
+                return Ok(None);
+            }
+            self.acceptor.current().await.accept(stream).await.map(Some)
+        };
+        let Some(stream) = within(self.handshake, handshake).await?.map(TlsStream::from) else {
+            return Ok(());
+        };
         let peer = Peer::of(stream.get_ref().1)?;
         let name = peer.name.as_deref().unwrap_or("None");
         tracing::debug!("Accepted TLS connection on {here:?}: {from:?}. Common Name: {name}.");

@@ -18,6 +18,12 @@ pub const NAMES: &str = "holders.names";
 /// Opens a session. A client waits for its first link, and says so, until `stop` is set.
 pub fn open(link: &ZenohSettings, stop: &AtomicBool) -> Result<Session, String> {
     static SAID: Once = Once::new();
+    if link.tls.is_none() && !crate::has_tcp_fix() {
+        tracing::warn!(
+            "this build lacks the fix for TCP links, so one lost link can block the others: install from a checkout, or \
+             take its fleet-zenoh/link-tcp as zenoh-link-tcp with [patch.crates-io]"
+        );
+    }
     let session = link.open_unless(|| {
         SAID.call_once(|| tracing::warn!("waits for a link: nobody answers at {}", link.connect.join(", ")));
         stop.load(Ordering::Relaxed)

@@ -20,6 +20,7 @@ use std::time::Duration;
 
 pub use choices::{Algorithm, BodyKind, Mode, Scheme, Strategy};
 pub use file::{LinkTable, SettingsFile, TlsTable};
+use fleet_core::ledger::LeaseTerms;
 use fleet_core::{Config, NodeId, Place, Robot, RobotId};
 use fleet_files::moment::{self, TimeZone};
 use fleet_maps::SiteMap;
@@ -70,6 +71,8 @@ pub struct Settings {
     pub orchestrator: Option<String>,
     /// The robot, if this is one.
     pub robot: RobotTable,
+    /// The lease that follows from `link.assumed`, without and with the time to connect again.
+    derived_leases: Option<[LeaseTerms; 2]>,
 }
 
 impl Settings {
@@ -101,8 +104,12 @@ impl Settings {
             traffic.check()?;
         }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
+        let assumed = file.link.assumed.filter(|_| file.timing.lease.is_none());
+        let longer = assumed.and_then(|assumed| assumed.lease_over_tcp(&config));
+        let derived_leases = longer.map(|longer| [config.lease, longer]);
         let default = Settings::new(config, zone);
         Ok(Settings {
+            derived_leases,
             fleet: file.fleet.unwrap_or(default.fleet),
             size: file.size,
             names_orchestrators: !file.orchestrators.is_empty(),
@@ -125,6 +132,7 @@ impl Settings {
     /// Creates the settings of an empty file, but with this `config` and `zone`.
     pub fn new(config: Config, zone: TimeZone) -> Self {
         Settings {
+            derived_leases: None,
             fleet: "fleet".into(),
             size: None,
             config,
@@ -220,6 +228,14 @@ impl Settings {
             )
         };
         Ok((at.ok_or_else(|| Wrong::new("orchestrator", unknown()))?, id))
+    }
+
+    /// Returns the lease that covers the outage of `link.assumed` and the time to connect again, if that is longer than the
+    /// one in [`config`](Self::config). Only witnesses may begin with it: robots take over their lease. `None` too if the
+    /// lease was set by hand.
+    pub fn lease_over_tcp(&self) -> Option<LeaseTerms> {
+        let [derived, longer] = self.derived_leases?;
+        (derived == self.config.lease && longer.length() > derived.length()).then_some(longer)
     }
 
     /// Returns the robot as it starts.

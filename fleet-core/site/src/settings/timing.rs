@@ -25,15 +25,25 @@ pub struct Assumed {
 }
 
 impl Assumed {
-    /// Sets all timings.
-    fn apply(&self, config: &mut Config) -> Result<(), Wrong> {
-        let budget = LinkBudget {
+    /// The lease that also covers the time to connect again, for the witnesses of `config`.
+    pub(super) fn lease_over_tcp(&self, config: &Config) -> Option<LeaseTerms> {
+        let mut config = config.clone();
+        self.budget().ok()?.over_tcp().apply(&mut config).ok()?;
+        Some(config.lease)
+    }
+
+    fn budget(&self) -> Result<LinkBudget, Wrong> {
+        Ok(LinkBudget {
             round_trip: span("link.assumed.round_trip", self.round_trip)?,
             loss: self.loss,
             outage: span("link.assumed.outage", self.outage)?,
             risk: self.risk.unwrap_or(LinkBudget::SITE.risk),
-        };
-        budget
+        })
+    }
+
+    /// Sets all timings.
+    fn apply(&self, config: &mut Config) -> Result<(), Wrong> {
+        self.budget()?
             .apply(config)
             .map_err(|invalid| Wrong::from(invalid).within("link.assumed"))
     }

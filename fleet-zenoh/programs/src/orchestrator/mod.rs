@@ -1,5 +1,6 @@
 //! An orchestrator: coordinator and witness.
 
+mod lease;
 mod name_file;
 mod network;
 mod observers;
@@ -31,6 +32,7 @@ use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{alerts, holds, names, node, say, scheduler};
+use lease::Lease;
 use network::Network;
 use observers::Observers;
 use reading::Reading;
@@ -41,7 +43,7 @@ const LOOK: Duration = Duration::from_millis(50);
 
 /// The error of [`serve`] after which the program must start again at once, as a new process.
 pub const START_AGAIN: &str =
-    "map: start this orchestrator again: it has taken over its fleet's reading of the map";
+    "start this orchestrator again: it has taken over its fleet's reading of the map, or its lease";
 
 /// Runs an orchestrator until `stop` is set.
 ///
@@ -53,9 +55,11 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let topics = Topics::of_orchestrator(settings, id)?;
     let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();
-    let settings = &settings
+    let mut settings = settings
         .with_resources(map)
         .map_err(|wrong| reading.explain(wrong))?;
+    let mut lease = Lease::choose(&mut settings, &names::node(id));
+    let settings = &settings;
     map.map_or(Ok(()), |map| settings.check_places(map))
         .map_err(|wrong| reading.explain(wrong))?;
     let rules = settings
@@ -68,14 +72,15 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let link = settings.session_of_orchestrator(at, id)?;
 
     let (tls, clock) = (link.tls.as_ref(), monotonic());
-    // A new journal without this file would pass for one of an earlier build. If the folder is unfit, the journal says why.
-    let stored = reading.store();
+    // A new journal without these files would pass for one of an earlier build. If the folder is unfit, the journal says why.
+    let stored = reading.store().and_then(|()| lease.store());
     let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
     stored?;
     let feed = feed::Opened::open(settings, &names::node(id), restored.folder.is_copy())?;
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     reading.announce();
+    lease.announce();
     if let Some(rules) = &rules {
         traffic::control(&mut restored.node, rules)?;
     }
@@ -107,7 +112,9 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         .map(|topics| topics.start(session, node.runner.handle(), health))
         .transpose()?;
 
-    let yields = orchestrator.work(&mut node, &page, rounds, &mut reading, stop);
+    let handle = node.runner.handle();
+    let must_yield = |has_joined| reading.keep(&handle, has_joined) || lease.keep(&handle);
+    let yields = orchestrator.work(&mut node, &page, rounds, must_yield, stop);
     drop((page, feed, topics));
     orchestrator.end(node, yields, stop)
 }
@@ -247,7 +254,7 @@ impl Orchestrator<'_> {
         node: &mut Started,
         page: &Page,
         mut rounds: Rounds,
-        reading: &mut Reading,
+        mut must_yield: impl FnMut(bool) -> bool,
         stop: &AtomicBool,
     ) -> bool {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
@@ -272,7 +279,7 @@ impl Orchestrator<'_> {
             calendar.keep(&handle);
             rounds.keep(&handle);
             self.site.keep(&handle);
-            if reading.keep(&handle, is_ready) {
+            if must_yield(is_ready) {
                 return true;
             }
         }

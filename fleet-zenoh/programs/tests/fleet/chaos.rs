@@ -2,10 +2,12 @@
 //! wrote down themselves tells whether two were at one task, and none was lost.
 
 use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use crate::namespaces::Network;
-use crate::processes::{err, folder, until};
+use crate::processes::{Build, err, folder, outside_of_fleets, until};
 use crate::site::{Member, Site};
 
 pub(crate) const ORCHESTRATORS: usize = 3;
@@ -65,6 +67,34 @@ pub(crate) fn fleet_over(
     }
     let members = orchestrators.chain(robots).map(change).collect();
     Some(Site::on(network, name, members, (None, people)))
+}
+
+/// Certificates for all of a fleet, made by the `fleetctl` of this build; the folder with a folder for each.
+pub(crate) fn certificates(fleet: &str, robots: usize, build: &Build) -> PathBuf {
+    let folder = folder(&format!("{fleet}-certs"));
+    let certs = |arguments: &[&str]| {
+        let mut command = outside_of_fleets(Command::new(build.path("fleetctl")));
+        command.args(["certs", "--fleet", fleet, "--authority"]);
+        let output = command
+            .arg(folder.join("authority"))
+            .args(arguments)
+            .output()
+            .unwrap();
+        assert!(output.status.success(), "{arguments:?}: {}", err(&output));
+    };
+    certs(&["init"]);
+    let mut holders = vec![("operator", "anna".to_owned(), "10.0.0.254".to_owned())];
+    holders.extend((1..=ORCHESTRATORS).map(|k| ("orchestrator", orchestrator(k), format!("10.0.0.{k}"))));
+    holders.extend((1..=robots).map(|k| ("robot", format!("robot-{k}"), format!("10.0.0.{}", 3 + k))));
+    for (role, name, host) in &holders {
+        let into = folder.join(name).display().to_string();
+        certs(&["issue", role, name, "--host", host, "--into", &into]);
+    }
+    for (_, name, _) in &holders {
+        let list = folder.join("authority/access.json");
+        fs::copy(list, folder.join(name).join("access.json")).unwrap();
+    }
+    folder
 }
 
 #[test]

@@ -303,10 +303,16 @@ fn the_robot_depends_on_no_web_server_telemetry_nvml_or_simulator() {
     let tree = out(&output);
     let line = |name: &str| tree.lines().find(|line| line.starts_with(name));
     assert!(line("fleet-site ").is_some(), "{tree}");
-    assert!(
-        line("zenoh-link-tls ").unwrap().contains("link-tls)"),
-        "the patch is not used"
-    );
+    for patch in ["link-tcp", "link-tls"] {
+        let mut lines = tree
+            .lines()
+            .filter(|line| line.starts_with(&format!("zenoh-{patch} ")));
+        let is_ours = |line: &str| line.contains(&format!("{patch})"));
+        assert!(
+            lines.clone().count() > 0 && lines.all(is_ours),
+            "{patch} is not used"
+        );
+    }
     for name in [
         "axum",
         "hyper",

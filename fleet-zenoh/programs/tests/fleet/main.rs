@@ -65,3 +65,4 @@ mod traffic;
 mod updates;
 mod upgrade;
 mod vehicles;
+mod wifi;

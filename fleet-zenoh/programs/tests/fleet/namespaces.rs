@@ -1,14 +1,18 @@
 //! Machines of their own: network namespaces, each with a link to a bridge, which goes when the test ends.
 
+use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
+use std::time::Duration;
 
-use crate::processes::{err, leave_out, outside_of_fleets};
+use crate::processes::{Process, err, leave_out, out, outside_of_fleets};
 
 /// Machines with the addresses `10.0.0.1` and so on, and in the middle a bridge with `10.0.0.254`.
 pub(crate) struct Network {
     name: String,
     machines: usize,
+    /// The programs that delay and lose packets, by machine.
+    filters: BTreeMap<usize, Process>,
 }
 
 impl Network {
@@ -18,6 +22,7 @@ impl Network {
         let network = Network {
             name: format!("{name}{}", std::process::id()),
             machines,
+            filters: BTreeMap::new(),
         };
         let probe = Command::new("ip").args(["netns", "add", &network.hub()]).output();
         if !probe.as_ref().is_ok_and(|output| output.status.success()) {
@@ -29,7 +34,18 @@ impl Network {
             return None;
         }
         let hub = network.hub();
-        ip(&["-n", &hub, "link", "add", "bridge", "type", "bridge"]);
+        // Without an address of its own, a bridge takes another one when its ports change.
+        ip(&[
+            "-n",
+            &hub,
+            "link",
+            "add",
+            "bridge",
+            "address",
+            "02:00:00:00:00:fe",
+            "type",
+            "bridge",
+        ]);
         ip(&["-n", &hub, "address", "add", "10.0.0.254/24", "dev", "bridge"]);
         for device in ["bridge", "lo"] {
             ip(&["-n", &hub, "link", "set", device, "up"]);
@@ -79,6 +95,67 @@ impl Network {
     pub(crate) fn cut(&self, k: usize, cut: bool) {
         let state = if cut { "down" } else { "up" };
         ip(&["-n", &self.hub(), "link", "set", &port(k), state]);
+    }
+
+    /// Drops all packets from and to machine `k`, which keeps its carrier, or lets them pass again.
+    pub(crate) fn drop_packets(&self, k: usize, drops: bool) {
+        let port = if self.filters.contains_key(&k) {
+            format!("outer{k}")
+        } else {
+            port(k)
+        };
+        let master: &[&str] = if drops {
+            &["nomaster"]
+        } else {
+            &["master", "bridge"]
+        };
+        ip(&[&["-n", &self.hub(), "link", "set", &port][..], master].concat());
+    }
+
+    /// From now on the packets from and to machine `k` take `delay`, and so many `percent` of them are lost each way.
+    pub(crate) fn degrade(&mut self, k: usize, delay: Duration, percent: u32) {
+        let (hub, [side, inner, outer]) = (
+            self.hub(),
+            ["side", "inner", "outer"].map(|name| format!("{name}{k}")),
+        );
+        ip(&["-n", &hub, "link", "add", &side, "up", "type", "bridge"]);
+        ip(&["-n", &hub, "link", "set", &port(k), "master", &side]);
+        for (tap, bridge) in [(&inner, side.as_str()), (&outer, "bridge")] {
+            ip(&["-n", &hub, "tuntap", "add", tap, "mode", "tap"]);
+            ip(&["-n", &hub, "link", "set", tap, "master", bridge, "up"]);
+        }
+        let line = format!(
+            "vde_plug tap://{inner} = wirefilter -d {} -l {percent} = vde_plug tap://{outer}",
+            delay.as_millis()
+        );
+        let mut filter = self.in_the_middle(Path::new("dpipe"));
+        filter
+            .args(line.split(' '))
+            .stdin(Stdio::null())
+            .stderr(Stdio::null());
+        self.filters.insert(k, Process(filter.spawn().unwrap()));
+    }
+
+    /// Gives machine `k` the address that ends with `number`, in place of its own.
+    pub(crate) fn renumber(&self, k: usize, number: usize) {
+        let machine = self.machine(k);
+        ip(&["-n", &machine, "address", "flush", "dev", "eth0"]);
+        ip(&[
+            "-n",
+            &machine,
+            "address",
+            "add",
+            &format!("10.0.0.{number}/24"),
+            "dev",
+            "eth0",
+        ]);
+    }
+
+    /// The connections that machine `k` has from the address that ends with `number`.
+    pub(crate) fn connections(&self, k: usize, number: usize) -> usize {
+        let mut sockets = self.on(k, Path::new("ss"));
+        sockets.args(["-Htn", "state", "established", "src", &format!("10.0.0.{number}")]);
+        out(&sockets.output().unwrap()).lines().count()
     }
 
     /// Lets each machine connect to `port` only on machines with a lower number. People in the middle reach all.

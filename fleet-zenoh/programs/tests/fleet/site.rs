@@ -25,6 +25,8 @@ pub(crate) struct Member {
     config: PathBuf,
     environment: Vec<(String, String)>,
     build: Build,
+    /// The named place at which a robot starts.
+    place: Option<String>,
 }
 
 impl Member {
@@ -36,6 +38,7 @@ impl Member {
             config: config.to_owned(),
             environment: Vec::new(),
             build: Build::This,
+            place: None,
         }
     }
 
@@ -43,6 +46,12 @@ impl Member {
     pub(crate) fn in_environment<'a>(mut self, more: impl IntoIterator<Item = (&'a str, String)>) -> Self {
         let more = more.into_iter().map(|(name, value)| (name.to_owned(), value));
         self.environment.extend(more);
+        self
+    }
+
+    /// A robot that starts at this named place.
+    pub(crate) fn at(mut self, place: &str) -> Self {
+        self.place = Some(place.to_owned());
         self
     }
 
@@ -128,7 +137,6 @@ impl Site {
         let program = member.build.path(member.program);
         let mut command = self.network.on(member.machine, &program);
         command.arg("--config").arg(&member.config);
-        command.envs(member.environment.iter().cloned());
         command
             .arg("--data")
             .arg(self.folder.join(format!("data-{name}")));
@@ -138,11 +146,15 @@ impl Site {
                     .env("ROBOT_ID", name)
                     .env("ROBOT_LOG", self.log(name))
                     .env("ROBOT_SPEED", "20");
-                command.args(["--at", &format!("{},0", member.machine)]);
+                match &member.place {
+                    Some(place) => command.args(["--site", place]),
+                    None => command.args(["--at", &format!("{},0", member.machine)]),
+                };
             }
             "orchestrator" => drop(command.args(["--id", name])),
             _ => {}
         }
+        command.envs(member.environment.iter().cloned());
         let said = fs::File::create(self.folder.join(format!("{name}.err"))).unwrap();
         let quiet = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
         self.processes[place] = Some(Process(quiet.spawn().unwrap()));

@@ -6,7 +6,6 @@ mod maps;
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 use std::time::Instant;
 
 use rand::SeedableRng;
@@ -14,8 +13,8 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::SliceRandom;
 use serde_json::Value;
 
-use crate::chaos::{ORCHESTRATORS, fleet_of, fleet_over, orchestrator};
-use crate::processes::{Build, err, folder, outside_of_fleets, until};
+use crate::chaos::{ORCHESTRATORS, certificates, fleet_of, fleet_over};
+use crate::processes::{Build, err, until};
 use crate::site::{Member, Site};
 
 /// Tasks that are submitted before each restart.
@@ -88,39 +87,11 @@ fn no_task_is_lost_while_programs_change_their_build_one_by_one() {
     fleet.ends_well();
 }
 
-/// Certificates for all of a fleet, made by the `fleetctl` of this build; the folder with a folder for each.
-fn certificates(fleet: &str, build: &Build) -> std::path::PathBuf {
-    let folder = folder(&format!("{fleet}-certs"));
-    let certs = |arguments: &[&str]| {
-        let mut command = outside_of_fleets(Command::new(build.path("fleetctl")));
-        command.args(["certs", "--fleet", fleet, "--authority"]);
-        let output = command
-            .arg(folder.join("authority"))
-            .args(arguments)
-            .output()
-            .unwrap();
-        assert!(output.status.success(), "{arguments:?}: {}", err(&output));
-    };
-    certs(&["init"]);
-    let mut holders = vec![("operator", "anna".to_owned(), "10.0.0.254".to_owned())];
-    holders.extend((1..=ORCHESTRATORS).map(|k| ("orchestrator", orchestrator(k), format!("10.0.0.{k}"))));
-    holders.extend((1..=4).map(|k| ("robot", format!("robot-{k}"), format!("10.0.0.{}", 3 + k))));
-    for (role, name, host) in &holders {
-        let into = folder.join(name).display().to_string();
-        certs(&["issue", role, name, "--host", host, "--into", &into]);
-    }
-    for (_, name, _) in &holders {
-        let list = folder.join("authority/access.json");
-        fs::copy(list, folder.join(name).join("access.json")).unwrap();
-    }
-    folder
-}
-
 /// The processes are of this build: those of the first one may crash over TLS, whatever they talk to.
 #[test]
 fn a_fleet_goes_on_with_the_certificates_of_the_earlier_build() {
     let Some(earlier) = Build::earlier() else { return };
-    let certs = certificates("upgrade-tls", &earlier);
+    let certs = certificates("upgrade-tls", 4, &earlier);
     let of = |folder: &Path, name: &str| folder.join(name).display().to_string();
     let more = format!("tls.folder = {:?}\n", of(&certs, "anna"));
     let certified = |member: Member| {

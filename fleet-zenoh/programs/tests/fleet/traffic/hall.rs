@@ -57,7 +57,7 @@ pub(super) fn site_file(
 }
 
 /// A task that carries a load from one named place to another.
-pub(super) fn delivery(id: &str, from: &str, to: &str) -> Value {
+pub(crate) fn delivery(id: &str, from: &str, to: &str) -> Value {
     let stop = |site, load| json!({ "site": site, "load": [load], "service": 0.2 });
     json!({ "id": id, "stops": [stop(from, 1), stop(to, -1)] })
 }

@@ -1,0 +1,25 @@
+//! Tells whether this build has the workspace's patch of `zenoh-link-tcp`, which Cargo drops from published crates.
+
+use zenoh_link_tcp::TcpConfigurator;
+
+/// Stands in for a constant that only the patch has. A constant of the type itself goes before one of a trait.
+#[allow(dead_code, reason = "only builds without the patch use it")]
+trait Unpatched {
+    #[deprecated = "this build lacks the fix for TCP links, so one lost link can block the others: add fleet-zenoh/link-tcp \
+                    as zenoh-link-tcp to [patch.crates-io] of your workspace"]
+    const NEVER_LINGERS: bool = false;
+}
+
+impl Unpatched for TcpConfigurator {}
+
+/// Returns whether this program was built with this project's fix for Zenoh's TCP links. Without the fix, two links whose
+/// other ends are gone make a program without certificates deaf for 10 s, and a lost link comes back later. Add this to
+/// the `Cargo.toml` of your workspace:
+///
+/// ```toml
+/// [patch.crates-io]
+/// zenoh-link-tcp = { path = "../fleet-core/fleet-zenoh/link-tcp", version = "=1.10.2" } # in your checkout
+/// ```
+pub const fn has_tcp_fix() -> bool {
+    TcpConfigurator::NEVER_LINGERS
+}
