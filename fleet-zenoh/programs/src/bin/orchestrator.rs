@@ -1,5 +1,6 @@
 //! `orchestrator`: gives tasks to robots, and records who owns them.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
@@ -14,6 +15,12 @@ struct Args {
     /// Which of the orchestrators this is
     #[arg(long, value_name = "ORCHESTRATOR_ID", env = "ORCHESTRATOR_ID")]
     id: Option<String>,
+    /// Copy this orchestrator's data into a folder, and end. The orchestrator may run meanwhile
+    #[arg(long, value_name = "FOLDER")]
+    backup: Option<PathBuf>,
+    /// Let this orchestrator go on from a copy of its data folder, and end. Only if all folders of the site are lost
+    #[arg(long, conflicts_with = "backup")]
+    trust_copy: bool,
     #[command(flatten)]
     ros2: Ros2Args,
     #[command(flatten)]
@@ -36,6 +43,12 @@ fn run(args: &Args) -> Result<(), String> {
     args.ros2.over(&mut settings);
     if args.id.is_some() {
         settings.orchestrator.clone_from(&args.id);
+    }
+    if let Some(folder) = &args.backup {
+        return orchestrator::back_up(&settings, folder);
+    }
+    if args.trust_copy {
+        return orchestrator::trust_copy(&settings);
     }
     settings.page = args.page.clone();
     let stop = args.service.stop_flag()?;

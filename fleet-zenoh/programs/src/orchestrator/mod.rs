@@ -1,5 +1,6 @@
 //! An orchestrator: coordinator and witness.
 
+mod backup;
 mod lease;
 mod name_file;
 mod network;
@@ -32,6 +33,7 @@ use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
 use crate::{alerts, holds, names, node, say, scheduler};
+pub use backup::{back_up, trust_copy};
 use lease::Lease;
 use network::Network;
 use observers::Observers;

@@ -2,6 +2,7 @@
 
 mod actions;
 mod astray;
+mod backups;
 mod bodies;
 mod canaries;
 mod chaos;

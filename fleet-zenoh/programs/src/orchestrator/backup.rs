@@ -1,0 +1,128 @@
+//! A backup of an orchestrator's data, and the way back from copies.
+
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+use fleet_core::{Node, NodeId};
+
+use crate::folder::Folder;
+use crate::out::outln;
+use crate::setup::Settings;
+use crate::{feed, names, node};
+
+/// The ends of the files that an orchestrator goes on from, beside its journal. The event log and the audit are history.
+const FILES: [&str; 4] = ["reading", "lease", "names", "feed"];
+/// The end of the file with the published access list. It is named after the certificate.
+const ACCESS: &str = ".access.json";
+/// The start of 2025, in seconds since 1970.
+const EPOCH: i64 = 1_735_689_600;
+/// No orchestrator is started so often between a backup and its use.
+const LATER_STARTS: u32 = 100_000;
+
+/// Copies what the orchestrator must remember into the folder `to`, which is made if it is not there. The orchestrator may
+/// run meanwhile. The backup is a data folder that is marked as a copy.
+///
+/// # Errors
+/// If the orchestrator has no memory, `to` has a journal of that name already, or a file cannot be copied.
+pub fn back_up(settings: &Settings, to: &Path) -> Result<(), String> {
+    let (id, name) = orchestrator(settings)?;
+    let journal = to.join(format!("{name}.journal"));
+    if journal.exists() {
+        return Err(format!(
+            "--backup: {} exists already: name a new folder",
+            journal.display()
+        ));
+    }
+    let copied = copy_files(settings, id, to).map_err(|error| format!("--backup {}: {error}", to.display()));
+    // Half a backup must not pass for a whole one.
+    let tasks = copied
+        .and_then(|()| open_tasks(settings, id, to))
+        .inspect_err(|_| drop(fs::remove_file(&journal)))?;
+    outln!("{name}: the backup in {} has {tasks} open tasks", to.display());
+    Ok(())
+}
+
+/// Lets the orchestrator go on from its data folder although that is a copy. This is safe only if no orchestrator of the
+/// site has a memory of its own any more.
+///
+/// # Errors
+/// If the orchestrator runs, or its folder has no memory or cannot be written.
+pub fn trust_copy(settings: &Settings) -> Result<(), String> {
+    let (id, name) = orchestrator(settings)?;
+    let tasks = open_tasks(settings, id, &settings.data)?;
+    let (mut journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    journal.count_from(later_restart_count(kept.boot));
+    journal
+        .compact(kept.entries)
+        .map_err(|error| format!("data: {error}"))?;
+    feed::take_new_origin(settings, &name)?;
+    let folder = Folder::of(&settings.data, &name);
+    folder
+        .settle()
+        .map_err(|error| format!("data: {}: {error}", settings.data.display()))?;
+    outln!(
+        "{name} goes on from this copy, with {tasks} open tasks. Do the same for the other copies before you start an \
+         orchestrator. Before you start the robots, cancel the tasks that they have done since the copy was made"
+    );
+    Ok(())
+}
+
+/// A robot that still runs may know of starts after the copy was made, and would make the orchestrator drop the copy as
+/// outdated. The calendar gives a count above those, also above that of an earlier use of the same copy.
+fn later_restart_count(boot: u32) -> u32 {
+    let seconds = (node::utc().as_micros() / 1_000_000 - EPOCH).clamp(0, i32::MAX.into());
+    boot.saturating_add(LATER_STARTS).max(seconds as u32)
+}
+
+/// The id and the name of an orchestrator that has a journal.
+fn orchestrator(settings: &Settings) -> Result<(NodeId, String), String> {
+    let (_, id) = settings.as_orchestrator()?;
+    let name = names::node(id);
+    match settings.data.join(format!("{name}.journal")).is_file() {
+        true => Ok((id, name)),
+        false => Err(format!(
+            "data: {} has no journal of {name}: give the same settings, --id and --data as to the orchestrator",
+            settings.data.display()
+        )),
+    }
+}
+
+/// A journal only grows, or is replaced as a whole. So a copy of it is a journal too, at worst with a torn last frame.
+fn copy_files(settings: &Settings, id: NodeId, to: &Path) -> io::Result<()> {
+    let name = names::node(id);
+    fs::create_dir_all(to)?;
+    Folder::mark_as_copy(to, &name)?;
+    let copy = |file: &str| {
+        fs::copy(settings.data.join(file), to.join(file))?;
+        File::open(to.join(file))?.sync_all()
+    };
+    let own = FILES.map(|end| format!("{name}.{end}"));
+    for entry in fs::read_dir(&settings.data)? {
+        let file = entry?.file_name().to_string_lossy().into_owned();
+        if own.contains(&file) || file.ends_with(ACCESS) {
+            copy(&file)?;
+        }
+    }
+    copy(&format!("{name}.journal"))
+}
+
+/// Reads the journal in `folder` as the orchestrator would, and counts the tasks that have not ended.
+fn open_tasks(settings: &Settings, id: NodeId, folder: &Path) -> Result<usize, String> {
+    let name = names::node(id);
+    let (_, kept) = node::journal_with_keys(folder, &name, settings.keys()?)?;
+    let node =
+        Node::coordinator(settings.config.clone(), id, kept.boot).map_err(|wrong| wrong.to_string())?;
+    let node = node
+        .with_memory(kept.entries)
+        .map_err(|error| format!("data: {error}"))?;
+    if !node.is_ready() {
+        return Err(format!(
+            "data: {name} has not got its memory from the other orchestrators yet: take one that `fleetctl status` shows as ready"
+        ));
+    }
+    Ok(node
+        .records()
+        .filter(|record| !record.state.phase.is_terminal())
+        .count())
+}
