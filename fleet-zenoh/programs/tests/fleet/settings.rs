@@ -197,6 +197,7 @@ fn the_deprecated_types_lose_no_setting() {
     // The frozen types cannot get these fields.
     let later = [
         "actions: [],",
+        "derived_leases: None,",
         "names_zone: true,",
         "on_loss_with_load: Retry,",
         "pose_log: None,",
