@@ -20,7 +20,6 @@ pub(crate) struct Folder {
     /// What it is now; none if the file system does not tell.
     now: Option<String>,
     copied: bool,
-    is_backup: bool,
 }
 
 impl Folder {
@@ -29,14 +28,8 @@ impl Folder {
         let (note, now) = (data.join(format!("{name}.folder")), identity(data));
         let before = fs::read_to_string(&note).ok();
         let before = before.filter(|before| before.split_whitespace().next() == Some(FORMAT));
-        let is_backup = before.as_deref() == Some(BACKUP);
-        let copied = is_backup || (before.is_some() && now.is_some() && before != now);
-        let folder = Folder {
-            note,
-            now,
-            copied,
-            is_backup,
-        };
+        let copied = before.is_some() && now.is_some() && before != now;
+        let folder = Folder { note, now, copied };
         if before.is_none() {
             let _ = folder.settle(); // the journal says why a folder cannot be written
         }
@@ -48,19 +41,22 @@ impl Folder {
         self.copied
     }
 
-    /// Whether it was such a copy, and was [marked](Self::mark_as_copy) as one.
-    pub(crate) const fn is_backup(&self) -> bool {
-        self.is_backup
-    }
-
     /// From now on it is a folder of its own.
     pub(crate) fn settle(&self) -> io::Result<()> {
         fs::write(&self.note, self.now.as_deref().unwrap_or_default())
     }
 
-    /// Marks `folder` as a copy of that of the orchestrator `name`, also where the file system does not tell.
-    pub(crate) fn mark_as_copy(folder: &Path, name: &str) -> io::Result<()> {
+    /// Marks `folder` as a backup of the orchestrator `name`, until it [settles](Self::settle).
+    pub(crate) fn mark_as_backup(folder: &Path, name: &str) -> io::Result<()> {
         fs::write(folder.join(format!("{name}.folder")), BACKUP)
+    }
+
+    /// The orchestrator of which `folder` is marked as a backup.
+    pub(crate) fn backup_of(folder: &Path) -> Option<String> {
+        fs::read_dir(folder).ok()?.flatten().find_map(|entry| {
+            let name = entry.file_name().to_str()?.strip_suffix(".folder")?.to_owned();
+            (fs::read_to_string(entry.path()).ok()? == BACKUP).then_some(name)
+        })
     }
 }
 

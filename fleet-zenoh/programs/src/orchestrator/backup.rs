@@ -21,24 +21,24 @@ const EPOCH: i64 = 1_735_689_600;
 const LATER_STARTS: u32 = 100_000;
 
 /// Copies what the orchestrator must remember into the folder `to`, which is made if it is not there. The orchestrator may
-/// run meanwhile. The backup is a data folder that is marked as a copy.
+/// run meanwhile. The backup is a data folder, on which no orchestrator starts before [`trust_copy`].
 ///
 /// # Errors
-/// If the orchestrator has no memory, `to` has a journal of that name already, or a file cannot be copied.
+/// If the orchestrator has no memory, `to` is not empty, or a file cannot be copied.
 pub fn back_up(settings: &Settings, to: &Path) -> Result<(), String> {
     let (id, name) = orchestrator(settings)?;
-    let journal = to.join(format!("{name}.journal"));
-    if journal.exists() {
+    let files = || fs::read_dir(to).into_iter().flatten().flatten();
+    if to.is_file() || files().next().is_some() {
         return Err(format!(
-            "--backup: {} exists already: name a new folder",
-            journal.display()
+            "--backup: {} exists already: name a new or empty folder",
+            to.display()
         ));
     }
     let copied = copy_files(settings, id, to).map_err(|error| format!("--backup {}: {error}", to.display()));
     // Half a backup must not pass for a whole one.
     let tasks = copied
         .and_then(|()| open_tasks(settings, id, to))
-        .inspect_err(|_| drop(fs::remove_file(&journal)))?;
+        .inspect_err(|_| files().for_each(|file| drop(fs::remove_file(file.path()))))?;
     outln!("{name}: the backup in {} has {tasks} open tasks", to.display());
     Ok(())
 }
@@ -68,6 +68,18 @@ pub fn trust_copy(settings: &Settings) -> Result<(), String> {
     Ok(())
 }
 
+/// Refuses a data folder that is a backup. An orchestrator would drop its tasks as soon as it heard others, also if
+/// those had begun an empty fleet.
+pub(super) fn refuse_untrusted(data: &Path) -> Result<(), String> {
+    Folder::backup_of(data).map_or(Ok(()), |name| {
+        Err(format!(
+            "data: {} is a backup of {name}. If another orchestrator still has its own folder, start with an empty one. If \
+             none has, stop all, and run the orchestrator once with --id {name} --trust-copy",
+            data.display()
+        ))
+    })
+}
+
 /// A robot that still runs may know of starts after the copy was made, and would make the orchestrator drop the copy as
 /// outdated. The calendar gives a count above those, also above that of an earlier use of the same copy.
 fn later_restart_count(boot: u32) -> u32 {
@@ -92,7 +104,7 @@ fn orchestrator(settings: &Settings) -> Result<(NodeId, String), String> {
 fn copy_files(settings: &Settings, id: NodeId, to: &Path) -> io::Result<()> {
     let name = names::node(id);
     fs::create_dir_all(to)?;
-    Folder::mark_as_copy(to, &name)?;
+    Folder::mark_as_backup(to, &name)?;
     let copy = |file: &str| {
         fs::copy(settings.data.join(file), to.join(file))?;
         File::open(to.join(file))?.sync_all()

@@ -54,6 +54,7 @@ pub const START_AGAIN: &str =
 pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     // Settings are checked before any file is written or any port is opened.
     let (at, id) = settings.as_orchestrator()?;
+    backup::refuse_untrusted(&settings.data)?;
     let topics = Topics::of_orchestrator(settings, id)?;
     let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();

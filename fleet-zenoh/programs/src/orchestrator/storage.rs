@@ -79,11 +79,9 @@ pub(super) fn open(
         node = node.copied();
         let data = settings.data.display();
         if settings.config.witnesses.len() > 1 {
-            warn!("data: {data} is a copy: {name} learns from the others what it may have missed");
-        } else if folder.is_backup() {
-            return Err(format!(
-                "data: {data} is a backup: to go on from it, first run this command once with --trust-copy"
-            ));
+            warn!(
+                "data: {data} is a copy: {name} learns from the others what it may have missed, and drops what they do not know"
+            );
         } else {
             warn!(
                 "data: {data} is a copy: {name} goes on from it, but drops its open tasks if a robot knows of later starts. \

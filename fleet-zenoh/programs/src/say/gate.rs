@@ -44,7 +44,7 @@ pub(super) fn about_gate(event: &Event, node: &Node) -> Option<Line> {
         }
         Event::Recalled { tasks } if node.config().witnesses.len() > 1 => {
             let text = format!(
-                "this orchestrator began with an empty data folder. It has learned of {tasks} open tasks, from other programs or from clients"
+                "this orchestrator began without a memory of its own. It has learned of {tasks} open tasks, from other programs or from clients"
             );
             line(Level::INFO, "memories that were lost", text)
         }
@@ -78,12 +78,12 @@ pub fn kept_out(me: &str, outside: &Outside) -> String {
             )
         }
         Outside::Copy => format!(
-            "{me} waits: its data folder is a copy, and no orchestrator with a memory of its own answers. Start the others. \
-             If their folders are lost or copies too: stop all programs, and run `orchestrator --trust-copy` for each copy"
+            "{me} waits: its data folder is a copy. Start the others. If none has its own folder, stop all, and run each \
+             copy once with --trust-copy"
         ),
         Outside::BesideCopy(other) => format!(
-            "{me} waits: it has no memory, and the data folder of {0} is a copy. Start the other orchestrators. If none has its \
-             own folder: stop all programs, and run `orchestrator --trust-copy` for {0}",
+            "{me} waits: it has no memory, and {} has a copy. Start the others. If none has its own folder, stop all, and \
+             run the copy once with --trust-copy",
             names::node(*other)
         ),
         other => format!(

@@ -127,7 +127,7 @@ fn a_site_whose_folders_are_all_copies_waits_for_a_person_and_loses_nothing() {
         .for_each(|name| says(&site.path(name, "err"), "--trust-copy"));
     until_ok("its health says why it waits", || {
         let health = out(&site.ctl(&["health", "o1"], ""));
-        health.contains("is a copy").then_some(()).ok_or(health)
+        health.contains("with --trust-copy").then_some(()).ok_or(health)
     });
     assert!(err(&site.run("o1", &["--trust-copy"])).contains("in use"));
 
@@ -148,7 +148,9 @@ fn a_site_comes_back_from_one_backup_that_was_taken_while_it_ran() {
     says(&robot_says, "ready");
     let taken = site.run("o2", &["--backup", "backup"]);
     assert!(out(&taken).contains("has 200 open tasks"), "{}", err(&taken));
-    assert!(err(&site.run("o2", &["--backup", "backup"])).contains("exists already"));
+    for taken in ["backup", "o1.data", "o1.toml"] {
+        assert!(err(&site.run("o2", &["--backup", taken])).contains("exists already"));
+    }
     // The robot runs on, and learns of restart counts that the backup does not know.
     for _ in 0..2 {
         site.start();
@@ -160,6 +162,18 @@ fn a_site_comes_back_from_one_backup_that_was_taken_while_it_ran() {
         .iter()
         .for_each(|name| fs::remove_dir_all(site.path(name, "data")).unwrap());
     assert!(err(&site.run("o2", &["--trust-copy"])).contains("has no journal of o2"));
+    // People forget --trust-copy, or take the folder of another orchestrator.
+    for name in ["o1", "o2"] {
+        copy(&site.folder.join("backup"), &site.path(name, "data"));
+        let (_refused, said) = start(
+            "orchestrator",
+            &site.folder,
+            name,
+            &site.settings,
+            &["--id", name],
+        );
+        says(&said, "is a backup of o2");
+    }
     for _ in 0..2 {
         site.running.clear();
         NAMES
