@@ -52,11 +52,10 @@ fn a_full_site_refuses_tasks_says_why_and_goes_on_working() {
         items(&health["checks"]).any(has_failed).then_some(()).ok_or(said)
     });
     let first: Vec<String> = (0..2_000).map(|k| format!("t{k}")).collect();
-    let cancel: Vec<&str> = ["cancel"]
-        .into_iter()
-        .chain(first.iter().map(String::as_str))
-        .collect();
-    site.succeeds(&cancel, "");
+    for ids in first.chunks(1_000) {
+        let ids = ids.iter().map(String::as_str);
+        site.succeeds(&Vec::from_iter(["cancel"].into_iter().chain(ids)), "");
+    }
     until_ok("there is room again", || {
         let output = submit(30_000..30_001);
         output.status.success().then_some(()).ok_or_else(|| out(&output))
