@@ -8,19 +8,14 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
 
 use fleet_core::ledger::LeaseTerms;
 use fleet_core::output::Outside;
 use fleet_zenoh::Handle;
 use tracing::warn;
 
+use super::outvoted::{ANSWER, Outvoted};
 use crate::setup::Settings;
-
-/// How long an orchestrator is kept out before it yields. The first one to answer may be the odd one out.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// How long the node may take to answer.
-const ANSWER: Duration = Duration::from_secs(1);
 
 pub(super) struct Lease {
     note: PathBuf,
@@ -29,7 +24,7 @@ pub(super) struct Lease {
     longer: Option<LeaseTerms>,
     /// The earlier lease, if the longer one is in use.
     earlier: Option<LeaseTerms>,
-    outvoted_since: Option<Instant>,
+    outvoted: Outvoted,
 }
 
 impl Lease {
@@ -44,7 +39,7 @@ impl Lease {
             note,
             is_new_folder,
             longer,
-            outvoted_since: None,
+            outvoted: Outvoted::default(),
         }
     }
 
@@ -80,8 +75,7 @@ impl Lease {
             }
             _ => false,
         };
-        self.outvoted_since = is_outvoted.then(|| self.outvoted_since.unwrap_or_else(Instant::now));
-        if self.outvoted_since.is_none_or(|since| since.elapsed() < PATIENCE) {
+        if !self.outvoted.must_yield(is_outvoted) {
             return false;
         }
         self.earlier = None;

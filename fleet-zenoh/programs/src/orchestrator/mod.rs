@@ -5,6 +5,7 @@ mod lease;
 mod name_file;
 mod network;
 mod observers;
+mod outvoted;
 mod reading;
 mod storage;
 

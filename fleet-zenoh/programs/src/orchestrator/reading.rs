@@ -7,19 +7,14 @@
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
 use fleet_zenoh::Handle;
 use tracing::warn;
 
+use super::outvoted::{ANSWER, Outvoted};
 use crate::Wrong;
 use crate::map::{self, SiteMap};
 use crate::setup::Settings;
-
-/// How long a new orchestrator is kept out before it yields. The first one to answer may be the odd one out.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// How long the node may take to answer.
-const ANSWER: Duration = Duration::from_secs(1);
 
 const EARLIER: &str = "earlier";
 const CORRECTED: &str = "corrected";
@@ -37,7 +32,7 @@ pub(super) struct Reading {
     /// While the reading is open: the hash of the earlier one, if that differs.
     other: Option<u64>,
     is_alone: bool,
-    outvoted_since: Option<Instant>,
+    outvoted: Outvoted,
 }
 
 impl Reading {
@@ -80,7 +75,7 @@ impl Reading {
             is_outdated,
             other: other.filter(|_| word == OPEN),
             is_alone: settings.config.witnesses.len() == 1,
-            outvoted_since: None,
+            outvoted: Outvoted::default(),
         };
         Ok((reading, map))
     }
@@ -122,10 +117,7 @@ impl Reading {
         };
         let is_confirmed = self.other.is_none() || self.is_alone || theirs == Some(self.hash);
         let is_outvoted = is_out && theirs.is_some() && theirs == self.other;
-        self.outvoted_since = is_outvoted.then(|| self.outvoted_since.unwrap_or_else(Instant::now));
-        let yields = self
-            .outvoted_since
-            .is_some_and(|since| since.elapsed() >= PATIENCE);
+        let yields = self.outvoted.must_yield(is_outvoted);
         if yields {
             warn!(
                 "map: the other orchestrators keep the reading of an earlier build, so this one starts again with it"
