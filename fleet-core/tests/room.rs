@@ -62,7 +62,7 @@ const fn id(k: u128) -> TaskId {
     TaskId::from_u128(k)
 }
 
-/// A task for a later day, with so many stops that print this label.
+/// A task for a later day. `stops` is the number of its stops, and the robot prints `label` at each.
 fn task(k: u128, stops: usize, label: &str) -> Task {
     let mut spec = TaskSpec::new(id(k), vec![Stop::at(Place::at(1.0, 0.0)); stops]);
     spec.release = Some(UtcTime::from_secs(4_000_000_000));

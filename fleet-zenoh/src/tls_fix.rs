@@ -2,7 +2,7 @@
 
 use zenoh_link_tls::TlsConfigurator;
 
-/// Stands in for a constant that only the patch has. A constant of the type itself goes before one of a trait.
+/// Gives builds without the patch a fallback constant. Rust prefers the patch's inherent constant to this trait's.
 #[allow(dead_code, reason = "only builds without the patch use it")]
 trait Unpatched {
     #[deprecated = "this build lacks the fix for TLS links, and can crash: add fleet-zenoh/link-tls as zenoh-link-tls to \

@@ -19,7 +19,7 @@ const COPIED: usize = 112 << 20;
 const SHORT_KEEP: Duration = Duration::from_secs(10);
 
 impl Witness {
-    /// The journal holds so many bytes of commitments beside the ledger.
+    /// Tells the witness how many bytes the commitments take. They share the room for tasks with the ledger.
     pub(crate) const fn set_bytes_beside(&mut self, bytes: usize) {
         self.bytes_beside = bytes;
     }

@@ -109,7 +109,7 @@ impl Script {
         self
     }
 
-    /// The clock of the node is too fast by so many millionths.
+    /// Makes the clock of `node` run fast by `ppm` parts per million, or slow if `ppm` is negative.
     pub(super) fn clock(mut self, node: u128, ppm: i32) -> Self {
         let clock = Clock {
             ppm,

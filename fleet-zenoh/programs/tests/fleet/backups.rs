@@ -83,7 +83,7 @@ impl Site {
         assert!(output.status.success(), "{arguments:?}: {}", err(&output));
     }
 
-    /// Waits until each orchestrator is ready, and has so many open tasks.
+    /// Waits until each orchestrator is ready, and its number of open tasks is `tasks`.
     #[track_caller]
     fn until_all_have(&self, tasks: usize) {
         let mut missing = NAMES.to_vec();

@@ -112,7 +112,7 @@ impl Network {
         ip(&[&["-n", &self.hub(), "link", "set", &port][..], master].concat());
     }
 
-    /// From now on the packets from and to machine `k` take `delay`, and so many `percent` of them are lost each way.
+    /// Delays each packet from and to machine `k` by `delay`, and drops `percent` % of them in each direction.
     pub(crate) fn degrade(&mut self, k: usize, delay: Duration, percent: u32) {
         let (hub, [side, inner, outer]) = (
             self.hub(),

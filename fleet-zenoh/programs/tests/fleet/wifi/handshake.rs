@@ -15,7 +15,7 @@ use fleet_zenoh::{Tls, ZenohSettings};
 use crate::processes::{Fleet, LONG};
 
 const ATTEMPT: Duration = Duration::from_secs(1);
-/// The moment lasts about a millisecond. So many clients get their last answer, each a step earlier before the end.
+/// The number of clients. The race lasts about a millisecond, so the relay answers each one [`STEP`] earlier than the last.
 const CLIENTS: u32 = 24;
 const STEP: Duration = Duration::from_micros(250);
 

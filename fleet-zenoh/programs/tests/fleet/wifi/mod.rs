@@ -31,7 +31,7 @@ fn over_both(test: impl Fn(&str) + Sync) {
     });
 }
 
-/// Three orchestrators and so many robots, with `more` in their settings. `prepare` sets up the network and each robot.
+/// Starts three orchestrators and `robots` robots, with `more` in their settings. `prepare` sets up the network and each robot.
 fn site(
     (name, protocol): (&str, &str),
     robots: usize,
