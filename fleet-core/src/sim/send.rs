@@ -18,7 +18,10 @@ impl Sim {
         let (mut recipients, mut lost) = (0, 0);
         for receiver in self.receivers(slot, to) {
             recipients += 1;
-            let arrivals = self.network.arrivals(self.now, slot, receiver, to);
+            let arrivals = match self.is_unreached(from, self.slots[receiver].node.id()) {
+                true => [None, None],
+                false => self.network.arrivals(self.now, slot, receiver, to),
+            };
             lost += u32::from(arrivals[0].is_none());
             for at in arrivals.into_iter().flatten() {
                 self.agenda.enter(

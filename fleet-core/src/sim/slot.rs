@@ -69,8 +69,8 @@ pub(super) struct Slot {
     /// What it was sent while its process stands still, if it does.
     pub(super) asleep: Option<Vec<(NodeId, Arc<[u8]>)>>,
     journal: Option<Journal<MemoryStorage>>,
-    /// Whether that was copied since the last start.
-    copied: bool,
+    /// Whether that is a copy, if people have copied or trusted it since the last start.
+    copied: Option<bool>,
     /// How long it was when it was last looked through.
     looked_at: u64,
     /// When the process that failed is started again, because of its disk.
@@ -97,7 +97,7 @@ impl Slot {
             calendar: Time::NEVER,
             asleep: None,
             journal: opened.map(|(journal, _)| journal),
-            copied: false,
+            copied: None,
             looked_at: 0,
             failing: None,
         }
@@ -164,8 +164,13 @@ impl Slot {
     /// From now on it has this journal, or an empty one; none if it never had any.
     pub(super) fn take_journal(&mut self, journal: Option<Journal<MemoryStorage>>) {
         if self.journal.is_some() && journal.is_some() {
-            (self.journal, self.copied) = (journal, true);
+            (self.journal, self.copied) = (journal, Some(true));
         }
+    }
+
+    /// The next start finds a copy, or a folder that a person has trusted.
+    pub(super) const fn mark_copied(&mut self, is_copy: bool) {
+        self.copied = Some(is_copy);
     }
 
     /// The node of the next start, with what its journal kept, if it has one.
@@ -176,7 +181,7 @@ impl Slot {
         }
         self.starts += 1;
         // A process that ended before the others had answered leaves that to the next one.
-        let copied = core::mem::take(&mut self.copied) || (memory && self.node.is_copy());
+        let copied = self.copied.take().unwrap_or(memory && self.node.is_copy());
         if self.program.asks {
             node = node.joining(scramble(self.program.numbers ^ self.starts));
             node = if copied { node.copied() } else { node };

@@ -44,6 +44,7 @@ impl Sim {
                 observer.observe(self.now, &Happening::Partition { number, begins });
             }
             SimEvent::Incident(number) => self.incident(number, observer),
+            SimEvent::TrustCopies => self.trust_copies(observer),
             SimEvent::EndTwin(number) => self.end_twin(number, observer),
         }
         true

@@ -96,6 +96,8 @@ pub const COVERED: [&str; 41] = [
 
 /// Names that the [`Coverage`] of an [`Astray`] storm can have in addition.
 pub const COVERED_ASTRAY: &[&str] = &[
+    "all folders copied",
+    "leader that only witnesses reach",
     "folder of a robot lost",
     "folder of a witness lost",
     "memory got back from others",
@@ -106,6 +108,7 @@ pub const COVERED_ASTRAY: &[&str] = &[
     "settings of a robot changed",
     "settings of a witness changed",
     "settings taken over",
+    "kept out: copy",
     "kept out: name in use",
     "kept out: settings",
     "two processes of one name told of",
@@ -345,6 +348,7 @@ impl Watch<'_> {
             Event::Drained(_) => "robot: drained",
             Event::Recalled { .. } => "memory got back from others",
             Event::Adopted { .. } => "settings taken over",
+            Event::KeptOut(Outside::Copy) => "kept out: copy",
             Event::KeptOut(Outside::NameInUse { .. }) => "kept out: name in use",
             Event::KeptOut(Outside::Settings { .. }) => "kept out: settings",
             Event::Namesake { .. } => "two processes of one name told of",

@@ -70,6 +70,8 @@ pub(super) enum SimEvent {
     Incident(usize),
     /// One of two processes of one name is stopped.
     EndTwin(usize),
+    /// A person trusts the copies from which all witnesses have started.
+    TrustCopies,
 }
 
 /// What a robot has done since the start, and its state now.

@@ -29,7 +29,9 @@ impl Astray {
             astray.draw_settings(&mut random);
             astray.draw_folders(&mut random);
             astray.draw_twins(&mut random);
+            astray.draw_copies(&mut random);
         }
+        astray.draw_unreached(&mut random);
         astray
     }
 
@@ -120,6 +122,27 @@ impl Astray {
                     direction,
                 });
             }
+        }
+    }
+
+    /// Sometimes the whole site is restored from copies. The only witness has nobody to wait for.
+    fn draw_copies(&mut self, random: &mut Random) {
+        if self.storm.config.witnesses.len() > 1 && random.chance(0.5) {
+            let longest = (MENDED - LAST) / 2.0;
+            let (restart, trust) = (random.span(0.05, longest), random.span(0.05, longest));
+            let (node, at) = (self.storm.config.witnesses[0], random.between(0.0, LAST));
+            self.incident(node, at, Slip::Copies { restart, trust });
+        }
+    }
+
+    /// The robots lose their way to a witness, most often to the first, which leads.
+    fn draw_unreached(&mut self, random: &mut Random) {
+        let witnesses = self.storm.config.witnesses.clone();
+        for _ in 0..random.below(3) * u32::from(witnesses.len() > 1) {
+            let seat = random.corner(0.0, 1.0) * random.corner(0.0, witnesses.len() as f64 - 1.0);
+            let until = random.span(2.0, 40.0);
+            let (node, at) = (witnesses[seat.round() as usize], random.between(0.0, LAST));
+            self.incident(node, at, Slip::Unreached { until });
         }
     }
 

@@ -1,5 +1,6 @@
 //! Storms in which processes, folders and settings are not as they should be.
 
+mod copies;
 mod draw;
 mod plight;
 mod run;
@@ -109,6 +110,19 @@ pub enum Slip {
         restart: Duration,
         /// How the new settings differ from those of the fleet; `None` if they are the same.
         odd: Option<Odd>,
+    },
+    /// Only the other witnesses reach this witness, and it reaches only them.
+    Unreached {
+        /// Time until the robots reach it again.
+        until: Duration,
+    },
+    /// All witnesses are stopped, whichever node the incident names, and start again from copies of their data folders.
+    /// They wait until a person trusts the copies.
+    Copies {
+        /// Time until the processes start again.
+        restart: Duration,
+        /// Time from then until the person trusts the copies, and restarts the processes.
+        trust: Duration,
     },
 }
 

@@ -19,6 +19,8 @@ pub(in crate::sim) struct Plight {
     pub(super) twins: SortedMap<usize, Twin>,
     /// Witnesses that have lost their memory, or may have, and did not get it back.
     pub(super) forgetful: SortedSet<NodeId>,
+    /// Witnesses that only the other witnesses reach, and until when.
+    pub(super) unreached: Vec<(NodeId, Time)>,
     pub(super) befell: SortedMap<&'static str, u64>,
 }
 
@@ -50,6 +52,14 @@ impl Sim {
             _ if slot == twin.first => Some(twin.second),
             _ if slot == twin.second => Some(twin.first),
             _ => None,
+        })
+    }
+
+    /// Whether one of the two is a witness that only witnesses reach, and the other one is no witness.
+    pub(in crate::sim) fn is_unreached(&self, one: NodeId, other: NodeId) -> bool {
+        self.plight.unreached.iter().any(|(witness, until)| {
+            let is_cut = |near, far| near == *witness && !self.config.is_witness(far);
+            self.now < *until && (is_cut(one, other) || is_cut(other, one))
         })
     }
 

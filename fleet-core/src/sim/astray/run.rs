@@ -113,6 +113,13 @@ impl Sim {
         let slot = self.index[&node];
         let (restart, memory) = match what {
             Slip::Twin { .. } => return self.begin_twice(number, observer),
+            Slip::Copies { restart, trust } => return self.restore_copies(restart, trust, observer),
+            Slip::Unreached { until } => {
+                let leads = self.slots[slot].up && self.slots[slot].node.leads(self.clock_of(node));
+                let name = "leader that only witnesses reach";
+                *self.plight.befell.entry(name).or_default() += u64::from(leads);
+                return self.plight.unreached.push((node, self.now + until));
+            }
             Slip::Folder { restart, boot } => {
                 if !self.slots[slot].up || !self.may_forget(node) {
                     return;
