@@ -31,7 +31,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/src",
         &[
-            "domain domain/limits domain/invalid domain/random domain/sorted",
+            "domain domain/limits domain/features domain/invalid domain/random domain/sorted",
             "domain/ids domain/time domain/ability domain/load domain/place",
             "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",

@@ -10,6 +10,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::config::Config;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::invalid::{Invalid, Problem, at_most};
 use crate::message::Setting;
@@ -177,6 +178,30 @@ pub(crate) fn copy_setting() -> Setting {
 
 pub(crate) fn tells_of_copy(theirs: &[Setting]) -> bool {
     theirs.iter().any(|setting| setting.key == COPY)
+}
+
+/// The key under which a node states its features.
+const FEATURES: &str = "features";
+/// The key under which a node tells what its calendar shows.
+pub(crate) const CALENDAR: &str = "calendar";
+
+pub(crate) fn features_setting() -> Setting {
+    Setting {
+        key: FEATURES.to_string(),
+        value: encode(&Features::OWN),
+    }
+}
+
+/// The features of the process that has introduced itself with `theirs`. `None` if it has told nothing.
+///
+/// Earlier builds state none. Those that tell their calendar have commitments and presence, which came in the same release.
+pub(crate) fn features_of(theirs: &[Setting]) -> Option<Features> {
+    let find = |key| theirs.iter().find(|setting| setting.key == key);
+    match (find(FEATURES), find(CALENDAR)) {
+        (Some(stated), _) => decode(&stated.value),
+        (None, Some(_)) => Some(Features::COMMITMENTS.and(Features::PRESENCE)),
+        (None, None) => (!theirs.is_empty()).then_some(Features::NONE),
+    }
 }
 
 /// How the keys of the application's settings begin, so that they never meet a field of [`Config`].

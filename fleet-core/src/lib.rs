@@ -149,7 +149,7 @@ pub mod wire;
 #[doc(hidden)]
 pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
-use domain::{action, details, random, sorted, stop_result};
+use domain::{action, details, features, random, sorted, stop_result};
 use domain::{
     bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
     time, waiting,
@@ -173,7 +173,7 @@ pub use ledger::Phase;
 pub use load::Load;
 pub use message::Drain;
 pub use node::turn::Turn;
-pub use node::{ChangeError, ChangeId, ChargeError, Node, Report, ReportError};
+pub use node::{ChangeError, ChangeId, ChargeError, ConfirmationId, Node, Report, ReportError, Subject};
 pub use objective::{Cost, Objective, Terms};
 #[allow(deprecated)]
 pub use old_names::Panel;

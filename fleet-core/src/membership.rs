@@ -27,6 +27,8 @@ pub struct Member {
     /// Its link has ended, and it was not heard since.
     link_is_down: bool,
     alive: bool,
+    /// It is alive only because a majority of the other witnesses hears it.
+    pub(crate) is_out_of_reach: bool,
     activity: Activity,
     /// When the work at its stop was first reported, while it works.
     pub(crate) works_since: Option<Time>,
@@ -88,8 +90,8 @@ impl Member {
         self.boot
     }
 
-    /// Returns whether the robot counts as alive. It is lost after a silence of one
-    /// [guard](crate::ledger::LeaseTerms::guard), when none of its leases can still run.
+    /// Returns whether the robot counts as alive. It is lost when neither this witness nor a majority has heard it for one
+    /// [guard](crate::ledger::LeaseTerms::guard), so that none of its leases can still run.
     pub const fn is_alive(&self) -> bool {
         self.alive
     }
@@ -157,7 +159,7 @@ pub(crate) enum Arrival {
     Joined,
     /// A robot was restarted, and has forgotten what it claimed.
     Restarted,
-    /// The robot's health allows other tasks than before.
+    /// The robot's health allows other tasks than before, or it reaches this witness again.
     Changed,
 }
 
@@ -237,6 +239,7 @@ impl Members {
             heard: now,
             link_is_down: false,
             alive: false,
+            is_out_of_reach: false,
             activity: Activity::Idle,
             works_since: None,
             free: (place, now),
@@ -265,7 +268,11 @@ impl Members {
             let _ = member.robot.charged(f64::from(charge) / f64::from(u16::MAX));
         }
         let joined = !core::mem::replace(&mut member.alive, true);
-        Some(if joined { Arrival::Joined } else { Arrival::Same })
+        Some(match (joined, core::mem::take(&mut member.is_out_of_reach)) {
+            (true, _) => Arrival::Joined,
+            (false, true) => Arrival::Changed,
+            (false, false) => Arrival::Same,
+        })
     }
 
     /// `robot` owns `task`.
@@ -286,6 +293,13 @@ impl Members {
     pub(crate) fn link_down(&mut self, robot: RobotId) {
         if let Some(member) = self.members.get_mut(&robot) {
             member.link_is_down = true;
+        }
+    }
+
+    /// This witness has not heard `robot` for a guard, but a majority has.
+    pub(crate) fn keep_out_of_reach(&mut self, robot: RobotId) {
+        if let Some(member) = self.members.get_mut(&robot) {
+            (member.alive, member.is_out_of_reach) = (true, true);
         }
     }
 

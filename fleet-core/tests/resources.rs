@@ -39,6 +39,17 @@ struct Site {
     of_bodies: Vec<String>,
     /// Nodes that neither send nor read the frames about bodies.
     earlier: Vec<NodeId>,
+    /// Whether these also write the tickets of an earlier build that does not ask before it takes part.
+    has_earlier_tickets: bool,
+}
+
+/// A frame about resources whose ticket, if it has one, names this process.
+fn with_process(frame: &[u8], process: u8) -> Vec<u8> {
+    let mut frame = frame.to_vec();
+    if let [_, _, _, 0..=2, of_ticket, ..] = &mut frame[..] {
+        *of_ticket = process;
+    }
+    frame
 }
 
 impl Site {
@@ -79,6 +90,7 @@ impl Site {
             written: Vec::new(),
             of_bodies: Vec::new(),
             earlier: Vec::new(),
+            has_earlier_tickets: false,
         };
         WITNESSES.into_iter().for_each(|witness| site.start(witness, 1));
         site.run(2);
@@ -118,7 +130,7 @@ impl Site {
                     Output::Store(entry @ Entry::Presence(_)) => {
                         self.of_bodies.push(format!("entry {}", hex(&entry.encode())))
                     }
-                    Output::Send(sent) => {
+                    Output::Send(mut sent) => {
                         let is_earlier = |node: &NodeId| *node == from || sent.to == Destination::Node(*node);
                         if sent.frame[1] == 71 {
                             if self.earlier.iter().any(is_earlier) {
@@ -126,8 +138,13 @@ impl Site {
                             }
                             self.of_bodies.push(format!("frame {}", hex(&sent.frame)));
                         }
-                        self.written
-                            .extend((sent.frame[1] == 64).then(|| format!("frame {}", hex(&sent.frame))));
+                        if sent.frame[1] == 64 {
+                            self.written.push(format!("frame {}", hex(&sent.frame)));
+                            if self.has_earlier_tickets && self.earlier.iter().any(is_earlier) {
+                                sent.frame =
+                                    with_process(&sent.frame, u8::from(!self.earlier.contains(&from))).into();
+                            }
+                        }
                         let is_for = |node: &&mut Node| {
                             sent.to == Destination::Node(node.id())
                                 || (sent.to == Destination::Robots && node.body().is_some())

@@ -11,6 +11,7 @@ pub mod bundle;
 pub(crate) mod condition;
 pub(crate) mod details;
 pub(crate) mod epoch;
+pub(crate) mod features;
 pub mod ids;
 pub(crate) mod invalid;
 pub mod limits;

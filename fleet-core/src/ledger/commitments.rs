@@ -13,9 +13,6 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::sorted::SortedMap;
 use crate::time::{Time, UtcTime};
 
-/// A witness that asks so long for its memory and shares no commitment is of an earlier build, which has none.
-const PATIENCE: Duration = Duration::from_secs(60);
-
 /// A commitment that is not over, and what this witness has seen of it since its start.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Open {
@@ -91,9 +88,24 @@ impl Commitments {
     }
 
     pub(crate) fn of_task(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
-        let first = (Some(task), RobotId::default(), UtcTime::from_micros(i64::MIN));
-        let from = self.open.range(first..).map(|(_, open)| &open.commitment);
+        let from = self
+            .open
+            .range(first_key(task)..)
+            .map(|(_, open)| &open.commitment);
         from.take_while(move |commitment| commitment.task() == Some(task))
+    }
+
+    /// Those of `task` that a person, or the end of the task, has released.
+    pub(crate) fn released(&self, task: TaskId) -> impl Iterator<Item = &Commitment> {
+        let over = self.over.range(first_key(task)..).map(|(_, over)| over);
+        let over = over.take_while(move |over| over.task() == Some(task));
+        self.of_task(task).chain(over).filter(|one| one.is_released)
+    }
+
+    /// Those whose load a person has taken off `robot`.
+    pub(crate) fn cleared(&self, robot: RobotId) -> impl Iterator<Item = &Commitment> {
+        let all = self.iter().chain(self.over.values());
+        all.filter(move |one| one.is_cleared && one.robot() == robot)
     }
 
     pub(crate) fn open_mut(&mut self, key: Key) -> Option<&mut Open> {
@@ -172,6 +184,10 @@ impl Commitments {
         let (boot, since) = *asks;
         let lacks =
             |open: &Open| open.commitment.bars() && open.stored <= since && !open.is_known_to(witness, boot);
-        !self.open.values().any(lacks) || since + PATIENCE < now
+        !self.open.values().any(lacks)
     }
+}
+
+fn first_key(task: TaskId) -> Key {
+    (Some(task), RobotId::default(), UtcTime::from_micros(i64::MIN))
 }

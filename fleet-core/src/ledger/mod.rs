@@ -55,6 +55,7 @@ mod recovery;
 mod room;
 mod ruling;
 mod sizes;
+mod statement;
 mod step;
 mod store;
 mod sync;
@@ -69,6 +70,7 @@ pub(crate) use document::Stamp;
 pub use document::{Document, DocumentChange};
 pub use entry::{Entry, EntryError};
 pub use lease::LeaseTerms;
+pub(crate) use statement::Statement;
 pub use store::{Known, Ledger, Promise};
 pub use witness::{Effect, Rules, Said, Witness};
 

@@ -3,7 +3,9 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use super::statement::Statement;
 use super::witness::Rules;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::message::Digest;
 use crate::planted::{self, Bug};
@@ -22,6 +24,8 @@ struct Peer {
     /// Restart count and number of its last sign of life.
     sign: (u32, u32),
     ready: bool,
+    /// What that sign has stated. Earlier builds state nothing.
+    statement: Option<Statement>,
     /// How far its list of ended tasks is known: its restart count, and a number.
     read: (u32, u32),
     /// The edition of its settings, and since when.
@@ -39,6 +43,8 @@ pub(super) struct Peers {
     next: Time,
     /// The time of the last call.
     latest: Time,
+    /// What this witness states in its own signs of life.
+    pub(super) statement: Option<Statement>,
 }
 
 impl Peers {
@@ -48,6 +54,7 @@ impl Peers {
             link_is_down: false,
             sign: (0, 0),
             ready: true,
+            statement: None,
             read: (0, 0),
             edition: (0, Time::ZERO),
             in_step: Time::ZERO,
@@ -58,6 +65,7 @@ impl Peers {
             sent: VecDeque::new(),
             next: Time::ZERO,
             latest: Time::ZERO,
+            statement: None,
         }
     }
 
@@ -100,11 +108,36 @@ impl Peers {
         number
     }
 
-    /// How many witnesses come before `me` and seem to be there.
+    /// How many witnesses come before `me` in the order of the lead, and seem to be there.
     pub(super) fn rank(&self, me: NodeId, rules: &Rules, now: Time) -> u32 {
-        before(me, rules)
-            .filter(|witness| self.is_there(**witness, rules, now))
-            .count() as u32
+        let own = self.place(me, rules);
+        let there = self
+            .peers
+            .keys()
+            .filter(|other| self.is_there(**other, rules, now));
+        there.filter(|other| self.place(**other, rules) < own).count() as u32
+    }
+
+    /// The witness with the lowest place leads: the one that the fewest robots fail to reach, and of those the first in
+    /// the settings.
+    pub(super) fn place(&self, witness: NodeId, rules: &Rules) -> (u32, usize) {
+        let statement = self
+            .peers
+            .get(&witness)
+            .map_or(self.statement, |peer| peer.statement);
+        let unreached = statement.map_or(0, |statement| statement.unreached);
+        let seat = rules.panel.all().iter().position(|other| *other == witness);
+        (unreached, seat.unwrap_or(usize::MAX))
+    }
+
+    /// The witnesses whose latest sign of life has shown that they lack `feature`.
+    pub(super) fn lacking(&self, feature: Features) -> impl Iterator<Item = NodeId> + '_ {
+        let lacks =
+            move |peer: &Peer| peer.sign.1 > 0 && !peer.statement.is_some_and(|it| it.features.has(feature));
+        self.peers
+            .iter()
+            .filter(move |(_, peer)| lacks(peer))
+            .map(|(witness, _)| *witness)
     }
 
     pub(super) fn is_there(&self, witness: NodeId, rules: &Rules, now: Time) -> bool {
@@ -114,7 +147,9 @@ impl Peers {
 
     /// When the first of those who come before `me` will be thought to be gone, if not heard until then.
     pub(super) fn next_suspicion(&self, me: NodeId, rules: &Rules) -> Option<Time> {
-        let before = before(me, rules).filter_map(|witness| self.peers.get(witness));
+        let own = self.place(me, rules);
+        let is_before = |(witness, _): &(&NodeId, &Peer)| self.place(**witness, rules) < own;
+        let before = self.peers.iter().filter(is_before).map(|(_, peer)| peer);
         let suspicions = before.map(|peer| peer.heard + rules.suspicion);
         suspicions.filter(|at| *at > self.latest).min()
     }
@@ -135,6 +170,7 @@ impl Peers {
             }
         }
         (new.sent, new.latest) = (core::mem::take(&mut self.sent), now);
+        new.statement = self.statement;
         *self = new;
     }
 
@@ -175,6 +211,7 @@ impl Peers {
             && sign > peer.sign
         {
             (peer.sign, peer.heard, peer.link_is_down, peer.ready) = (sign, now, false, digest.ready);
+            peer.statement = Statement::of(digest);
         }
     }
 
@@ -207,13 +244,4 @@ impl Peers {
             peer.read.1 = peer.read.1.max(end);
         }
     }
-}
-
-/// The witnesses that come before `me` in the settings.
-fn before(me: NodeId, rules: &Rules) -> impl Iterator<Item = &NodeId> {
-    rules
-        .panel
-        .all()
-        .iter()
-        .take_while(move |witness| **witness != me)
 }

@@ -8,6 +8,8 @@
 use alloc::vec::Vec;
 
 use super::Witness;
+use super::statement::Statement;
+use crate::features::Features;
 use crate::ids::{NodeId, TaskId};
 use crate::message::{Between, Digest, Scope};
 use crate::quorum::Quorum;
@@ -22,6 +24,8 @@ impl Witness {
     }
 
     /// Returns whether this witness leads: it has its memory, and no witness before it in the settings seems to be up.
+    /// In a [`Node`](crate::Node), a witness that some robots do not reach comes after those that they do reach.
+    ///
     /// Two witnesses may lead for a moment, or on the two sides of a partition. That costs messages and nothing else.
     pub fn leads(&self, now: Time) -> bool {
         self.is_ready() && self.peers.rank(self.me, &self.rules, now) == 0
@@ -33,7 +37,28 @@ impl Witness {
             true => self.is_ready(),
             false => self.peers.is_there(*witness, &self.rules, now),
         };
-        self.rules.panel.all().iter().copied().find(leads)
+        let candidates = self.rules.panel.all().iter().copied().filter(leads);
+        candidates.min_by_key(|witness| self.peers.place(*witness, &self.rules))
+    }
+
+    /// Returns whether another witness has shown that it lacks `feature`, when it was last heard.
+    pub(crate) fn one_lacks(&self, feature: Features) -> bool {
+        self.peers.lacking(feature).next().is_some()
+    }
+
+    /// Returns whether a [`tick`](Self::tick) at `now` sends a sign of life.
+    pub(crate) fn is_sign_due(&self, now: Time) -> bool {
+        self.peers.next_beat().is_some_and(|at| at <= now)
+    }
+
+    /// Sets what the next signs of life state.
+    pub(crate) fn state(&mut self, mut statement: Statement, now: Time) {
+        // An earlier build goes by the settings alone. If it were next, nobody would take the lead over.
+        let is_there = |witness| self.peers.is_there(witness, &self.rules, now);
+        if self.peers.lacking(Features::REACH).any(is_there) {
+            statement.unreached = 0;
+        }
+        self.peers.statement = Some(statement);
     }
 
     /// Returns whether a majority of the witnesses seems to be up, this one included.
@@ -84,7 +109,8 @@ impl Witness {
 
     pub(super) fn beat(&mut self, now: Time) {
         let number = self.peers.beat(now);
-        let sums = alloc::vec![(Scope::ALL, self.ledger.sum(Scope::ALL))];
+        let mut sums = alloc::vec![(Scope::ALL, self.ledger.sum(Scope::ALL))];
+        sums.extend(self.peers.statement.map(Statement::as_sum));
         for peer in self.peers.ids() {
             let digest = self.digest(peer, number, sums.clone());
             self.send(peer, digest);

@@ -12,7 +12,7 @@ use core::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::agreement;
+use crate::agreement::{self, CALENDAR};
 use crate::config::Config;
 use crate::context::{CALENDARS_AGREE, ahead_of};
 use crate::ids::NodeId;
@@ -20,8 +20,6 @@ use crate::message::Setting;
 use crate::sorted::SortedMap;
 use crate::time::{Time, UtcTime};
 
-/// The key of a reading among the settings of an introduction. Earlier builds ignore it.
-const KEY: &str = "calendar";
 /// A node asks another about a doubtful reading once in so many heartbeats. Over a slow link each question looks
 /// doubtful in turn.
 const ASK_AGAIN: u32 = 10;
@@ -44,13 +42,13 @@ pub(super) struct Reading {
 impl Reading {
     pub(super) fn setting(&self) -> Setting {
         Setting {
-            key: KEY.to_string(),
+            key: CALENDAR.to_string(),
             value: agreement::encode(self),
         }
     }
 
     pub(super) fn among(settings: &[Setting]) -> Option<Self> {
-        agreement::decode(&settings.iter().find(|setting| setting.key == KEY)?.value)
+        agreement::decode(&settings.iter().find(|setting| setting.key == CALENDAR)?.value)
     }
 }
 

@@ -3,8 +3,9 @@
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::NodeId;
-use crate::message::{Compare, Heartbeat, Message};
+use crate::message::{Between, Compare, Heartbeat, Message};
 use crate::stop_result::StopResult;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -53,6 +54,7 @@ impl Node {
             ladder: &mut self.ladder,
             calendar: &mut self.calendar,
             hearing: &mut self.hearing,
+            register: &self.gate.register,
             drops: &mut self.drops,
             extensions: &mut self.extensions,
         };
@@ -167,13 +169,23 @@ impl Parts<'_> {
                     coordinator.learn_halts(from, halts, cx);
                 }
             }
-            Message::Witness(_, ref between) if from_witness && self.lacks_documents(from, between, cx) => {}
+            Message::Witness(_, Between::Recover { boot, .. })
+                if from_witness && !self.lets_recover(from, boot, cx) => {}
             Message::Witness(edition, between) => {
                 if let Some(coordinator) = self.coordinator {
                     coordinator.handle_witness(from, edition, between, cx);
                 }
             }
         }
+    }
+
+    /// Whether a witness that asks for its memory may be answered. It votes after the answers, so it must first have
+    /// copied the documents and the commitments.
+    fn lets_recover(&mut self, witness: NodeId, boot: u32, cx: &Context<'_>) -> bool {
+        let has_documents = self.extensions.store.lets_recover(witness, boot);
+        let coordinator = self.coordinator.as_mut();
+        let has_commitments = coordinator.is_some_and(|own| own.has_shared_commitments(witness, boot, cx));
+        has_documents && (has_commitments || self.register.lacks(witness, boot, Features::COMMITMENTS))
     }
 
     /// What a robot may not do any longer ends, whatever else waits.

@@ -12,6 +12,7 @@ use crate::ids::NodeId;
 use crate::ledger::Entry;
 use crate::sorted::SortedMap;
 use crate::store::{self, Store};
+use crate::strategy::reach;
 use crate::time::Time;
 use crate::wire::{self, FrameError};
 
@@ -27,6 +28,7 @@ pub(super) struct Extensions {
     pub(super) updates: super::updates::Updates,
     pub(super) charge_orders: super::charge::ChargeOrders,
     pub(super) changes: super::task_change::Changes,
+    pub(super) confirmations: super::confirmation::Attempts,
 }
 
 impl Extensions {
@@ -53,6 +55,7 @@ impl Extensions {
             .chain(self.updates.next_timeout())
             .chain(self.movement.next_timeout())
             .chain(self.changes.next_timeout())
+            .chain(self.confirmations.next_timeout())
             .min()
     }
 }
@@ -92,6 +95,15 @@ impl Parts<'_> {
             Some(crate::ledger::change::KIND) => {
                 self.handle_change(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(reach::KIND) => {
+                let message = wire::decode_extension(frame, limit)?;
+                if let Some(coordinator) = self.coordinator.as_mut().filter(|_| cx.config.is_witness(from)) {
+                    coordinator.handle_reach(from, message, cx);
+                }
+            }
+            Some(super::confirmation::KIND) => {
+                self.handle_confirmation(from, wire::decode_extension(frame, limit)?, cx)
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -107,6 +119,7 @@ impl Parts<'_> {
         self.step_resources(is_admitted, cx);
         let coordinator = self.coordinator.as_ref().filter(|_| is_admitted);
         self.extensions.changes.step(coordinator, cx);
+        self.extensions.confirmations.step(is_admitted, cx);
         if !is_admitted {
             return;
         }

@@ -219,6 +219,7 @@ impl Gate {
         settings.extend(self.map.map(agreement::map_setting));
         settings.extend_from_slice(self.agreed.settings());
         settings.extend(self.copied.then(agreement::copy_setting));
+        settings.push(agreement::features_setting());
         Introduction {
             process: self.process,
             boot,

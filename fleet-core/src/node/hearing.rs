@@ -3,7 +3,7 @@
 use super::{Node, Parts};
 use crate::config::Config;
 use crate::context::Context;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, RobotId};
 use crate::message::Message;
 use crate::output::Event;
 use crate::sorted::{SortedMap, SortedSet};
@@ -62,6 +62,13 @@ impl Node {
     /// to them has ended.
     pub fn silent_witnesses(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.hearing.silent.iter().copied()
+    }
+
+    /// Returns whether a majority of the witnesses hears `robot`, although this witness does not. Such a robot keeps its
+    /// leases, and does not count as lost.
+    pub fn is_heard_elsewhere(&self, robot: RobotId) -> bool {
+        let coordinator = self.coordinator.as_ref();
+        coordinator.is_some_and(|coordinator| coordinator.is_heard_elsewhere(robot))
     }
 
     /// Returns whether this node hears a majority of the witnesses. If it is a witness, it counts itself.

@@ -17,6 +17,7 @@ mod change;
 pub(crate) mod charge;
 mod clocks;
 mod commitments;
+mod confirmation;
 mod dispatch;
 mod documents;
 mod drops;
@@ -55,6 +56,7 @@ use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
+pub use confirmation::{ConfirmationId, Subject};
 use drops::DropCounts;
 pub use drops::{DropCause, Drops};
 use gate::Gate;
@@ -418,8 +420,10 @@ impl Node {
             .inspect(|output| self.note_output(output))
     }
 
-    /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it in the
-    /// settings for lost.
+    /// Returns whether this node leads: it is a witness, has its memory, and takes all witnesses before it for lost.
+    ///
+    /// The order is that of the settings. But a witness that some robots do not reach, while another one hears them, comes
+    /// after the witnesses that fewer robots fail to reach.
     pub fn leads(&self, now: Time) -> bool {
         self.takes_part()
             && self
@@ -585,6 +589,7 @@ struct Parts<'a> {
     ladder: &'a mut Ladder,
     calendar: &'a mut Calendar,
     hearing: &'a mut Hearing,
+    register: &'a register::Register,
     drops: &'a mut DropCounts,
     extensions: &'a mut extensions::Extensions,
 }

@@ -54,6 +54,7 @@ pub(super) enum Input<'a> {
     Floor(Time, crate::movement::FloorOrder),
     Charge(Time, RobotId),
     Change(Time, TaskId, crate::task::TaskChange),
+    Confirm(Time, Vec<super::Subject>),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

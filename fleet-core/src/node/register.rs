@@ -5,6 +5,7 @@ use core::time::Duration;
 
 use crate::agreement;
 use crate::config::Config;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::membership::FIRST_ASK;
 use crate::message::{Admission, Between, Introduction, Message, Setting};
@@ -111,6 +112,17 @@ impl Register {
     pub(super) fn process_of(&self, node: NodeId) -> Option<(u64, u32)> {
         let known = self.get(node)?;
         Some((known.process?, known.boot))
+    }
+
+    /// The features of this start of `node`, if it has introduced itself.
+    pub(super) fn features(&self, node: NodeId, boot: u32) -> Option<Features> {
+        let known = self.get(node).filter(|known| known.boot == boot)?;
+        agreement::features_of(&known.settings)
+    }
+
+    /// Whether this start of `node` has shown that it lacks `feature`. Silence shows nothing.
+    pub(super) fn lacks(&self, node: NodeId, boot: u32, feature: Features) -> bool {
+        self.features(node, boot).is_some_and(|known| !known.has(feature))
     }
 
     /// Whether `message` is from the process that works under the sender's name.

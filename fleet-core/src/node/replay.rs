@@ -144,6 +144,7 @@ impl Replay {
             Input::ClearLoad(now, robot, task) => _ = node.as_mut()?.clear_load(now, robot, task, travel),
             Input::Charge(now, robot) => _ = node.as_mut()?.send_to_charge(now, robot, travel),
             Input::Change(now, task, change) => _ = node.as_mut()?.change_task(now, task, change, travel),
+            Input::Confirm(now, subjects) => _ = node.as_mut()?.confirm_orders(now, &subjects, travel),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {
                 _ = node.as_mut()?.change_witnesses(now, edition, old, new)

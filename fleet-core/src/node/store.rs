@@ -7,7 +7,6 @@ use super::Parts;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::NodeId;
-use crate::message::Between;
 use crate::output::Event;
 use crate::store::{Host, StoreMessage, WriteError, WriteId};
 
@@ -71,10 +70,5 @@ impl Parts<'_> {
             let host = self.store_host(cx.config);
             self.extensions.store.step(host, cx);
         }
-    }
-
-    /// Whether a witness asks for its memory, and must copy the documents first.
-    pub(super) fn lacks_documents(&mut self, witness: NodeId, message: &Between, cx: &Context<'_>) -> bool {
-        matches!(message, Between::Recover { boot, .. } if !self.extensions.store.lets_recover(witness, *boot, cx))
     }
 }

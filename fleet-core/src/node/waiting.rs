@@ -72,7 +72,7 @@ impl Node {
                 let stuck = self
                     .bare_condition(now, user.node.robot())
                     // A witness that has restarted knows a lost robot only as a holder.
-                    .or(Some(Condition::Silent { lost: true }))
+                    .or(Some(Condition::Silent { lost: !self.is_heard_elsewhere(user.node.robot()) }))
                     .filter(Condition::is_stuck);
                 Occupant::Robot(user.node.robot(), stuck)
             }

@@ -46,6 +46,7 @@ pub(crate) struct Bookings {
 /// Names one request of a node. Two processes with the same id never have the same ticket.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Ticket {
+    /// A node that does not ask before it takes part writes 1 if it reports where it stands. Earlier builds write 0.
     pub(crate) process: u64,
     pub(crate) boot: u32,
     pub(crate) number: u64,

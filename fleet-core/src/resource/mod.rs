@@ -62,7 +62,7 @@ pub use message::Record;
 pub(crate) use message::{Answer, Bookings, KIND, Message, Need, Request, Stage, Stored, Ticket};
 pub(crate) use occupancy::{Bounds, Occupancy, Occupant};
 pub use presence::PresenceRecord;
-pub(crate) use presence::{PRESENCE_KIND, Position, PresenceMessage, Stall, Stamp};
+pub(crate) use presence::{PRESENCE_KIND, Position, Presence, PresenceMessage, Stall, Stamp};
 pub(crate) use queue::Queue;
 pub use site::{Kind, MAX_CAPACITY, MAX_RESOURCES, Region, Resource, check};
 pub(crate) use site::{chargers, check_name, extend, find};

@@ -12,10 +12,6 @@ use crate::context::Context;
 use crate::ids::NodeId;
 use crate::planted::{self, Bug};
 use crate::sorted::SortedMap;
-use crate::time::Time;
-
-/// A witness that asks so often for its memory and never sends a summary is of an earlier build, without a store.
-const REQUESTS: u32 = 240;
 
 type Summary = SortedMap<String, Marks>;
 
@@ -33,9 +29,6 @@ struct Recovering {
     boot: u32,
     /// What this witness had at the first request. Later writes do not count, or a busy store would never be copied.
     needs: Summary,
-    requests: u32,
-    /// Until then a further request is a repetition by the network, and does not count.
-    next: Time,
 }
 
 fn covers(has: &Summary, needs: &Summary) -> bool {
@@ -86,28 +79,17 @@ impl Store {
     ///
     /// The answer waits until that witness has copied the documents. So a witness that has its tasks back can vote on
     /// documents too, and a fleet without documents needs no further message.
-    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32, cx: &Context<'_>) -> bool {
+    pub(crate) fn lets_recover(&mut self, witness: NodeId, boot: u32) -> bool {
         if self.registers.is_empty() || planted::is(Bug::NoDocumentCatchUp) {
             return true;
         }
         let needs = self.summary();
         let recovering = self.peers.recovering.entry(witness).or_default();
         if recovering.boot != boot {
-            *recovering = Recovering {
-                boot,
-                needs,
-                requests: 0,
-                next: Time::ZERO,
-            };
+            *recovering = Recovering { boot, needs };
         }
-        if recovering.next <= cx.now.time {
-            recovering.requests = REQUESTS.min(recovering.requests) + 1;
-            recovering.next = cx.now.time + cx.config.retry / 2;
-        }
-        match self.peers.summaries.get(&witness).filter(|(of, _)| *of == boot) {
-            Some((_, has)) => covers(has, &recovering.needs),
-            None => recovering.requests > REQUESTS,
-        }
+        let summary = self.peers.summaries.get(&witness);
+        summary.is_some_and(|(of, has)| *of == boot && covers(has, &recovering.needs))
     }
 
     /// Returns whether a majority of the successors has all that this witness voted for before the change began.

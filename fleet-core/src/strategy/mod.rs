@@ -3,6 +3,6 @@
 mod centralized;
 mod distributed;
 
-pub(crate) use centralized::Coordinator;
 pub use centralized::SubmitError;
+pub(crate) use centralized::{Coordinator, reach};
 pub(crate) use distributed::{Claims, Distributed, Recalled, Robot};

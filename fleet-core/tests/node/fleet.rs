@@ -18,8 +18,8 @@ use crate::node::witnesses::Hand;
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-/// The kinds of the frames that carry documents, commitments and changes of tasks.
-const EXTENSIONS: [u8; 3] = [65, 68, 74];
+/// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, and confirmations.
+const EXTENSIONS: [u8; 5] = [65, 68, 74, 75, 76];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;

@@ -59,7 +59,7 @@ fn picking(on_loss: OnLoss) -> Fleet {
 }
 
 /// Robot 1 has the load aboard, and is at 7 metres.
-fn loaded(on_loss: OnLoss) -> Fleet {
+pub(super) fn loaded(on_loss: OnLoss) -> Fleet {
     let mut fleet = picking(on_loss);
     fleet.report(1, 1, Report::StopDone);
     fleet.robot(1).moved(Pose::new(Place::at(7.0, 0.0), 0.0)).unwrap();

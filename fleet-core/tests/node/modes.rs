@@ -45,6 +45,12 @@ fn cut_off_from_the_leader(fleet: &mut Fleet, robots: &[u128]) {
     });
 }
 
+/// No robot hears the first witness. That one still hears them, so it keeps the lead.
+fn mute_the_leader(fleet: &mut Fleet) {
+    let witnesses = fleet.config.witnesses.clone();
+    fleet.lose = Box::new(move |from, to, _| from == CHIEF && !witnesses.contains(&to));
+}
+
 /// How long it takes until a robot notices, at most.
 fn notice(fleet: &Fleet) -> f64 {
     let config = &fleet.config;
@@ -55,7 +61,7 @@ fn notice(fleet: &Fleet) -> f64 {
 fn robots_that_do_not_hear_who_leads_are_advised_by_a_witness_that_they_hear() {
     for strategy in [Strategy::Centralized, Strategy::Hybrid] {
         let mut fleet = fleet(strategy, 4);
-        cut_off_from_the_leader(&mut fleet, &[1, 2, 3, 4]);
+        mute_the_leader(&mut fleet);
         let notice = notice(&fleet);
         fleet.run(notice);
         assert_eq!(fleet.leaders(), [CHIEF], "it is there, and the others hear it");
@@ -192,7 +198,7 @@ fn a_link_that_comes_and_goes_does_not_make_a_mode_come_and_go() {
 #[test]
 fn whoever_hears_the_coordinator_again_is_sold_to_and_claims_nothing_by_itself() {
     let mut fleet = fleet(Strategy::Centralized, 2);
-    cut_off_from_the_leader(&mut fleet, &[1, 2]);
+    mute_the_leader(&mut fleet);
     let notice = notice(&fleet);
     fleet.run(notice);
     fleet.heal();

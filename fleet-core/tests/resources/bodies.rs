@@ -198,7 +198,7 @@ fn two_robots_without_leases_do_not_wait_for_each_others_place() {
 fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
     for restarts in [false, true] {
         let mut site = Site::new();
-        site.earlier.push(id(1));
+        (site.earlier, site.has_earlier_tickets) = (vec![id(1)], true);
         site.enter(IN_DOOR);
         if restarts {
             site.switch_on(1, IN_DOOR, 2);
@@ -211,6 +211,55 @@ fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
         site.run(2);
         assert!(site.epoch(2).is_some(), "{restarts}");
     }
+}
+
+#[test]
+fn a_robot_whose_reports_are_lost_holds_its_place_unless_it_has_shown_that_it_sends_none() {
+    let mut site = Site::new();
+    site.earlier.push(id(1));
+    site.enter(IN_DOOR);
+    site.at(1).moved(OUTSIDE.into()).unwrap();
+    site.at(1).next_move(None);
+    site.assert_door_is_kept_from_robot_2();
+    let introduction = fleet_core::wire::encode(&crate::node::features::introduction(1, &["other"]));
+    for witness in WITNESSES {
+        let node = site.nodes.get_mut(&id(witness)).unwrap();
+        node.handle_frame(site.now, id(1), &introduction, &mut Euclidean);
+    }
+    site.run(2);
+    assert!(site.epoch(2).is_some());
+}
+
+#[test]
+fn a_witness_that_never_gets_the_bodies_never_grants() {
+    let mut site = Site::new();
+    site.enter(IN_DOOR);
+    site.nodes.remove(&id(1));
+    site.earlier.push(id(103));
+    site.start(103, 2);
+    site.written.clear();
+    site.run(90);
+    let has = |kind: &str| site.written.iter().any(|line| line.starts_with(kind));
+    // It asks for the highest epoch, and nobody answers.
+    assert_eq!((has("frame 01400103"), has("frame 01400104")), (true, false));
+}
+
+#[test]
+fn a_freed_resource_is_confirmed_when_a_majority_has_stored_that() {
+    let mut site = Site::new();
+    site.enter(IN_DOOR);
+    site.nodes.remove(&id(1));
+    site.run(10);
+    // Only the confirmation can bring the news.
+    site.earlier.push(id(101));
+    site.free_after(1, None).unwrap();
+    let subjects = [fleet_core::Subject::Resources(id(1).robot())];
+    let confirmation = site.at(101).confirm_orders(&subjects).unwrap();
+    assert_eq!(site.nodes[&id(101)].confirmation(confirmation), None);
+    site.run(1);
+    assert_eq!(site.nodes[&id(101)].confirmation(confirmation), Some(true));
+    site.restart_with_journal(102, 2);
+    assert_eq!(site.holders(102, "door"), []);
 }
 
 #[test]

@@ -244,8 +244,12 @@ impl Observer for Count {
             frame, recipients, ..
         } = happening
         {
-            let message = wire::decode(frame, usize::MAX).unwrap();
-            *self.0.entry(name(&message)).or_default() += u64::from(*recipients);
+            // Witnesses compare their robots while these join.
+            let name = match frame[1] {
+                75 => "whom they hear",
+                _ => name(&wire::decode(frame, usize::MAX).unwrap()),
+            };
+            *self.0.entry(name).or_default() += u64::from(*recipients);
         }
     }
 }

@@ -157,7 +157,9 @@ impl Node {
         if let Some(name) = resource.filter(|name| resource::find(&self.config().resources, name).is_none()) {
             return Err(FreeError::Unknown(name.to_string()));
         }
-        if member.is_some_and(|member| member.is_responsive(now, &self.config)) {
+        if member.is_some_and(|member| member.is_responsive(now, &self.config))
+            || self.is_heard_elsewhere(robot)
+        {
             return Err(FreeError::Heard);
         }
         Ok(self.with(now, travel, |parts, cx| {

@@ -19,7 +19,7 @@ use super::Parts;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::ledger::Entry;
-use crate::resource::{Guide, Message, PresenceMessage, Queue, Record};
+use crate::resource::{Guide, Message, Presence, PresenceMessage, Queue, Record};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 use reporter::Reporter;
@@ -71,6 +71,15 @@ impl Resources {
     /// The application has told a pose, which `is_valid` or not.
     pub(super) const fn note_pose(&mut self, is_valid: bool) {
         self.reporter.has_pose = Some(is_valid);
+        // A robot that does not introduce itself states by its tickets that it reports where it stands.
+        if self.requests.process == 0 {
+            self.requests.process = 1;
+        }
+    }
+
+    /// What this witness knows of the resources that `robot` stands in.
+    pub(super) fn presence(&self, robot: RobotId) -> Option<&Presence> {
+        self.witness.occupants.presence(robot.node())
     }
 
     pub(super) const fn queue(&self) -> &Queue {
@@ -132,7 +141,7 @@ impl Parts<'_> {
                     robot.hear_bookings(&bookings, cx);
                 }
             }
-            (message, Some(coordinator)) => witness.handle(from, message, coordinator, cx),
+            (message, Some(coordinator)) => witness.handle(from, message, coordinator, self.register, cx),
             _ => {}
         }
     }
@@ -187,7 +196,7 @@ impl Parts<'_> {
             let Resources {
                 requests, witness, ..
             } = &mut self.extensions.resources;
-            witness.step(coordinator, &requests.watched, cx);
+            witness.step(coordinator, self.register, &requests.watched, cx);
         }
     }
 }

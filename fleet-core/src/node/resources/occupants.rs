@@ -6,22 +6,20 @@ use alloc::vec::Vec;
 use super::send::send_presence;
 use crate::config::Config;
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
-use crate::membership::HaltState;
+use crate::membership::{HaltState, Member};
+use crate::node::register::Register;
 use crate::planted::{self, Bug};
 use crate::resource::{
-    self, Bounds, Grant, Occupancy, Occupant, Position, PresenceMessage, PresenceRecord, Request, Stage,
-    Stall, Stamp, Table,
+    self, Bounds, Grant, Occupancy, Occupant, Position, Presence, PresenceMessage, PresenceRecord, Request,
+    Stage, Stall, Stamp, Table,
 };
 use crate::sorted::{SortedMap, SortedSet};
 use crate::strategy::Coordinator;
 use crate::time::Time;
 
-/// A robot that is heard and leaves so many questions unanswered is of an earlier build.
-const QUESTIONS: u32 = 10;
-/// A witness that asks so often for the floor and confirms no copy is of an earlier build.
-const REQUESTS: u32 = 240;
 /// A body counts as stuck after so many heartbeats without a lease. Until then its report may be on the way.
 const PATIENCE: u32 = 2;
 /// A reported stall counts for so many heartbeats.
@@ -40,7 +38,8 @@ pub(super) struct Occupants {
 struct Contact {
     /// The latest report, and until when its stall counts.
     report: Option<(Stamp, Option<Stall>, Time)>,
-    unanswered: u32,
+    /// Whether its latest ticket has shown that it is of an earlier build, or has never been told its pose.
+    has_plain_ticket: bool,
     /// Since when the robot has occupied a resource without a lease.
     lapsed: Option<Time>,
 }
@@ -52,7 +51,14 @@ struct Learner {
     start: (u32, u32),
     /// The robots that were inside at its first request, and whose record it has not confirmed.
     lacks: SortedSet<NodeId>,
-    requests: u32,
+}
+
+impl Contact {
+    /// Whether the robot has shown that it sends no reports. `features` are those of its introduction.
+    fn never_reports(&self, features: Option<Features>) -> bool {
+        let lacks = |features: Features| !features.has(Features::PRESENCE);
+        self.report.is_none() && features.map_or(self.has_plain_ticket, lacks)
+    }
 }
 
 impl Occupants {
@@ -64,6 +70,10 @@ impl Occupants {
 
     pub(super) fn memory(&self) -> impl Iterator<Item = PresenceRecord> + '_ {
         self.occupancy.memory()
+    }
+
+    pub(super) fn presence(&self, robot: NodeId) -> Option<&Presence> {
+        self.occupancy.get(robot)
     }
 
     pub(super) fn is_empty(&self, now: Time) -> bool {
@@ -114,17 +124,14 @@ impl Occupants {
         if request.watched.is_none() {
             let (boot, at) = (request.ticket.boot, request.sent);
             store(self.occupancy.grant(from, Stamp { boot, at }, grant, is_new), cx);
-            // A robot renews its charger for long after it has left the aisle before it.
-            if is_new {
-                self.contact(from, cx.config).unanswered = 0;
-            }
+            self.note_ticket(from, request.ticket.process, cx.config);
         }
     }
 
-    /// A robot of an earlier build sends no reports. After its release, its heartbeats tell whether it has left.
-    pub(super) fn release(&mut self, robot: NodeId) {
-        if let Some(contact) = self.contacts.get_mut(&robot).filter(|it| it.report.is_none()) {
-            contact.unanswered = QUESTIONS;
+    /// Notes the `process` in a ticket of `robot`, if that may be inside a resource.
+    pub(super) fn note_ticket(&mut self, robot: NodeId, process: u64, config: &Config) {
+        if self.occupancy.get(robot).is_some() {
+            self.contact(robot, config).has_plain_ticket = process == 0;
         }
     }
 
@@ -158,7 +165,6 @@ impl Occupants {
             );
         }
         let contact = self.contact(robot, cx.config);
-        contact.unanswered = 0;
         if contact.report.is_none_or(|(latest, ..)| stamp >= latest) {
             let until = cx.now.time + cx.config.heartbeat * LAPSE;
             contact.report = Some((stamp, position.stall, until));
@@ -183,13 +189,12 @@ impl Occupants {
             (boot, cx.config.edition),
         );
         if learner.start != start {
-            (learner.start, learner.requests) = (start, 0);
+            learner.start = start;
             learner.lacks.clone_from(&inside);
         }
         learner.lacks.retain(|robot| inside.contains(robot));
-        learner.requests = learner.requests.saturating_add(1);
         let lacks = learner.lacks.clone();
-        let may_learn = lacks.is_empty() || learner.requests > REQUESTS;
+        let may_learn = lacks.is_empty();
         lacks
             .into_iter()
             .for_each(|robot| self.copy(robot, &[witness], cx));
@@ -217,7 +222,13 @@ impl Occupants {
     }
 
     /// Looks after the bodies that have no lease.
-    pub(super) fn step(&mut self, table: &Table, coordinator: &Coordinator, cx: &mut Context<'_>) {
+    pub(super) fn step(
+        &mut self,
+        table: &Table,
+        coordinator: &Coordinator,
+        register: &Register,
+        cx: &mut Context<'_>,
+    ) {
         let (now, config, me) = (cx.now.time, cx.config, coordinator.witness().id());
         let is_lapsed = |it: &Occupant<'_>| !table.has_leased(it.robot, it.resource, now);
         let lapsed: SortedSet<_> = self
@@ -238,8 +249,10 @@ impl Occupants {
             let heard = member.filter(|member| member.is_responsive(now, config));
             let contact = self.contact(robot, config);
             let since = *contact.lapsed.get_or_insert(now);
-            contact.unanswered = heard.map_or(0, |_| contact.unanswered.saturating_add(asks.into()));
-            if let Some(member) = heard.filter(|_| contact.unanswered >= QUESTIONS) {
+            let never_reports =
+                |member: &&Member| contact.never_reports(register.features(robot, member.boot()));
+            // Its heartbeats tell whether such a robot has left.
+            if let Some(member) = heard.filter(never_reports) {
                 let here = member.robot().pose().place;
                 // A numbered site has no floor beside it to step to, so a robot that can move is in nobody's way there.
                 let is_in_way =

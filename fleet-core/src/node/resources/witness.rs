@@ -7,8 +7,10 @@ use super::occupants::Occupants;
 use super::send::send;
 use crate::config::Config;
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::NodeId;
 use crate::ledger::Entry;
+use crate::node::register::Register;
 use crate::resource::{
     self, Answer, End, Floor, Kind, Message, Need, PresenceMessage, Queue, Record, Request, Resource, Stage,
     Stored, Table, Usage, User,
@@ -98,6 +100,7 @@ impl Witness {
         from: NodeId,
         message: Message,
         coordinator: &mut Coordinator,
+        register: &Register,
         cx: &mut Context<'_>,
     ) {
         self.follow(coordinator, cx);
@@ -125,7 +128,7 @@ impl Witness {
             }
             Message::Release(ticket) => {
                 self.table.release((from, ticket));
-                self.occupants.release(from);
+                self.occupants.note_ticket(from, ticket.process, cx.config);
                 self.queue.release((from, ticket), cx.now.time, until, limit);
                 send(from, &Message::Answer(ticket, Answer::Released), cx);
             }
@@ -133,7 +136,9 @@ impl Witness {
                 if is_asking && !remembers {
                     self.floor.hear_question(from);
                 }
-                if !self.occupants.lets_learn(from, boot, cx) {
+                if !register.lacks(from, boot, Features::PRESENCE)
+                    && !self.occupants.lets_learn(from, boot, cx)
+                {
                     return;
                 }
                 let (remembers, highest) = (self.floor.remembers(), self.highest());
@@ -247,7 +252,13 @@ impl Witness {
     }
 
     /// `holds` says until when this node needs each resource for each watched robot.
-    pub(super) fn step(&mut self, coordinator: &Coordinator, holds: &Holds, cx: &mut Context<'_>) {
+    pub(super) fn step(
+        &mut self,
+        coordinator: &Coordinator,
+        register: &Register,
+        holds: &Holds,
+        cx: &mut Context<'_>,
+    ) {
         self.follow(coordinator, cx);
         let now = cx.now.time;
         let must_ask = !self.knows_floor(cx.config) && !coordinator.is_blank();
@@ -259,7 +270,7 @@ impl Witness {
         if is_due {
             self.next = Some(now + cx.config.retry);
             self.queue.expire(now);
-            self.occupants.step(&self.table, coordinator, cx);
+            self.occupants.step(&self.table, coordinator, register, cx);
             if must_ask {
                 self.ask_floor(coordinator, cx);
             }

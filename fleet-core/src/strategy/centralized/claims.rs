@@ -3,17 +3,19 @@
 use alloc::vec::Vec;
 
 use super::Coordinator;
+use super::reach::{self, ReachMessage};
 use super::tasks::Since;
 use super::timers::Timer;
 use crate::context::Context;
 use crate::epoch::Epoch;
-use crate::ids::{RobotId, TaskId};
+use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Commitment, Phase, Said};
-use crate::membership::Arrival;
+use crate::membership::{Arrival, Member};
 use crate::message::{Claim, Forfeit, Heard, Heartbeat, Message, News, Refusal};
 use crate::output::{Event, Reopened};
 use crate::sorted::SortedSet;
 use crate::task::Assurance;
+use crate::time::Time;
 use crate::transport::Class;
 
 /// Doubles that are remembered, so that each is told once. This only bounds the memory, and decides no award.
@@ -77,6 +79,7 @@ impl Coordinator {
         if let Some(from) = facts.witness.grants_from().filter(|from| cx.now.time < *from) {
             self.timers.set(from, Timer::Begin);
         }
+        facts.reach.forget(from);
         self.see_adrift(from, beat.adrift, cx);
         self.arrived(from, arrival, cx);
         self.learn_orders(from, beat, cx);
@@ -213,6 +216,28 @@ impl Coordinator {
         }
     }
 
+    /// Another witness tells which robots it hears.
+    pub(crate) fn handle_reach(&mut self, from: NodeId, message: ReachMessage, cx: &mut Context<'_>) {
+        let (ReachMessage::Hears(robots), now, config) = (message, cx.now.time, cx.config);
+        for (robot, millis) in robots.into_iter().take(config.limits.batch) {
+            let facts = &mut self.facts;
+            let member = facts.members.get(robot);
+            if member.is_some_and(|member| reach::hears(member, now, config)) {
+                continue;
+            }
+            let at = Time::from_micros(now.as_micros().saturating_sub(u64::from(millis) * 1_000));
+            facts.reach.note(robot, from, at, cx);
+            // A robot that has just introduced itself is not alive yet either, and joins with its heartbeat.
+            let is_lost =
+                |member: &Member| !member.is_alive() && member.heard() + config.lease.guard() <= now;
+            if member.is_some_and(is_lost) && facts.reach.is_heard_by_majority(robot) {
+                facts.members.keep_out_of_reach(robot);
+                self.timers.set(now, Timer::Silent(robot));
+                cx.out.event(Event::RobotJoined(robot));
+            }
+        }
+    }
+
     /// The robot has given no sign of life for a while.
     pub(super) fn silent(&mut self, robot: RobotId, cx: &mut Context<'_>) {
         let facts = &mut self.facts;
@@ -224,6 +249,12 @@ impl Coordinator {
         if cx.now.time < free {
             self.timers.set(free, Timer::Silent(robot));
             return;
+        }
+        if let Some(heard) = facts.reach.heard_by_majority(robot, cx.now.time, cx.config) {
+            facts.members.keep_out_of_reach(robot);
+            self.timers
+                .set(heard + cx.config.lease.guard(), Timer::Silent(robot));
+            return self.horizon.see_robot(robot, &self.facts, cx);
         }
         facts.members.lose(robot);
         facts.adrift.remove(&robot);

@@ -8,7 +8,7 @@ use super::timers::Timer;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::commitment::{CommitmentMessage, KIND};
-use crate::ledger::{Commitment, Entry, Phase};
+use crate::ledger::{Commitment, Commitments, Entry, Phase};
 use crate::membership::Member;
 use crate::message::News;
 use crate::output::Event;
@@ -52,6 +52,16 @@ impl Coordinator {
             }
             _ => {}
         }
+    }
+
+    /// Whether a witness that asks for its memory has the commitments that bar other robots.
+    pub(crate) fn has_shared_commitments(&mut self, witness: NodeId, boot: u32, cx: &Context<'_>) -> bool {
+        self.facts.commitments.lets_recover(witness, boot, cx.now.time)
+    }
+
+    /// The commitments as they are stored, with those that are over.
+    pub(crate) const fn stored_commitments(&self) -> &Commitments {
+        &self.facts.commitments
     }
 
     /// Returns whether all were stored.
@@ -186,8 +196,7 @@ impl Facts {
             let is_done = state.is_some_and(|state| state.robot == Some(robot) && state.phase == Phase::Done);
             commitment.report.left.is_none() && (owns || (is_done && !commitment.is_released))
         };
-        let is_there = self.members.get(robot).is_some_and(Member::is_alive);
-        commitment.has_load() && !(is_there && commitment.task().is_none_or(is_moved))
+        commitment.has_load() && !(self.is_there(robot) && commitment.task().is_none_or(is_moved))
     }
 
     fn tell_if_stranded(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {

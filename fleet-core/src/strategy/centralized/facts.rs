@@ -4,15 +4,16 @@
 
 use alloc::vec::Vec;
 
+use super::reach::{self, Reach};
 use super::services::Services;
 use super::tasks::{Row, Tasks};
 use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
-use crate::ids::{RobotId, TaskId};
-use crate::ledger::{Commitments, Phase, TaskRecord, Witness};
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::ledger::{Commitments, Phase, Statement, TaskRecord, Witness};
 use crate::membership::{Member, Members};
-use crate::message::Activity;
+use crate::message::{Activity, Digest};
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::standing::Urgency;
@@ -28,6 +29,7 @@ pub(super) struct Facts {
     pub(super) witness: Witness,
     pub(super) tasks: Tasks,
     pub(super) members: Members,
+    pub(super) reach: Reach,
     pub(super) services: Services,
     pub(super) commitments: Commitments,
     pub(super) strategy: Strategy,
@@ -46,6 +48,7 @@ impl Facts {
             witness,
             tasks: Tasks::default(),
             members: Members::default(),
+            reach: Reach::default(),
             services: Services::default(),
             commitments: Commitments::default(),
             strategy,
@@ -114,6 +117,27 @@ impl Facts {
             .is_some_and(|record| record.task.is_for_later(now))
     }
 
+    /// Gives the witness the statement for its sign of life, if one is due.
+    pub(super) fn state_reach(&mut self, cx: &Context<'_>) {
+        if self.witness.is_sign_due(cx.now.time) {
+            let statement = self.reach.statement(&self.members, cx.now.time, cx.config);
+            self.witness.state(statement, cx.now.time);
+        }
+    }
+
+    /// Answers a sign of life from a witness that hears other robots.
+    pub(super) fn compare_reach(&self, from: NodeId, sign: &Digest, cx: &mut Context<'_>) {
+        if let Some(theirs) = Statement::of(sign).filter(|_| cx.config.is_witness(from)) {
+            reach::answer(from, theirs, &self.members, cx);
+        }
+    }
+
+    /// Whether a robot is not lost. One that has never reached this witness may have reached a majority.
+    pub(super) fn is_there(&self, robot: RobotId) -> bool {
+        let member = self.members.get(robot);
+        member.map_or_else(|| self.reach.is_heard_by_majority(robot), Member::is_alive)
+    }
+
     /// The restart count of a robot, as far as this node knows.
     pub(super) fn boot_of(&self, robot: RobotId) -> u32 {
         self.members.get(robot).map_or(0, Member::boot)
@@ -122,6 +146,7 @@ impl Facts {
     /// Whether a robot is there and takes tasks, silent for a moment or not.
     pub(super) fn takes_work(&self, robot: RobotId, member: &Member) -> bool {
         member.is_alive()
+            && !member.is_out_of_reach
             && member.is_fit()
             && self.services.serves(robot)
             && member.activity() != Activity::Charging

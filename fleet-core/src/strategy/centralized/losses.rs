@@ -39,8 +39,10 @@ impl Coordinator {
         if !facts.leading || !(owner || self.market.winner(task) == Some(robot)) {
             return;
         }
-        // Unless people have ordered so already, while its robot might still act.
-        let ordered = row.why == Some(Reopened::RobotLost);
+        // Unless people have ordered so already, while its robot might still act. A former leader may have taken that order.
+        let is_released = |one: &Commitment| row.owner() == Some((one.robot(), one.report.epoch));
+        let ordered =
+            row.why == Some(Reopened::RobotLost) || facts.commitments.released(task).any(is_released);
         if owner && facts.waits_for_commitment(task, robot, &why, cx) {
             return;
         }
@@ -75,8 +77,15 @@ impl Coordinator {
         let Some((robot, _)) = owner else {
             return self.offer(task, cx);
         };
+        // What a robot has that does not reach this witness, only the others know.
+        let member = facts.members.get(robot);
+        if member.is_none_or(|member| member.is_out_of_reach) && facts.is_there(robot) {
+            return self
+                .timers
+                .set(cx.now.time + cx.config.lease.guard(), Timer::Reopen(task));
+        }
         let has_it = |member: &Member| member.is_alive() && member.holds.contains(&task);
-        if !facts.members.get(robot).is_some_and(has_it) {
+        if !member.is_some_and(has_it) {
             self.lose(task, robot, Reopened::RobotLost, cx);
         }
     }

@@ -23,7 +23,7 @@
 //! # The other files
 //! | files | what they do |
 //! |---|---|
-//! | `facts`, `tasks`, `team`, `services`, `condition`, `post` | what is known of tasks, teams and robots |
+//! | `facts`, `tasks`, `team`, `services`, `condition`, `reach`, `post` | what is known of tasks, teams and robots |
 //! | `pipeline` | passes on what one stage returns to the next |
 //! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall` | the inputs: what people, robots and other witnesses say |
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
@@ -49,6 +49,7 @@ mod pipeline;
 mod post;
 mod proposals;
 mod ranges;
+pub(crate) mod reach;
 mod recall;
 mod services;
 mod shortlists;
@@ -216,6 +217,11 @@ impl Coordinator {
         self.facts.members.get(robot)
     }
 
+    /// Whether a majority of the other witnesses hears a robot that this one does not.
+    pub(crate) fn is_heard_elsewhere(&self, robot: RobotId) -> bool {
+        self.facts.reach.is_heard_by_majority(robot)
+    }
+
     /// A robot waits for resources until about `turn`. Other robots may be better for its further tasks.
     pub(crate) fn expect_delay(&mut self, robot: RobotId, turn: Time, cx: &Context<'_>) {
         if let Some(member) = self.facts.members.get_mut(robot)
@@ -317,6 +323,7 @@ impl Coordinator {
     pub(crate) fn handle_timeout(&mut self, cx: &mut Context<'_>) {
         let now = cx.now.time;
         let is_due = |time: Option<Time>| time.is_some_and(|time| time <= now);
+        self.facts.state_reach(cx);
         self.facts.witness.tick(now);
         self.end_recall(cx);
         loop {
@@ -439,10 +446,12 @@ impl Coordinator {
     ) {
         match between {
             Between::Drains(drains) => self.learn_drains(from, drains, cx),
-            Between::Recover { boot, .. }
-                if cx.config.is_witness(from)
-                    && !self.facts.commitments.lets_recover(from, boot, cx.now.time) => {}
-            between => self.facts.witness.handle(from, edition, between, cx.now.time),
+            between => {
+                if let Between::Digest(sign) = &between {
+                    self.facts.compare_reach(from, sign, cx);
+                }
+                self.facts.witness.handle(from, edition, between, cx.now.time);
+            }
         }
         self.catch_up(cx);
     }

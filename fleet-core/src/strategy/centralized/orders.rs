@@ -8,7 +8,7 @@ use super::services::Wish;
 use super::timers::Timer;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
-use crate::ledger::{Entry, Phase};
+use crate::ledger::{Entry, Order, Phase};
 use crate::message::{Between, Drain, Halt, Heartbeat, Message};
 use crate::output::Event;
 use crate::sorted::SortedMap;
@@ -31,6 +31,18 @@ impl Coordinator {
         let number = self.facts.services.number_after(robot, wish, cx.now.utc);
         self.learn_service(robot, number, wish, cx);
         self.tell_services(cx);
+        self.catch_up(cx);
+    }
+
+    /// People's latest orders to `robot`: to stand still, and to leave service.
+    pub(crate) fn orders_to(&self, robot: RobotId) -> (Halt, (u64, Option<Drain>)) {
+        let services = &self.facts.services;
+        (services.latest_halt(robot), services.drain_of(robot).into())
+    }
+
+    /// Another witness tells of people's latest order for a task.
+    pub(crate) fn learn_task_order(&mut self, task: TaskId, order: Order, cx: &mut Context<'_>) {
+        self.facts.witness.learn_order(task, order, cx.now.time);
         self.catch_up(cx);
     }
 

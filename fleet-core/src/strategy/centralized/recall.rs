@@ -8,11 +8,12 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskRecord;
+use crate::membership::FIRST_ASK;
 use crate::output::Event;
 use crate::sorted::SortedMap;
 
-/// A robot that was asked so often and has not told all does not know the question: it runs an earlier version.
-/// Any value does that is above the number of losses in a row. More only delays a recovery beside such robots.
+/// A robot that does not ask before it takes part may be of the first release, which does not know the question. It is asked
+/// only this many times. Any value does that is above the number of losses in a row.
 const ASKED: u32 = 20;
 
 /// What robots tell a coordinator that has lost its memory.
@@ -35,9 +36,9 @@ struct Told {
 }
 
 impl Recall {
-    fn waits_for(&self, robot: RobotId) -> bool {
+    fn waits_for(&self, robot: RobotId, knows_question: bool) -> bool {
         let told = self.told.get(&robot);
-        told.is_none_or(|told| !told.all && told.asked < ASKED)
+        told.is_none_or(|told| !told.all && (knows_question || told.asked < ASKED))
     }
 }
 
@@ -75,7 +76,13 @@ impl Coordinator {
     /// Whether `robot` may know tasks that this coordinator has forgotten.
     pub(super) fn may_be_told_by(&self, robot: RobotId) -> bool {
         let recall = self.recall.as_ref().filter(|_| self.facts.witness.minds_robots());
-        recall.is_some_and(|recall| recall.waits_for(robot))
+        let asks = || {
+            self.facts
+                .members
+                .get(robot)
+                .is_some_and(|member| member.ask >= FIRST_ASK)
+        };
+        recall.is_some_and(|recall| recall.waits_for(robot, asks()))
     }
 
     /// How many robots are there.
@@ -103,7 +110,8 @@ impl Coordinator {
         let untold: Vec<RobotId> = self.untold().collect();
         if let Some(recall) = &mut self.recall {
             for robot in &untold {
-                recall.told.entry(*robot).or_default().asked += 1;
+                let told = recall.told.entry(*robot).or_default();
+                told.asked = told.asked.saturating_add(1);
             }
         }
         untold

@@ -75,6 +75,11 @@ impl Services {
         service.drain
     }
 
+    /// The last order on `robot` to stand still or to go on. Its number is 0 if there was none.
+    pub(super) fn latest_halt(&self, robot: RobotId) -> Halt {
+        self.0.get(&robot).copied().unwrap_or_default().halt(robot)
+    }
+
     /// Whether `robot` is to stand still.
     pub(super) fn halt_of(&self, robot: RobotId) -> HaltState {
         let service = self.0.get(&robot).copied().unwrap_or_default();

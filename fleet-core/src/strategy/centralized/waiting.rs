@@ -66,6 +66,11 @@ impl Coordinator {
         let condition = member.map(|member| self.facts.condition(member, queue, now, config));
         let begun = matches!(record.state.phase, Phase::Running(_));
         match condition {
+            // No person is needed while a majority renews its lease.
+            None | Some(Condition::Silent { .. }) if self.facts.reach.is_heard_by_majority(robot) => {
+                let condition = Condition::Silent { lost: false };
+                Some(Waiting::RobotHindered { robot, condition })
+            }
             None | Some(Condition::Silent { .. }) => {
                 let ask = record.task.on_loss() == OnLoss::Ask;
                 Some(Waiting::RobotGone { robot, ask })
@@ -85,7 +90,7 @@ impl Coordinator {
     /// Why the robot does not go on with a task that no other robot may have; none if it does.
     fn why_committed(&self, commitment: &Commitment) -> Option<Waiting> {
         let robot = commitment.robot();
-        if !self.facts.members.get(robot).is_some_and(Member::is_alive) {
+        if !self.facts.is_there(robot) {
             return Some(Waiting::RobotGone { robot, ask: true });
         }
         let why = match commitment.report.left.as_ref()? {

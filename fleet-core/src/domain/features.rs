@@ -1,0 +1,32 @@
+//! What a process can do, as it has stated it.
+
+use serde::{Deserialize, Serialize};
+
+/// A set of features. The bits are a format: a new feature takes the next free one.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Features(pub(crate) u32);
+
+impl Features {
+    pub(crate) const NONE: Features = Features(0);
+    /// A witness stores the commitments of robots.
+    pub(crate) const COMMITMENTS: Features = Features(1);
+    /// A robot reports the resources that it stands in, and a witness stores that.
+    pub(crate) const PRESENCE: Features = Features(1 << 1);
+    /// A witness tells the others which robots it hears, and lets the one lead that the robots reach.
+    pub(crate) const REACH: Features = Features(1 << 2);
+    /// A witness confirms that it has stored the effect of an order.
+    pub(crate) const CONFIRMATIONS: Features = Features(1 << 3);
+    /// Those of this build.
+    pub(crate) const OWN: Features = Self::COMMITMENTS
+        .and(Self::PRESENCE)
+        .and(Self::REACH)
+        .and(Self::CONFIRMATIONS);
+
+    pub(crate) const fn and(self, other: Features) -> Features {
+        Features(self.0 | other.0)
+    }
+
+    pub(crate) const fn has(self, other: Features) -> bool {
+        self.0 & other.0 == other.0
+    }
+}
