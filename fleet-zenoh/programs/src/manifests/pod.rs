@@ -21,6 +21,12 @@ pub(super) const CRITICAL: &str = "fleet-critical";
 /// Where each robot keeps its certificate.
 pub(super) const ROBOT_CERTS: &str = "/etc/fleet/certs";
 
+/// The volume with a pod's own certificate.
+const CERTS_VOLUME: &str = "fleet-certs";
+/// The volume with the certificates of all orchestrators, and where the sidecar has it.
+const SECRETS_VOLUME: &str = "fleet-secrets";
+const SECRETS: &str = "/run/fleet/secrets";
+
 pub(super) fn labels(workload: &Workload) -> Value {
     json!({ "app.kubernetes.io/name": workload.name })
 }
@@ -192,7 +198,7 @@ fn resources(deployment: &Deployment<'_>, workload: &Workload) -> Value {
 
 /// What certificates add to the template.
 pub(super) fn tls_patch(deployment: &Deployment<'_>, workload: &Workload) -> Value {
-    let mut volume = json!({ "name": "fleet-certs" });
+    let (mut volume, mut secrets) = (json!({ "name": CERTS_VOLUME }), None);
     let (plain, mut env) = (
         environment(deployment, workload, false),
         environment(deployment, workload, true),
@@ -205,20 +211,33 @@ pub(super) fn tls_patch(deployment: &Deployment<'_>, workload: &Workload) -> Val
                 let items = FILES.map(|file| json!({ "key": file, "path": format!("{name}/{file}") }));
                 json!({ "secret": { "name": secret(&name), "items": items } })
             });
-            volume["projected"] = json!({ "sources": sources.collect::<Value>(), "defaultMode": 0o440 });
-            // A part of a volume, mounted with `subPath`, would never get a renewed certificate.
-            let folder = json!({ "name": "FLEET_CERTS", "value": CERTS });
-            for variable in env.iter_mut().filter(|variable| **variable == folder) {
-                variable["value"] = json!(format!("{CERTS}/$(ORCHESTRATOR_ID)"));
-            }
+            let projected = json!({ "sources": sources.collect::<Value>(), "defaultMode": 0o440 });
+            secrets = Some(json!({ "name": SECRETS_VOLUME, "projected": projected }));
+            volume["emptyDir"] = json!({ "medium": "Memory", "sizeLimit": "8Mi" });
         }
         _ => {
             volume["secret"] = json!({ "secretName": workload.holder(&workload.name).map(|name| secret(&name)), "defaultMode": 0o440 })
         }
     }
-    // Kustomize puts the variables of a patch first, and a variable can only use those before it.
-    env.retain(|variable| !plain.contains(variable) || variable["name"] == "ORCHESTRATOR_ID");
-    env.sort_by_key(|variable| variable["name"] != "ORCHESTRATOR_ID");
-    let mount = mount("fleet-certs", CERTS, true);
-    json!({ "spec": { "containers": [{ "name": workload.name, "env": env, "volumeMounts": [mount] }], "volumes": [volume] } })
+    env.retain(|variable| !plain.contains(variable));
+    let container =
+        json!({ "name": workload.name, "env": env, "volumeMounts": [mount(CERTS_VOLUME, CERTS, true)] });
+    let sidecar = secrets.as_ref().map(|_| key_copier());
+    json!({ "spec": { "containers": [container], "initContainers": [sidecar], "volumes": [volume, secrets] } })
+}
+
+/// A sidecar that copies the files of its own orchestrator, and again after each renewal.
+///
+/// Replicas share their template, so it must name the secrets of all. Only this container mounts them. A part of a volume,
+/// mounted with `subPath`, would never get a renewed certificate.
+fn key_copier() -> Value {
+    let is_ready = json!({ "command": ["test", "-e", format!("{CERTS}/.ready")] });
+    json!({
+        "name": "copy-key", "image": TOOLS, "restartPolicy": "Always",
+        "command": ["sh", "-c", include_str!("copy-key.sh"), "sh", SECRETS, CERTS],
+        "env": [{ "name": "ORCHESTRATOR_ID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.name" } } }],
+        "volumeMounts": [mount(SECRETS_VOLUME, SECRETS, true), mount(CERTS_VOLUME, CERTS, false)],
+        "startupProbe": { "exec": is_ready, "periodSeconds": 1, "failureThreshold": 60 },
+        "securityContext": { "allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": { "drop": ["ALL"] } },
+    })
 }

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::{compose, has_tools, items, kustomize, named, object, text, validate};
 use crate::namespaces::Network;
 use crate::place::{copied, edit, fleetctl, succeeds};
-use crate::processes::{Process, copy, err, fed, out, outside_of_fleets, path, until_ok};
+use crate::processes::{Process, copy, err, fed, out, outside_of_fleets, path, until, until_ok};
 
 const IMAGE: &str = "example.invalid/fleet:0.1.0";
 
@@ -22,6 +22,8 @@ struct Container {
     root: PathBuf,
     command: Vec<String>,
     environment: Vec<String>,
+    /// The sidecar that brings its certificate, if it has one.
+    key_copier: Option<Process>,
 }
 
 fn words(list: &Value) -> Vec<String> {
@@ -82,12 +84,66 @@ fn content(objects: &[Value], volume: &Value) -> Vec<(String, String)> {
     files
 }
 
+/// The folder with the files that only the sidecar of a container has.
+fn sidecar_root(root: &Path) -> PathBuf {
+    root.with_extension("sidecar")
+}
+
+/// Starts the sidecar of the `pod` with the files `root`, and waits until its probe succeeds.
+fn start_key_copier(sidecar: &Value, root: &Path, pod: &str) -> Process {
+    let mut command = words(&sidecar["command"]);
+    let (own, secrets) = (command.pop().unwrap(), command.pop().unwrap());
+    let (own, secrets) = (root.join(&own[1..]), sidecar_root(root).join(&secrets[1..]));
+    fs::create_dir_all(&own).unwrap();
+    let mut shell = Command::new(&command[0]);
+    shell.args(&command[1..]).args([secrets, own]);
+    let process = Process(shell.env(text(&sidecar["env"][0]["name"]), pod).spawn().unwrap());
+    let mark = words(&sidecar["startupProbe"]["exec"]["command"]).pop().unwrap();
+    until("the sidecar is ready", || {
+        root.join(&mark[1..]).exists().then_some(())
+    });
+    process
+}
+
+/// The private keys below `folder`.
+fn keys(folder: &Path) -> Vec<String> {
+    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let keys = |path: PathBuf| match path.is_dir() {
+        true => keys(&path),
+        false => Vec::from_iter(
+            fs::read_to_string(path)
+                .ok()
+                .filter(|text| text.contains("PRIVATE KEY")),
+        ),
+    };
+    paths.flat_map(keys).collect()
+}
+
+/// Each orchestrator can read one key, its own, and gets a renewed file without a restart.
+fn assert_only_own_keys(folder: &Path, containers: &[Container]) {
+    let orchestrators = Vec::from_iter(containers.iter().filter(|one| one.key_copier.is_some()));
+    assert_eq!(orchestrators.len(), 3);
+    for Container { root, .. } in orchestrators {
+        let name = root.file_name().unwrap();
+        assert_eq!(keys(root), keys(&folder.join("manifests/certs").join(name)));
+        let secret = sidecar_root(root)
+            .join("run/fleet/secrets")
+            .join(name)
+            .join("access.json");
+        let renewed = fs::read_to_string(&secret).unwrap() + "\n";
+        fs::write(secret, &renewed).unwrap();
+        let own = || fs::read_to_string(root.join("run/fleet/certs/access.json")).unwrap();
+        until("the file is renewed", || (own() == renewed).then_some(()));
+    }
+}
+
 fn of_pod(folder: &Path, objects: &[Value], workload: &Value, ordinal: u64) -> Container {
     let (name, pod) = (
         format!("{}-{ordinal}", text(&workload["metadata"]["name"])),
         &workload["spec"]["template"]["spec"],
     );
     let (root, container) = (folder.join(&name), &pod["containers"][0]);
+    let sidecar = &pod["initContainers"][0];
     let value = |variable: &Value| match (
         variable["valueFrom"].get("configMapKeyRef"),
         &variable["valueFrom"]["fieldRef"],
@@ -99,7 +155,14 @@ fn of_pod(folder: &Path, objects: &[Value], workload: &Value, ordinal: u64) -> C
         _ => text(&variable["value"]).to_owned(),
     };
     for volume in items(&pod["volumes"]) {
-        let mount = named(&container["volumeMounts"], text(&volume["name"]));
+        let is_its = |mount: &&Value| mount["name"] == volume["name"];
+        let (root, mount) = match items(&container["volumeMounts"]).find(is_its) {
+            Some(mount) => (&root, mount),
+            None => (
+                &sidecar_root(&root),
+                named(&sidecar["volumeMounts"], text(&volume["name"])),
+            ),
+        };
         let target = root.join(&text(&mount["mountPath"])[1..]);
         // Such a mount would never get a renewed certificate.
         assert!(
@@ -122,6 +185,7 @@ fn of_pod(folder: &Path, objects: &[Value], workload: &Value, ordinal: u64) -> C
         variables.push((text(&one["name"]), filled));
     }
     Container {
+        key_copier: (sidecar["name"] == "copy-key").then(|| start_key_copier(sidecar, &root, &name)),
         host: workload["spec"]["serviceName"]
             .as_str()
             .map_or(name.clone(), |service| format!("{name}.{service}")),
@@ -150,6 +214,7 @@ fn of_service(folder: &Path, project: &Value, name: &str) -> Container {
         host: name.to_owned(),
         command: words(&service["entrypoint"]),
         environment,
+        key_copier: None,
         root,
     }
 }
@@ -291,6 +356,7 @@ fn the_pods_work_offload_and_survive_a_lost_folder() {
         );
     }
     assert_eq!(containers.len(), 7);
+    assert_only_own_keys(&folder, &containers);
     let Some(mut running) = Running::new("pods", &folder, containers) else {
         return;
     };
