@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use fleet_core::journal::{FileStorage, Journal};
+use fleet_core::journal::{AppendError, FileStorage, Journal};
 use fleet_encryption::{Encrypted, Keys};
 use serde::{Deserialize, Serialize};
 
@@ -65,9 +65,14 @@ impl File {
     pub(super) fn append(&mut self, lines: &[Line]) -> Result<(), String> {
         self.is_stale = true;
         for line in lines {
-            self.journal
-                .append(&json(line))
-                .map_err(|error| self.failed(error))?;
+            let line = json(line);
+            let mut appended = self.journal.append(&line);
+            // Ends with many results can be more than one sync takes.
+            if matches!(appended, Err(AppendError::Unsynced)) {
+                self.journal.sync().map_err(|error| self.failed(error))?;
+                appended = self.journal.append(&line);
+            }
+            appended.map_err(|error| self.failed(error))?;
         }
         self.journal.sync().map_err(|error| self.failed(error))?;
         self.is_stale = false;
