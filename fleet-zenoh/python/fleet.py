@@ -65,6 +65,7 @@ TOO_SHORT = 0.3  # with less time left, what cannot be done yet is not asked for
 SILENT = 2.0  # a robot that was silent for so many seconds is not waited for
 OPEN = ("submitted", "open", "held", "running")
 LOOKS = ("list", "status", "explain")  # what an observer may ask
+NOT_LEADING = "the orchestrator that leads must do this, and none is there"
 USERS = ("note", "stops", "results", "values", "names")  # below these keys, no id is replaced by its name
 
 
@@ -275,16 +276,18 @@ class Fleet:
         end = self.until()
         keep = min(0.7, (end - time.monotonic()) / 3)  # to find out why nobody answers
         not_yet = None
+        order_id = None if verb in LOOKS else uuid.uuid4().hex  # the same for each try, so that the order takes effect once
         while (left := end - keep - time.monotonic()) > (TOO_SHORT if not_yet else 0.0):
             refused, until, found = None, end - keep, False
-            for answer in self.replies(verb, question, left):
+            for answer in self.replies(verb, question, left, order_id=order_id):
                 error = answer.get("error")
                 if error is None:
                     found = True
                     until = min(until, time.monotonic() + OTHERS)
                     yield answer
                 elif error.get("again"):
-                    not_yet = error["message"]
+                    # The leader's reason says more.
+                    not_yet = not_yet if not_yet and error["message"] == NOT_LEADING else error["message"]
                 else:
                     refused = ": ".join(filter(None, (error.get("field"), error["message"])))
                 if time.monotonic() >= until:
@@ -317,12 +320,15 @@ class Fleet:
         names = (name.split(".") for name in live)
         return next((name[0] for name in names if ".".join(name[1:-1]) == self.caller), None)
 
-    def replies(self, verb: str, question: Json, within: float, fleet: str | None = None) -> Iterator[Json]:
+    def replies(
+        self, verb: str, question: Json, within: float, fleet: str | None = None, order_id: str | None = None
+    ) -> Iterator[Json]:
         """What orchestrators answer, as it comes: those of this fleet, or of another one."""
         topic = f"fleet/{fleet or self.name}/ask"
         token = f"?order={uuid.uuid4().hex}" if verb in ("halt", "pause", "resume") else ""
+        named = f"{';' if token else '?'}id={order_id}" if order_id else ""
         replies = self.session.get(
-            f"{topic}/{verb}/{self.caller}{token}",
+            f"{topic}/{verb}/{self.caller}{token}{named}",
             payload=json.dumps(question),
             attachment=str(within),
             # Each priority has a queue of its own on every link, so a halt passes long submissions.

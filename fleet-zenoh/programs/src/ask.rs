@@ -4,9 +4,10 @@
 //! Every orchestrator answers, with a JSON object: what was asked for, or
 //! `{"error": {"field": ..., "message": ..., "again": ...}}`, where `again` says that it is worth asking again. The attachment
 //! of the query says for how many seconds the caller waits, so that an orchestrator can tell in time what is not done yet.
+//! The parameter `id` names an order, so that it takes effect only once, however often it is sent.
 
 use std::fmt;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use fleet_site::protocol::{self, ErrorAnswer, GetStatus, Question, Received, Refusals, to_json};
 use fleet_zenoh::FleetId;
@@ -28,6 +29,8 @@ pub const TASKS: usize = protocol::TASKS;
 const NAMES: usize = 256;
 /// Bytes of the longest token of an order.
 const TOKEN: usize = 64;
+/// What an orchestrator says to an order that only the leader carries out.
+pub(crate) const NOT_LEADING: &str = "the orchestrator that leads must do this, and none is there";
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// With less time left, what cannot be done yet is not asked for again.
@@ -129,10 +132,29 @@ pub(crate) fn token(query: &Query) -> Option<String> {
     (token.len() <= TOKEN).then(|| token.to_owned())
 }
 
+/// The id of an order, if its caller has given one.
+pub(crate) fn order_id(query: &Query) -> Option<&str> {
+    query.parameters().get("id").filter(|id| !id.is_empty())
+}
+
 /// Returns a token that no other order has.
 fn new_token() -> String {
-    let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
-    format!("{:x}-{:x}", now.as_nanos(), std::process::id())
+    format!("{:x}-{:x}", crate::node::process(), crate::node::process())
+}
+
+/// Where a question goes, and the id that its caller has given to it.
+struct Address<'a> {
+    key: String,
+    id: Option<&'a str>,
+}
+
+impl Address<'_> {
+    /// The parameter that names an order. A hash keeps the caller's text out of the selector.
+    fn id_parameter(&self) -> Option<String> {
+        let hash = |id: &str| hex::encode(ring::digest::digest(&ring::digest::SHA256, id.as_bytes()));
+        let is_order = protocol::Verb::of(&self.key).is_some_and(|(verb, _)| verb.is_order());
+        is_order.then(|| format!("id={}", self.id.map_or_else(new_token, hash)))
+    }
 }
 
 /// Why an orchestrator does not do what it was asked.
@@ -219,7 +241,7 @@ impl Client {
         best: impl Fn(&Value) -> bool,
     ) -> Result<Value, AskError> {
         let best = |answer: &Received<IgnoredAny>| best(answer.json());
-        self.best_at(&self.key("ask", verb.current()), question, best)
+        self.best_at(&self.address("ask", verb.current(), None), question, best)
             .map(Received::into_json)
     }
 
@@ -229,7 +251,7 @@ impl Client {
     /// As [`ask`](Self::ask).
     #[deprecated(note = "use `Client::request_all`")]
     pub fn all(&self, verb: Verb, question: &Value) -> Result<Vec<Value>, AskError> {
-        let answers = self.all_at::<IgnoredAny>(&self.key("ask", verb.current()), question)?;
+        let answers = self.all_at::<IgnoredAny>(&self.address("ask", verb.current(), None), question)?;
         Ok(answers.into_iter().map(Received::into_json).collect())
     }
 }
@@ -240,9 +262,23 @@ impl Client {
     /// # Errors
     /// If there is none in time, or the question was refused.
     pub fn request<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, AskError> {
-        self.best_at(&self.key("ask", question.verb()), &to_json(question), |answer| {
-            Q::is_best(answer)
-        })
+        self.request_with_id(question, None)
+    }
+
+    /// Asks as [`request`](Self::request) does, with your own `id` for an order.
+    ///
+    /// An order takes effect once, also if you send it again under the same id after an error. With `None` the client draws
+    /// an id, which covers only its own tries.
+    ///
+    /// # Errors
+    /// As [`request`](Self::request), and if another order of this caller has had the id.
+    pub fn request_with_id<Q: Question>(
+        &self,
+        question: &Q,
+        id: Option<&str>,
+    ) -> Result<Received<Q::Answer>, AskError> {
+        let address = self.address("ask", question.verb(), id);
+        self.best_at(&address, &to_json(question), |answer| Q::is_best(answer))
     }
 
     /// Returns all good answers that come within half a second of the first, one of each orchestrator that gives its name.
@@ -250,7 +286,15 @@ impl Client {
     /// # Errors
     /// As [`request`](Self::request).
     pub fn request_all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, AskError> {
-        self.all_at(&self.key("ask", question.verb()), &to_json(question))
+        self.request_all_with_id(question, None)
+    }
+
+    pub(crate) fn request_all_with_id<Q: Question>(
+        &self,
+        question: &Q,
+        id: Option<&str>,
+    ) -> Result<Vec<Received<Q::Answer>>, AskError> {
+        self.all_at(&self.address("ask", question.verb(), id), &to_json(question))
     }
 
     /// Returns the fleet's status from the leading orchestrator, or from any if none leads.
@@ -262,7 +306,12 @@ impl Client {
     }
 
     /// Passes on an order of the caller, who uses the live page of this orchestrator.
-    pub(crate) fn relay(&self, verb: protocol::Verb, order: &Value) -> Result<Value, AskError> {
+    pub(crate) fn relay(
+        &self,
+        verb: protocol::Verb,
+        order: &Value,
+        id: Option<&str>,
+    ) -> Result<Value, AskError> {
         // Only the answers to orders about tasks list what another orchestrator might take.
         let is_whole = |answer: &Received<IgnoredAny>| {
             Refusals::deserialize(answer.json())
@@ -270,28 +319,29 @@ impl Client {
                 .refused
                 .is_empty()
         };
-        self.best_at(&self.key("page/ask", verb), order, is_whole)
+        self.best_at(&self.address("page/ask", verb, id), order, is_whole)
             .map(Received::into_json)
     }
 
     /// Passes on a question of the caller, who uses the HTTP interface of this orchestrator.
     pub(crate) fn relay_question<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, AskError> {
-        let key = self.key("page/ask", question.verb());
-        self.best_at(&key, &to_json(question), |answer| Q::is_best(answer))
+        let address = self.address("page/ask", question.verb(), None);
+        self.best_at(&address, &to_json(question), |answer| Q::is_best(answer))
     }
 
-    fn key(&self, topic: &str, verb: protocol::Verb) -> String {
-        format!("fleet/{}/{topic}/{}/{}", self.fleet, verb.name(), self.caller)
+    fn address<'a>(&self, topic: &str, verb: protocol::Verb, id: Option<&'a str>) -> Address<'a> {
+        let key = format!("fleet/{}/{topic}/{}/{}", self.fleet, verb.name(), self.caller);
+        Address { key, id }
     }
 
     fn best_at<A: DeserializeOwned>(
         &self,
-        key: &str,
+        address: &Address<'_>,
         question: &Value,
         best: impl Fn(&Received<A>) -> bool,
     ) -> Result<Received<A>, AskError> {
         let mut good = None;
-        let asked = self.gather(key, question, |answer: Received<A>| {
+        let asked = self.gather(address, question, |answer: Received<A>| {
             let found = best(&answer);
             if found || good.is_none() {
                 good = Some(answer);
@@ -301,9 +351,13 @@ impl Client {
         good.ok_or_else(|| asked.err().unwrap_or(AskError::Silence(self.within)))
     }
 
-    fn all_at<A: DeserializeOwned>(&self, key: &str, question: &Value) -> Result<Vec<Received<A>>, AskError> {
+    fn all_at<A: DeserializeOwned>(
+        &self,
+        address: &Address<'_>,
+        question: &Value,
+    ) -> Result<Vec<Received<A>>, AskError> {
         let mut answers = Vec::<Received<A>>::new();
-        let asked = self.gather(key, question, |answer: Received<A>| {
+        let asked = self.gather(address, question, |answer: Received<A>| {
             // Over several routers a question arrives more than once.
             let name = Sender::of(answer.json()).orchestrator;
             if name.is_none()
@@ -324,12 +378,12 @@ impl Client {
     /// Asks until there are good answers, and gives them to `take` until that has enough.
     fn gather<A: DeserializeOwned>(
         &self,
-        key: &str,
+        address: &Address<'_>,
         question: &Value,
         mut take: impl FnMut(Received<A>) -> bool,
     ) -> Result<(), AskError> {
         let end = Instant::now() + self.within;
-        let mut not_yet = None;
+        let (key, id, mut not_yet) = (&address.key, address.id_parameter(), None);
         let verb = protocol::Verb::of(key).map(|(verb, _)| verb);
         let token = verb
             .filter(|verb| verb.is_urgent(|| question))
@@ -345,7 +399,7 @@ impl Client {
             let mut refused = None;
             let mut good = 0;
             let mut until = end;
-            let replies = self.send(key, question, token.as_deref(), left)?;
+            let replies = self.send(key, question, token.as_deref(), id.clone(), left)?;
             if let Some(token) = token.as_ref().filter(|_| verb != Some(protocol::Verb::Resume)) {
                 self.send_marker(key, token, left);
             }
@@ -359,6 +413,9 @@ impl Client {
                             return Ok(());
                         }
                     }
+                    // The leader's reason says more.
+                    Err(Refusal { wrong, again: true })
+                        if wrong.message == NOT_LEADING && not_yet.is_some() => {}
                     Err(Refusal { wrong, again: true }) => not_yet = Some(wrong),
                     Err(Refusal { wrong, .. }) => refused = Some(wrong),
                 }
@@ -399,6 +456,7 @@ impl Client {
         key: &str,
         question: &Value,
         token: Option<&str>,
+        id: Option<String>,
         within: Duration,
     ) -> Result<zenoh::handlers::FifoChannelHandler<zenoh::query::Reply>, AskError> {
         let is_urgent = token.is_some();
@@ -408,6 +466,7 @@ impl Client {
         let names = Some(names.collect::<Vec<_>>().join("|")).filter(|names| !names.is_empty());
         let parameters = [
             token.map(|token| format!("order={token}")),
+            id,
             names.map(|names| format!("names={names}")),
         ];
         let selector = match Vec::from_iter(parameters.into_iter().flatten()).join(";") {

@@ -158,6 +158,9 @@ pub struct Drained {
     /// What happens to their tasks. `None` if the robots go back into service.
     #[cfg_attr(feature = "schema", schemars(with = "Option<super::schema::DrainMode>"))]
     pub how: Option<Drain>,
+    /// Whether no majority of the orchestrators has stored the order yet. It is in force all the same.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_majority: bool,
 }
 
 /// The answer to [`Pause`](super::Pause) and [`Halt`](super::Halt).
@@ -177,4 +180,7 @@ pub struct Paused {
     /// The robots that have not confirmed the order. Only `fleetctl` adds this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unconfirmed: Option<Vec<String>>,
+    /// Whether no majority of the orchestrators has stored the order yet. It is in force all the same.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_majority: bool,
 }

@@ -70,6 +70,7 @@ impl RobotState {
         }
         let describe = |(robot, place): (RobotId, Option<Place>)| {
             let state = RobotState {
+                alive: node.is_heard_elsewhere(robot),
                 activity: "idle".to_owned(),
                 condition: Some(Condition::Silent { lost: true }.name().to_owned()),
                 waits: Some("has not reported since this orchestrator started".to_owned()),

@@ -2,10 +2,12 @@
 
 use axum::http::Method;
 use fleet_site::protocol::TaskEvent;
+use fleet_site::protocol::Verb;
 use serde_json::{Map, Value, json};
 
 use super::JSON;
 use super::operations::{Handler, Operation};
+use super::relay::ORDER_ID;
 use super::schemas::Schemas;
 use super::shapes::Refusal;
 
@@ -64,6 +66,11 @@ pub(super) fn describe(operations: &[Operation], mut schemas: Schemas) -> Value 
     })
 }
 
+/// The other orders carry an id or a version in their body.
+const fn has_receipt(verb: Verb) -> bool {
+    !matches!(verb, Verb::Submit | Verb::Cancel | Verb::Update | Verb::Configure)
+}
+
 fn one(operation: &Operation) -> Value {
     let mut parameters = Vec::new();
     if operation.has_id {
@@ -72,6 +79,12 @@ fn one(operation: &Operation) -> Value {
     }
     for (name, schema) in operation.query["properties"].as_object().into_iter().flatten() {
         parameters.push(json!({ "name": name, "in": "query", "schema": schema }));
+    }
+    if operation.verb.is_some_and(has_receipt) {
+        let description = "Your id for this order. The same order under the same id takes effect only once.";
+        let schema = json!({ "type": "string" });
+        parameters
+            .push(json!({ "name": ORDER_ID, "in": "header", "description": description, "schema": schema }));
     }
     let tag = if operation.path.starts_with("/v1/orders/") {
         "orders"

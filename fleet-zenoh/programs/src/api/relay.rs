@@ -13,6 +13,9 @@ use crate::ask::AskError;
 use crate::names;
 use crate::page::Views;
 
+/// The header with the caller's id for an order.
+pub(super) const ORDER_ID: &str = "Idempotency-Key";
+
 /// What an operation answers.
 pub(super) type Answer = Result<(StatusCode, Value), Failure>;
 
@@ -35,11 +38,15 @@ impl Relay {
 
     /// Passes on the caller's order as it is.
     pub(super) fn order(&self, call: &Call, verb: Verb) -> Answer {
+        let id = call
+            .headers
+            .get(ORDER_ID)
+            .map(|id| String::from_utf8_lossy(id.as_bytes()));
         let answer = self
             .views
             .peers
             .client(call.caller.user())
-            .relay(verb, &call.body)
+            .relay(verb, &call.body, id.as_deref().filter(|id| !id.is_empty()))
             .map_err(refused)?;
         Ok((StatusCode::OK, answer))
     }

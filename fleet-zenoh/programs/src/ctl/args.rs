@@ -28,6 +28,9 @@ pub(crate) struct CommandLine {
     /// Your name in the audit; by default the name in the certificate, or fleetctl
     #[arg(long = "as", global = true, env = "FLEET_CALLER", value_name = "NAME")]
     pub(crate) caller: Option<String>,
+    /// Your id for an order: given again with the same id, it takes effect only once
+    #[arg(long, global = true, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub(crate) order_id: Option<String>,
     /// The command to run.
     #[command(subcommand)]
     pub(crate) verb: Command,

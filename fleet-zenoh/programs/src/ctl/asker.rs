@@ -35,6 +35,7 @@ pub(super) struct Asker {
     /// Whom the certificate names.
     holder: Option<Identity>,
     link: ZenohSettings,
+    order_id: Option<String>,
 }
 
 impl Asker {
@@ -72,6 +73,7 @@ impl Asker {
             end,
             holder,
             link,
+            order_id: args.order_id.clone(),
         })
     }
 
@@ -88,7 +90,9 @@ impl Asker {
 
     /// The best answer; if there is none, any good one.
     pub(super) fn ask<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, Failure> {
-        self.within(question.verb(), |client| client.request(question))
+        self.within(question.verb(), |client| {
+            client.request_with_id(question, self.order_id.as_deref())
+        })
     }
 
     /// How the fleet is, as the orchestrator that leads says; if none does, any.
@@ -98,7 +102,9 @@ impl Asker {
 
     /// The good answers of all orchestrators.
     pub(super) fn all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, Failure> {
-        self.within(question.verb(), |client| client.request_all(question))
+        self.within(question.verb(), |client| {
+            client.request_all_with_id(question, self.order_id.as_deref())
+        })
     }
 
     /// All tasks in these phases, or in any.

@@ -134,6 +134,7 @@ impl From<&Args> for CommandLine {
             json: args.json,
             timeout: args.timeout,
             caller: args.caller.clone(),
+            order_id: None,
             verb: match args.verb.clone() {
                 Verb::Submit(inner) => Command::Submit(inner),
                 Verb::List { phases } => Command::List { phases },

@@ -23,6 +23,7 @@ pub(super) fn drain(asker: &Asker, drain: &Drain, json: bool) -> Result<(), Fail
         How::Cancel => fleet_core::Drain::Cancel,
     });
     let answer = asker.ask(&order)?;
+    show::lack_of_majority(answer.lacks_majority);
     if drain.wait && !drain.undo {
         return wait(asker, &answer, json);
     }

@@ -109,6 +109,7 @@ fn order(asker: &Asker, question: &impl Question<Answer = Paused>, json: bool) -
             outln!("{robot} {}", what.1);
         }
     });
+    show::lack_of_majority(answer.lacks_majority);
     show::refusals(&answer.refused)?;
     if unsure.is_empty() {
         return Ok(());
@@ -139,6 +140,7 @@ fn merged(answers: &[Received<Paused>]) -> Paused {
         .first()
         .map(|answer| answer.how.clone())
         .unwrap_or_default();
+    merged.lacks_majority = answers.iter().all(|answer| answer.lacks_majority);
     merged.tasks = tasks.into_iter().cloned().collect();
     merged.robots = robots.into_iter().cloned().collect();
     merged.refused = refused.into_values().cloned().collect();

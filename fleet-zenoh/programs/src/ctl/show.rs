@@ -26,6 +26,15 @@ pub(super) fn as_json(answer: &impl Serialize) {
     out::data(&json);
 }
 
+/// Warns if an order has acted at once, and only a minority has stored it.
+pub(super) fn lack_of_majority(lacks_majority: bool) {
+    if lacks_majority {
+        out::remark(format_args!(
+            "warning: the order is in force, but no majority of the orchestrators has stored it yet: start those that are down"
+        ));
+    }
+}
+
 /// Fails with the tasks that were refused, if there are any.
 pub(super) fn refusals(refused: &[RefusedTask]) -> Result<(), Failure> {
     let line =

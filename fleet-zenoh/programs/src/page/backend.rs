@@ -93,7 +93,7 @@ impl Backend for Orchestrator {
     fn order(&self, user: &User, verb: &str, order: &Value) -> Result<Value, String> {
         let client = self.views.peers.client(user);
         let verb = Verb::named(verb).ok_or("there is no such order")?;
-        client.relay(verb, order).map_err(|error| error.to_string())
+        client.relay(verb, order, None).map_err(|error| error.to_string())
     }
 
     fn forbidden(&self, user: &User, verb: &str) {

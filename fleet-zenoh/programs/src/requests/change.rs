@@ -5,7 +5,7 @@ use fleet_site::protocol::ChangeTask;
 
 use super::context::{Context, leads, robot_ids, task_ids, today};
 use super::mistakes::no_task;
-use crate::ask::Refusal;
+use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};
 
 /// Begins the change. A client that repeats the order joins the change that is under way.
@@ -17,9 +17,7 @@ pub(super) fn change(context: &Context, order: &ChangeTask) -> Result<(TaskId, C
     let begun = context.ask(move |turn| {
         // All orchestrators get the order, and would outbid each other.
         if !leads(turn) {
-            return Err(Refusal::for_now(
-                "the orchestrator that leads must do this, and none is there",
-            ));
+            return Err(Refusal::for_now(NOT_LEADING));
         }
         let is_known = |robot| turn.node.members().any(|member| member.robot().id() == robot);
         if let Some(robot) = robot.filter(|robot| !is_known(*robot)) {

@@ -4,7 +4,7 @@ use fleet_core::ChargeError;
 use fleet_site::protocol::{Charge, Charging};
 
 use super::context::{Context, leads, robot_ids};
-use crate::ask::Refusal;
+use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};
 
 /// An error names the reasons of so many robots.
@@ -29,9 +29,7 @@ pub(super) fn charge(context: &Context, order: &Charge) -> Result<(Charging, Opt
                 )));
             }
             Err(ChargeError::NotReady) => {
-                return Err(Refusal::for_now(
-                    "the orchestrator that leads must do this, and none is there",
-                ));
+                return Err(Refusal::for_now(NOT_LEADING));
             }
             Err(error) => reasons.push(format!("{}: {error}", names::readable(&robot))),
         }

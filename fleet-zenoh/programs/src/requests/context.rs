@@ -18,6 +18,8 @@ use crate::{Wrong, names, say};
 
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
+/// How long a question waits for a majority at most: less than most callers wait.
+pub(super) const PATIENCE: Duration = Duration::from_secs(4);
 /// Tasks of one order that the node takes without a break. A halt waits for no more than these.
 const PART: usize = 64;
 

@@ -11,9 +11,10 @@ use zenoh::query::Query;
 
 use super::audit::Outcome;
 use super::context::{Context, read};
+use super::once::{Effect, Once};
 use super::overtaken::Recent;
-use super::rests;
 use super::waiting::LOOK;
+use super::{rests, subjects};
 use crate::ask::{self, Refusal};
 
 /// The node's thread notes halts and markers, so that they keep their order also if the node answers late.
@@ -34,27 +35,34 @@ pub(super) fn verb(query: &Query) -> Option<Verb> {
     (is_marker || verb.is_urgent(|| read(query).unwrap_or_default())).then_some(verb)
 }
 
-/// Carries out the `orders` one after the other, until `stop`.
-pub(super) fn work(context: &Context, orders: &Receiver<(Verb, Query)>, stop: &AtomicBool) {
+/// Carries out the `orders` one after the other, until `stop`. Between them it answers the orders that a majority has stored.
+pub(super) fn work(context: &Context, once: &Once, orders: &Receiver<(Verb, Query)>, stop: &AtomicBool) {
     let recent = Shared::default();
-    while !stop.load(Ordering::Relaxed) {
+    while !stop.load(Ordering::Relaxed) || once.is_awaited() {
         match orders.recv_timeout(LOOK) {
             Ok((Verb::Status, marker)) => {
                 let (recent, token) = (recent.clone(), ask::token(&marker).unwrap_or_default());
                 drop(context.node.ask_first(move |_| recent.lock().marker(&token)));
             }
-            Ok((verb, query)) => match obey(context, &recent, verb, &query) {
-                Ok(outcome) => context.scribe.answer(&query, &outcome),
-                Err(refusal) => context.scribe.refuse(&query, &refusal),
-            },
+            Ok((verb, query)) => {
+                let act = |_| {
+                    let outcome = obey(context, &recent, verb, &query)?;
+                    context.scribe.answered(&query, &outcome);
+                    Ok(Some(Effect::new(&outcome, subjects::of(&outcome))))
+                };
+                let admitted = context.scribe.check_caller(&query).map_err(Refusal::from);
+                if let Err(refusal) = admitted.and_then(|()| once.carry_out(context, &query, act)) {
+                    context.scribe.refuse(&query, &refusal);
+                }
+            }
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return,
         }
+        once.look(context);
     }
 }
 
 fn obey(context: &Context, recent: &Shared, verb: Verb, query: &Query) -> Result<Outcome, Refusal> {
-    context.scribe.check_caller(query)?;
     let json = read(query)?;
     let (order, token, shared, now) = (
         Pause::read(&json)?,

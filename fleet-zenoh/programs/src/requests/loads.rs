@@ -5,7 +5,7 @@ use fleet_core::{RobotId, TaskId};
 use fleet_site::protocol::{Clear, Cleared, StrandedLoad};
 
 use super::context::Context;
-use crate::ask::Refusal;
+use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};
 
 pub(super) fn clear(context: &Context, order: &Clear) -> Result<Cleared, Refusal> {
@@ -23,8 +23,7 @@ pub(super) fn clear(context: &Context, order: &Clear) -> Result<Cleared, Refusal
             loads
         })
     })?;
-    let cleared = cleared
-        .ok_or_else(|| Refusal::for_now("the orchestrator that leads must do this, and none is there"))?;
+    let cleared = cleared.ok_or_else(|| Refusal::for_now(NOT_LEADING))?;
     let describe = |load: &Commitment| StrandedLoad::of(load, context.site.map().as_ref());
     let mut answer = Cleared::default();
     answer.cleared = cleared.iter().map(describe).collect();

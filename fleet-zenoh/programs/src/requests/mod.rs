@@ -10,6 +10,7 @@ mod halts;
 mod loads;
 mod mistakes;
 mod news;
+mod once;
 mod orders;
 mod overtaken;
 mod resources;
@@ -17,6 +18,7 @@ mod rests;
 mod rollout;
 mod settings;
 mod site;
+mod subjects;
 mod traffic;
 mod views;
 mod waiting;
@@ -26,7 +28,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, sync_channel};
 use std::thread::{self, JoinHandle};
 
-use fleet_core::{Event, UtcTime, Waiting};
+use fleet_core::{Event, Subject, UtcTime, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
     Cancel, ChangeTask, Charge, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb,
@@ -47,6 +49,7 @@ use audit::{Outcome, reply};
 pub use context::Identity;
 use context::{Context, busy, read};
 use news::Publishers;
+use once::{Effect, Once, Try};
 use views::Auctions;
 use waiting::{LOOK, Taken, Waitlist};
 
@@ -72,12 +75,14 @@ pub struct Inbox {
     questions: Arc<AtomicUsize>,
     scribe: Scribe,
     site: Site,
+    once: Once,
 }
 
 impl Inbox {
     /// Passes an event of the node to the request server. Never blocks: if the queue is full, news is counted and dropped.
     pub fn tell(&self, event: &Event, turn: &Turn<'_>) {
         self.site.follow(event, turn.node);
+        self.once.follow(event, turn.node);
         if news::is_news(event) && turn.leads() {
             let why = match event {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
@@ -144,6 +149,7 @@ struct Worker {
     /// A command is repeated until it is stored, but the audit has it once.
     last_rollout_command: Option<u64>,
     floor_orders: traffic::Begun,
+    once: Once,
     _questions: [Queryable<()>; 2],
 }
 
@@ -160,6 +166,7 @@ pub fn opening(scribe: Scribe) -> Opening {
             questions,
             scribe,
             site: Site::default(),
+            once: Once::new(),
         },
         from,
         halts,
@@ -249,12 +256,14 @@ impl Opening {
             news,
             last_rollout_command: None,
             floor_orders: traffic::Begun::default(),
+            once: self.inbox.once.clone(),
             _questions: questions,
         };
         let stop = Arc::new(AtomicBool::new(false));
         let (told, told_too, orders) = (stop.clone(), stop.clone(), self.halts);
+        let once = self.inbox.once;
         let threads = [
-            spawn("halts", move || halts::work(&context, &orders, &told_too))?,
+            spawn("halts", move || halts::work(&context, &once, &orders, &told_too))?,
             spawn("requests", move || worker.work(&told))?,
         ];
         Ok(RequestServer { stop, threads })
@@ -293,7 +302,7 @@ impl Worker {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            self.waitlist.look(&self.context);
+            self.waitlist.look(&self.context, &self.once);
             self.news.tell_of_robots(&self.context);
         }
     }
@@ -318,33 +327,6 @@ impl Worker {
                 let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
                 self.waitlist.add(scribe, query, taken)?;
             }
-            Verb::Change => {
-                let (task, begun) = change::change(context, &ChangeTask::read(&json()?)?)?;
-                self.waitlist.add(scribe, query, Taken::of_change(task, begun))?;
-            }
-            Verb::Drain => {
-                let drained = orders::drain(context, Drain::read(&json()?)?)?;
-                scribe.answer(query, &Outcome::Drained(drained));
-            }
-            Verb::Charge => match charge::charge(context, &Charge::read(&json()?)?)? {
-                (going, None) => scribe.answer(query, &Outcome::Charging(going)),
-                (going, Some(wrong)) => {
-                    scribe.answered(query, &Outcome::Charging(going));
-                    return Err(wrong.into());
-                }
-            },
-            Verb::Clear => {
-                let cleared = loads::clear(context, &Clear::read(&json()?)?)?;
-                scribe.answer(query, &Outcome::Cleared(cleared));
-            }
-            Verb::Reopen => {
-                let reopened = rests::reopen(context, &Reopen::read(&json()?)?)?;
-                scribe.answer(query, &Outcome::Reopened(reopened));
-            }
-            Verb::Pause | Verb::Resume => {
-                let paused = rests::rest(context, verb, Pause::read(&json()?)?, |_| Ok(()))?;
-                scribe.answer(query, &Outcome::Paused(paused));
-            }
             Verb::List => reply(query, &views::list(context, List::read(&json()?)?, &self.health)?),
             Verb::Status => {
                 let question = Some(json()?)
@@ -358,28 +340,79 @@ impl Worker {
                 query,
                 &views::explain(context, &Explain::read(&json()?)?, &self.auctions, &self.health)?,
             ),
-            Verb::Hold => reply(query, &resources::hold(context, caller, parse(json()?)?)?),
-            Verb::Free => reply(query, &resources::free(context, caller, parse(json()?)?)?),
-            Verb::Acknowledge => {
-                let order = parse(json()?)?;
-                reply(query, &alerts::acknowledge(context, caller, order, &self.health)?);
-            }
             Verb::Traffic => reply(query, &traffic::show(context)?),
-            Verb::Floor => {
-                let begun = &mut self.floor_orders;
-                reply(query, &traffic::change(context, caller, &parse(json()?)?, begun)?);
-            }
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {
                 let last = &mut self.last_rollout_command;
                 reply(query, &rollout::update(context, caller, parse(json()?)?, last)?);
             }
-            Verb::Place => reply(query, &settings::add_place(context, caller, &parse(json()?)?)?),
             Verb::Settings => reply(query, &settings::state(context)?),
             Verb::Configure => reply(query, &settings::configure(context, caller, parse(json()?)?)?),
-            _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
+            // The orders above carry their own id or version, so that a repetition changes nothing.
+            _ => {
+                let (context, once) = (context.clone(), self.once.clone());
+                once.carry_out(&context, query, |attempt| self.act(verb, caller, query, attempt))?;
+            }
         }
         Ok(())
+    }
+
+    /// Carries out an order that must take effect only once. `None` if the waitlist will answer it.
+    fn act(
+        &mut self,
+        verb: Verb,
+        caller: &str,
+        query: &Query,
+        attempt: Try,
+    ) -> Result<Option<Effect>, Refusal> {
+        let (context, scribe, json) = (&self.context, &self.context.scribe, read(query)?);
+        let effect = |outcome: Outcome| {
+            scribe.answered(query, &outcome);
+            Effect::new(&outcome, subjects::of(&outcome))
+        };
+        Ok(Some(match verb {
+            Verb::Change => {
+                let (task, begun) = change::change(context, &ChangeTask::read(&json)?)?;
+                self.waitlist.add(scribe, query, Taken::of_change(task, begun))?;
+                return Ok(None);
+            }
+            Verb::Drain => effect(Outcome::Drained(orders::drain(context, Drain::read(&json)?)?)),
+            Verb::Charge => {
+                let (going, wrong) = charge::charge(context, &Charge::read(&json)?)?;
+                let effect = effect(Outcome::Charging(going));
+                wrong.map_or(Ok(effect), Err)?
+            }
+            Verb::Clear => {
+                let order = Clear::read(&json)?;
+                Effect {
+                    subjects: subjects::of_robot(&order.robot, Subject::Loads),
+                    ..effect(Outcome::Cleared(loads::clear(context, &order)?))
+                }
+            }
+            Verb::Reopen => effect(Outcome::Reopened(rests::reopen(context, &Reopen::read(&json)?)?)),
+            Verb::Pause | Verb::Resume => effect(Outcome::Paused(rests::rest(
+                context,
+                verb,
+                Pause::read(&json)?,
+                |_| Ok(()),
+            )?)),
+            Verb::Hold => Effect::new(&resources::hold(context, caller, parse(json)?)?, Vec::new()),
+            Verb::Free => {
+                let freed = resources::free(context, caller, parse(json)?)?;
+                Effect::new(&freed, subjects::of_robot(&freed.robot, Subject::Resources))
+            }
+            Verb::Acknowledge => {
+                let answer = alerts::acknowledge(context, caller, parse(json)?, &self.health)?;
+                Effect::new(&answer, Vec::new())
+            }
+            Verb::Floor => {
+                let (begun, is_taken_over) = (&mut self.floor_orders, attempt == Try::TakenOver);
+                let traffic = traffic::change(context, caller, &parse(json)?, begun, is_taken_over)?;
+                Effect::new(&traffic, Vec::new())
+            }
+            Verb::Place => Effect::new(&settings::add_place(context, caller, &parse(json)?)?, Vec::new()),
+            _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
+        }))
     }
 }
 

@@ -9,7 +9,7 @@ use fleet_zenoh::Turn;
 
 use super::context::{Context, robot_ids, task_ids};
 use super::mistakes::no_task;
-use crate::ask::Refusal;
+use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};
 
 /// Robots that have all of these abilities, and are in this region.
@@ -75,7 +75,7 @@ pub(super) fn reopen(context: &Context, order: &Reopen) -> Result<Reopened, Refu
             loads,
         )
     })?;
-    let not_leading = || Refusal::for_now("the orchestrator that leads must do this, and none is there");
+    let not_leading = || Refusal::for_now(NOT_LEADING);
     let mut answer = Reopened::default();
     (answer.reopened, answer.refused) = sorted_out(reopened.ok_or_else(not_leading)?);
     // A robot that is silent and not yet lost has no stranded load, but will have one.

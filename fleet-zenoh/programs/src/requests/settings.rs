@@ -1,7 +1,7 @@
 //! Questions and orders about the settings of the fleet and its access list.
 
 use fleet_core::settings::{Change, FleetSettings, Key, Section, SettingsError};
-use fleet_core::store::{Document, WriteError};
+use fleet_core::store::{Document, MAX_VALUE, WriteError};
 use fleet_site::parts;
 use fleet_site::protocol::{AddPlace, Configure, SettingsState, Stored, Verb};
 use fleet_zenoh::Turn;
@@ -144,6 +144,13 @@ fn publish(turn: &mut Turn<'_>, list: &access::AccessList, signed: String) -> Re
         turn.node.document(access::DOCUMENT),
     );
     let version = present.map_or(0, Document::version);
+    if signed.len() > MAX_VALUE {
+        return Err(format!(
+            "the list has {} bytes, and the fleet carries {MAX_VALUE}, enough for about 1,200 certificates. \
+             Nothing is revoked yet: copy access.json to each program, and restart it",
+            signed.len()
+        ));
+    }
     match present.and_then(|document| list.verify(document.value()).ok()) {
         Some(old) if old == new => Ok(Progress::Stored(version)),
         Some(old) if old.signed >= new.signed => {

@@ -39,12 +39,14 @@ pub(super) fn show(context: &Context) -> Result<Traffic, Refusal> {
     Ok(traffic)
 }
 
-/// Only the leader acts, so that one orchestrator answers and writes the audit.
+/// Only the leader acts, so that one orchestrator answers and writes the audit. An order `is_taken_over` if a former leader may
+/// have carried it out.
 pub(super) fn change(
     context: &Context,
     caller: &str,
     question: &ChangeFloor,
     begun: &mut Begun,
+    is_taken_over: bool,
 ) -> Result<Traffic, Refusal> {
     let refuse = |wrong: Wrong| {
         context
@@ -60,7 +62,7 @@ pub(super) fn change(
         return Err(busy());
     }
     let given = order.clone();
-    let progress = context.ask(move |turn| apply(given, is_repeated, turn))?;
+    let progress = context.ask(move |turn| apply(given, is_repeated || is_taken_over, turn))?;
     let progress = progress.map_err(|error| refuse(explain(error, question)))?;
     if matches!(progress, Progress::NotLeading) {
         return Err(Refusal::for_now(NOT_STORED));

@@ -10,15 +10,14 @@ use zenoh::query::Query;
 
 use super::audit::{Outcome, Scribe};
 use super::change;
-use super::context::{Context, busy};
+use super::context::{Context, PATIENCE, busy};
 use super::mistakes::name_in_use;
+use super::once::{Effect, Once};
 use crate::ask::{self, Refusal};
 use crate::names;
 
 /// Questions that wait for a majority, or for an end.
 const WAITING: usize = 64;
-/// How long such a question is kept at most: less than most callers wait.
-const PATIENCE: Duration = Duration::from_secs(4);
 /// Time between two looks at what is waited for.
 pub(super) const LOOK: Duration = Duration::from_millis(20);
 
@@ -108,7 +107,7 @@ impl Waitlist {
     }
 
     /// Looks whether what is waited for has happened.
-    pub(super) fn look(&mut self, context: &Context) {
+    pub(super) fn look(&mut self, context: &Context, once: &Once) {
         if self.waiting.is_empty() || self.looked.is_some_and(|looked| looked.elapsed() < LOOK) {
             return;
         }
@@ -137,7 +136,8 @@ impl Waitlist {
             }
         }
         let scribe = &context.scribe;
-        self.waiting.retain(|waiting| !waiting.is_over(scribe, &silent));
+        self.waiting
+            .retain(|waiting| !waiting.is_over(scribe, once, &silent));
     }
 }
 
@@ -193,10 +193,13 @@ impl Waiting {
     }
 
     /// Answers if there is nothing left, or no time. `silent` are the orchestrators that this one does not hear, if it hears no majority.
-    fn is_over(&self, scribe: &Scribe, silent: &[NodeId]) -> bool {
+    fn is_over(&self, scribe: &Scribe, once: &Once, silent: &[NodeId]) -> bool {
         if let Some(refusal) = &self.refusal {
             scribe.refuse(&self.query, refusal);
         } else if self.left.is_empty() {
+            if matches!(self.answer, Outcome::Changed(_)) {
+                once.note_effect(&self.query, Effect::new(&self.answer, Vec::new()));
+            }
             scribe.answer(&self.query, &self.answer);
         } else if Instant::now() >= self.until {
             scribe.answered(&self.query, &self.answer);

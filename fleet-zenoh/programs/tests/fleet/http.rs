@@ -24,6 +24,8 @@ struct Client {
     agent: Agent,
     url: String,
     token: String,
+    /// The header `Idempotency-Key`. An empty one counts as none.
+    order_id: &'static str,
 }
 
 impl Client {
@@ -60,6 +62,7 @@ impl Client {
             } else {
                 String::new()
             },
+            order_id: "",
         };
         client.answer("GET", "events", &Value::Null);
         client
@@ -77,6 +80,7 @@ impl Client {
             .method(method)
             .uri(format!("{}{path}", self.url));
         let request = request.header("authorization", format!("Bearer {}", self.token));
+        let request = request.header("idempotency-key", self.order_id);
         let request = request.header("content-type", "application/json");
         let mut response = match body {
             Value::Null => self.agent.run(request.body(()).unwrap()),
@@ -406,4 +410,30 @@ fn a_webhook_gets_an_event_again_until_it_takes_it() {
     }
     events.dedup();
     assert_eq!(steps(&events), steps_of("t"));
+}
+
+#[test]
+fn an_order_that_is_sent_again_under_its_key_undoes_no_later_one() {
+    let mut fleet = Fleet::new("http-key", 1);
+    let client = Client::of(&mut fleet, &[]);
+    until("the robot has reported", || (fleet.alive() == 1).then_some(()));
+    let keyed = Client {
+        order_id: "\"a;b?c=d\"",
+        ..client.clone()
+    };
+    let drain = |client: &Client, undo: bool| {
+        client.answer(
+            "POST",
+            "orders/drain",
+            &json!({ "robots": ["robot-1"], "undo": undo }),
+        )
+    };
+    let first = drain(&keyed, true);
+    assert_eq!((first.0, drain(&client, false).0), (200, 200));
+    assert_eq!(drain(&keyed, true), first);
+    assert_eq!(client.get("robots")["robots"][0]["drain"], "finish");
+    let other = keyed.answer("POST", "orders/resume", &json!({ "robots": ["robot-1"] }));
+    assert_eq!(other.0, 409);
+    // An order to stand is never refused for its id.
+    assert_eq!(drain(&keyed, false).0, 200);
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod hall;
 mod large;
+mod order_ids;
 
 use std::fs;
 use std::path::Path;
