@@ -13,7 +13,7 @@ const NAMES: [&str; 3] = ["o1", "o2", "o3"];
 const TASKS: usize = 200;
 
 /// Three orchestrators, each with a data folder of its own.
-pub(crate) struct Site {
+struct Site {
     folder: PathBuf,
     endpoints: Vec<String>,
     settings: String,
@@ -21,7 +21,7 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    pub(crate) fn new(name: &str) -> Self {
+    fn new(name: &str) -> Self {
         let folder = folder(name);
         let (endpoints, settings) = three_orchestrators(name, &folder);
         let mut site = Site {
@@ -71,14 +71,14 @@ impl Site {
             .unwrap()
     }
 
-    pub(crate) fn ctl(&self, arguments: &[&str], input: &str) -> Output {
+    fn ctl(&self, arguments: &[&str], input: &str) -> Output {
         let mut command = program("fleetctl");
         command.arg("--config").arg(self.path("o1", "toml"));
         fed(command.args(["--timeout", "30", "--json"]).args(arguments), input)
     }
 
     #[track_caller]
-    pub(crate) fn succeeds(&self, arguments: &[&str], input: &str) {
+    fn succeeds(&self, arguments: &[&str], input: &str) {
         let output = self.ctl(arguments, input);
         assert!(output.status.success(), "{arguments:?}: {}", err(&output));
     }

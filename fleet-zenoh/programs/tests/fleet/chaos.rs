@@ -88,7 +88,18 @@ pub(crate) fn certificates(fleet: &str, robots: usize, build: &Build) -> PathBuf
     holders.extend((1..=robots).map(|k| ("robot", format!("robot-{k}"), format!("10.0.0.{}", 3 + k))));
     for (role, name, host) in &holders {
         let into = folder.join(name).display().to_string();
-        certs(&["issue", role, name, "--host", host, "--into", &into]);
+        // Some tests connect through a relay on loopback.
+        certs(&[
+            "issue",
+            role,
+            name,
+            "--host",
+            host,
+            "--host",
+            "127.0.0.1",
+            "--into",
+            &into,
+        ]);
     }
     for (_, name, _) in &holders {
         let list = folder.join("authority/access.json");

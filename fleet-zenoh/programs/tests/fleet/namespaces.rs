@@ -112,6 +112,25 @@ impl Network {
         ip(&[&["-n", &self.hub(), "link", "set", &port][..], master].concat());
     }
 
+    /// Drops all packets between machines `one` and `other` without a word to either, or lets them pass again.
+    pub(crate) fn separate(&self, one: usize, other: usize, drops: bool) {
+        for (near, far) in [(one, other), (other, one)] {
+            let (machine, address) = (self.machine(near), format!("10.0.0.{far}"));
+            let change: &[&str] = match drops {
+                true => &[
+                    "replace",
+                    &address,
+                    "lladdr",
+                    "02:00:00:00:00:99",
+                    "nud",
+                    "permanent",
+                ],
+                false => &["delete", &address],
+            };
+            ip(&[&["-n", &machine, "neighbour"][..], change, &["dev", "eth0"]].concat());
+        }
+    }
+
     /// Delays each packet from and to machine `k` by `delay`, and drops `percent` % of them in each direction.
     pub(crate) fn degrade(&mut self, k: usize, delay: Duration, percent: u32) {
         let (hub, [side, inner, outer]) = (

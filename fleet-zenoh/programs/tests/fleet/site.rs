@@ -130,16 +130,18 @@ impl Site {
         self.members[self.place(name)].machine
     }
 
-    /// Starts a program, with what it left behind.
-    pub(crate) fn start(&mut self, name: &str) {
-        let place = self.place(name);
-        let member = &self.members[place];
+    /// The data folder of a program.
+    pub(crate) fn data(&self, name: &str) -> PathBuf {
+        self.folder.join(format!("data-{name}"))
+    }
+
+    /// The command that starts a program on its machine.
+    pub(crate) fn command(&self, name: &str) -> Command {
+        let member = &self.members[self.place(name)];
         let program = member.build.path(member.program);
         let mut command = self.network.on(member.machine, &program);
         command.arg("--config").arg(&member.config);
-        command
-            .arg("--data")
-            .arg(self.folder.join(format!("data-{name}")));
+        command.arg("--data").arg(self.data(name));
         match member.program {
             "robot" => {
                 command
@@ -155,6 +157,12 @@ impl Site {
             _ => {}
         }
         command.envs(member.environment.iter().cloned());
+        command
+    }
+
+    /// Starts a program, with what it left behind.
+    pub(crate) fn start(&mut self, name: &str) {
+        let (place, mut command) = (self.place(name), self.command(name));
         let said = fs::File::create(self.folder.join(format!("{name}.err"))).unwrap();
         let quiet = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
         self.processes[place] = Some(Process(quiet.spawn().unwrap()));
@@ -190,13 +198,17 @@ impl Site {
     }
 
     /// What a program has said on its standard error, since it was started.
-    fn said(&self, name: &str) -> String {
+    pub(crate) fn said(&self, name: &str) -> String {
         fs::read_to_string(self.folder.join(format!("{name}.err"))).unwrap()
     }
 
     /// What a robot writes down.
     pub(crate) fn log(&self, name: &str) -> PathBuf {
         self.folder.join(format!("{name}.jsonl"))
+    }
+
+    pub(crate) fn settings_of_people(&self) -> &Path {
+        &self.people.1
     }
 
     /// What people ask.

@@ -12,7 +12,7 @@ use fleet_deploy::ask::Client;
 use fleet_deploy::node;
 use fleet_zenoh::{Tls, ZenohSettings};
 
-use crate::processes::{Fleet, LONG};
+use crate::processes::{Fleet, LONG, out};
 
 const ATTEMPT: Duration = Duration::from_secs(1);
 /// The number of clients. The race lasts about a millisecond, so the relay answers each one [`STEP`] earlier than the last.
@@ -55,16 +55,17 @@ fn forward(mut from: TcpStream, mut to: TcpStream, before_each: impl Fn() + Send
     });
 }
 
-fn all_clients_get_an_answer(fleet: &Fleet, name: &str, last_flight: usize) {
-    let (protocol, target) = fleet.endpoint.split_once('/').unwrap();
+/// `certs` is the folder of an operator's certificate, if the `endpoint` needs one.
+fn all_clients_get_an_answer(endpoint: &str, name: &str, certs: &str) {
+    let (protocol, target) = endpoint.split_once('/').unwrap();
+    let last_flight = if protocol == "tls" { 3 } else { 2 };
     let ask = |early: Duration| {
         let (listener, target) = (TcpListener::bind("127.0.0.1:0").unwrap(), target.to_owned());
         let mut link = ZenohSettings::default();
         link.connect = vec![format!("{protocol}/{}", listener.local_addr().unwrap())];
         // The orchestrator must bear the silence until the answer is passed on, so the lease outlasts the attempt.
         link.lease = 3 * ATTEMPT;
-        link.tls =
-            (protocol == "tls").then(|| Tls::open(Path::new(&fleet.certs("anna")), node::utc()).unwrap());
+        link.tls = (protocol == "tls").then(|| Tls::open(Path::new(certs), node::utc()).unwrap());
         let mut config = link.config().unwrap();
         let attempt = ATTEMPT.as_millis().to_string();
         config
@@ -92,10 +93,41 @@ fn all_clients_get_an_answer(fleet: &Fleet, name: &str, last_flight: usize) {
 
 #[test]
 fn a_link_that_sends_and_never_reads_is_replaced() {
-    all_clients_get_an_answer(&Fleet::new("half-link", 0), "half-link", 2);
+    let fleet = Fleet::new("half-link", 0);
+    all_clients_get_an_answer(&fleet.endpoint, "half-link", "");
 }
 
 #[test]
 fn a_link_with_certificates_that_sends_and_never_reads_is_replaced() {
-    all_clients_get_an_answer(&Fleet::secured("half-link-tls", 0), "half-link-tls", 3);
+    let fleet = Fleet::secured("half-link-tls", 0);
+    all_clients_get_an_answer(&fleet.endpoint, "half-link-tls", &fleet.certs("anna"));
+}
+
+/// The clients are threads, so this test starts itself again in another namespace.
+#[test]
+#[ignore = "runs in `.ci/release wifi`"]
+fn such_links_are_replaced_between_machines() {
+    const CLIENTS_OF: &str = "FLEET_TEST_CLIENTS_OF";
+    if let Ok(settings) = std::env::var(CLIENTS_OF) {
+        let settings: toml::Table = std::fs::read_to_string(settings).unwrap().parse().unwrap();
+        let certs = settings.get("tls").and_then(|tls| tls["folder"].as_str());
+        let (endpoint, name) = (&settings["link"]["connect"][0], &settings["fleet"]);
+        return all_clients_get_an_answer(
+            endpoint.as_str().unwrap(),
+            name.as_str().unwrap(),
+            certs.unwrap_or_default(),
+        );
+    }
+    for protocol in ["tcp", "tls"] {
+        let Some(site) = super::site(("shake", protocol), 0, "", |_, robot| robot) else {
+            return;
+        };
+        let mut clients = site.network.in_the_middle(&std::env::current_exe().unwrap());
+        clients.args(["--ignored", "such_links_are_replaced_between_machines"]);
+        let output = clients
+            .env(CLIENTS_OF, site.settings_of_people())
+            .output()
+            .unwrap();
+        assert!(out(&output).contains("1 passed"), "{protocol}: {}", out(&output));
+    }
 }

@@ -3,6 +3,8 @@
 //! These tests take minutes, and a busy machine has gaps of its own. So they run in `.ci/release wifi`.
 
 mod handshake;
+mod leader;
+mod storage;
 
 use std::fs;
 use std::thread::{self, sleep};
@@ -185,9 +187,9 @@ fn gaps_of_the_stated_length_cost_no_lease() {
     over_both(|protocol| thirty_gaps(("stated", protocol), settings, Duration::from_secs(5)));
 }
 
-/// Four robots deliver in two rooms. Each loses its link for up to 12 s, again and again, with or without its carrier.
-fn deliver_through_drawn_gaps(protocol: &str) {
-    let map = rooms(&folder(&format!("drawn-{protocol}-map")));
+/// Four robots on wireless links, in two rooms with traffic control.
+fn two_rooms(name: &str, protocol: &str) -> Option<Site> {
+    let map = rooms(&folder(&format!("{name}-{protocol}-map")));
     let settings = format!(
         "map = {map:?}\nrobot.capacity = [1]\n{TRAFFIC}parking = ['p1', 'p2', 'p3', 'p4']\nrobots = 4\n"
     );
@@ -196,11 +198,31 @@ fn deliver_through_drawn_gaps(protocol: &str) {
         let place = format!("p{}", robot.machine - ORCHESTRATORS);
         robot.at(&place).in_environment([("ROBOT_SPEED", "2".to_owned())])
     };
-    let Some(site) = site(("drawn", protocol), 4, &settings, parked) else {
+    site((name, protocol), 4, &settings, parked)
+}
+
+/// The delivery with the number `k` in the two rooms.
+fn trip(k: usize) -> Value {
+    let places = ["west", "east", "dock", "store"];
+    delivery(&format!("d{k}"), places[k % 4], places[(k + 1) % 4])
+}
+
+/// Waits until the four robots have done this many `tasks`, each once.
+#[track_caller]
+fn assert_each_done_once(site: &Site, tasks: usize) {
+    until("all is done", || (site.done() == tasks).then_some(()));
+    let logs: Vec<_> = (1..=4).map(|k| site.log(&robot(k))).collect();
+    let verdict = log::judge(&log::read(&logs).unwrap());
+    assert_eq!((verdict.overlaps, verdict.repeated), (vec![], vec![]));
+    assert_eq!(verdict.finished.len(), tasks);
+}
+
+/// Each robot loses its link for up to 12 s, again and again, with or without its carrier.
+fn deliver_through_drawn_gaps(protocol: &str) {
+    let Some(site) = two_rooms("drawn", protocol) else {
         return;
     };
     let (end, mut tasks) = (Instant::now() + Duration::from_secs(600), 0);
-    let places = ["west", "east", "dock", "store"];
     thread::scope(|scope| {
         for k in 1..=4 {
             let (network, machine) = (&site.network, site.machine(&robot(k)));
@@ -219,19 +241,12 @@ fn deliver_through_drawn_gaps(protocol: &str) {
             let wanted = tasks..tasks.max(site.done() + 6);
             tasks = wanted.end;
             if !wanted.is_empty() {
-                submit(
-                    &site,
-                    wanted.map(|k| delivery(&format!("d{k}"), places[k % 4], places[(k + 1) % 4])),
-                );
+                submit(&site, wanted.map(trip));
             }
             sleep(Duration::from_secs(5));
         }
     });
-    until("all is done", || (site.done() == tasks).then_some(()));
-    let logs: Vec<_> = (1..=4).map(|k| site.log(&robot(k))).collect();
-    let verdict = log::judge(&log::read(&logs).unwrap());
-    assert_eq!((verdict.overlaps, verdict.repeated), (vec![], vec![]));
-    assert_eq!(verdict.finished.len(), tasks);
+    assert_each_done_once(&site, tasks);
     let halts: usize = (1..=4).map(|k| count(&site, k, "stop")).sum();
     println!("{protocol}: {tasks} deliveries, {halts} halts");
     assert!(halts > 0, "no gap has outlasted a lease");
