@@ -199,6 +199,7 @@ fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
     for restarts in [false, true] {
         let mut site = Site::new();
         (site.earlier, site.has_earlier_tickets) = (vec![id(1)], true);
+        site.at(1).moved(OUTSIDE.into()).unwrap();
         site.enter(IN_DOOR);
         if restarts {
             site.switch_on(1, IN_DOOR, 2);
@@ -217,6 +218,7 @@ fn a_robot_of_an_earlier_build_is_followed_by_its_heartbeats() {
 fn a_robot_whose_reports_are_lost_holds_its_place_unless_it_has_shown_that_it_sends_none() {
     let mut site = Site::new();
     site.earlier.push(id(1));
+    site.at(1).moved(OUTSIDE.into()).unwrap();
     site.enter(IN_DOOR);
     site.at(1).moved(OUTSIDE.into()).unwrap();
     site.at(1).next_move(None);

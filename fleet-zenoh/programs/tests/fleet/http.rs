@@ -431,7 +431,7 @@ fn an_order_that_is_sent_again_under_its_key_undoes_no_later_one() {
     let first = drain(&keyed, true);
     assert_eq!((first.0, drain(&client, false).0), (200, 200));
     assert_eq!(drain(&keyed, true), first);
-    assert_eq!(client.get("robots")["robots"][0]["drain"], "finish");
+    assert_eq!(client.get("robots")["robots"][0]["drain"], "reassign");
     let other = keyed.answer("POST", "orders/resume", &json!({ "robots": ["robot-1"] }));
     assert_eq!(other.0, 409);
     // An order to stand is never refused for its id.

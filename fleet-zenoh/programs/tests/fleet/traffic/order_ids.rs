@@ -82,7 +82,7 @@ fn a_minority_halts_and_drains_at_once_and_confirms_no_other_order() {
             err(&output)
         );
     }
-    for line in ["clear r1", "resources free r1", CLOSE] {
+    for line in ["clear r1", "resources free door --robot r1", CLOSE] {
         let output = until("it is answered", || {
             Some(hall.ctl(&format!("{line} --timeout 2"))).filter(|output| output.status.code() != Some(3))
         });
