@@ -14,7 +14,13 @@ fn work_goes_on(protocol: &str) {
     let Some(site) = two_rooms("leader", protocol) else {
         return;
     };
-    let first = site.leader();
+    // An orchestrator renews no lease that was granted while it was still getting its memory.
+    until("all have their memory", || {
+        let ready = site.status().into_iter().filter(|one| one["ready"] == true);
+        (ready.count() == ORCHESTRATORS).then_some(())
+    });
+    let first = orchestrator(1);
+    until("the first one leads", || (site.leader() == first).then_some(()));
     let separate = |drops| {
         for k in 1..=4 {
             site.network
