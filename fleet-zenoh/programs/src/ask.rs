@@ -31,6 +31,8 @@ const NAMES: usize = 256;
 const TOKEN: usize = 64;
 /// What an orchestrator says to an order that only the leader carries out.
 pub(crate) const NOT_LEADING: &str = "the orchestrator that leads must do this, and none is there";
+/// The key that marks the answer to an order that was carried out before.
+pub(crate) const REPEATED: &str = "repeated";
 /// Time between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// With less time left, what cannot be done yet is not asked for again.
@@ -137,8 +139,14 @@ pub(crate) fn order_id(query: &Query) -> Option<&str> {
     query.parameters().get("id").filter(|id| !id.is_empty())
 }
 
+/// Whether the orchestrators keep the id of such an order. The other orders carry an id or a version in their body.
+pub(crate) fn has_receipt(verb: protocol::Verb) -> bool {
+    use protocol::Verb::{Cancel, Configure, Submit, Update};
+    verb.is_order() && !matches!(verb, Submit | Cancel | Update | Configure)
+}
+
 /// Returns a token that no other order has.
-fn new_token() -> String {
+pub(crate) fn new_token() -> String {
     format!("{:x}-{:x}", crate::node::process(), crate::node::process())
 }
 
@@ -152,8 +160,8 @@ impl Address<'_> {
     /// The parameter that names an order. A hash keeps the caller's text out of the selector.
     fn id_parameter(&self) -> Option<String> {
         let hash = |id: &str| hex::encode(ring::digest::digest(&ring::digest::SHA256, id.as_bytes()));
-        let is_order = protocol::Verb::of(&self.key).is_some_and(|(verb, _)| verb.is_order());
-        is_order.then(|| format!("id={}", self.id.map_or_else(new_token, hash)))
+        let needs_id = protocol::Verb::of(&self.key).is_some_and(|(verb, _)| has_receipt(verb));
+        needs_id.then(|| format!("id={}", self.id.map_or_else(new_token, hash)))
     }
 }
 

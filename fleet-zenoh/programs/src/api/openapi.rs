@@ -2,7 +2,6 @@
 
 use axum::http::Method;
 use fleet_site::protocol::TaskEvent;
-use fleet_site::protocol::Verb;
 use serde_json::{Map, Value, json};
 
 use super::JSON;
@@ -10,6 +9,7 @@ use super::operations::{Handler, Operation};
 use super::relay::ORDER_ID;
 use super::schemas::Schemas;
 use super::shapes::Refusal;
+use crate::ask::has_receipt;
 
 const ABOUT: &str = "Orders for a fleet of robots, and the events of its tasks. Every orchestrator serves the same fleet: \
                      after a 503 or a lost connection, send the request again to any of them. Later releases add keys to \
@@ -64,11 +64,6 @@ pub(super) fn describe(operations: &[Operation], mut schemas: Schemas) -> Value 
             "securitySchemes": { "token": { "type": "http", "scheme": "bearer", "description": "From `fleetctl token`." } },
         },
     })
-}
-
-/// The other orders carry an id or a version in their body.
-const fn has_receipt(verb: Verb) -> bool {
-    !matches!(verb, Verb::Submit | Verb::Cancel | Verb::Update | Verb::Configure)
 }
 
 fn one(operation: &Operation) -> Value {

@@ -13,7 +13,7 @@ use zenoh::query::{ConsolidationMode, QueryTarget};
 use zenoh::{Session, Wait};
 
 use super::{CommandLine, Failure};
-use crate::ask::{AskError, Client};
+use crate::ask::{self, AskError, Client};
 use crate::names;
 use crate::setup::Settings;
 
@@ -90,9 +90,11 @@ impl Asker {
 
     /// The best answer; if there is none, any good one.
     pub(super) fn ask<Q: Question>(&self, question: &Q) -> Result<Received<Q::Answer>, Failure> {
-        self.within(question.verb(), |client| {
-            client.request_with_id(question, self.order_id.as_deref())
-        })
+        let answer = self.with_id(question.verb(), |client, id| {
+            client.request_with_id(question, Some(id))
+        })?;
+        self.note_repetition(std::slice::from_ref(&answer));
+        Ok(answer)
     }
 
     /// How the fleet is, as the orchestrator that leads says; if none does, any.
@@ -102,8 +104,38 @@ impl Asker {
 
     /// The good answers of all orchestrators.
     pub(super) fn all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, Failure> {
-        self.within(question.verb(), |client| {
-            client.request_all_with_id(question, self.order_id.as_deref())
+        let answers = self.with_id(question.verb(), |client, id| {
+            client.request_all_with_id(question, Some(id))
+        })?;
+        self.note_repetition(&answers);
+        Ok(answers)
+    }
+
+    /// Whether the `answers` are those of an earlier command with the same `--order-id`.
+    pub(super) fn is_repeated<A>(&self, answers: &[Received<A>]) -> bool {
+        self.order_id.is_some() && answers.iter().all(|answer| answer.json()[ask::REPEATED] == true)
+    }
+
+    fn note_repetition<A>(&self, answers: &[Received<A>]) {
+        if self.is_repeated(answers) {
+            crate::out::remark(format_args!(
+                "note: this order was carried out before, and is not repeated. A later order may have replaced it"
+            ));
+        }
+    }
+
+    /// Asks under the id of the command, or a drawn one. If no majority confirms the order, the error names that id.
+    fn with_id<T>(
+        &self,
+        verb: Verb,
+        ask: impl FnOnce(&Client, &str) -> Result<T, AskError>,
+    ) -> Result<T, Failure> {
+        let id = self.order_id.clone().unwrap_or_else(ask::new_token);
+        self.within(verb, |client| ask(client, &id)).map_err(|failure| match failure {
+            Failure::NotYet(why) if ask::has_receipt(verb) && why.contains("no majority") => Failure::NotYet(format!(
+                "{why}\nStart the orchestrators that are down, and give the order again with --order-id {id}"
+            )),
+            failure => failure,
         })
     }
 

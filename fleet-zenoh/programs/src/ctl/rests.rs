@@ -91,9 +91,13 @@ fn listed(names: &[String]) -> Option<Vec<String>> {
 }
 
 fn order(asker: &Asker, question: &impl Question<Answer = Paused>, json: bool) -> Result<(), Failure> {
-    let (verb, mut answer) = (question.verb(), merged(&asker.all(question)?));
+    let answers = asker.all(question)?;
+    let (verb, mut answer) = (question.verb(), merged(&answers));
     let robots = answer.robots.clone();
     let wanted = if verb == Verb::Resume { "free" } else { "halted" };
+    if asker.is_repeated(&answers) {
+        check_not_replaced(asker, &robots, verb)?;
+    }
     let unsure = confirmed(asker, &robots, wanted);
     answer.unconfirmed = Some(unsure.iter().map(|(robot, _)| robot.clone()).collect());
     show::answer(&answer, json, |answer| {
@@ -124,6 +128,24 @@ fn order(asker: &Asker, question: &impl Question<Answer = Paused>, json: bool) -
         robots.len(),
         lines.join("\n")
     )))
+}
+
+/// Fails if a later order has replaced the repeated one for one of the `robots`. To wait for that robot would be in vain.
+fn check_not_replaced(asker: &Asker, robots: &[String], verb: Verb) -> Result<(), Failure> {
+    let status = asker.ask(&GetHalts {})?;
+    let is_replaced = |robot: &&RobotHalt| {
+        let is_halted = matches!(robot.halt.as_deref(), Some("halting" | "halted"));
+        robots.contains(&robot.robot) && is_halted == (verb == Verb::Resume)
+    };
+    let replaced = status.robots.iter().filter(is_replaced);
+    let names = Vec::from_iter(replaced.map(|robot| robot.robot.as_str()));
+    match names.is_empty() {
+        true => Ok(()),
+        false => Err(Failure::Refused(format!(
+            "a later order has replaced this one for {}. To give it anew, take another id",
+            names.join(", ")
+        ))),
+    }
 }
 
 /// What the orchestrators did together. Each knows the tasks and robots that it has heard of, which may not be all.

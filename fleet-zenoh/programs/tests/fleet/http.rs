@@ -428,8 +428,9 @@ fn an_order_that_is_sent_again_under_its_key_undoes_no_later_one() {
             &json!({ "robots": ["robot-1"], "undo": undo }),
         )
     };
-    let first = drain(&keyed, true);
+    let mut first = drain(&keyed, true);
     assert_eq!((first.0, drain(&client, false).0), (200, 200));
+    first.1["repeated"] = true.into();
     assert_eq!(drain(&keyed, true), first);
     assert_eq!(client.get("robots")["robots"][0]["drain"], "reassign");
     let other = keyed.answer("POST", "orders/resume", &json!({ "robots": ["robot-1"] }));

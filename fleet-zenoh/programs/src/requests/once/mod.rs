@@ -16,6 +16,7 @@ use std::time::Instant;
 
 use fleet_core::store::WriteId;
 use fleet_core::{Event, Node};
+use fleet_site::protocol::to_json;
 use zenoh::query::Query;
 
 use super::audit::reply;
@@ -23,7 +24,7 @@ use super::context::{Context, leads};
 use super::resources::NOT_STORED;
 use super::traffic;
 use crate::Wrong;
-use crate::ask::{NOT_LEADING, Refusal};
+use crate::ask::{NOT_LEADING, REPEATED, Refusal};
 use order::Order;
 pub(super) use pending::Effect;
 use pending::{Pending, Work};
@@ -96,11 +97,13 @@ impl Once {
         }) = stored
         {
             let gone = "this order was carried out before, and is not repeated. Its answer is no longer kept";
-            match answer {
-                Some(answer) => reply(query, answer),
-                None if order.shows_floor => reply(query, &traffic::show(context)?),
+            let mut answer = match answer {
+                Some(answer) => answer.clone(),
+                None if order.shows_floor => to_json(&traffic::show(context)?),
                 None => return Err(Wrong::new("", gone).into()),
-            }
+            };
+            answer[REPEATED] = true.into();
+            reply(query, &answer);
             return Ok(());
         }
         let mut attempt = Try::First;

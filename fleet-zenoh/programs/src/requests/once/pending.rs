@@ -12,7 +12,7 @@ use zenoh::query::Query;
 
 use super::order::Order;
 use super::receipts::{DOCUMENT, Receipt, Receipts};
-use crate::ask::{self, Refusal};
+use crate::ask::{self, REPEATED, Refusal};
 use crate::requests::audit::reply;
 use crate::requests::context::PATIENCE;
 use crate::requests::resources::NOT_STORED;
@@ -41,6 +41,8 @@ pub(super) struct Pending {
     confirmation: Confirmation,
     /// The questions that wait for the answer, each with the end of its patience.
     queries: Vec<(Query, Instant)>,
+    /// Whether a caller has got the answer, so that further questions are repetitions.
+    is_answered: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,6 +86,7 @@ impl Pending {
             effect: None,
             confirmation: Confirmation::Needed,
             queries: Vec::new(),
+            is_answered: false,
         }
     }
 
@@ -146,8 +149,13 @@ impl Pending {
         let is_confirmed = is_over || (acts_at_once && self.confirmation == Confirmation::Done);
         let is_alone = acts_at_once && seen.is_some_and(|seen| !seen.has_majority);
         let is_due = |(_, until): &mut (Query, Instant)| is_confirmed || is_alone || *until <= Instant::now();
+        let is_repeated = self.is_answered;
         for (query, _) in self.queries.extract_if(.., is_due) {
             let mut answer = effect.answer.clone();
+            if is_repeated {
+                answer[REPEATED] = true.into();
+            }
+            self.is_answered |= is_confirmed || acts_at_once;
             match (is_confirmed, acts_at_once) {
                 (true, _) => {}
                 (false, true) => answer["lacks_majority"] = true.into(),

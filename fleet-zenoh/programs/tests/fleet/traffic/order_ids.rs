@@ -37,9 +37,17 @@ fn a_repeated_order_undoes_no_later_one_also_after_all_orchestrators_have_restar
         hall.prints(line);
     }
     let repeat = |hall: &Hall| {
-        hall.prints(repeated[0]);
-        // It waits in vain for the robot to move.
-        hall.ctl(&format!("{} --timeout 2", repeated[1]));
+        let opened = hall.ctl(repeated[0]);
+        assert!(
+            opened.status.success() && err(&opened).contains("carried out before"),
+            "{}",
+            err(&opened)
+        );
+        until("it says why the robot stays", || {
+            err(&hall.ctl(repeated[1]))
+                .contains("a later order has replaced this one for r1")
+                .then_some(())
+        });
         assert_eq!(hall.floor().closures.len(), 1);
         until("the robot is halted", || {
             let halt = hall.status().robots.first()?.state.halt.clone()?;
@@ -87,6 +95,7 @@ fn a_minority_halts_and_drains_at_once_and_confirms_no_other_order() {
             Some(hall.ctl(&format!("{line} --timeout 2"))).filter(|output| output.status.code() != Some(3))
         });
         assert_eq!(output.status.code(), Some(4), "{line}: {}", err(&output));
+        assert!(err(&output).contains("again with --order-id"), "{}", err(&output));
     }
     hall.start_orchestrator("o2");
     hall.prints(CLOSE);
