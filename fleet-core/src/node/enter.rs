@@ -176,9 +176,11 @@ impl Node {
             true => Passage::Free,
             false => self.gate.register.pass(from, message, now, &self.config),
         };
-        if let Message::Witness(_, Between::Digest(digest)) = message {
-            let is_witness = self.config.is_witness(from) && passage != Passage::Stranger;
-            self.gate.has_heard_memory |= self.gate.copied && is_witness && digest.ready;
+        if let Message::Witness(_, Between::Digest(digest)) = message
+            && digest.ready
+            && passage != Passage::Stranger
+        {
+            self.gate.hear_of_memory(from, digest.boot);
         }
         if !self.takes_part() || self.gate.is_unsure() {
             return false;

@@ -63,6 +63,8 @@ pub(super) struct Gate {
     pub(super) copied: bool,
     /// Whether it has heard another witness that takes part and has its memory.
     pub(super) has_heard_memory: bool,
+    /// The witnesses that have answered this copy while they took part, with their restart counts.
+    at_work: SortedMap<NodeId, u32>,
     /// The hash of its map, if the application has told it.
     pub(super) map: Option<u64>,
     /// The application's settings that witnesses must share.
@@ -103,6 +105,7 @@ impl Gate {
             is_newcomer: false,
             copied: false,
             has_heard_memory: false,
+            at_work: SortedMap::new(),
             map: None,
             agreed: Agreed::new(),
             doubts_calendar: false,
@@ -248,6 +251,9 @@ impl Gate {
         config: &Config,
     ) -> Met {
         let met = self.register.meet(from, other, now, config);
+        if self.copied && other.inside && config.is_witness(from) && self.is_answered_by(other) {
+            self.at_work.insert(from, other.boot);
+        }
         // One that names a lower restart count answers what this process said under an earlier one.
         let is_new = |answer: &Admission| Some(answer.process) == self.process && answer.boot >= boot;
         let is_fresh = |answer: &Admission| now >= self.stale_until || answer.rival.is_some();
@@ -258,6 +264,13 @@ impl Gate {
             self.answers.insert(from, (now, answer));
         }
         met
+    }
+
+    /// This start of `witness` has sent a sign of life which says that it has its memory.
+    ///
+    /// That counts only if it has answered this process. The sign may be a late one, from before the whole site was stopped.
+    pub(super) fn hear_of_memory(&mut self, witness: NodeId, boot: u32) {
+        self.has_heard_memory |= self.copied && self.at_work.get(&witness) == Some(&boot);
     }
 
     /// The other process of this node's name that `from` answers, if it does.

@@ -254,3 +254,19 @@ fn a_robot_that_has_just_left_a_zone_does_not_get_it_back_out_of_turn() {
         .with(|spec| spec.needs = only(2))
         .keeps_the_promises();
 }
+
+/// L3: each copy takes a late sign of life from before the stop for that of a witness with a memory, and drops the task.
+#[test]
+fn copies_of_all_folders_keep_their_tasks_although_old_frames_still_arrive() {
+    let (restart, trust) = (secs(0.05), secs(15.0));
+    Script::new(Centralized, &[W1, W2, W3])
+        .joining()
+        .network(|faults| (faults.delay_min, faults.delay_max) = (secs(0.45), secs(0.5)))
+        .config(|config| config.heartbeat = secs(0.4))
+        .robot(1, (0.0, 0.0), 1.0)
+        .order(20.0, Wish::Drain(robot(1), Some(Drain::Finish)))
+        .task(25.0, 1, &[(5.0, 0.0, 1.0)])
+        .slip(35.0, W1, Slip::Copies { restart, trust })
+        .order(80.0, Wish::Drain(robot(1), None))
+        .keeps_the_promises();
+}

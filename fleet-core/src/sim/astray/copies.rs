@@ -8,6 +8,8 @@ use crate::sim::world::{Sim, SimEvent};
 
 /// How long the person takes to start a process again.
 const RESTART: Duration = Duration::from_millis(50);
+/// As in the programs, a trusted copy skips the restart counts that other nodes may know.
+const LATER_STARTS: u32 = 1_000;
 
 impl Sim {
     /// Stops all witnesses, and puts copies in the place of their folders. People copy only a site that is whole.
@@ -33,6 +35,7 @@ impl Sim {
                 self.stop_for(slot, RESTART, observer);
             }
             self.slots[slot].mark_copied(false);
+            self.slots[slot].boot += LATER_STARTS;
         }
     }
 
