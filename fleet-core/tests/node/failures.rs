@@ -227,9 +227,11 @@ fn two_leaders(tasks: u128) -> Fleet {
     fleet.exclusive = (1..=tasks).collect();
     let left = [CHIEF, robot_id(1).node()];
     let right = [witness(1), robot_id(2).node()];
-    fleet.lose = Box::new(move |from, to, _| {
+    fleet.lose = Box::new(move |from, to, message| {
+        // The lead would pass to the third if its lists of robots arrived. They count as empty releases.
+        let is_list = from == witness(2) && *message == Message::Release(Vec::new());
         let across = |a: [NodeId; 2], b: [NodeId; 2]| a.contains(&from) && b.contains(&to);
-        across(left, right) || across(right, left)
+        is_list || across(left, right) || across(right, left)
     });
     let suspicion = fleet.config.suspicion.as_secs_f64();
     fleet.wait(suspicion, |fleet| fleet.leaders() == [CHIEF, witness(1)]);
