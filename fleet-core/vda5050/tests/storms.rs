@@ -28,7 +28,6 @@ fn storms_find_each_planted_bug() {
         (Bug::ActBeforeCommit, ["F1"].as_slice()),
         (Bug::BaseBeyondGrant, &["T1"]),
         (Bug::RetainedOrder, &["F1"]),
-        (Bug::NoBarrier, &["F1", "T1", "B2"]),
         (Bug::ForgottenIsUndone, &["F1"]),
     ] {
         crate::planted_search::search(bug, promises, |seed| storm(seed, SCALE).0);

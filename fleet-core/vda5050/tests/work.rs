@@ -64,6 +64,18 @@ fn a_release_that_is_late_is_waited_for() {
     }
 }
 
+/// Too few storms have the sequence of faults that this bug needs, so the test above must find it.
+#[cfg(debug_assertions)]
+#[test]
+fn the_test_of_a_late_release_finds_a_missing_barrier() {
+    use fleet_core::planted::{Bug, plant};
+
+    plant(Some(Bug::NoBarrier));
+    let outcome = std::panic::catch_unwind(a_release_that_is_late_is_waited_for);
+    plant(None);
+    assert!(outcome.is_err());
+}
+
 #[test]
 fn a_vehicle_that_restarts_during_its_work_proves_nothing() {
     for mut rig in rigs() {
