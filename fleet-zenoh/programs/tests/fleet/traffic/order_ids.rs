@@ -1,4 +1,5 @@
-//! An order with an id takes effect once, whoever leads, and is answered when a majority has stored it.
+//! An order with an id takes effect once, also after a change of the leader. The leader answers
+//! when a majority has stored the order.
 
 use std::fs;
 use std::path::Path;
