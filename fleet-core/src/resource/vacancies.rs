@@ -41,11 +41,12 @@ impl<'a> Vacancies<'a> {
 
     /// Whether `robot`, which asks `since` then, may have left a resource of `need` that an earlier request waits for.
     ///
-    /// A robot gets the place that it stands in before all others. So its report must be as new as its request.
+    /// A robot gets the place that it stands in before all others. So a report that is as new as its request must have it
+    /// inside. The record alone does not say that: it outlasts a report with the same stamp as the last grant or report.
     pub(super) fn may_have_left(&self, need: &Need, robot: NodeId, since: Stamp) -> bool {
         let rows = need.names().iter().filter_map(|name| self.0.get(name.as_str()));
         let mut occupants = rows.filter(|row| row.is_awaited).flat_map(|row| &row.occupants);
-        occupants.any(|it| it.robot == robot && !it.is_stuck && it.reported < since)
+        occupants.any(|it| it.robot == robot && !it.is_stuck && (it.reported < since || !it.stands))
     }
 
     pub(super) fn remove(&mut self, slot: &Slot) {
@@ -181,6 +182,28 @@ mod tests {
         let mut vacancies = vacancies();
         assert_eq!(vacancies.take(&need, Some(first)), None);
         assert_eq!(vacancies.take(&need, Some(leaving)), None);
+    }
+
+    #[test]
+    fn a_robot_that_leaves_a_zone_and_asks_in_one_instant_waits_for_its_turn() {
+        let (first, leaving) = (NodeId::from_u128(1), NodeId::from_u128(2));
+        let resources = [Resource::new("zone", Kind::Zone)];
+        let (need, now) = (Need::All(alloc::vec!["zone".into()]), Stamp::default());
+        for stands in [false, true] {
+            let occupant = Occupant {
+                robot: leaving,
+                resource: "zone",
+                slots: 1,
+                stands,
+                reported: now,
+                lapsed: None,
+                is_stuck: false,
+            };
+            let mut vacancies = Vacancies::new(&resources, &[occupant]);
+            assert!(!vacancies.may_have_left(&need, leaving, now), "nobody waits");
+            assert_eq!(vacancies.take(&need, Some(first)), None);
+            assert_eq!(vacancies.may_have_left(&need, leaving, now), !stands);
+        }
     }
 
     #[test]
