@@ -126,7 +126,7 @@ impl Peers {
             .get(&witness)
             .map_or(self.statement, |peer| peer.statement);
         let unreached = statement.map_or(0, |statement| statement.unreached);
-        let seat = rules.panel.all().iter().position(|other| *other == witness);
+        let seat = rules.panel.seat(witness);
         (unreached, seat.unwrap_or(usize::MAX))
     }
 
