@@ -5,8 +5,8 @@ use fleet_core::ledger::{Entry, Phase};
 use fleet_core::message::{Message, Refusal};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Assurance, Event, Load, Node, OnLoss, Place, Pose, Report, ReportError, Robot, RobotSpec, Stop, Strategy,
-    TaskSpec, Waiting,
+    Assurance, Event, Load, Node, OnLoss, Place, Pose, Priority, Report, ReportError, Robot, RobotSpec, Stop,
+    Strategy, TaskSpec, Waiting,
 };
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
@@ -340,6 +340,42 @@ fn a_robot_that_restarts_while_it_picks_does_not_pick_again() {
     assert!(clear(&mut fleet));
     reopen(&mut fleet);
     fleet.wait(15.0, |fleet| starts(fleet, 1).len() + starts(fleet, 2).len() == 2);
+}
+
+#[test]
+fn work_that_a_robot_has_announced_and_put_off_is_not_in_doubt_after_a_restart() {
+    let halt = |fleet: &mut Fleet, is_halted| {
+        let now = fleet.now;
+        let mut travel = Euclidean;
+        let mut turn = fleet.chief().turn(now, &mut travel);
+        turn.halt(robot_id(1), is_halted).unwrap();
+        fleet.run(2.0);
+    };
+    let fleets = [at_first_stop(delivery(1, OnLoss::Ask)), loaded(OnLoss::Ask)];
+    for (stops_done, mut fleet) in (0..).zip(fleets) {
+        assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+        halt(&mut fleet, true);
+        let open = fleet.chief().commitments();
+        let open = Vec::from_iter(open.iter().map(|one| (one.stops_done(), one.is_certain())));
+        assert_eq!(open, [(1, true)][..stops_done as usize]);
+        restart_robot(&mut fleet, true);
+        halt(&mut fleet, false);
+        fleet.wait(30.0, |fleet| starts(fleet, 1) == [0, stops_done]);
+    }
+}
+
+#[test]
+fn a_robot_that_turns_to_another_task_takes_back_the_work_that_it_has_announced() {
+    let mut fleet = at_first_stop(delivery(1, OnLoss::Ask));
+    fleet.leave(2);
+    assert_eq!(try_report(&mut fleet, 1, READY), Err(ReportError::NotCommitted));
+    assert_eq!(fleet.chief().commitments().len(), 1);
+    let mut urgent = delivery(2, OnLoss::Ask);
+    urgent.priority = Priority::Critical;
+    fleet.submit(urgent);
+    fleet.wait(10.0, |fleet| fleet.permit_of(1, 2));
+    fleet.run(1.5);
+    assert_eq!((fleet.owner(1), fleet.chief().commitments()), (Some(1), vec![]));
 }
 
 #[test]

@@ -107,6 +107,11 @@ impl Own {
         !self.is_held && self.commitment.is_over()
     }
 
+    /// Whether no process has ever begun any of its work.
+    fn is_only_announced(&self) -> bool {
+        self.is_untouched && self.stage == Stage::NotBegun && self.commitment.stops_done() == 0
+    }
+
     /// Whether nobody knows if the load has changed, or if the team has begun.
     fn is_in_doubt(&self) -> bool {
         let commitment = &self.commitment;
@@ -353,6 +358,22 @@ impl Commitments {
         }
     }
 
+    /// Takes back announced work that the body has not begun, unless it is for the task `in_hand`. After a restart,
+    /// nobody would know that it has not begun.
+    pub(super) fn withdraw(&mut self, in_hand: Option<TaskId>, here: Place, cx: &mut Context<'_>) {
+        let is_put_off = |own: &Own| {
+            let is_announced = own.stage == Stage::NotBegun && own.commitment.report.work.is_some();
+            own.is_held && is_announced && own.commitment.task() != in_hand
+        };
+        while let Some(index) = self.own.iter().position(is_put_off) {
+            let own = &self.own[index];
+            match own.commitment.task().filter(|_| own.is_only_announced()) {
+                Some(task) => self.leave(task, News::Forfeited(Forfeit::Forgotten), None, here, cx),
+                None => self.change(index, here, cx, |report| report.work = None),
+            }
+        }
+    }
+
     /// Whether the body has begun to pick up or to put down for `task`, and the end of that work is not reported.
     pub(super) fn is_loading(&self, task: TaskId) -> bool {
         self.loading(task).is_some()
@@ -427,7 +448,7 @@ impl Commitments {
         let has_failed = matches!(why, News::Failed(_));
         own.has_given_up |= has_failed;
         let has_acted = own.stage != Stage::NotBegun;
-        let is_untouched = own.is_untouched && !has_acted && own.commitment.stops_done() == 0;
+        let is_untouched = own.is_only_announced();
         let why = match why {
             News::Failed(reason) => News::Failed(crate::limits::shortened_to(reason, Commitment::REASON)),
             why => why,

@@ -48,7 +48,9 @@ impl Work {
 
     /// Runs after each input.
     pub(in super::super) fn step_commitments(&mut self, cx: &mut Context<'_>) {
-        self.commitments.follow(&self.tasks, self.robot.pose().place, cx);
+        let here = self.robot.pose().place;
+        self.commitments.withdraw(self.motion.task(), here, cx);
+        self.commitments.follow(&self.tasks, here, cx);
         self.commitments.send(&self.tasks, cx);
     }
 
