@@ -5,7 +5,8 @@ use fleet_core::message::Forfeit;
 use fleet_core::output::StopReason;
 use fleet_core::travel::Euclidean;
 use fleet_core::{
-    Ability, Config, Event, NodeId, Report, ReportError, RobotSpec, Strategy, SubmitError, TaskSpec, Time,
+    Ability, Config, Event, NodeId, OnLoss, Report, ReportError, RobotSpec, Strategy, SubmitError, TaskSpec,
+    Time,
 };
 
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
@@ -384,4 +385,30 @@ fn a_robot_that_waits_too_long_gives_the_task_back() {
         assert!(fleet.orders(first).contains(&given_back), "{strategy:?}");
         assert_eq!(fleet.state(1).failures, 0, "{strategy:?}");
     }
+}
+
+#[test]
+fn a_robot_that_is_halted_while_it_announces_its_work_lets_no_other_begin() {
+    let get_ready = |fleet: &mut Fleet, k| {
+        let (now, stops_by_itself) = (fleet.now, true);
+        let ready = Report::Ready { stops_by_itself };
+        let result = fleet.robot(k).report(now, task_id(k), ready, &mut Euclidean);
+        fleet.settle();
+        result
+    };
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0), robot(2, 30.0)]);
+    for (k, x) in [(1, 0.0), (2, 30.0)] {
+        let mut spec = member(k, x, &[1, 2]);
+        spec.on_loss = OnLoss::Ask;
+        fleet.submit(spec);
+    }
+    fleet.wait(5.0, |fleet| fleet.permit_of(1, 1) && fleet.permit_of(2, 2));
+    assert_eq!(get_ready(&mut fleet, 1), Err(ReportError::NotTogether));
+    assert_eq!(get_ready(&mut fleet, 2), Err(ReportError::NotTogether));
+    fleet.run(2.0);
+    assert_eq!(get_ready(&mut fleet, 2), Err(ReportError::NotCommitted));
+    let (now, mut map) = (fleet.now, Euclidean);
+    fleet.chief().turn(now, &mut map).halt(robot_id(2), true).unwrap();
+    fleet.run(3.0);
+    assert_eq!(get_ready(&mut fleet, 1), Err(ReportError::NotTogether));
 }

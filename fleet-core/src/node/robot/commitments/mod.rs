@@ -359,19 +359,28 @@ impl Commitments {
     }
 
     /// Takes back announced work that the body has not begun, unless it is for the task `in_hand`. After a restart,
-    /// nobody would know that it has not begun.
-    pub(super) fn withdraw(&mut self, in_hand: Option<TaskId>, here: Place, cx: &mut Context<'_>) {
+    /// nobody would know that it has not begun. Returns the tasks for which this was the first work.
+    pub(super) fn withdraw(
+        &mut self,
+        in_hand: Option<TaskId>,
+        here: Place,
+        cx: &mut Context<'_>,
+    ) -> Vec<TaskId> {
         let is_put_off = |own: &Own| {
             let is_announced = own.stage == Stage::NotBegun && own.commitment.report.work.is_some();
             own.is_held && is_announced && own.commitment.task() != in_hand
         };
+        let mut untouched = Vec::new();
         while let Some(index) = self.own.iter().position(is_put_off) {
             let own = &self.own[index];
-            match own.commitment.task().filter(|_| own.is_only_announced()) {
-                Some(task) => self.leave(task, News::Forfeited(Forfeit::Forgotten), None, here, cx),
-                None => self.change(index, here, cx, |report| report.work = None),
+            if let Some(task) = own.commitment.task().filter(|_| own.is_only_announced()) {
+                self.leave(task, News::Forfeited(Forfeit::Forgotten), None, here, cx);
+                untouched.push(task);
+            } else {
+                self.change(index, here, cx, |report| report.work = None);
             }
         }
+        untouched
     }
 
     /// Whether the body has begun to pick up or to put down for `task`, and the end of that work is not reported.

@@ -49,7 +49,16 @@ impl Work {
     /// Runs after each input.
     pub(in super::super) fn step_commitments(&mut self, cx: &mut Context<'_>) {
         let here = self.robot.pose().place;
-        self.commitments.withdraw(self.motion.task(), here, cx);
+        for task in self.commitments.withdraw(self.motion.task(), here, cx) {
+            // The witnesses count an announced task as begun, so they would let its team begin without this robot.
+            if self
+                .tasks
+                .get(task)
+                .is_some_and(|held| !held.task().team().is_empty())
+            {
+                self.forfeit(task, Forfeit::Team, cx);
+            }
+        }
         self.commitments.follow(&self.tasks, here, cx);
         self.commitments.send(&self.tasks, cx);
     }
