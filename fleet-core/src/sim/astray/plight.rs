@@ -66,17 +66,27 @@ impl Sim {
     /// Whether this node may lose its memory now: of the witnesses fewer than a majority may be without it at a time. Of a
     /// single witness robots know most, and people the rest.
     pub(super) fn may_forget(&mut self, node: NodeId) -> bool {
-        let witnesses = self.config.witnesses.len();
         if !self.plight.asks || !self.config.is_witness(node) {
             return true;
         }
-        let is_blank = self.slots[self.index[&node]].node.lacks_memory();
-        let others = self.plight.forgetful.iter().filter(|other| **other != node);
-        let may = is_blank || witnesses == 1 || others.count() < witnesses / 2;
+        let may = self.slots[self.index[&node]].node.lacks_memory() || !self.needs_memory_of(node);
         if may {
             self.plight.forgetful.insert(node);
         }
         may
+    }
+
+    /// Whether a majority of several witnesses would be without memory if `witness` were.
+    fn needs_memory_of(&self, witness: NodeId) -> bool {
+        let witnesses = self.config.witnesses.len();
+        let others = self.plight.forgetful.iter().filter(|other| **other != witness);
+        witnesses > 1 && others.count() >= witnesses / 2
+    }
+
+    /// Whether a second process without memory waits to take the place of the one in `slot`, which has a memory.
+    fn has_blank_namesake(&self, slot: usize) -> bool {
+        let is_blank = |other: usize| self.slots[other].up && !self.slots[other].node.has_memory();
+        self.slots[slot].node.has_memory() && self.namesakes(slot).any(is_blank)
     }
 
     /// Whether a second process of this node may be started: of the witnesses fewer than half run twice at a time. Two of one
@@ -128,6 +138,8 @@ impl Sim {
             return Some(what);
         }
         match what {
+            // The two may have started before any witness had a memory to lose.
+            _ if self.has_blank_namesake(slot) && self.needs_memory_of(node) => None,
             Trouble::Crash { restart: None, .. } => self.plight.forgetful.is_empty().then_some(what),
             Trouble::Crash {
                 restart,
