@@ -1,6 +1,6 @@
 //! What all parts of the request server share.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use fleet_core::{NodeId, RobotId, SubmitError, TaskId};
 use fleet_files::moment::{Calendar, TimeZone};
@@ -11,7 +11,7 @@ use serde_json::Value;
 use zenoh::query::Query;
 
 use super::audit::Scribe;
-use crate::ask::Refusal;
+use crate::ask::{self, Refusal};
 use crate::links::Neighbours;
 use crate::site::Site;
 use crate::{Wrong, names, say};
@@ -19,7 +19,7 @@ use crate::{Wrong, names, say};
 /// How long the node may take to answer.
 const NODE: Duration = Duration::from_secs(2);
 /// How long a question waits for a majority at most: less than most callers wait.
-pub(super) const PATIENCE: Duration = Duration::from_secs(4);
+const PATIENCE: Duration = Duration::from_secs(4);
 /// Tasks of one order that the node takes without a break. A halt waits for no more than these.
 const PART: usize = 64;
 
@@ -90,6 +90,11 @@ impl Context {
             _ => Refusal::for_now(SubmitError::NotReady),
         }
     }
+}
+
+/// Until when a question that comes now waits for a majority.
+pub(super) fn deadline(query: &Query) -> Instant {
+    Instant::now() + ask::patience(query).unwrap_or(PATIENCE).min(PATIENCE)
 }
 
 fn wait<R>(answer: Answer<R>) -> Result<R, Refusal> {

@@ -10,10 +10,10 @@ use zenoh::query::Query;
 
 use super::audit::{Outcome, Scribe};
 use super::change;
-use super::context::{Context, PATIENCE, busy};
+use super::context::{Context, busy, deadline};
 use super::mistakes::name_in_use;
 use super::once::{Effect, Once};
-use crate::ask::{self, Refusal};
+use crate::ask::Refusal;
 use crate::names;
 
 /// Questions that wait for a majority, or for an end.
@@ -94,8 +94,7 @@ impl Waitlist {
         if self.waiting.len() >= WAITING {
             return Err(busy());
         }
-        let patience = ask::patience(query).unwrap_or(PATIENCE).min(PATIENCE);
-        let (query, until) = (query.clone(), Instant::now() + patience);
+        let (query, until) = (query.clone(), deadline(query));
         self.waiting.push(Waiting {
             query,
             left,

@@ -12,9 +12,9 @@ use zenoh::query::Query;
 
 use super::order::Order;
 use super::receipts::{DOCUMENT, Receipt, Receipts};
-use crate::ask::{self, REPEATED, Refusal};
+use crate::ask::{REPEATED, Refusal};
 use crate::requests::audit::reply;
-use crate::requests::context::PATIENCE;
+use crate::requests::context::deadline;
 use crate::requests::resources::NOT_STORED;
 
 /// An order that has no effect yet is forgotten when nobody has repeated it for this long.
@@ -91,8 +91,7 @@ impl Pending {
     }
 
     pub(super) fn hold(&mut self, query: &Query) {
-        let patience = ask::patience(query).unwrap_or(PATIENCE).min(PATIENCE);
-        self.queries.push((query.clone(), Instant::now() + patience));
+        self.queries.push((query.clone(), deadline(query)));
     }
 
     pub(super) const fn is_awaited(&self) -> bool {
