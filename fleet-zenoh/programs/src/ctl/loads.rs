@@ -6,7 +6,7 @@ use fleet_site::protocol::Clear;
 
 use super::asker::{self, Asker};
 use super::{Failure, show};
-use crate::out::outln;
+use crate::out::{outln, remark};
 
 pub(super) fn list(asker: &Asker, phases: &[String], json: bool) -> Result<(), Failure> {
     let stranded = RefCell::default();
@@ -19,7 +19,22 @@ pub(super) fn list(asker: &Asker, phases: &[String], json: bool) -> Result<(), F
     if !json {
         show::stranded(&stranded.take());
     }
+    if tasks.is_empty() {
+        warn_unless_ready(asker);
+    }
     Ok(())
+}
+
+/// An orchestrator that waits for its memory lists nothing, which looks as if the tasks were lost.
+fn warn_unless_ready(asker: &Asker) {
+    if let Ok(status) = asker.status()
+        && !status.is_ready()
+    {
+        remark(format_args!(
+            "warning: {} is not ready, so this list may lack tasks. `fleetctl health` says why",
+            status.orchestrator
+        ));
+    }
 }
 
 pub(super) fn clear(asker: &Asker, robot: &str, task: Option<&str>, json: bool) -> Result<(), Failure> {
