@@ -1,6 +1,6 @@
 //! `list` with the loads that are stranded, and `clear`.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use fleet_site::protocol::Clear;
 
@@ -9,31 +9,29 @@ use super::{Failure, show};
 use crate::out::{outln, remark};
 
 pub(super) fn list(asker: &Asker, phases: &[String], json: bool) -> Result<(), Failure> {
-    let stranded = RefCell::default();
+    let (stranded, is_of_leader) = (RefCell::default(), Cell::new(false));
     let tasks = asker::pages(phases, |question| {
         let page = asker.ask(question)?;
         stranded.replace(page.stranded.clone());
+        is_of_leader.set(page.leads);
         Ok(page)
     })?;
     show::tasks(&tasks, json)?;
     if !json {
         show::stranded(&stranded.take());
     }
-    if tasks.is_empty() {
+    if !is_of_leader.get() {
         warn_unless_ready(asker);
     }
     Ok(())
 }
 
-/// An orchestrator that waits for its memory lists nothing, which looks as if the tasks were lost.
+/// An orchestrator that waits for its memory lists what it has, and blames the others for the missing majority.
 fn warn_unless_ready(asker: &Asker) {
-    if let Ok(status) = asker.status()
-        && !status.is_ready()
-    {
-        remark(format_args!(
-            "warning: {} is not ready, so this list may lack tasks. `fleetctl health` says why",
-            status.orchestrator
-        ));
+    if let Some(status) = asker.status().ok().filter(|status| !status.is_ready()) {
+        let not_ready = format!("{} is not ready", status.orchestrator);
+        let why = status.kept_out.unwrap_or(not_ready);
+        remark(format_args!("warning: this list may be out of date: {why}"));
     }
 }
 

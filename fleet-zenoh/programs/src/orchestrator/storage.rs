@@ -80,7 +80,8 @@ pub(super) fn open(
         let data = settings.data.display();
         if settings.config.witnesses.len() > 1 {
             warn!(
-                "data: {data} is a copy: {name} learns from the others what it may have missed, and drops what they do not know"
+                "data: {data} is a copy: {name} learns from the others what it may have missed, and drops what they do not know. \
+                 It changes nothing until it hears one that has its own folder"
             );
         } else {
             warn!(

@@ -129,8 +129,10 @@ fn a_site_whose_folders_are_all_copies_waits_for_a_person_and_loses_nothing() {
         let health = out(&site.ctl(&["health", "o1"], ""));
         health.contains("with --trust-copy").then_some(()).ok_or(health)
     });
-    let warning = err(&site.ctl(&["list"], ""));
-    assert!(warning.contains("this list may lack tasks"), "{warning}");
+    until_ok("the list says why its tasks wait", || {
+        let warning = err(&site.ctl(&["list"], ""));
+        warning.contains("with --trust-copy").then_some(()).ok_or(warning)
+    });
     assert!(err(&site.run("o1", &["--trust-copy"])).contains("in use"));
 
     site.running.clear();
