@@ -17,22 +17,17 @@ pub(super) fn list(asker: &Asker, phases: &[String], json: bool) -> Result<(), F
         Ok(page)
     })?;
     show::tasks(&tasks, json)?;
-    if !json {
-        show::stranded(&stranded.take());
+    if json {
+        return Ok(());
     }
-    if !is_of_leader.get() {
-        warn_unless_ready(asker);
-    }
-    Ok(())
-}
-
-/// An orchestrator that waits for its memory lists what it has, and blames the others for the missing majority.
-fn warn_unless_ready(asker: &Asker) {
-    if let Some(status) = asker.status().ok().filter(|status| !status.is_ready()) {
-        let not_ready = format!("{} is not ready", status.orchestrator);
-        let why = status.kept_out.unwrap_or(not_ready);
+    show::stranded(&stranded.take());
+    // An orchestrator that is kept out lists what it has, and blames the others for the missing majority.
+    if !is_of_leader.get()
+        && let Some(why) = asker.status().ok().and_then(|status| status.kept_out)
+    {
         remark(format_args!("warning: this list may be out of date: {why}"));
     }
+    Ok(())
 }
 
 pub(super) fn clear(asker: &Asker, robot: &str, task: Option<&str>, json: bool) -> Result<(), Failure> {
