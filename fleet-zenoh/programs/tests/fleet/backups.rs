@@ -130,7 +130,9 @@ fn a_site_whose_folders_are_all_copies_waits_for_a_person_and_loses_nothing() {
         health.contains("with --trust-copy").then_some(()).ok_or(health)
     });
     until_ok("the list says why its tasks wait", || {
-        let warning = err(&site.ctl(&["list"], ""));
+        let mut list = program("fleetctl");
+        list.arg("--config").arg(site.path("o1", "toml")).arg("list");
+        let warning = err(&list.output().unwrap());
         warning.contains("with --trust-copy").then_some(()).ok_or(warning)
     });
     assert!(err(&site.run("o1", &["--trust-copy"])).contains("in use"));
