@@ -1,10 +1,12 @@
 //! No robot reaches the leader, although the other orchestrators do.
 
+use std::fs;
 use std::time::Instant;
 
 use fleet_deploy::answers;
+use serde_json::Value;
 
-use super::{assert_each_done_once, assert_no_halt, count, over_both, submit, trip, two_rooms};
+use super::{assert_each_done_once, count, over_both, submit, trip, two_rooms};
 use crate::chaos::{ORCHESTRATORS, orchestrator, robot};
 use crate::processes::until;
 
@@ -39,7 +41,15 @@ fn work_goes_on(protocol: &str) {
         cut.elapsed()
     );
     assert_each_done_once(&site, TASKS);
-    assert_no_halt(&site, 1..=4);
+    for k in 1..=4 {
+        for line in fs::read_to_string(site.log(&robot(k))).unwrap().lines() {
+            let Ok(line) = serde_json::from_str::<Value>(line) else {
+                continue; // the robot is still writing it
+            };
+            // With `Later` a robot only turns to another of its tasks.
+            assert!(line["what"] != "stop" || line["why"] == "Later", "{line}");
+        }
+    }
     for status in site.status() {
         assert_eq!(answers::alive(&status), 4, "{status}");
     }

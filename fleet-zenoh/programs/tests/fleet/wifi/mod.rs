@@ -97,13 +97,7 @@ fn put_to_work(site: &Site, robots: usize) {
 
 #[track_caller]
 fn assert_no_halt(site: &Site, robots: impl Iterator<Item = usize>) {
-    let has_halted = |k: &usize| {
-        let text = fs::read_to_string(site.log(&robot(*k))).unwrap();
-        // With this reason a robot only turns to another of its tasks.
-        let turns = text.matches(r#""what":"stop","why":"Later""#).count();
-        count(site, *k, "stop") > turns
-    };
-    let halted: Vec<usize> = robots.filter(has_halted).collect();
+    let halted: Vec<usize> = robots.filter(|k| count(site, *k, "stop") > 0).collect();
     assert!(
         halted.is_empty(),
         "robots {halted:?} have halted: see {}",
