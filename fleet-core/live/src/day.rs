@@ -91,7 +91,8 @@ impl Tally {
             }
             if !phase.is_terminal() {
                 // A journal does not tell whether an owner had begun. Its wait must not count twice.
-                let may_have_begun = passed.is_none() && record.state.epoch > Epoch::ZERO;
+                let had_owner = || record.state.epoch > Epoch::ZERO || node.has_promised(id);
+                let may_have_begun = passed.is_none() && had_owner();
                 let has_begun = had_begun == Some(true) || matches!(phase, Phase::Running(_));
                 active.push((id, has_begun || may_have_begun));
             }

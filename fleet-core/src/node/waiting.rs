@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::Node;
 use crate::condition::{Awaited, Condition, Occupant};
+use crate::epoch::Epoch;
 use crate::ids::{RobotId, TaskId};
 use crate::ledger::TaskState;
 use crate::resource::{self, User};
@@ -17,6 +18,15 @@ impl Node {
     /// [`Config::remember`](crate::Config::remember), and not only for [`Config::keep`](crate::Config::keep).
     pub fn state(&self, task: TaskId) -> Option<&TaskState> {
         self.coordinator.as_ref()?.witness().ledger().state(task)
+    }
+
+    /// Returns whether this witness has granted or promised an epoch of a task that it keeps.
+    ///
+    /// After a restart, the [state](Self::state) of an owned task can be `Open` until its robot reports. This outlasts
+    /// the restart.
+    pub fn has_promised(&self, task: TaskId) -> bool {
+        let known = self.coordinator.as_ref().and_then(|it| it.witness().ledger().get(task));
+        known.is_some_and(|known| known.promise.epoch > Epoch::ZERO)
     }
 
     /// Returns why no robot works on a task. `None` means that a robot does, that the task has ended, or that this node
