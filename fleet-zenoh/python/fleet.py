@@ -49,7 +49,8 @@ if TYPE_CHECKING:
 else:
 
     def __getattr__(name):
-        if name not in ("Charge", "Command", "Drive", "Enter", "ProgramError", "Robot", "Settings", "Stopped", "Welcome", "Work"):
+        of_handlers = ("Blocked", "Charge", "Command", "Drive", "Enter", "Point", "Settings", "Stopped", "Welcome", "Work")
+        if name not in ("ProgramError", "Robot", *of_handlers):
             raise AttributeError(f"module 'fleet' has no attribute '{name}'")
         return getattr(importlib.import_module("fleet_robot"), name)
 

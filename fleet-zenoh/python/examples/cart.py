@@ -34,6 +34,9 @@ class Base:
             self.since = now
             return self.x, self.y, self.heading
 
+    def is_at(self, x: float, y: float) -> bool:
+        return math.dist(self.pose()[:2], (x, y)) < 1e-3
+
     def move(self, speed: float, heading: float, seconds: float = 0.0, expires: float = 0.0) -> None:
         with self.lock:
             self.pose()
@@ -45,7 +48,7 @@ parser.add_argument("--id", help="the robot's name; by default that of the setti
 parser.add_argument("--config", help="the settings file")
 given, more = parser.parse_known_args()
 
-robot = fleet.Robot(given.id, config=given.config, stops_itself=True, arguments=more)
+robot = fleet.Robot(given.id, config=given.config, stops_itself=True, extends=True, arguments=more)
 base = Base()
 top_speed, speed_limit, carried = 0.0, math.inf, 0
 
@@ -71,16 +74,14 @@ def halt() -> None:
 
 @robot.drive
 async def drive(to: fleet.Drive) -> None:
-    while True:
-        x, y, heading = base.pose()
-        distance, speed = math.hypot(to.x - x, to.y - y), min(top_speed, speed_limit)
-        if distance < 1e-3:
-            base.move(0.0, heading if to.heading is None else to.heading)
-            return
+    while corner := to.next_corner(base.is_at):
+        x, y, _ = base.pose()
+        distance, speed = math.hypot(corner.x - x, corner.y - y), min(top_speed, speed_limit)
         seconds = distance / speed if speed else math.inf
         # The velocity never lasts longer than the command.
-        base.move(speed, math.atan2(to.y - y, to.x - x), seconds, expires=time.monotonic() + to.left)
+        base.move(speed, math.atan2(corner.y - y, corner.x - x), seconds, expires=time.monotonic() + to.left)
         await asyncio.sleep(min(seconds, 0.05))
+    base.move(0.0, base.heading if to.last.heading is None else to.last.heading)
 
 
 async def grip(job: fleet.Work, change: int, word: str) -> None:

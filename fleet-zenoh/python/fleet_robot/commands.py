@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import threading
 import time
-from typing import Any, Dict, Generator
+from typing import Any, Callable, Dict, Generator
+
+from .way import Point, Way, end_of_line
 
 Json = Dict[str, Any]
 
@@ -20,6 +23,10 @@ def now() -> float:
 
 class Stopped(asyncio.CancelledError):
     """The command was halted, or has expired. `except Exception` does not catch this. Let it end the handler."""
+
+
+class Blocked(Exception):
+    """Raise this in a drive when something is in the way, with words for people. The robot keeps its task and its load."""
 
 
 class Permit:
@@ -69,7 +76,7 @@ class Command:
         self._validity = validity
 
     def __repr__(self) -> str:
-        fields = (f"{name}={value!r}" for name, value in vars(self).items() if name not in ("_validity", "task"))
+        fields = (f"{name}={value!r}" for name, value in vars(self).items() if name[0] != "_" and name != "task")
         return f"{type(self).__name__}({', '.join(fields)})"
 
     @property
@@ -102,14 +109,56 @@ class Command:
 
 
 class Drive(Command):
-    """Drive to `x`, `y`, in metres. `heading`, in radians, and the name `site` are there if the map has them."""
+    """Drive to `x`, `y`, in metres. `heading`, in radians, and the name `site` are there if the map has them.
 
-    def __init__(self, line: Json, validity: Validity) -> None:
+    With `Robot(extends=True)` that is only the first point, and more come while the body drives. Follow `next_corner` then.
+    """
+
+    def __init__(self, line: Json, validity: Validity, way: Way | None = None) -> None:
         super().__init__(line, validity)
         self.x = float(line["x"])
         self.y = float(line["y"])
         self.heading = None if line.get("heading") is None else float(line["heading"])
         self.site: str | None = line.get("site")
+        self._first, self._way = Point(self.x, self.y, self.heading, self.site), way or Way()
+        self._passed = 0
+
+    @property
+    def points(self) -> list[tuple[float, float]]:
+        """A copy of all points so far, as x and y. The body drives through them in straight lines."""
+        return [(point.x, point.y) for point in self._all()]
+
+    @property
+    def last(self) -> Point:
+        """The last point so far, with its `heading` and `site`. The body must always be able to stop there."""
+        return self._all()[-1]
+
+    def next_corner(self, is_at: Callable[[float, float], object]) -> Point | None:
+        """The end of the straight line that the body is on. Ask again and again: it moves on as the drive grows.
+
+        `is_at(x, y)` says whether the body stands at a corner, so that the next line begins. At the last point this returns
+        `None`, and the drive grows no more.
+        """
+        while True:
+            with self._way.lock:
+                points = [self._first, *self._way.added]
+                if self._passed == len(points):
+                    self._way.closed = True
+                    return None
+            index = end_of_line(self._way.start, points, self._passed)
+            is_there = is_at(points[index].x, points[index].y)
+            if inspect.isawaitable(is_there):
+                # It would count as true, and the drive as done.
+                if inspect.iscoroutine(is_there):
+                    is_there.close()
+                raise TypeError("next_corner: give a plain function, not an `async` one")
+            if not is_there:
+                return points[index]
+            self._passed = index + 1
+
+    def _all(self) -> list[Point]:
+        with self._way.lock:
+            return [self._first, *self._way.added]
 
 
 class Work(Command):

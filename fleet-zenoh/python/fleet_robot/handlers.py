@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import inspect
 import logging
 import queue
@@ -12,7 +13,7 @@ import types
 from collections import deque
 from typing import Any, Awaitable, Callable, Generator
 
-from .commands import TICK, Command, Json, Settings, Validity, Work, now
+from .commands import TICK, Blocked, Command, Drive, Json, Settings, Validity, Work, now
 
 log = logging.getLogger("fleet")
 
@@ -148,8 +149,17 @@ class Run:
         if is_running or not self.undisturbed:
             # Also for the second time: the handler may have moved the body after the first.
             self.handlers.halt()
-        if self.error is not None and not (self.late and isinstance(self.error, asyncio.CancelledError)):
+        if obstacle := self.obstacle():
+            log.info("%s is blocked: %s", self.command, obstacle)
+        elif self.error is not None and not (self.late and isinstance(self.error, asyncio.CancelledError)):
             log.error("the handler of %s has raised an exception", self.command, exc_info=self.error)
+
+    def obstacle(self) -> str | None:
+        """What is in the way, if the handler of a drive has raised `Blocked`."""
+        if isinstance(self.error, Blocked) and isinstance(self.command, Drive):
+            with contextlib.suppress(Exception):  # a subclass may fail to make its text
+                return str(self.error) or "something is in the way"
+        return None
 
     def answer(self, has_moved_load: bool) -> Json:
         """How the command has ended. A handler that returns after a stop may have given up, so `done` needs more than that."""
@@ -159,6 +169,8 @@ class Run:
             return {"is": "done", "result": result} if is_work and result is not None else {"is": "done"}
         if self.error is None or self.late:
             return {"is": self.validity.end}
+        if obstacle := self.obstacle():
+            return {"is": "failed", "blocked": True, "why": obstacle}
         return {"is": "failed", "why": describe(self.error)}
 
     def run(self) -> None:

@@ -14,8 +14,9 @@ import threading
 from typing import Any, Callable
 
 from . import state
-from .commands import KINDS, Command, Json, Settings, Validity, Welcome, Work, now
+from .commands import KINDS, Command, Drive, Json, Settings, Validity, Welcome, Work, now
 from .handlers import Handlers, Run, Worker, describe, log, start
+from .way import Way
 
 VERSION = 1
 PERIOD = 0.1  # seconds between state lines
@@ -84,6 +85,7 @@ class Connection:
         self.state: Json = {}
         self.stopping = 0.0
         self.current: tuple[object, Validity] | None = None  # the id of the command that has no answer yet
+        self.way: Way | None = None  # of the latest command, if that is a drive that may grow
         self.answered: threading.Event | None = None  # of the latest command
         self.reporter: threading.Thread | None = None
 
@@ -112,6 +114,8 @@ class Connection:
                     message = None
                 if isinstance(message, dict):
                     self.handle(message)
+                else:
+                    self.close_way("it is no JSON object")
             if len(line) > LINE:
                 raise ValueError(f"it has more than {LINE} bytes")
 
@@ -123,6 +127,8 @@ class Connection:
                     current[1].stop("stopped")
                 else:
                     current[1].extend(self.deadline(line))
+        elif do == "extend" and self.link.hello.get("extends"):
+            self.extend(line)
         elif do == "configure":
             self.handlers.configure_soon(Settings(line))
         elif do is not None and "for" in line:
@@ -130,6 +136,7 @@ class Connection:
                 raise ValueError(f"command {line.get('id')} came before the answer to command {current[0]}")
             validity = Validity(self.deadline(line))
             self.current = (line["id"], validity)
+            self.way = Way(self.state.get("pose")) if do == "drive" and self.link.hello.get("extends") else None
             self.answered = answered = threading.Event()
             self.link.watchdog.submit(lambda: self.perform(line, validity))
             self.link.watchdog.submit(answered.set)
@@ -141,6 +148,22 @@ class Connection:
             self.reporter = start("state", self.report, welcome)
         elif "error" in line:
             self.link.warn(f"`robot` refuses: {': '.join(str(line[key]) for key in ('field', 'error') if line.get(key))}")
+
+    def extend(self, line: Json) -> None:
+        current = self.current
+        if type(line.get("id")) is not int:
+            self.close_way("`id` is no whole number")
+        elif current and self.way and current[0] == line["id"] and current[1].left():
+            try:
+                self.way.extend(line)
+            except (ValueError, OverflowError) as error:
+                self.close_way(str(error))
+
+    def close_way(self, why: str) -> None:
+        """After a line that may have had a point, the drive takes no more: the body would cut a corner to reach them."""
+        if self.current and self.way and not self.way.closed:
+            self.way.closed = True
+            self.link.warn(f"`robot` has sent a wrong line: {why}; the drive ends at the last point before it")
 
     def deadline(self, line: Json) -> float:
         """Until when a line lets the body act. That of a line that cannot be understood is over."""
@@ -172,7 +195,8 @@ class Connection:
             load = self.state.get("load")
             if run:
                 answer = run.answer(has_moved_load=None not in (before, load) and load != before)
-            answer = {"id": line["id"], **{key: state.text(value) for key, value in answer.items()}}
+            texts: Json = {key: state.text(answer[key]) for key in ("why", "result") if key in answer}
+            answer = {"id": line["id"], **answer, **texts}
             # The next command may come at once.
             self.current = None
             self.send(answer if load is None else {**answer, "load": load})
@@ -181,7 +205,7 @@ class Connection:
         do = line["do"]
         if do not in KINDS:
             raise LookupError("it does not know that command")
-        command = KINDS[do](line, validity)
+        command = Drive(line, validity, self.way) if do == "drive" else KINDS[do](line, validity)
         name = f"work({command.action!r})" if isinstance(command, Work) and command.action else do
         if name not in self.handlers.functions:
             raise LookupError(f"the program has no function with @robot.{name}")

@@ -44,7 +44,8 @@ class Robot:
 
     `name` and the settings file `config` go to the program `robot`, with further `arguments`. `program` and `socket` replace the
     paths of that program and of its socket. Say `stops_itself=True` only if the vehicle stops when this program is frozen or
-    dead, and `rides_lifts=True` if it can change levels.
+    dead, and `rides_lifts=True` if it can change levels. With `extends=True` drives grow while the body is on its way, so
+    that it need not stop at each point: the handler must then follow `Drive.next_corner`, or `Drive.points`.
     """
 
     def __init__(
@@ -54,6 +55,7 @@ class Robot:
         *,
         stops_itself: bool,
         rides_lifts: bool = False,
+        extends: bool = False,
         arguments: Sequence[str] = (),
         program: str | os.PathLike[str] | None = None,
         socket: str | os.PathLike[str] | None = None,
@@ -64,6 +66,8 @@ class Robot:
         self._arguments, self._program = [str(argument) for argument in arguments], program
         self._socket = None if socket is None else os.path.abspath(socket)
         self._hello = {"stops_itself": bool(stops_itself), "rides_lifts": bool(rides_lifts)}
+        if extends:
+            self._hello["extends"] = True
         self._functions: dict[str, Callable[..., Any]] = {}
         self._actions: list[str] = []
         self._stops = 0

@@ -152,6 +152,15 @@ class Case(unittest.TestCase):
     def halt(self):
         self.send({"do": "halt", "id": self.id})
 
+    def extend(self, x, y, **fields):
+        self.send({"do": "extend", "id": self.id, "x": x, "y": y, **fields})
+
+    def all_read(self):
+        """Waits until the body has handled all lines so far."""
+        mark = f"mark {len(self.records)}."
+        self.send({"error": mark})
+        until(lambda: mark in self.logged())
+
     def answer(self):
         answer = until(lambda: "is" in (line := self.read()) and line)
         self.assertEqual(answer.pop("id"), self.id)

@@ -213,6 +213,42 @@ class Plain(Case):
             fleet.Robot("r", stops_itself=True, arguments="--speed 2")
 
 
+class Blocked(Case):
+    def test_a_blocked_drive_is_answered_with_its_words_once_the_body_stands(self):
+        @self.robot.drive
+        async def drive(to):
+            raise fleet.Blocked(to.site) if to.site else fleet.Blocked
+
+        self.robot.halt(lambda: self.events.append("halt"))
+        self.start()
+        for site, why in [("a pallet", "a pallet"), (None, "something is in the way")]:
+            self.events.clear()
+            self.assertEqual(self.ask("drive", site=site), {"is": "failed", "blocked": True, "why": why})
+            self.assertEqual((self.events, self.logged()), (["halt"], ""))
+
+    def test_a_halt_comes_before_the_obstacle(self):
+        @self.robot.drive
+        def drive(to):
+            self.events.append("moves")
+            until(lambda: to.stopped)
+            raise fleet.Blocked("a pallet")
+
+        self.start()
+        self.command("drive")
+        self.happens("moves")
+        self.halt()
+        self.assertEqual((self.answer(), self.logged()), ({"is": "stopped"}, ""))
+
+    def test_other_commands_fail_as_usual(self):
+        @self.robot.work
+        def work(job):
+            raise fleet.Blocked("a pallet")
+
+        self.start()
+        self.assertEqual(self.ask("work"), {"is": "failed", "why": "Blocked: a pallet"})
+        self.assertIn("Traceback", self.logged())
+
+
 FROZEN = """
 import asyncio, os, signal, sys, time, fleet
 robot = fleet.Robot("r", stops_itself=True)
@@ -278,6 +314,18 @@ class Cart(Case):
         self.assertEqual(self.ask("work", action="drop"), {"is": "done", "load": 0})
         self.assertEqual((self.ask("charge", to=1)["is"], self.state["battery"]), ("done", 1))
         self.assertEqual(self.printed(), [f"{word} pallet-9" for word in ("reaching", "picked", "reaching", "dropped")])
+
+    def test_a_growing_drive_goes_round_its_corner(self):
+        self.accept(speed=4)
+        self.assertTrue(self.hello["extends"])
+        self.send({"do": "configure", "speed_limit": 0, "parameters": {}})
+        self.command("drive", x=3, y=7)
+        self.extend(4, 7)
+        self.extend(4, 9, heading=1)
+        self.send({"do": "configure", "speed_limit": None, "parameters": {}})
+        while "seq" in (line := self.read()):
+            self.assertLess(min(abs(line["pose"][0] - 4), abs(line["pose"][1] - 7)), 0.01)
+        self.assertEqual((line["is"], [round(number, 2) for number in self.state["pose"]]), ("done", [4, 9, 1]))
 
     def test_a_frozen_cart_moves_no_longer_than_its_command_and_no_faster_than_the_limit(self):
         self.accept(speed=100)

@@ -15,6 +15,130 @@ except ImportError:
     numpy = None
 
 
+class Growing(Case):
+    """The body stands at (1, 2). The test has the drive in its hands, and its handler waits."""
+
+    def begin(self, extends=True, **readings):
+        self.robot = fleet.Robot("r", stops_itself=True, extends=extends)
+        self.ends = self.gate()
+
+        @self.robot.drive
+        def drive(to):
+            self.events.append(to)
+            self.ends.wait()
+            to.permit()
+
+        self.start(**readings)
+
+    def drive(self, first, *more):
+        self.ends.clear()
+        self.command("drive", x=first[0], y=first[1])
+        for point in more:
+            self.extend(*point)
+        self.all_read()
+        until(lambda: self.events)
+        return self.events.pop()
+
+    def end(self, outcome="done"):
+        self.ends.set()
+        self.assertEqual(self.answer(), {"is": outcome})
+
+    def corners(self, *points):
+        to, corners = self.drive(*points), []
+        self.assertIsNone(to.next_corner(lambda x, y: corners.append((x, y)) or True))
+        self.end()
+        return corners
+
+    def test_points_are_added_in_order(self):
+        self.begin()
+        self.assertEqual(self.hello, {"hello": 1, "stops_itself": True, "rides_lifts": False, "extends": True})
+        to = self.drive((2, 2), (3, 2))
+        before = to.points
+        self.extend(3, 4, heading=0.5, site="dock")
+        self.all_read()
+        self.assertEqual((before, to.points), ([(2, 2), (3, 2)], [(2, 2), (3, 2), (3, 4)]))
+        self.assertEqual((to.last, repr(to)), (fleet.Point(3, 4, 0.5, "dock"), "Drive(x=2.0, y=2.0, heading=None, site=None)"))
+        self.end()
+
+    def test_a_body_that_has_not_asked_for_them_takes_no_points(self):
+        self.begin(extends=False)
+        self.assertEqual(self.corners((2, 2), (3, 2)), [(2, 2)])
+
+    def test_only_straight_lines_are_merged(self):
+        self.begin()
+        for points, corners in [
+            ([(2, 2), (3, 2), (3, 2), (4, 2), (4, 3), (4, 4), (5, 5), (6, 6)], [(4, 2), (4, 4), (6, 6)]),
+            ([(2, 2), (4, 2), (3, 2), (1, 2)], [(4, 2), (1, 2)]),
+            ([(2, 2.01), (3, 2.01)], [(3, 2.01)]),
+            ([(2, 2.05), (3, 2.05)], [(2, 2.05), (3, 2.05)]),
+            ([(3, 2), (2, 2)], [(3, 2), (2, 2)]),
+            ([(1, 2), (1, 2), (1, 3), (1, 4)], [(1, 4)]),
+            ([(2, 2), (3, 2), (4, 2.0008), (5, 2.0024)], [(4, 2.0008), (5, 2.0024)]),
+        ]:
+            self.assertEqual(self.corners(*points), corners)
+
+    def test_without_a_pose_the_first_point_is_a_corner(self):
+        self.begin(pose=lambda: None)
+        self.assertEqual(self.corners((2, 2), (3, 2), (4, 2)), [(2, 2), (4, 2)])
+
+    def test_the_corner_moves_on_until_the_body_stands_at_the_last_point(self):
+        self.begin()
+        to = self.drive((2, 2))
+        for point, at, corner in [((3, 2), (1, 2), (3, 2)), ((3, 3), (2, 2), (3, 2)), ((3, 4), (3, 2), (3, 4))]:
+            self.extend(*point)
+            self.all_read()
+            self.assertEqual(to.next_corner(lambda *place, at=at: place == at), fleet.Point(*corner))
+        with self.assertRaisesRegex(TypeError, "plain function"):
+            to.next_corner(asyncio.sleep)
+        self.assertIsNone(to.next_corner(lambda *place: place == (3, 4)))
+        self.extend(3, 5)
+        self.all_read()
+        self.assertEqual(to.last, fleet.Point(3, 4))
+        self.end()
+
+    def test_an_extend_that_crosses_the_answer_is_ignored(self):
+        self.begin()
+        first = self.drive((2, 2))
+        self.end()
+        self.extend(9, 9)
+        second = self.drive((3, 2))
+        self.extend(9, 9, id=self.id - 1)
+        self.extend(4, 2)
+        self.all_read()
+        self.assertEqual((first.points, second.points), ([(2, 2)], [(3, 2), (4, 2)]))
+        self.end()
+
+    def test_an_extend_after_a_halt_is_ignored(self):
+        self.begin()
+        to = self.drive((2, 2))
+        self.halt()
+        self.extend(3, 2)
+        self.all_read()
+        self.assertEqual(to.points, [(2, 2)])
+        self.end("stopped")
+
+    def test_no_point_follows_a_wrong_line(self):
+        self.begin()
+        wrongs = [{"x": "3"}, {"y": None}, {"x": math.nan}, {"x": True}, {"x": 10**400}, {"heading": []}, {"site": 1}]
+        for wrong in [*wrongs, {"id": "1"}, None]:
+            to = self.drive((2, 2), (3, 2))
+            self.records.clear()
+            if wrong:
+                self.extend(**{"x": 3, "y": 3, **wrong})
+            else:
+                self.stream.sendall(b'{"do":"extend","id\n')
+            self.extend(4, 3)
+            self.all_read()
+            self.assertEqual(to.points, [(2, 2), (3, 2)], wrong)
+            self.assertIn("the drive ends at the last point", self.logged())
+            self.end()
+
+    def test_a_drive_has_a_limit(self):
+        self.begin()
+        self.assertEqual(self.corners(*((x, 2) for x in range(1, 1030))), [(1024, 2)])
+        self.assertIn("at most 1024 points", self.logged())
+
+
 class Lines(Case):
     def test_hello_comes_first_and_after_a_halt(self):
         self.robot.halt(lambda: self.events.append("halt"))
