@@ -27,10 +27,18 @@ static void settle(void) {
     motors.since = now;
 }
 
-static void drive(fleet_body *body, const fleet_command *to) {
+static size_t passed; /* how many points of its drive the cart has behind it */
+
+static void drive(fleet_body *body) {
     const fleet_settings *settings = fleet_body_settings(body);
+    size_t corner = fleet_body_corner(body, passed);
+    const fleet_point *to = fleet_body_point(body, corner);
     double distance = hypot(to->x - cart.x, to->y - cart.y);
     if (distance < 1e-6) {
+        if ((passed = corner + 1) < fleet_body_points(body)) {
+            drive(body);
+            return;
+        }
         if (to->has_heading) cart.heading = to->heading;
         fleet_body_done(body, &cart, NULL);
         return;
@@ -66,7 +74,7 @@ static void charge(fleet_body *body, double to) {
 }
 
 int main(int argc, char **argv) {
-    fleet_body *body = fleet_body_open(argc > 1 ? argv[1] : NULL, FLEET_STOPS_ITSELF);
+    fleet_body *body = fleet_body_open(argc > 1 ? argv[1] : NULL, FLEET_STOPS_ITSELF | FLEET_EXTENDS);
     if (!body) {
         fprintf(stderr, "cart: %s. Give the socket of `robot` as the argument, or in FLEET_BODY_SOCKET\n", strerror(errno));
         return 2;
@@ -84,12 +92,12 @@ int main(int argc, char **argv) {
         } else if (event == FLEET_STOP) {
             fleet_body_stopped(body, &cart); /* a real cart brakes first, and says this when it stands */
         } else if (event == FLEET_COMMAND) {
-            began = fleet_body_now();
+            began = fleet_body_now(), passed = 0;
             if (command->kind == FLEET_WORK) printf("reaching %s\n", command->name);
             fflush(stdout);
         }
         if (fleet_body_time_left(body) > 0) {
-            if (command->kind == FLEET_DRIVE) drive(body, command);
+            if (command->kind == FLEET_DRIVE) drive(body);
             else if (command->kind == FLEET_WORK) work(body, command, began);
             else if (command->kind == FLEET_CHARGE) charge(body, command->to);
             else fleet_body_done(body, &cart, NULL); /* it needs to do nothing to enter, dock or undock */

@@ -24,9 +24,10 @@
 #error "include fleet_body.h before all other headers, or compile with -D_POSIX_C_SOURCE=200809L"
 #endif
 
-/* Flags of fleet_body_open. Give exactly one of the first two: whether the motors stop when this program dies. */
-enum { FLEET_STOPS_ITSELF = 1, FLEET_GOES_ON = 2, FLEET_RIDES_LIFTS = 4 };
-enum { FLEET_HEALTH_MAX = 24, FLEET_LOAD_MAX = 16 };
+/* Flags of fleet_body_open. Give exactly one of the first two: whether the motors stop when this program dies.
+ * With FLEET_EXTENDS a drive grows while the body is on its way, and the body must follow all its points. */
+enum { FLEET_STOPS_ITSELF = 1, FLEET_GOES_ON = 2, FLEET_RIDES_LIFTS = 4, FLEET_EXTENDS = 8 };
+enum { FLEET_HEALTH_MAX = 24, FLEET_LOAD_MAX = 16, FLEET_POINTS_MAX = 1024 };
 
 typedef enum {
     FLEET_NOTHING,   /* the time is up, or a signal came */
@@ -66,6 +67,9 @@ typedef struct {
     double to; /* charge */
 } fleet_command;
 
+/* A point of a drive. The first is that of the command. */
+typedef struct { double x, y, heading; bool has_heading; const char *site; } fleet_point;
+
 typedef struct {
     char robot[256];
     double stopping;             /* seconds within which the body must stand still */
@@ -89,12 +93,21 @@ static inline int fleet_body_fd(const fleet_body *b);
 static inline void fleet_body_state(fleet_body *b, const fleet_state *state);
 /* The command that has no answer yet, or NULL. Its texts stay valid until the first fleet_body_next after the answer. */
 static inline const fleet_command *fleet_body_command(const fleet_body *b);
+/* How many points the open drive has so far; 0 if there is none. fleet_body_next adds them, without an event. */
+static inline size_t fleet_body_points(const fleet_body *b);
+/* The point with this index, from 0, or NULL. It stays valid as long as the texts of the command. */
+static inline const fleet_point *fleet_body_point(const fleet_body *b, size_t index);
+/* The index of the point at which the straight line ends, for a body that has `passed` so many points: 0 at first, and the
+ * index of a corner plus 1 once it has stood there. It moves on as the drive grows. If no point is left, it is their number. */
+static inline size_t fleet_body_corner(const fleet_body *b, size_t passed);
 /* For how many seconds from this moment the body may go on with its command. 0 means that it must stand still. */
 static inline double fleet_body_time_left(const fleet_body *b);
 /* These end the command, once the body stands still. They return false if there is none. The texts may be NULL. */
 static inline bool fleet_body_done(fleet_body *b, const fleet_state *state, const char *result);
 static inline bool fleet_body_failed(fleet_body *b, const fleet_state *state, const char *why);
 static inline bool fleet_body_stopped(fleet_body *b, const fleet_state *state);
+/* The same, for a drive that has something in its way. Any other command fails. */
+static inline bool fleet_body_blocked(fleet_body *b, const fleet_state *state, const char *why);
 /* A parameter of the command's action, or NULL. What is no text comes as JSON, such as 2.5. */
 static inline const char *fleet_body_parameter(const fleet_body *b, const char *name);
 /* A parameter of the fleet, or NULL. It stays valid until the next FLEET_CONFIGURE. What is no text comes as JSON. */
@@ -350,6 +363,10 @@ struct fleet_body {
     double sent[FB_SENT]; /* when the last state lines were sent, by seq */
     bool has_load, skipping; /* whether the last state had a load; whether this line is too long */
     double load, until;      /* that load; when the command expires */
+    fleet_point pose, start; /* of the last state; of the last one before the drive */
+    bool has_pose, has_start, grows; /* whether those are known; whether the drive takes more points */
+    size_t point_count;
+    fleet_point points[FLEET_POINTS_MAX];
     size_t in_begin, in_scanned, in_end, out_end;
     fb_line state, line; /* the last state without its seq; the line that is being written */
     fb_texts of_command, of_fleet;
@@ -393,7 +410,8 @@ static inline int fb_connect(fleet_body *b) {
     b->fd = fd, b->seq_at_hello = b->seq;
     fb_put(fb_new_line(b), "{\"hello\":1,\"stops_itself\":");
     fb_put(&b->line, b->flags & FLEET_STOPS_ITSELF ? "true" : "false");
-    fb_put(&b->line, b->flags & FLEET_RIDES_LIFTS ? ",\"rides_lifts\":true}\n" : "}\n");
+    if (b->flags & FLEET_RIDES_LIFTS) fb_put(&b->line, ",\"rides_lifts\":true");
+    fb_put(&b->line, b->flags & FLEET_EXTENDS ? ",\"extends\":true}\n" : "}\n");
     fb_queue(b, &b->line);
     return 0;
 }
@@ -401,7 +419,8 @@ static inline void fb_note_state(fleet_body *b, const fleet_state *s) {
     fb_line *line = &b->state;
     line->used = 0;
     bool has_pose = s->has_pose && fb_finite(s->x) && fb_finite(s->y) && fb_finite(s->heading), any = false;
-    if (has_pose) {
+    if ((b->has_pose = has_pose)) {
+        b->pose.x = s->x, b->pose.y = s->y;
         fb_put_number(line, ",\"pose\":[", s->x);
         fb_put_number(line, ",", s->y);
         fb_put_number(line, ",", s->heading);
@@ -476,18 +495,32 @@ static inline bool fb_until(const fleet_body *b, const char **f, double *until) 
     *until = seq > b->seq_at_hello && seq <= b->seq && b->seq - seq < FB_SENT ? b->sent[seq % FB_SENT] + seconds : 0;
     return true;
 }
+/* Adds a point to the drive. Returns the name of a field that is missing or wrong, or NULL. */
+static inline const char *fb_read_point(fleet_body *b, const char **f) {
+    fleet_point p = {0, 0, 0, false, ""};
+    const char *site = f[FB_SITE];
+    if (!fb_number(f[FB_X], &p.x)) return "x";
+    if (!fb_number(f[FB_Y], &p.y)) return "y";
+    if (f[FB_HEADING] && !(p.has_heading = fb_number(f[FB_HEADING], &p.heading))) return "heading";
+    /* The sites of all points share the room of one line. */
+    if (site && (*site != '"' || (size_t)(fb_skip_string(site) - site) > sizeof b->of_command.bytes - b->of_command.used)) return "site";
+    p.site = fb_keep(&b->of_command, site);
+    b->points[b->point_count++] = p;
+    return NULL;
+}
 /* Fills in the command. Returns the name of a field that is missing or wrong, or NULL. */
 static inline const char *fb_read_command(fleet_body *b, const char **f) {
     fleet_command *c = &b->command;
     fb_texts *texts = &b->of_command;
     c->site = c->name = c->action = c->task = c->resource = "";
     fb_begin_with_pairs(texts, NULL);
+    b->point_count = 0, b->grows = c->kind == FLEET_DRIVE;
     if (c->kind == FLEET_DRIVE) {
-        if (!fb_number(f[FB_X], &c->x)) return "x";
-        if (!fb_number(f[FB_Y], &c->y)) return "y";
-        if (f[FB_HEADING] && !(c->has_heading = fb_number(f[FB_HEADING], &c->heading))) return "heading";
-        if (f[FB_SITE] && *f[FB_SITE] != '"') return "site";
-        c->site = fb_keep(texts, f[FB_SITE]);
+        const char *wrong = fb_read_point(b, f);
+        if (wrong) return wrong;
+        const fleet_point *p = b->points;
+        c->x = p->x, c->y = p->y, c->heading = p->heading, c->has_heading = p->has_heading, c->site = p->site;
+        b->start = b->pose, b->has_start = b->has_pose;
     } else if (c->kind == FLEET_WORK) {
         if (!f[FB_NAME] || *f[FB_NAME] != '"') return "name";
         if (!fb_whole(f[FB_STOP], &c->stop)) return "stop";
@@ -540,6 +573,19 @@ static inline fleet_event fb_on_command(fleet_body *b, const char **f) {
     fb_answer(b, id, "failed", ",\"why\":", b->error);
     return FLEET_ERROR;
 }
+/* Drops a line that may have had a point. The drive takes no more: the body would cut a corner to reach them. */
+static inline fleet_event fb_drop(fleet_body *b, const char *what, const char *detail) {
+    b->grows = false;
+    return fb_error(b, what, detail);
+}
+static inline fleet_event fb_on_extend(fleet_body *b, const char **f) {
+    uint64_t id = 0;
+    if (!fb_whole(f[FB_ID], &id)) return fb_drop(b, "`robot` sent an extend with a missing or wrong ", "id");
+    if (id != b->command.id || !b->grows || fleet_body_time_left(b) <= 0) return FLEET_NOTHING;
+    if (b->point_count == FLEET_POINTS_MAX) return fb_drop(b, "`robot` sent a drive of more than 1024 points", "");
+    const char *wrong = fb_read_point(b, f);
+    return wrong ? fb_drop(b, "`robot` sent an extend with a missing or wrong ", wrong) : FLEET_NOTHING;
+}
 static inline fleet_event fb_on_welcome(fleet_body *b, const char **f) {
     fleet_settings *s = &b->settings;
     uint64_t version = 0;
@@ -557,8 +603,8 @@ static inline fleet_event fb_on_welcome(fleet_body *b, const char **f) {
 }
 static inline fleet_event fb_on_line(fleet_body *b, const char *line, const char *end) {
     const char *f[FB_FIELDS] = {NULL}, *after = *(line = fb_space(line)) == '{' ? fb_skip(line, 0) : NULL;
-    if (!after || fb_space(after) != end) return fb_error(b, "`robot` sent a line that is no JSON object", "");
-    if (!fb_fields(line, f)) return fb_error(b, "`robot` sent a line that has a field twice", "");
+    if (!after || fb_space(after) != end) return fb_drop(b, "`robot` sent a line that is no JSON object", "");
+    if (!fb_fields(line, f)) return fb_drop(b, "`robot` sent a line that has a field twice", "");
     if (f[FB_ERROR] && !f[FB_DO]) {
         char error[768], field[128] = "";
         fb_copy(error, sizeof error, f[FB_ERROR]);
@@ -578,6 +624,7 @@ static inline fleet_event fb_on_line(fleet_body *b, const char *line, const char
         fb_begin_with_pairs(&b->of_fleet, f[FB_PARAMETERS]);
         return FLEET_CONFIGURE;
     }
+    if (b->flags & FLEET_EXTENDS && fb_is(f[FB_DO], "extend")) return fb_on_extend(b, f);
     bool halt = fb_is(f[FB_DO], "halt");
     if (!halt && !fb_is(f[FB_DO], "continue")) return fb_on_command(b, f);
     uint64_t id = 0;
@@ -602,9 +649,23 @@ static inline bool fb_take_line(fleet_body *b, fleet_event *event) {
     }
     *end = 0;
     b->in_begin = b->in_scanned = (size_t)(end + 1 - b->in);
-    *event = b->skipping ? fb_error(b, "`robot` sent a line of more than 256 KiB", "") : fb_on_line(b, line, end);
+    *event = b->skipping ? fb_drop(b, "`robot` sent a line of more than 256 KiB", "") : fb_on_line(b, line, end);
     b->skipping = false;
     return true;
+}
+
+/* ---- Straight lines. Lengths are squared, so that the header needs no libm. */
+/* The metres by which a point may lie beside a line, and the same for the pose at which a drive begins, which is measured. */
+#define FB_STRAIGHT 0.001
+#define FB_BESIDE 0.02
+/* How far `p` is along the line from `from` through `to`, times the distance of these two. */
+static inline double fb_along(const fleet_point *from, const fleet_point *to, const fleet_point *p) {
+    return (to->x - from->x) * (p->x - from->x) + (to->y - from->y) * (p->y - from->y);
+}
+static inline bool fb_near(const fleet_point *a, const fleet_point *b, double metres) { return fb_along(a, b, b) <= metres * metres; }
+static inline bool fb_on(const fleet_point *from, const fleet_point *to, const fleet_point *p, double metres) {
+    double cross = (to->x - from->x) * (p->y - from->y) - (to->y - from->y) * (p->x - from->x);
+    return cross * cross / fb_along(from, to, to) <= metres * metres;
 }
 
 /* ---- The public functions. */
@@ -644,7 +705,7 @@ static inline fleet_event fleet_body_next(fleet_body *b, double timeout) {
     }
 }
 static inline fleet_body *fleet_body_open(const char *path, int flags) {
-    int stops = flags & ~FLEET_RIDES_LIFTS;
+    int stops = flags & ~(FLEET_RIDES_LIFTS | FLEET_EXTENDS);
     if (!path) path = getenv("FLEET_BODY_SOCKET");
     if (stops != FLEET_STOPS_ITSELF && stops != FLEET_GOES_ON) return errno = EINVAL, (fleet_body *)NULL;
     if (!path || !*path) return errno = EDESTADDRREQ, (fleet_body *)NULL;
@@ -682,6 +743,30 @@ static inline bool fleet_body_failed(fleet_body *b, const fleet_state *state, co
 static inline bool fleet_body_stopped(fleet_body *b, const fleet_state *state) {
     if (fleet_body_time_left(b) > 0) return fleet_body_failed(b, state, "the body stopped by itself");
     return fb_end(b, state, b->halted ? "stopped" : "expired", NULL, NULL);
+}
+static inline bool fleet_body_blocked(fleet_body *b, const fleet_state *state, const char *why) {
+    const char *field = b->command.kind == FLEET_DRIVE ? ",\"blocked\":true,\"why\":" : ",\"why\":";
+    return fb_end(b, state, "failed", field, why && *why ? why : "something is in the way");
+}
+static inline size_t fleet_body_points(const fleet_body *b) { return b->busy ? b->point_count : 0; }
+static inline const fleet_point *fleet_body_point(const fleet_body *b, size_t index) {
+    return index < fleet_body_points(b) ? &b->points[index] : NULL;
+}
+static inline size_t fleet_body_corner(const fleet_body *b, size_t passed) {
+    size_t count = fleet_body_points(b), end = passed ? passed - 1 : 0;
+    if (passed >= count) return count;
+    const fleet_point *p = b->points, *from = &p[end], *start = &b->start;
+    while (end + 1 < count && fb_near(from, &p[end + 1], FB_STRAIGHT)) end++;
+    if (end + 1 == count) return end;
+    const fleet_point *to = &p[end + 1];
+    /* The first point is a corner, unless the body comes to it along the line that follows. */
+    bool in_line = fb_along(from, to, start) > 0 ? fb_near(from, start, FB_BESIDE) : fb_on(from, to, start, FB_BESIDE);
+    if (!passed && !(b->has_start && in_line)) return end;
+    /* Each is held against the same line, so that many small bends add up to no short cut. */
+    for (end++; end + 1 < count; end++) {
+        if (!fb_on(from, to, &p[end + 1], FB_STRAIGHT) || fb_along(from, to, &p[end + 1]) < fb_along(from, to, &p[end])) break;
+    }
+    return end;
 }
 static inline int fleet_body_fd(const fleet_body *b) { return b->fd; }
 static inline const fleet_command *fleet_body_command(const fleet_body *b) { return b->busy ? &b->command : NULL; }

@@ -26,7 +26,7 @@ static void answer(const char *part) {
 }
 static void greet(const char *at) {
     CHECK(accepted(PATIENCE));
-    SAME(hear_within(PATIENCE), quoted("{'hello':1,'stops_itself':true}"));
+    SAME(hear_within(PATIENCE), quoted("{'hello':1,'stops_itself':true,'extends':true}"));
     say("{'welcome':1,'robot':'cart','stopping':0.5,'speed':100,'at':%s}", at);
     CHECK(hear());
 }
@@ -74,6 +74,16 @@ int main(int argc, char **argv) {
     char printed[200] = {0};
     CHECK(readable(output[0], 0) && read(output[0], printed, sizeof printed - 1) > 0);
     SAME(printed, "reaching a\npicked a\nreaching a\ndropped a\nreaching b\nreaching c\nreaching d\n");
+
+    test_name = "a growing drive goes round its corners";
+    say("{'do':'configure','speed_limit':0}");
+    say("{'do':'drive','id':2,'seq':%u,'for':60,'x':5,'y':12}", seq);
+    say("{'do':'extend','id':2,'x':5,'y':13}\n{'do':'extend','id':2,'x':3,'y':13}\n{'do':'extend','id':2,'x':3,'y':11}");
+    say("{'do':'extend','id':2,'x':5,'y':11,'heading':2}\n{'do':'configure','speed_limit':10}");
+    double full = battery;
+    answer("'is':'done'");
+    CHECK(hypot(x - 5, y - 11) < 1e-5 && heading == 2);
+    NEAR((full - battery) / 0.0001, 8); /* the metres that it has driven */
 
     test_name = "a frozen cart keeps the speed limit, and stops when its command expires";
     say("{'do':'configure','speed_limit':2}");

@@ -56,6 +56,133 @@ static fleet_event pour(const char *bytes, size_t length) {
     return last;
 }
 
+/* Replaces the body with one whose drives grow, and which stands at (1, 2). */
+static void extending(void) {
+    fleet_body_close(body);
+    body = fleet_body_open(address.sun_path, FLEET_STOPS_ITSELF | FLEET_EXTENDS);
+    NEXT(FLEET_NOTHING);
+    CHECK(accepted(0));
+    HEAR("{'hello':1,'stops_itself':true,'extends':true}");
+    say("{'welcome':1,'stopping':0.5}");
+    NEXT(FLEET_WELCOME);
+    seq = 0, state.has_pose = true, state.x = 1, state.y = 2;
+    report();
+}
+static void extend(int id, double x, double y) {
+    say("{'do':'extend','id':%d,'x':%lde-4,'y':%lde-4}", id, lround(x * 1e4), lround(y * 1e4));
+}
+static void finish(int id) {
+    char answer[64];
+    snprintf(answer, sizeof answer, "{'id':%d,'is':'done'}", id);
+    CHECK(fleet_body_done(body, &state, NULL));
+    ANSWER(answer);
+}
+/* The indices of the corners of a drive, as digits. */
+static const char *corners(const double *xy, size_t count) {
+    static char digits[16];
+    size_t n = 0;
+    say("{'do':'drive','id':1,'seq':%u,'for':1,'x':%lde-4,'y':%lde-4}", seq, lround(xy[0] * 1e4), lround(xy[1] * 1e4));
+    NEXT(FLEET_COMMAND);
+    for (size_t i = 2; i < count; i += 2) extend(1, xy[i], xy[i + 1]);
+    NEXT(FLEET_NOTHING);
+    for (size_t i = 0; (i = fleet_body_corner(body, i)) < fleet_body_points(body); i++) digits[n++] = (char)('0' + i);
+    digits[n] = 0;
+    finish(1);
+    return digits;
+}
+#define CORNERS(digits, ...) SAME(corners((double[]){__VA_ARGS__}, sizeof((double[]){__VA_ARGS__}) / sizeof(double)), digits)
+
+static void a_drive_grows_only_with_the_flag(void) {
+    CORNERS("0", 2, 2, 3, 3);
+    extending();
+    drive(1);
+    say("{'do':'extend','id':1,'x':3,'y':4,'heading':0.5,'site':'dock'}");
+    NEXT(FLEET_NOTHING);
+    const fleet_point *first = fleet_body_point(body, 0), *last = fleet_body_point(body, 1);
+    CHECK(fleet_body_points(body) == 2 && !fleet_body_point(body, 2) && COMMAND->x == 4.5 && !*COMMAND->site);
+    CHECK(first->x == 4.5 && !first->has_heading && !*first->site);
+    CHECK(last->x == 3 && last->y == 4 && last->has_heading && last->heading == 0.5 && !strcmp(last->site, "dock"));
+    finish(1);
+    CHECK(!fleet_body_points(body) && !fleet_body_point(body, 0) && !fleet_body_corner(body, 5));
+}
+static void only_straight_lines_are_merged(void) {
+    extending();
+    CORNERS("357", 2, 2, 3, 2, 3, 2, 4, 2, 4, 3, 4, 4, 5, 5, 6, 6);
+    CORNERS("13", 2, 2, 4, 2, 3, 2, 1, 2);
+    CORNERS("1", 2, 2.01, 3, 2.01);
+    CORNERS("01", 2, 2.05, 3, 2.05);
+    CORNERS("01", 3, 2, 2, 2);
+    CORNERS("3", 1, 2, 1, 2, 1, 3, 1, 4);
+    CORNERS("23", 2, 2, 3, 2, 4, 2.0008, 5, 2.0024);
+    state.has_pose = false;
+    report();
+    CORNERS("02", 2, 2, 3, 2, 4, 2);
+}
+static void an_extend_counts_only_for_the_drive_that_goes_on(void) {
+    extending();
+    drive(1);
+    finish(1);
+    extend(1, 9, 9);
+    drive(2);
+    extend(1, 9, 9), extend(2, 3, 3);
+    say("{'do':'halt','id':2}");
+    extend(2, 9, 9);
+    NEXT(FLEET_STOP);
+    NEXT(FLEET_NOTHING);
+    CHECK(fleet_body_points(body) == 2 && fleet_body_point(body, 1)->x == 3);
+    finish(2);
+    work("'load':[]");
+    NEXT(FLEET_COMMAND);
+    extend(1, 9, 9);
+    NEXT(FLEET_NOTHING);
+    CHECK(!fleet_body_points(body));
+}
+static void no_point_follows_a_wrong_line(void) {
+    static const char *const wrong[] = {"'id':1,'x':'3','y':3", "'id':1,'x':3", "'id':1,'x':1e999,'y':3", "'id':'1','x':3,'y':3",
+        "'id':1,'x':3,'y':3,'heading':[]", "'id':1,'x':3,'y':3,'site':1", "'id':1,'x':3,'x':3,'y':3", "'id':1,'x"};
+    extending();
+    for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
+        drive(1);
+        extend(1, 2, 2);
+        say("{'do':'extend',%s}", wrong[i]);
+        extend(1, 4, 4);
+        NEXT(FLEET_ERROR);
+        NEXT(FLEET_NOTHING);
+        CHECK(fleet_body_points(body) == 2 && fleet_body_time_left(body) > 0);
+        finish(1);
+    }
+}
+static void a_drive_has_limits(void) {
+    static char line[300 * 1024];
+    extending();
+    drive(1);
+    for (int i = 1; i < FLEET_POINTS_MAX; i++) extend(1, i, 0), NEXT(FLEET_NOTHING);
+    extend(1, 0, 0);
+    ERROR_WITH("1024 points");
+    CHECK(fleet_body_points(body) == FLEET_POINTS_MAX && fleet_body_corner(body, 2) == FLEET_POINTS_MAX - 1);
+    finish(1);
+    /* The second of these sites finds no room, and then one line is too long. */
+    for (int width = 140 * 1024; width < 300 * 1024; width *= 2) {
+        size_t length = (size_t)snprintf(line, sizeof line, quoted("{'do':'extend','id':1,'x':1,'y':1,'site':'%*s'}\n"), width, "");
+        drive(1);
+        pour(line, length);
+        CHECK(pour(line, length) == FLEET_ERROR);
+        extend(1, 4, 4);
+        NEXT(FLEET_NOTHING);
+        CHECK(fleet_body_points(body) == (length < 256 * 1024 ? 2u : 1u));
+        finish(1);
+    }
+}
+static void only_a_drive_is_blocked(void) {
+    CHECK(!fleet_body_blocked(body, &state, NULL));
+    drive(1);
+    CHECK(fleet_body_blocked(body, &state, "a pallet"));
+    ANSWER("{'id':1,'is':'failed','blocked':true,'why':'a pallet'}");
+    work("'load':[]");
+    NEXT(FLEET_COMMAND);
+    CHECK(fleet_body_blocked(body, &state, NULL));
+    ANSWER("{'id':1,'is':'failed','why':'something is in the way'}");
+}
 static void a_welcome_has_the_settings(void) {
     const fleet_settings *s = fleet_body_settings(body);
     SAME(s->robot, "g1-7");
@@ -512,6 +639,12 @@ int main(int argc, char **argv) {
     RUN(a_fast_loop_sends_twenty_states_a_second);
     RUN(texts_are_escaped_and_cut_between_characters);
     RUN(each_command_has_its_fields);
+    RUN(a_drive_grows_only_with_the_flag);
+    RUN(only_straight_lines_are_merged);
+    RUN(an_extend_counts_only_for_the_drive_that_goes_on);
+    RUN(no_point_follows_a_wrong_line);
+    RUN(a_drive_has_limits);
+    RUN(only_a_drive_is_blocked);
     RUN(configure_replaces_the_settings);
     RUN(time_counts_from_the_state_line);
     RUN(a_later_continue_revives_nothing);
