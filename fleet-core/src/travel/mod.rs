@@ -5,6 +5,7 @@
 //! memory.
 
 mod cache;
+mod dynamics;
 mod euclidean;
 mod grid;
 mod matrix;
@@ -16,6 +17,7 @@ mod road_travel;
 use alloc::vec::Vec;
 
 pub use cache::{CacheStats, DEFAULT_CACHE_BYTES, FieldCache};
+pub use dynamics::{Dynamics, Profile};
 pub use euclidean::Euclidean;
 pub use grid::{Cell, Components, GridMap, GridTravel, MapError};
 pub use matrix::Matrix;
