@@ -4,8 +4,10 @@
 mod body;
 mod executor;
 mod lines;
+mod load_check;
 mod pilot;
 mod query;
+mod retries;
 mod stage;
 #[cfg(feature = "std")]
 mod start;

@@ -1,5 +1,6 @@
 //! A pilot moves its body only when that is safe.
 
+mod blocked;
 mod new_resources;
 mod rig;
 mod safety;
@@ -218,7 +219,7 @@ fn a_failed_drive_back_to_a_halted_pick_leaves_the_load_in_doubt() {
     site.cart_mut(0).is_lost = true;
     site.wait(1);
     (site.cart_mut(0).is_lost, site.cart_mut(0).is_stuck) = (false, true);
-    site.wait(5);
+    site.wait(75);
     assert!(site.cart(0).notices.contains(&Notice::Failed("stuck".into())));
     let stranded = site.chief.node().stranded_loads();
     assert!(

@@ -130,6 +130,7 @@ impl Period {
                 Condition::Waiting(_)
                 | Condition::WaitingForCharger(_)
                 | Condition::WaitingToBegin(_)
+                | Condition::Obstructed(_)
                 | Condition::Blocked(_) => &mut self.waiting,
                 Condition::GoingToCharger | Condition::Charging => &mut self.charging,
                 Condition::Idle => &mut self.idle,

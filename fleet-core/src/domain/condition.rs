@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use uuid::Uuid;
 
 use crate::ids::{RobotId, TaskId};
+use crate::place::Point;
 
 /// A sentence names this many holders of a resource, and counts the others.
 const NAMED: usize = 3;
@@ -52,12 +53,58 @@ pub enum Condition {
     Drained,
     /// The robot does nothing, and takes tasks.
     Idle,
-    /// Under [traffic control](crate::movement), the robot has come no nearer to its goal for 30 s. This comes before
-    /// `GoingToCharger` and `Travelling`.
+    /// An obstacle has stopped the body for 30 s, or under [traffic control](crate::movement) the robot has come no nearer
+    /// to its goal for so long. This comes before `GoingToCharger` and `Travelling`.
     Blocked(Blockage),
+    /// An obstacle has stopped the body a moment ago, and the robot tries again. This comes before `GoingToCharger` and
+    /// `Travelling`.
+    Obstructed(BlockedDrive),
+    /// The robot stands, because the load of its body is not what the fleet knows. This comes before `Unhealthy`.
+    WrongLoad(LoadMismatch),
 }
 
-/// What keeps a robot from its goal under [traffic control](crate::movement).
+/// Where a body could not drive on, and why.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct BlockedDrive {
+    /// Where the body has stopped.
+    pub at: Point,
+    /// The body's own words.
+    pub words: String,
+}
+
+/// How the load that a body [tells](crate::Body::load) differs from what the fleet knows.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub enum LoadMismatch {
+    /// The robot has picked up a load, and its body tells none.
+    Vanished,
+    /// The body tells a load that no task explains.
+    Unexplained,
+}
+
+impl LoadMismatch {
+    /// Returns words that continue a sentence about the robot, with what a person must do.
+    pub const fn describe(self) -> &'static str {
+        match self {
+            LoadMismatch::Vanished => "has lost its load: put the load back, or clear it",
+            LoadMismatch::Unexplained => "carries a load that no task explains: take it off",
+        }
+    }
+}
+
+impl BlockedDrive {
+    fn describe(&self) -> String {
+        format!(
+            "cannot drive on at ({:.1}, {:.1}): {}",
+            self.at.x(),
+            self.at.y(),
+            self.words
+        )
+    }
+}
+
+/// What keeps a robot from its goal. All but `Obstacle` occur only under [traffic control](crate::movement).
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Blockage {
@@ -75,6 +122,8 @@ pub enum Blockage {
     NoWay,
     /// The way is free. The body does not get on, or the witnesses cannot store its grants.
     Stalled,
+    /// The body has stopped at an obstacle. The robot tries again and again.
+    Obstacle(BlockedDrive),
 }
 
 impl Blockage {
@@ -90,6 +139,7 @@ impl Blockage {
             Blockage::NotStarted => "waits until all robots on the floor have reported".to_string(),
             Blockage::OffRoadmap => "stands off the roadmap: move it onto a lane".to_string(),
             Blockage::Stalled => "does not get on, although its way is free".to_string(),
+            Blockage::Obstacle(obstacle) => obstacle.describe(),
             Blockage::NoWay => "has no lanes that lead to its goal".to_string(),
         }
     }
@@ -125,13 +175,13 @@ impl Condition {
             Condition::Resuming => "resuming",
             Condition::Empty => "empty",
             Condition::NoPath => "without a path",
-            Condition::Waiting(_) | Condition::WaitingToBegin(_) => "waiting",
+            Condition::Waiting(_) | Condition::WaitingToBegin(_) | Condition::Obstructed(_) => "waiting",
             Condition::WaitingForCharger(_) => "waiting for a charger",
             Condition::GoingToCharger => "going to a charger",
             Condition::Charging => "charging",
             Condition::Working => "working",
             Condition::Travelling => "travelling",
-            Condition::Unhealthy => "in bad health",
+            Condition::Unhealthy | Condition::WrongLoad(_) => "in bad health",
             Condition::Drained => "out of service",
             Condition::Idle => "idle",
             Condition::Blocked(_) => "blocked",
@@ -157,6 +207,8 @@ impl Condition {
             Condition::WaitingForCharger(awaited) => format!("waits for {}", awaited.describe(name)),
             Condition::WaitingToBegin(task) => format!("waits to begin {}", task_name(task.uuid())),
             Condition::Blocked(blockage) => blockage.describe(name),
+            Condition::Obstructed(obstacle) => obstacle.describe(),
+            Condition::WrongLoad(mismatch) => mismatch.describe().to_string(),
             _ => return None,
         })
     }
@@ -171,6 +223,7 @@ impl Condition {
                 | Condition::Empty
                 | Condition::NoPath
                 | Condition::Unhealthy
+                | Condition::WrongLoad(_)
                 | Condition::Blocked(_)
         )
     }

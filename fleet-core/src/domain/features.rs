@@ -16,11 +16,14 @@ impl Features {
     pub(crate) const REACH: Features = Features(1 << 2);
     /// A witness confirms that it has stored the effect of an order.
     pub(crate) const CONFIRMATIONS: Features = Features(1 << 3);
+    /// A witness takes the news of a robot about its body.
+    pub(crate) const BODY_NEWS: Features = Features(1 << 4);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
         .and(Self::REACH)
-        .and(Self::CONFIRMATIONS);
+        .and(Self::CONFIRMATIONS)
+        .and(Self::BODY_NEWS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

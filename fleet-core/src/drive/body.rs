@@ -73,6 +73,14 @@ pub trait Body {
         None
     }
 
+    /// Returns how much the body carries, in any unit: 0 if it is empty, `None` if it does not know.
+    ///
+    /// If that contradicts what the robot has picked up and put down, the robot hands over its tasks and stands, until a
+    /// person has mended the load or [cleared](crate::Node::clear_load) it.
+    fn load(&self) -> Option<f64> {
+        None
+    }
+
     /// Starts to charge, to `level` at least. The body is at the charger. Implement this if the body has a battery.
     fn charge(&mut self, _level: f64) {}
 
@@ -140,7 +148,17 @@ pub enum Progress {
     /// The body has finished the command, and stands still.
     Finished,
     /// The body cannot carry out the command, for this reason, and stands still.
+    ///
+    /// On the way to a stop, the robot first takes this for [`Blocked`](Self::Blocked). Its attempt at the task fails after
+    /// a minute, unless it carries the task's load.
     Failed(String),
+    /// Something is in the way of the drive, and the body stands still. The text is for people.
+    ///
+    /// The robot keeps its task and tries again, with growing pauses. Under [traffic control](crate::movement) it gets a
+    /// way around the spot, if there is one.
+    Blocked(String),
+    /// Like [`Failed`](Self::Failed), but to try again is of no use, as with a place that the body's map lacks.
+    Impossible(String),
 }
 
 /// What has become of a body's task or of its charging.
@@ -175,6 +193,8 @@ pub enum Notice {
     GivenBack,
     /// The body could not reach its charger or charge there, for this reason.
     CannotCharge(String),
+    /// A drive could not go on, for this reason. The robot will try again.
+    Blocked(String),
 }
 
 impl<B: Body + ?Sized> Body for Box<B> {
@@ -216,6 +236,10 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn battery(&self) -> Option<f64> {
         (**self).battery()
+    }
+
+    fn load(&self) -> Option<f64> {
+        (**self).load()
     }
 
     fn charge(&mut self, level: f64) {

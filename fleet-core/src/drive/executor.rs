@@ -1,5 +1,7 @@
 //! The one robot loop: from what the node wants to what the body does, and back.
 
+mod state;
+
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -7,7 +9,9 @@ use core::time::Duration;
 
 use super::body::{Body, Notice, Progress};
 use super::lines::Lines;
+use super::load_check::LoadCheck;
 use super::query::{NodeAccess, Query, Reply, Standstill};
+use super::retries::Retries;
 use super::stage::{Goal, Job, Stage};
 use crate::epoch::Epoch;
 use crate::health::Level;
@@ -15,7 +19,7 @@ use crate::ids::TaskId;
 use crate::ledger::Outcome;
 use crate::ledger::commitment::work_number;
 use crate::load::Load;
-use crate::movement::{Intent, Way};
+use crate::movement::{BodyNews, Intent, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
@@ -45,8 +49,9 @@ const SAFETY: &str = "safety";
 /// at the time that [`wake`](Self::wake) returns. `now` is the time of any monotonic clock.
 ///
 /// The executor reports pose, battery and the progress of tasks. It asks for the permit in each step, and for resources
-/// before each drive. Under [traffic control](crate::movement) it keeps the body on granted floor. When in doubt it halts the body and [says why](Self::standstill). It also halts the body when it is
-/// created and when it is dropped.
+/// before each drive. Under [traffic control](crate::movement) it keeps the body on granted floor.
+/// It repeats a drive that is [blocked](Progress::Blocked). When in doubt it halts the body and
+/// [says why](Self::standstill). It also halts the body when it is created and when it is dropped.
 #[derive(Debug)]
 pub struct Executor<B: Body> {
     body: B,
@@ -80,6 +85,13 @@ pub struct Executor<B: Body> {
     /// Whether that may have changed since.
     is_way_stale: bool,
     lines: Lines,
+    retries: Retries,
+    load: LoadCheck,
+    /// The number of people's latest order to stand still or to go on.
+    order: u64,
+    /// Where and when the present drive began, and the same of one that has just arrived, with its end.
+    set_out: Option<(Place, Time)>,
+    driven: Option<([Place; 2], Duration)>,
     /// Whether the body has not been seen standing since its last drive.
     may_roll: bool,
     is_busy: bool,
@@ -111,6 +123,11 @@ impl<B: Body> Executor<B> {
             way: None,
             is_way_stale: false,
             lines: Lines::default(),
+            retries: Retries::default(),
+            load: LoadCheck::default(),
+            order: 0,
+            set_out: None,
+            driven: None,
             may_roll: true,
             is_busy: false,
             stepped: Time::ZERO,
@@ -156,7 +173,11 @@ impl<B: Body> Executor<B> {
                     self.stage = Stage::Ask;
                 }
             }
-            Event::Parameters(parameters) => self.body.configure(parameters),
+            Event::Parameters(parameters) => {
+                // A drive at two speeds tells nothing of stops and turns.
+                self.set_out = None;
+                self.body.configure(parameters);
+            }
             _ => {}
         }
     }
@@ -166,7 +187,7 @@ impl<B: Body> Executor<B> {
         (self.stepped, self.is_way_stale) = (now, false);
         self.read_safety(now);
         // The check comes first, because a body may act while it is looked at.
-        if !matches!(self.stage, Stage::Rest | Stage::Wait(_)) || now >= self.next_tell {
+        if !matches!(self.stage, Stage::Rest | Stage::Wait(_) | Stage::Blocked(_)) || now >= self.next_tell {
             self.check(now, node);
         }
         self.report_load(node);
@@ -179,10 +200,10 @@ impl<B: Body> Executor<B> {
         }
         match (self.stage, progress) {
             (Stage::Rest, _) => {}
-            (Stage::Wait(until), _) if now < until => {}
+            (Stage::Wait(until) | Stage::Blocked(until), _) if now < until => {}
             // To ask may release a resource, into which a braking body could still roll.
-            (Stage::Ask | Stage::Wait(_), Progress::Busy) if self.grant.is_some() => {}
-            (Stage::Ask | Stage::Wait(_), _) => self.ask_way(now, node),
+            (Stage::Ask | Stage::Wait(_) | Stage::Blocked(_), Progress::Busy) if self.grant.is_some() => {}
+            (Stage::Ask | Stage::Wait(_) | Stage::Blocked(_), _) => self.ask_way(now, node),
             (Stage::Follow { grant }, Progress::Busy) => {
                 // A body must be told of resources before a drive that leads into them.
                 let is_told = self.grant.is_none() || self.grant == grant;
@@ -192,19 +213,23 @@ impl<B: Body> Executor<B> {
             }
             (_, Progress::Busy) => {}
             (Stage::AtStop(..), _) => self.begin(now, node),
-            (_, Progress::Failed(reason)) => self.fail(now, reason, node),
-            (Stage::Drive { is_last: false, .. } | Stage::Follow { .. }, Progress::Finished) => {
-                self.ask_way(now, node)
+            (Stage::Work, Progress::Failed(reason) | Progress::Blocked(reason))
+            | (_, Progress::Impossible(reason)) => self.fail(now, reason, node),
+            (_, Progress::Failed(reason)) => self.stop_short(now, reason, false, node),
+            (_, Progress::Blocked(reason)) => self.stop_short(now, reason, true, node),
+            (Stage::Follow { .. }, Progress::Finished) => self.ask_way(now, node),
+            (Stage::Drive { to, is_last, .. }, Progress::Finished) => {
+                self.driven = self
+                    .set_out
+                    .take()
+                    .map(|(from, since)| ([from, to], now.since(since)));
+                match is_last {
+                    true => self.begin(now, node),
+                    false => self.ask_way(now, node),
+                }
             }
-            (Stage::Drive { .. }, Progress::Finished) => self.begin(now, node),
             (Stage::Work, Progress::Finished) => self.finish(now, node),
         }
-    }
-
-    /// Returns the latest time for the next [`step`](Self::step): at most 50 ms after the last one.
-    pub fn wake(&self) -> Time {
-        let left = self.body.time_left().unwrap_or(LOOK);
-        self.due().min(self.stepped + left.clamp(SHORTEST_LOOK, LOOK))
     }
 
     /// Follows a new map, which the node's [`Travel`](crate::Travel) has already. A body that drives is halted, and its
@@ -232,83 +257,6 @@ impl<B: Body> Executor<B> {
         self.stop(None);
     }
 
-    /// Returns the task in hand.
-    pub fn task(&self) -> Option<TaskId> {
-        self.job().map(|job| job.task.id())
-    }
-
-    /// Returns whether the body has nothing to do, stands still, and is in no resource.
-    pub fn is_at_rest(&self) -> bool {
-        self.stage == Stage::Rest && !self.is_busy
-    }
-
-    /// Returns why the body must stand still. `None` if nothing keeps it.
-    pub fn standstill(&self) -> Option<Standstill> {
-        self.doubt
-            .or(self.stage.standstill(self.way.as_ref(), self.lacks_path))
-    }
-
-    /// Returns the body.
-    pub const fn body(&self) -> &B {
-        &self.body
-    }
-
-    /// Returns the body, to feed it with readings. Leave its commands to the executor.
-    pub const fn body_mut(&mut self) -> &mut B {
-        &mut self.body
-    }
-
-    #[cfg(feature = "sim")]
-    pub(crate) const fn has_goal(&self) -> bool {
-        !matches!(self.goal, Goal::Idle)
-    }
-
-    #[cfg(feature = "sim")]
-    pub(crate) const fn needs_charger(&self) -> bool {
-        matches!(self.goal, Goal::Charger(_))
-    }
-
-    #[cfg(feature = "sim")]
-    pub(crate) const fn has_load_to_report(&self) -> bool {
-        self.loaded.is_some()
-    }
-
-    /// When a step is due although the body has not finished and no event has come.
-    pub(crate) fn due(&self) -> Time {
-        match self.stage {
-            _ if self.is_way_stale => self.stepped,
-            // A robot that may move again must say that it can make way.
-            Stage::Rest if self.way.is_some() => self.stepped + ASK_AGAIN,
-            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Work | Stage::Rest => Time::NEVER,
-            _ if self.is_held_back() || (self.is_busy && self.grant.is_some()) => self.stepped + ASK_AGAIN,
-            Stage::Ask => self.stepped,
-            Stage::AtStop(..) if self.is_busy => self.stepped + ASK_AGAIN,
-            Stage::Wait(until) | Stage::AtStop(_, until) => until,
-        }
-    }
-
-    const fn job(&self) -> Option<&Job> {
-        match &self.goal {
-            Goal::Task(job) => Some(job),
-            _ => None,
-        }
-    }
-
-    const fn is_charging(&self) -> bool {
-        matches!((&self.goal, self.stage), (Goal::Charger(_), Stage::Work))
-    }
-
-    /// An idle robot may ask whether it is in the way also while it may not move. Otherwise it would never be at rest.
-    const fn is_held_back(&self) -> bool {
-        match self.doubt {
-            None => false,
-            Some(Standstill::Halted | Standstill::Outside | Standstill::Safety) => {
-                !matches!(self.goal, Goal::Idle)
-            }
-            Some(_) => true,
-        }
-    }
-
     /// Halts the body. It keeps its goal, and sets out again when it may.
     fn halt(&mut self) {
         // The work may have ended since the last look, and must not be done twice. A body that acts while it is looked
@@ -326,6 +274,7 @@ impl<B: Body> Executor<B> {
     fn end(&mut self, notice: &Notice) {
         self.halt();
         (self.goal, self.doubt) = (Goal::Idle, None);
+        self.retries.end_trip();
         self.body.notice(notice);
     }
 
@@ -339,6 +288,7 @@ impl<B: Body> Executor<B> {
 
     fn head_for(&mut self, goal: Goal) {
         self.stop(Some(StopReason::Revoked));
+        self.retries.end_trip();
         // The doubt may have been about the former goal. The next step checks before it moves the body.
         (self.goal, self.doubt) = (goal, None);
     }
@@ -372,15 +322,16 @@ impl<B: Body> Executor<B> {
         call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Option<(Reply, Option<R>)> {
         let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
+        let pose = self.body.pose();
         let query = Query {
-            pose: self.body.pose(),
+            pose,
             battery: self.body.battery(),
             is_unsafe: self.is_unsafe,
             map: self.map,
             is_suspended: self.is_suspended,
             task: self.job().map(task),
             intent: match (self.stage, self.goal.place()) {
-                (Stage::AtStop(..) | Stage::Work, _) => Intent::Stand,
+                (Stage::AtStop(..) | Stage::Work | Stage::Blocked(_), _) => Intent::Stand,
                 (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
             },
             is_still: !self.may_roll,
@@ -390,16 +341,29 @@ impl<B: Body> Executor<B> {
                 _ => None,
             },
             resource_changes: self.resource_changes,
+            news: BodyNews {
+                stops_at_ends: self.lines.stops_at_corners(),
+                obstruction: self.retries.news(now, pose.place.point()),
+                mismatch: self.load.mismatch(now),
+            },
+            driven: self.driven.take(),
         };
         let Some((mut reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
             // The query may still run, and suspend the robot.
-            self.is_suspended |= query.pose.check().is_err();
+            self.is_suspended |= pose.check().is_err();
             self.set_doubt(Some(Standstill::Node));
             return None;
         };
         (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
         (self.lacks_path, self.is_load_open) = (reply.lacks_path, reply.is_load_open);
+        self.compare_load(now, reply.carries);
+        if core::mem::replace(&mut self.order, reply.order) != reply.order {
+            self.retries.begin_anew(now);
+            if let Stage::Blocked(until) = &mut self.stage {
+                *until = now;
+            }
+        }
         self.set_doubt(reply.doubt);
         self.set_way(reply.way.take());
         self.follow_resources(&reply);
@@ -410,6 +374,15 @@ impl<B: Body> Executor<B> {
             self.body.renew(reply.left);
         }
         Some((reply, result))
+    }
+
+    fn compare_load(&mut self, now: Time, (surely, perhaps): (bool, bool)) {
+        // A task may pick something up and name no load. And the node has yet to hear of work that has just ended.
+        let is_changing = self.stage == Stage::Work && !self.is_charging();
+        let is_changing = is_changing || self.loaded.is_some() || self.unsent.is_some();
+        let has_begun = self.job().is_some_and(|job| job.stop > 0);
+        let carries = (surely && !is_changing, perhaps || has_begun || is_changing);
+        self.load.compare(now, self.body.load(), carries);
     }
 
     fn set_way(&mut self, way: Option<Way>) {
@@ -433,19 +406,6 @@ impl<B: Body> Executor<B> {
             Stage::Rest | Stage::Wait(_) => self.stage = Stage::Ask,
             _ => {}
         }
-    }
-
-    fn has_lost_resource(&self, reply: &Reply) -> bool {
-        match self.stage {
-            Stage::Drive { grant, .. } => reply.lacks_resource || (grant.is_some() && grant != self.grant),
-            Stage::Work => reply.lacks_resource,
-            _ => false,
-        }
-    }
-
-    /// Whether the node has given up the charger, so that another robot may get it.
-    const fn has_lost_charger(&self, reply: &Reply) -> bool {
-        matches!(self.goal, Goal::Charger(_)) && !reply.may_charge && !self.is_charging()
     }
 
     fn set_doubt(&mut self, doubt: Option<Standstill>) {
@@ -554,6 +514,7 @@ impl<B: Body> Executor<B> {
         if let Some(grant) = &reply.grant {
             self.body.enter(grant);
         }
+        self.set_out = Some((self.body.pose().place, now));
         self.body.drive(to);
         let grant = self.grant;
         (self.stage, self.may_roll) = (Stage::Drive { to, is_last, grant }, true);
@@ -583,7 +544,9 @@ impl<B: Body> Executor<B> {
 
     /// The body is at its goal.
     fn begin(&mut self, now: Time, node: &mut impl NodeAccess) {
+        self.retries.end_trip();
         match &self.goal {
+            Goal::Task(_) if self.load.differs() => self.stage = Stage::AtStop(Standstill::Load, now + TELL),
             Goal::Task(job) => self.begin_work(now, job.task.clone(), job.stop, node),
             Goal::Charger(_) => {
                 let reply = self.exchange(now, node, |_| ());
@@ -648,6 +611,28 @@ impl<B: Body> Executor<B> {
                 self.halt();
             }
             _ => self.end(&Notice::Done),
+        }
+    }
+
+    /// A drive has ended before its goal. The body `is_sure` that something is in its way, or has only failed.
+    fn stop_short(&mut self, now: Time, reason: String, is_sure: bool, node: &mut impl NodeAccess) {
+        let here = self.body.pose().check().ok().and_then(|pose| pose.place.point());
+        let goal = self.goal.place().and_then(Place::point);
+        let again = here.map(|here| self.retries.note(now, here, goal, &reason));
+        let is_patient = !self.retries.has_lost_patience(now);
+        // For a charger or a way out, the node may know another.
+        let tries_again = match &self.goal {
+            Goal::Task(job) => is_sure || is_patient || job.has_load(),
+            Goal::Charger(_) | Goal::Refuge(_) => is_sure && is_patient,
+            Goal::Idle => self.way.is_some(),
+        };
+        self.halt();
+        self.stage = Stage::Blocked(again.unwrap_or(now));
+        // Also a robot that gives up tells of the spot, so that its next way leads around it.
+        self.exchange(now, node, |_| ());
+        match again.is_some() && tries_again {
+            true => self.body.notice(&Notice::Blocked(reason)),
+            false => self.fail(now, reason, node),
         }
     }
 

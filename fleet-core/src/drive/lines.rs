@@ -20,6 +20,10 @@ pub(super) struct Lines {
 }
 
 impl Lines {
+    pub(super) const fn stops_at_corners(&self) -> bool {
+        self.stops_at_corners
+    }
+
     /// Whether `way` still has what the body was given.
     pub(super) fn are_part_of(&self, way: Option<&Way>) -> bool {
         let is_within = |passed: u32, more: usize| self.given.1.wrapping_sub(passed) as i32 <= more as i32;

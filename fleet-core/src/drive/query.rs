@@ -7,7 +7,7 @@ use core::time::Duration;
 use super::body::Body;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
-use crate::movement::{Intent, Posture, Way};
+use crate::movement::{BodyNews, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::place::{Place, Pose};
 use crate::resource::{Grant, Purpose};
@@ -65,6 +65,10 @@ pub enum Standstill {
     Traffic,
     /// The body has left the floor that it was granted. When it stands, it gets a way from where it is.
     OffWay,
+    /// The last drive [could not go on](super::Progress::Blocked). The robot tries again within ten seconds.
+    Blocked,
+    /// The [load](super::Body::load) of the body is not what the fleet knows.
+    Load,
 }
 
 impl fmt::Display for Standstill {
@@ -81,6 +85,8 @@ impl fmt::Display for Standstill {
             Standstill::Commitment => "the robot waits until the witnesses have stored its commitment",
             Standstill::Traffic => "the robot waits for floor",
             Standstill::OffWay => "the body has left its granted floor",
+            Standstill::Blocked => "the body could not drive on",
+            Standstill::Load => "the load of the body is not what the fleet knows",
             Standstill::Team => "the robot waits for its team",
             Standstill::Safety => "a safety check fails",
         })
@@ -88,7 +94,7 @@ impl fmt::Display for Standstill {
 }
 
 /// The state of the body, as the node must know it before any question.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Query {
     pub(super) pose: Pose,
     pub(super) battery: Option<f64>,
@@ -107,6 +113,9 @@ pub(super) struct Query {
     /// Where the body drives to, and how often the resources had changed at the last reply.
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
+    pub(super) news: BodyNews,
+    /// The ends of a drive that has just arrived, and how long it has taken.
+    pub(super) driven: Option<([Place; 2], Duration)>,
 }
 
 /// What the node allows at present.
@@ -136,6 +145,10 @@ pub(super) struct Reply {
     pub(super) resource_changes: u64,
     /// Whether the resources have changed, and the drive now needs one that the robot does not hold.
     pub(super) is_drive_barred: bool,
+    /// Whether the robot surely carries a load, and whether it may.
+    pub(super) carries: (bool, bool),
+    /// The number of people's latest order to stand still or to go on.
+    pub(super) order: u64,
 }
 
 impl Query {
@@ -178,7 +191,13 @@ impl Query {
         if let Some(hash) = self.map {
             turn.node.set_map(hash);
         }
-        turn.node.set_body_unsafe(turn.now, self.is_unsafe, turn.travel);
+        let is_unsafe = self.is_unsafe || self.news.mismatch.is_some();
+        turn.node.set_body_unsafe(turn.now, is_unsafe, turn.travel);
+        turn.node
+            .set_body_news(turn.now, core::mem::take(&mut self.news), turn.travel);
+        if let Some((ends, taken)) = self.driven {
+            turn.node.note_drive(ends, taken, turn.travel);
+        }
         let known = turn.node.body().and_then(|robot| robot.battery());
         if let Some((known, level)) = known.zip(self.battery)
             && known.level() != level
@@ -230,6 +249,8 @@ impl Query {
             is_goal_taken: false,
             resource_changes: node.resource_changes(),
             is_drive_barred: false,
+            carries: node.carries(),
+            order: node.latest_order(),
         }
     }
 }

@@ -4,6 +4,7 @@ use alloc::sync::Arc;
 
 use super::query::Standstill;
 use crate::epoch::Epoch;
+use crate::load::Load;
 use crate::movement::Way;
 use crate::place::Place;
 use crate::task::Task;
@@ -36,12 +37,24 @@ pub(super) struct Job {
     pub(super) permitted: Time,
 }
 
+impl Job {
+    /// Whether the body has picked up more for the task than it has put down.
+    pub(super) fn has_load(&self) -> bool {
+        let done = self.task.stops()[..self.stop].iter();
+        !done
+            .fold(Load::ZERO, |sum, stop| sum + stop.load)
+            .fits(&Load::ZERO)
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Stage {
     /// The body stands, and the executor asks for the way in its next step.
     Ask,
     /// The node has told the body to wait, and is asked again at this time.
     Wait(Time),
+    /// The last drive could not go on, and the executor asks for the way again at this time.
+    Blocked(Time),
     /// The body drives `to` a place, under this epoch of resources. Unless the drive is the last, it must ask again at its end.
     Drive {
         to: Place,
@@ -67,6 +80,7 @@ impl Stage {
             (Stage::Wait(_), Some(_)) => Some(Standstill::Traffic),
             (Stage::Wait(_), None) if lacks_path => Some(Standstill::Path),
             (Stage::Wait(_), None) => Some(Standstill::Resource),
+            (Stage::Blocked(_), _) => Some(Standstill::Blocked),
             (Stage::AtStop(why, _), _) => Some(why),
             _ => None,
         }

@@ -3,11 +3,13 @@
 //! A robot holds floor under a *claim*. It makes a claim while it stands: "I am here, and will not use what I was granted
 //! before". Within a claim, steps are only added, and have absolute numbers. So lost, late and repeated frames do no harm.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
+use crate::condition::LoadMismatch;
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::place::Point;
@@ -24,6 +26,37 @@ pub(crate) enum Message {
     Ask,
     Report(Report),
     Answer(Answer),
+    /// With the robot's restart count, and the time of its clock. It is sent also without traffic control.
+    Body(u32, Time, BodyNews),
+}
+
+/// What is unusual about a robot's body. It grants nothing, so a witness forgets it unless the robot repeats it.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct BodyNews {
+    /// Whether the body stops at the end of each drive, so that it needs long ones.
+    pub(crate) stops_at_ends: bool,
+    /// The latest drive of the present trip that could not go on.
+    pub(crate) obstruction: Option<Obstruction>,
+    pub(crate) mismatch: Option<LoadMismatch>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Obstruction {
+    /// The numbers of the first and of the latest such drive of the trip. A process counts them.
+    pub(crate) numbers: [u32; 2],
+    /// Where the body has stopped, the next point of its granted way, and the goal of the trip.
+    pub(crate) at: Point,
+    pub(crate) towards: Option<Point>,
+    pub(crate) goal: Option<Point>,
+    pub(crate) words: String,
+    /// Whether the body is still there, and whether it has been stopped for so long that people should know.
+    pub(crate) is_there: bool,
+    pub(crate) has_lasted: bool,
+}
+
+impl Obstruction {
+    /// The most bytes of the body's words.
+    pub(crate) const WORDS: usize = 200;
 }
 
 /// What a robot wants of the floor.

@@ -24,6 +24,7 @@ mod follower;
 mod leader;
 mod message;
 mod order;
+mod pace;
 mod planner;
 mod roadmap;
 mod rules;
@@ -33,8 +34,9 @@ mod zones;
 
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub(crate) use leader::Leader;
-pub(crate) use message::{Intent, KIND, Message};
+pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction};
 pub use order::{Closure, FloorError, FloorOrder};
+pub(crate) use pace::Pace;
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};
 #[cfg(feature = "sim")]
 pub(crate) use roadmap::discs_overlap;

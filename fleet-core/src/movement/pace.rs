@@ -1,4 +1,5 @@
-//! How much longer trips take in traffic than on an empty floor. Robots plan and bid with this one factor.
+//! How much longer trips take than their metres at full speed: through stops, turns and traffic. Robots plan and bid with
+//! this one factor.
 
 use core::time::Duration;
 
@@ -12,18 +13,18 @@ const CHANGE: u32 = 3;
 const LONGEST: u32 = 8;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Pace {
+pub(crate) struct Pace {
     /// Sums of milliseconds.
     taken: u64,
     free: u64,
     trips: u32,
     /// In percent.
-    pub(super) told: Option<u16>,
+    pub(crate) told: Option<u16>,
 }
 
 impl Pace {
     /// A trip has `taken` so long. On an empty floor it would have taken the time `free`.
-    pub(super) fn note(&mut self, taken: Duration, free: Duration) {
+    pub(crate) fn note(&mut self, taken: Duration, free: Duration) {
         let add = |sum: &mut u64, span: Duration| {
             *sum = (*sum - *sum / FADING).saturating_add(span.as_millis() as u64)
         };

@@ -9,11 +9,20 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::commitment::CommitmentMessage;
 use crate::ledger::{Commitment, Outcome};
+use crate::load::Load;
 use crate::strategy::SubmitError;
 use crate::time::Time;
 use crate::travel::Travel;
 
 impl Node {
+    /// Whether this robot surely carries a load, and whether it may.
+    pub(crate) fn carries(&self) -> (bool, bool) {
+        let own = || self.robot.iter().flat_map(|robot| robot.commitments());
+        let is_sure = own().all(Commitment::is_certain);
+        let load = own().fold(Load::ZERO, |sum, one| sum + one.load());
+        (is_sure && !load.fits(&Load::ZERO), own().next().is_some())
+    }
+
     /// Returns the commitments that are not over: those of all robots at a witness, and its own at another robot.
     pub fn commitments(&self) -> Vec<Commitment> {
         match (&self.coordinator, &self.robot) {

@@ -15,6 +15,9 @@ impl Node {
     /// goes to the robot at once, before all other traffic, and again until the robot confirms it: see
     /// [`halt_of`](Self::halt_of). A robot out of reach gets the order when it is heard again.
     ///
+    /// An order to go on also means "try again", with or without a halt before it. The robot then repeats a blocked drive
+    /// at once, and goes on with a task at which its body has failed, if it knows what it carries.
+    ///
     /// **This is no safety function of a machine.** The order needs a network and a robot program that obeys
     /// [`Event::Halted`](crate::Event::Halted). Where people can be hurt, the robot needs an emergency stop of its own.
     ///
@@ -35,6 +38,11 @@ impl Node {
             }
             None => Err(SubmitError::NotCoordinator),
         })
+    }
+
+    /// The number of the latest such order that this robot has got.
+    pub(crate) fn latest_order(&self) -> u64 {
+        self.robot.as_ref().map_or(0, |robot| robot.latest_order())
     }
 
     /// Returns whether `robot` has an order to [stand still](Self::halt), and whether it has confirmed the latest

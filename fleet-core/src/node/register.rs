@@ -125,6 +125,12 @@ impl Register {
         self.features(node, boot).is_some_and(|known| !known.has(feature))
     }
 
+    /// Whether the latest known start of `node` has shown that it lacks `feature`.
+    pub(super) fn lacks_now(&self, node: NodeId, feature: Features) -> bool {
+        self.get(node)
+            .is_some_and(|known| self.lacks(node, known.boot, feature))
+    }
+
     /// Whether `message` is from the process that works under the sender's name.
     pub(super) fn pass(&mut self, from: NodeId, message: &Message, now: Time, config: &Config) -> Passage {
         let (boot, ask) = match message {

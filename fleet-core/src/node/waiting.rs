@@ -25,7 +25,10 @@ impl Node {
     /// After a restart, the [state](Self::state) of an owned task can be `Open` until its robot reports. This outlasts
     /// the restart.
     pub fn has_promised(&self, task: TaskId) -> bool {
-        let known = self.coordinator.as_ref().and_then(|it| it.witness().ledger().get(task));
+        let known = self
+            .coordinator
+            .as_ref()
+            .and_then(|it| it.witness().ledger().get(task));
         known.is_some_and(|known| known.promise.epoch > Epoch::ZERO)
     }
 
@@ -43,9 +46,8 @@ impl Node {
         );
         let state = self.state(task).filter(|state| goes_on && state.phase.is_owned());
         if let Some(robot) = state.and_then(|state| state.robot)
-            && let Some(blockage) = self.blockage(robot, now)
+            && let Some(condition) = self.hindrance(robot, now)
         {
-            let condition = Condition::Blocked(blockage);
             return Some(Waiting::RobotHindered { robot, condition });
         }
         let mut why = why?;
@@ -59,9 +61,16 @@ impl Node {
     pub fn condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
         let mut condition = self.bare_condition(now, robot)?;
         if matches!(condition, Condition::Travelling | Condition::GoingToCharger)
-            && let Some(blockage) = self.blockage(robot, now)
+            && let Some(hindrance) = self.hindrance(robot, now)
         {
-            return Some(Condition::Blocked(blockage));
+            return Some(hindrance);
+        }
+        if matches!(
+            condition,
+            Condition::Unhealthy | Condition::Drained | Condition::Idle
+        ) && let Some(mismatch) = self.load_mismatch(robot, now)
+        {
+            return Some(Condition::WrongLoad(mismatch));
         }
         self.add_holders(robot, &mut condition, now);
         Some(condition)

@@ -1,8 +1,10 @@
 //! A robot's body: it drives along the map at its speed, works, and uses and takes up charge.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::happening::Doing;
+use super::physics::{Disc, Knot, Physics};
 use super::stalls::Stalls;
 use crate::action::Action;
 use crate::drive::{self, Progress};
@@ -52,6 +54,8 @@ pub(super) struct Body {
     /// Counts its commands.
     pub(super) commands: u64,
     pub(super) stalls: Option<Stalls>,
+    /// `None` for an ideal body.
+    pub(super) physics: Option<Box<Physics>>,
 }
 
 /// The body's safety check, and what the body has done under it.
@@ -70,7 +74,11 @@ enum Command {
     /// It has no route yet, because only the simulator has the map.
     SetOut(Place),
     Drive(Place),
+    /// It was halted, and will set out to this place when it stands.
+    Brake(Option<Place>),
     NoWay,
+    /// It has stopped before an obstacle, and says this.
+    Blocked(&'static str),
     Work(TaskId),
     Charge,
 }
@@ -100,6 +108,7 @@ impl Body {
             is_led: false,
             commands: 0,
             stalls: None,
+            physics: None,
         }
     }
 
@@ -109,6 +118,7 @@ impl Body {
         if self.frozen.is_none() && self.doing != Doing::Broken {
             self.frozen = Some((now, self.doing, self.until));
             (self.doing, self.until) = (Doing::Idle, Time::NEVER);
+            self.physics.iter_mut().for_each(|physics| physics.freeze(now));
         }
     }
 
@@ -119,6 +129,13 @@ impl Body {
             let pause = now.since(since);
             self.route.iter_mut().for_each(|(at, _)| *at = *at + pause);
             (self.doing, self.until) = (doing, until + pause);
+            match self.command {
+                Command::Brake(next) => {
+                    self.obey(next.map_or(Command::Stand, Command::SetOut), Duration::MAX)
+                }
+                Command::Drive(_) if !self.route.is_empty() => _ = self.plan(&[]),
+                _ => {}
+            }
         }
     }
 
@@ -129,6 +146,10 @@ impl Body {
 
     pub(super) const fn is_driving(&self) -> bool {
         matches!(self.command, Command::Drive(_))
+    }
+
+    pub(super) const fn is_braking(&self) -> bool {
+        matches!(self.command, Command::Brake(_))
     }
 
     /// What it does, if it works or charges.
@@ -245,10 +266,12 @@ impl Body {
             metres = driven(&self.route, self.settled, now);
             if let Some((point, ahead)) = along(&self.route, now) {
                 self.place = Place::Point(point);
-                self.heading = heading(point, ahead).unwrap_or(self.heading);
+                let state = self.physics.as_ref().and_then(|physics| physics.at(now));
+                let turned = state.map(|state| state.heading);
+                self.heading = turned.or(heading(point, ahead)).unwrap_or(self.heading);
             }
         }
-        self.safety.is_violated |= self.safety.fails && metres > 0.0;
+        self.safety.is_violated |= self.safety.fails && metres > 0.0 && !self.is_braking();
         self.metres += metres;
         self.settled = now;
         if let Some(battery) = self.battery {
@@ -283,6 +306,8 @@ impl Body {
     /// Stands still for good, or until it is repaired.
     pub(super) fn fail(&mut self, now: Time) {
         self.settle(now);
+        self.physics.iter_mut().for_each(|physics| physics.forget());
+        self.command = Command::Stand;
         drive::Body::halt(self);
         self.doing = Doing::Broken;
     }
@@ -298,6 +323,7 @@ impl Body {
             return;
         };
         let arrival = match travel.path(self.place, to) {
+            Some(path) if self.plan(&path) => Some(self.until),
             Some(path) => {
                 self.route = timed(&path, now, self.speed);
                 Some(self.route.last().map_or(now, |(at, _)| *at))
@@ -308,6 +334,34 @@ impl Body {
                 .map(|metres| now + seconds(metres / self.speed)),
         };
         (self.command, self.until) = arrival.map_or((Command::NoWay, now), |at| (Command::Drive(to), at));
+    }
+
+    /// The obstacles have changed. Returns whether the body has changed its motion for that.
+    pub(super) fn see(&mut self, now: Time, obstacles: Arc<[Disc]>) -> bool {
+        let is_on_its_way = self.is_driving() && self.frozen.is_none() && now < self.until;
+        let Some(physics) = &mut self.physics else {
+            return false;
+        };
+        physics.obstacles = obstacles;
+        is_on_its_way && physics.must_plan_again(now) && {
+            self.settle(now);
+            self.plan(&[])
+        }
+    }
+
+    /// Plans the rest of its way and `more` points by its physics. Returns `false` if the body is ideal.
+    fn plan(&mut self, more: &[Point]) -> bool {
+        let Some((physics, here)) = self.physics.as_mut().zip(self.place.point()) else {
+            return false;
+        };
+        physics.drive(
+            Knot::standing(self.settled, here, self.heading),
+            more,
+            self.speed,
+            self.is_led,
+        );
+        (self.route, self.until) = (physics.route(), physics.end().map_or(self.settled, |(at, _)| at));
+        true
     }
 
     /// Finishes its command if that is due. Returns `false` if its battery is empty.
@@ -321,9 +375,15 @@ impl Body {
         if now < self.until {
             return true;
         }
+        let words = self.physics.as_ref().and_then(|physics| physics.end()?.1);
+        let mut next = Command::Stand;
         match self.command {
             Command::NoWay => return true,
-            Command::Drive(to) => self.place = to,
+            Command::Drive(to) => match words {
+                Some(words) => next = Command::Blocked(words),
+                None => self.place = to,
+            },
+            Command::Brake(Some(to)) => next = Command::SetOut(to),
             Command::Work(task) => {
                 let ((_, change, is_last), cargo) = (self.stop, &mut self.cargo);
                 let load = cargo.remove(&Some(task)).unwrap_or_default() + change;
@@ -335,31 +395,16 @@ impl Body {
             Command::Charge => self.battery = self.battery.map(|battery| battery.at_level(1.0)),
             _ => {}
         }
-        self.obey(Command::Stand, Duration::MAX);
+        self.obey(next, Duration::MAX);
         true
     }
 
-    fn obey(&mut self, command: Command, lasts: Duration) {
-        self.route.clear();
-        (self.is_led, self.commands) = (false, self.commands + 1);
-        (self.command, self.until) = (command, self.settled + lasts);
-    }
-}
-
-/// The body is [settled](Body::settle) before each command.
-impl drive::Body for Body {
-    fn drive(&mut self, to: Place) {
+    fn add_line(&mut self, to: Point) {
         self.safety.is_violated |= self.safety.fails;
-        self.obey(Command::SetOut(to), Duration::MAX);
-    }
-
-    fn follow(&mut self, to: Point) {
-        self.obey(Command::Stand, Duration::MAX);
-        self.extend(to);
-    }
-
-    fn extend(&mut self, to: Point) -> bool {
-        self.safety.is_violated |= self.safety.fails;
+        (self.command, self.is_led, self.commands) = (Command::Drive(to.into()), true, self.commands + 1);
+        if self.plan(&[to]) {
+            return;
+        }
         let (now, here) = (self.settled, self.place.point().unwrap_or(to));
         self.route.retain(|(at, _)| *at > now);
         self.route.insert(0, (now, here));
@@ -370,8 +415,37 @@ impl drive::Body for Body {
         }
         self.until = at + seconds(from.distance(to) / self.speed);
         self.route.push((self.until, to));
-        (self.command, self.is_led, self.commands) = (Command::Drive(to.into()), true, self.commands + 1);
-        true
+    }
+
+    fn obey(&mut self, command: Command, lasts: Duration) {
+        self.route.clear();
+        self.physics.iter_mut().for_each(|physics| physics.forget());
+        (self.is_led, self.commands) = (false, self.commands + 1);
+        (self.command, self.until) = (command, self.settled + lasts);
+    }
+}
+
+/// The body is [settled](Body::settle) before each command.
+impl drive::Body for Body {
+    fn drive(&mut self, to: Place) {
+        self.safety.is_violated |= self.safety.fails;
+        match &mut self.command {
+            Command::Brake(next) => *next = Some(to),
+            _ => self.obey(Command::SetOut(to), Duration::MAX),
+        }
+    }
+
+    fn follow(&mut self, to: Point) {
+        self.obey(Command::Stand, Duration::MAX);
+        self.add_line(to);
+    }
+
+    fn extend(&mut self, to: Point) -> bool {
+        let extends = self.physics.as_ref().is_none_or(|physics| physics.model.extends);
+        if extends {
+            self.add_line(to);
+        }
+        extends
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
@@ -392,7 +466,15 @@ impl drive::Body for Body {
 
     fn halt(&mut self) {
         (self.frozen, self.halts) = (None, self.halts + 1);
-        self.obey(Command::Stand, Duration::MAX);
+        let (now, is_braking) = (self.settled, self.is_braking());
+        let rolls = is_braking || self.physics.as_mut().is_some_and(|physics| physics.brake(now));
+        match &self.physics {
+            Some(physics) if rolls => {
+                (self.route, self.until) = (physics.route(), physics.end().map_or(now, |(at, _)| at));
+                (self.command, self.is_led, self.commands) = (Command::Brake(None), false, self.commands + 1);
+            }
+            _ => self.obey(Command::Stand, Duration::MAX),
+        }
     }
 
     fn configure(&mut self, parameters: &Parameters) {
@@ -400,7 +482,7 @@ impl drive::Body for Body {
             .top_speed
             .min(parameters.speed_limit().unwrap_or(f64::INFINITY));
         let (stretch, now) = (std::mem::replace(&mut self.speed, speed) / speed, self.settled);
-        if stretch == 1.0 || !self.is_driving() {
+        if stretch == 1.0 || !self.is_driving() || (!self.route.is_empty() && self.plan(&[])) {
             return;
         }
         let later = |at: Time| now + seconds(at.since(now).as_secs_f64() * stretch);
@@ -415,13 +497,16 @@ impl drive::Body for Body {
     fn look(&mut self, _now: Time) -> Progress {
         match self.command {
             Command::Stand => Progress::Finished,
-            Command::NoWay => Progress::Failed("there is no way to it".into()),
+            Command::NoWay => Progress::Impossible("there is no way to it".into()),
+            Command::Blocked(words) => Progress::Blocked(words.into()),
             _ => Progress::Busy,
         }
     }
 
     fn pose(&self) -> Pose {
-        Body::pose(self)
+        let physics = self.physics.as_ref().zip(self.place.point());
+        let reading = physics.map(|(physics, point)| physics.reading(point, self.settled).into());
+        Pose::new(reading.unwrap_or(self.place), self.heading)
     }
 
     fn battery(&self) -> Option<f64> {

@@ -9,7 +9,8 @@
 //! All random choices come from the seed of the [`Setup`], so you can repeat a run message by message. Two
 //! runs are the same if their [`Fingerprint`]s are equal.
 //!
-//! Robots pass through each other, unless the fleet has [traffic control](Sim::with_movement).
+//! Robots pass through each other, unless the fleet has [traffic control](Sim::with_movement). They brake and turn if you
+//! give them a [model](Sim::set_bodies), and stop for [pallets and people](Sim::add_blocker).
 
 mod actions;
 mod agenda;
@@ -28,9 +29,11 @@ mod loads;
 mod mishap;
 pub mod movement;
 mod network;
+mod obstacles;
 mod operator;
 mod parts;
 mod person;
+mod physics;
 mod piloted;
 mod process;
 mod recording;
@@ -58,6 +61,8 @@ pub use invariants::{Invariants, Violation};
 pub use mishap::{Command, DiskFault, Mishap, Trouble, Wish};
 pub use movement::overlaps::Overlaps;
 pub use network::{Direction, Fading, Faults, Network, Partition, Sites, Spike, Topology};
+pub use obstacles::Blocker;
+pub use physics::BodyModel;
 pub use setup::{Arrivals, Breakdown, Setup, SetupError};
 pub use storm::{Scale, Storm};
 pub use world::{RobotTotals, Sim};

@@ -87,6 +87,10 @@ impl Piloted {
         self.executor.task()
     }
 
+    pub(super) fn standstill(&self) -> Option<Standstill> {
+        self.executor.standstill()
+    }
+
     pub(super) fn is_blocked(&self) -> bool {
         self.is_running() && self.executor.standstill() == Some(Standstill::Resource)
     }
@@ -113,7 +117,10 @@ impl Piloted {
             // A robot that only makes way is still idle, and one that waits for floor is still on its way.
             true => {
                 self.executor.has_goal()
-                    && matches!(standstill, None | Some(Standstill::Traffic | Standstill::OffWay))
+                    && matches!(
+                        standstill,
+                        None | Some(Standstill::Traffic | Standstill::OffWay | Standstill::Blocked)
+                    )
             }
             false => self.is_driving() || (standstill.is_none() && self.executor.has_goal()),
         };
@@ -122,6 +129,7 @@ impl Piloted {
             Some(
                 Standstill::Resource
                     | Standstill::Path
+                    | Standstill::Blocked
                     | Standstill::Release
                     | Standstill::Team
                     | Standstill::Commitment

@@ -109,7 +109,7 @@ impl Sim {
         if let Some(body) = body {
             body.settle(now);
             // A body is always at a finite pose with a charge from 0 to 1.
-            let _ = node.moved(body.pose());
+            let _ = node.moved(crate::Body::pose(&**body));
             if let Some(level) = body.level() {
                 let _ = node.charged(shown, level, travel);
             }

@@ -220,10 +220,8 @@ impl Slot {
     fn body_robot(&self) -> Option<Robot> {
         let (mut robot, body) = (self.node.body().cloned()?, self.body.as_ref()?);
         let _ = robot.moved(body.pose());
-        if body.is_under_control {
-            // The node has planned with the pace of the traffic.
-            robot.set_speed(body.top_speed);
-        }
+        // The node has planned with the pace of its trips.
+        robot.set_speed(body.top_speed);
         let _ = robot.charged(body.level().unwrap_or(1.0));
         Some(robot)
     }

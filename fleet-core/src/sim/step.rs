@@ -36,6 +36,7 @@ impl Sim {
             SimEvent::Halt(robot, halt) => self.halt(robot, halt, observer),
             SimEvent::Visit(patience) => self.visit(patience, observer),
             SimEvent::ClearFloor(after) => self.clear_floor(after, observer),
+            SimEvent::Blockers => self.move_blockers(observer),
             SimEvent::Safety { robot, fails } => self.set_safety(robot, fails, observer),
             SimEvent::Trouble { slot, what } => self.trouble(slot, what, observer),
             SimEvent::Restart { slot, memory } => self.restart(slot, memory, observer),

@@ -56,6 +56,8 @@ pub(super) enum SimEvent {
     Visit(std::time::Duration),
     /// A person looks for robots that are down for so long, and takes them off the floor.
     ClearFloor(std::time::Duration),
+    /// A pallet or a person comes, goes or moves.
+    Blockers,
     /// The safety check of a body begins to fail, or passes again.
     Safety { robot: usize, fails: bool },
     /// Something happens to a node.

@@ -64,6 +64,10 @@ pub(super) struct Cart {
     pub(super) level: Option<f64>,
     pub(super) is_lost: bool,
     pub(super) is_stuck: bool,
+    /// What it says if it is stuck, in place of a failure.
+    pub(super) says: Option<Progress>,
+    pub(super) drives: usize,
+    pub(super) load: Option<f64>,
     pub(super) is_unsafe: bool,
     pub(super) brakes_for: Duration,
     pub(super) target: Rc<Cell<Option<f64>>>,
@@ -102,6 +106,7 @@ impl Cart {
 
 impl Body for Cart {
     fn drive(&mut self, to: Place) {
+        self.drives += 1;
         self.target.set(to.point().map(Point::x));
     }
 
@@ -120,7 +125,7 @@ impl Body for Cart {
     fn look(&mut self, _: Time) -> Progress {
         if let Some(target) = self.target.get() {
             if self.is_stuck {
-                return Progress::Failed("stuck".into());
+                return self.says.clone().unwrap_or(Progress::Failed("stuck".into()));
             }
             let step = self.speed * TICK.as_secs_f64();
             self.x = target.clamp(self.x - step, self.x + step);
@@ -151,6 +156,10 @@ impl Body for Cart {
 
     fn battery(&self) -> Option<f64> {
         self.level
+    }
+
+    fn load(&self) -> Option<f64> {
+        self.load
     }
 
     fn renew(&mut self, left: Duration) {

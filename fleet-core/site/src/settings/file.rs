@@ -189,6 +189,8 @@ impl SettingsFile {
             ("robot.silence", self.robot.silence.is_some()),
             ("robot.origin", self.robot.origin.is_some()),
             ("robot.goal_tolerance", self.robot.goal_tolerance.is_some()),
+            ("robot.acceleration", self.robot.acceleration.is_some()),
+            ("robot.turning_rate", self.robot.turning_rate.is_some()),
             ("robot.log", self.robot.log.is_some()),
             ("robot.pose_log", self.robot.pose_log.is_some()),
         ];

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use fleet_core::travel::Dynamics;
 use fleet_core::{Abilities, Ability, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
 use fleet_maps::SiteMap;
 use serde::Deserialize;
@@ -44,6 +45,10 @@ pub struct RobotTable {
     pub battery: Option<BatterySpec>,
     /// Seconds in which the simulated body charges from empty to full.
     pub charging_time: Option<f64>,
+    /// How the simulated body speeds up and brakes, in m/s².
+    pub acceleration: Option<f64>,
+    /// How fast the simulated body turns on the spot, in radians a second.
+    pub turning_rate: Option<f64>,
     /// The file to which the robot appends its execution log.
     pub log: Option<PathBuf>,
     /// The file to which the robot appends each new pose of its body.
@@ -69,6 +74,22 @@ impl RobotTable {
         spec.capacity.clone_from(&self.capacity);
         spec.battery = self.battery;
         Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))
+    }
+
+    /// Returns how the simulated body brakes and turns.
+    ///
+    /// The defaults grow with `speed`, so that a faster body is a time-lapse of a slower one. It brakes within half a
+    /// metre, and turns by one radian in the time in which it would drive as far.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn dynamics(&self) -> Result<Dynamics, Wrong> {
+        let speed = self.speed.unwrap_or(1.0).max(0.1);
+        let (acceleration, rate) = (
+            self.acceleration.unwrap_or(speed * speed),
+            self.turning_rate.unwrap_or(2.0 * speed),
+        );
+        Dynamics::new(acceleration, rate).map_err(|invalid| Wrong::from(invalid).within("robot"))
     }
 
     /// Returns where the robot starts on `map`, in the fleet's plane. If the table names no position, that is the

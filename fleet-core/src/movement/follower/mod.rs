@@ -108,6 +108,16 @@ impl Follower {
         Some(way)
     }
 
+    /// The body stands `here`, and cannot drive on. The robot gives back the floor ahead, by a new claim. Returns the
+    /// point to which the body was driving.
+    pub(crate) fn stop_short(&mut self, here: Point) -> Option<Point> {
+        let route = self.holding.as_mut()?.route.as_mut()?;
+        route.advance(here, true);
+        let next = route.next_point()?;
+        self.holding = None;
+        Some(next)
+    }
+
     /// Whether another robot stands on the goal, and cannot make way.
     pub(crate) fn is_goal_taken(&self) -> bool {
         self.target().is_some_and(|target| target.is_taken)

@@ -139,6 +139,11 @@ impl Route {
         self.ahead.front().is_some_and(|to| to.by_lift) && here.distance(self.from) > self.tolerance.0
     }
 
+    /// The point to which the body drives next, unless it rides there.
+    pub(super) fn next_point(&self) -> Option<Point> {
+        self.ahead.front().filter(|to| !to.by_lift).map(|to| to.point)
+    }
+
     /// Where the body stands, if it has come to the end.
     pub(super) fn end_reached(&self) -> Option<Point> {
         self.ahead.is_empty().then_some(self.from)

@@ -64,6 +64,8 @@ impl Marks {
     }
 
     /// Grants each robot the next lane of its horizon, if that is free. Returns whether any was.
+    ///
+    /// A body that stops at the end of each drive gets all free lanes at once, or it would set out with the first.
     pub(super) fn grant(&mut self, table: &mut Table, robots: &mut Robots, roadmap: &Roadmap) -> bool {
         if robots.values().all(|robot| robot.horizon.is_empty()) {
             return false;
@@ -79,21 +81,25 @@ impl Marks {
         }
         let mut has_granted = false;
         for ((robot, base), k) in table.bases.iter_mut().zip(0..) {
-            let Some(horizon) = robots.get_mut(robot).map(|robot| &mut robot.horizon) else {
+            let Some(tracked) = robots.get_mut(robot) else {
                 continue;
             };
-            let is_granted = |&(step, lane): &(u64, u32)| {
+            while let Some(&(step, lane)) = tracked.horizon.front() {
                 let is_touched =
                     |&(other, line): &(u32, Line)| other != k && roadmap.touches(line, Floor::Lane(lane));
-                base.end(roadmap) == Some(roadmap.lane(lane).from)
-                    && self.is_free(roadmap, lane, k, step)
-                    && !beside.iter().any(is_touched)
-            };
-            if let Some((_, lane)) = horizon.front().copied().filter(is_granted) {
-                horizon.pop_front();
+                if base.end(roadmap) != Some(roadmap.lane(lane).from)
+                    || !self.is_free(roadmap, lane, k, step)
+                    || beside.iter().any(is_touched)
+                {
+                    break;
+                }
+                tracked.horizon.pop_front();
                 base.lanes.push(lane);
                 self.hold(Floor::Lane(lane), k);
                 has_granted = true;
+                if !tracked.stops_at_ends {
+                    break;
+                }
             }
         }
         self.used

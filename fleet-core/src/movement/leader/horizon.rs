@@ -9,6 +9,7 @@ use core::time::Duration;
 
 use super::parking;
 use super::robots::{Robots, Tracked};
+use super::stretch::{self, Need, Needs};
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::invalid::Invalid;
@@ -69,6 +70,11 @@ impl Seen<'_> {
     fn steps_ahead(&self) -> usize {
         self.base.steps_left() + self.tracked.horizon.len()
     }
+
+    /// Whether it drives a stretch that is longer than the rules want it to have `ahead`.
+    fn is_on_stretch(&self, ahead: usize) -> bool {
+        self.tracked.stops_at_ends && !self.is_fixed && self.base.steps_left() > ahead
+    }
 }
 
 /// Bases never conflict, so "all stop at the end of their base" is always a plan to begin again from.
@@ -109,10 +115,16 @@ impl Horizon {
         Duration::from_secs_f64((LEAD * rules.usual_lane / fastest).clamp(0.1, 2.0))
     }
 
-    /// Adds one step to the horizons. Returns whether any robot wants to go anywhere.
+    /// The lanes that people have closed, in order.
+    pub(super) fn closures(&self) -> &[u32] {
+        &self.closures.1
+    }
+
+    /// Adds one step to the horizons, around the `avoided` lanes. Returns whether any robot wants to go anywhere.
     pub(super) fn step(
         &mut self,
         table: &Table,
+        avoided: &[u32],
         robots: &mut Robots,
         rules: &Rules,
         cx: &Context<'_>,
@@ -132,7 +144,7 @@ impl Horizon {
         };
         let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
         let apart = keep_apart(&mut all, roadmap, &self.zones);
-        let closed = self.closed_lanes(table, &all, &apart, roadmap);
+        let closed = self.closed_lanes(table, avoided, &all, &apart, roadmap);
         let is_spoilt = all
             .iter()
             .any(|seen| seen.is_fixed && !seen.tracked.horizon.is_empty());
@@ -162,13 +174,20 @@ impl Horizon {
         }
         // With only one step ahead, a robot would stop at each vertex.
         let ahead = (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2);
+        // Each lane of a stretch leads nearer, although the planner sees the robot at its end.
+        for seen in &mut all {
+            seen.tracked.gains_by_stretch &= seen.is_on_stretch(ahead);
+            if seen.tracked.gains_by_stretch {
+                seen.tracked.since = now;
+            }
+        }
         let mut movers = movers(&mut all, rules, ahead, now);
         let has_goals = movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
-        if has_goals
-            && all
-                .iter()
-                .all(|seen| seen.is_fixed || seen.steps_ahead() < FURTHEST * ahead)
-        {
+        let is_near = |seen: &Seen<'_>| match seen.is_on_stretch(ahead) {
+            true => seen.tracked.horizon.len() < FURTHEST * ahead,
+            false => seen.is_fixed || seen.steps_ahead() < FURTHEST * ahead,
+        };
+        if has_goals && all.iter().all(is_near) {
             self.steps += 1;
             match rules.defect {
                 Some(Defect::Nonsense(until)) if self.steps <= until => {
@@ -211,6 +230,52 @@ impl Horizon {
             if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some()) {
                 tracked.note_progress(price, now);
             }
+            tracked.is_cut_off = step.is_cut_off();
+        }
+        if !self.planner.is_escorting() && all.iter().any(|seen| seen.tracked.stops_at_ends) {
+            self.stretch(all, movers, roadmap, now);
+        }
+    }
+
+    /// Lets bodies that stop at the end of each drive go straight on, as far as that leads nearer and nobody else needs it.
+    fn stretch(&self, all: &mut [Seen<'_>], movers: &[Mover], roadmap: &Roadmap, now: Time) {
+        let mut room = stretch::IN_ALL.saturating_sub(all.iter().map(Seen::steps_ahead).sum());
+        let mut needs = Needs::default();
+        for (k, (seen, mover)) in all.iter().zip(movers).enumerate() {
+            let planned = seen.tracked.horizon.iter().map(|(_, lane)| Floor::Lane(*lane));
+            for floor in seen.base.floor().chain(planned) {
+                needs.add(k, floor, Need::Firm);
+            }
+            let next = |vertex: u32| self.planner.next_lane(k, mover.aim, self.zones.hub(vertex));
+            let way = core::iter::successors(seen.end(roadmap).and_then(next), |lane| {
+                next(roadmap.lane(*lane).to)
+            });
+            for lane in way.take(stretch::LONGEST) {
+                needs.add(k, Floor::Lane(lane), Need::Later);
+            }
+        }
+        for (k, (seen, mover)) in all.iter_mut().zip(movers).enumerate() {
+            let planned = seen.tracked.horizon.back().map(|(_, lane)| *lane);
+            let mut last = planned.or(seen.base.lanes.last().copied());
+            while let Some(lane) = last
+                .filter(|_| seen.tracked.stops_at_ends && room > 0 && seen.steps_ahead() < stretch::LONGEST)
+                .and_then(|last| stretch::straight_on(roadmap, last))
+            {
+                let ends = [roadmap.lane(lane).from, roadmap.lane(lane).to];
+                let [before, after] = ends.map(|end| self.planner.to_go(k, mover.aim, end));
+                if before.zip(after).is_none_or(|(before, after)| after >= before)
+                    || ends.into_iter().any(|end| self.zones.contain(end))
+                    || self.closed.binary_search(&lane).is_ok()
+                    || needs.forbid(k, lane, roadmap)
+                {
+                    break;
+                }
+                seen.tracked.horizon.push_back((self.steps, lane));
+                seen.tracked.gains_by_stretch |=
+                    after.is_some_and(|price| seen.tracked.note_progress(price, now));
+                needs.add(k, Floor::Lane(lane), Need::Firm);
+                (last, room) = (Some(lane), room - 1);
+            }
         }
     }
 
@@ -224,10 +289,12 @@ impl Horizon {
         }
     }
 
-    /// The lanes that people have closed, and those near robots that the planner cannot take for standing on a vertex.
+    /// The lanes that people have closed, the `avoided` ones, and those near robots that the planner cannot take for
+    /// standing on a vertex.
     fn closed_lanes(
         &mut self,
         table: &Table,
+        avoided: &[u32],
         all: &[Seen<'_>],
         apart: &[bool],
         roadmap: &Roadmap,
@@ -237,7 +304,10 @@ impl Horizon {
             let is_barred = |lane: &u32| table.closures.iter().any(|closure| closure.bars(roadmap, *lane));
             self.closures = (table.closures.clone(), lanes.clone().filter(is_barred).collect());
         }
-        let (mut closed, mut known) = (self.closures.1.clone(), core::mem::take(&mut self.beside));
+        let (mut closed, mut known) = (
+            [&self.closures.1, avoided].concat(),
+            core::mem::take(&mut self.beside),
+        );
         for (seen, is_apart) in all.iter().zip(apart) {
             if *is_apart && !(seen.is_fixed && seen.base.steps_left() > 0) {
                 continue;
@@ -328,7 +398,8 @@ fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<M
             }
         };
         let mut mover = Mover::new(vertex, seen.tracked.heading, aim);
-        (mover.is_late, mover.is_held_up) = (seen.steps_ahead() >= ahead, seen.is_held_up);
+        mover.is_late = seen.steps_ahead() >= ahead;
+        mover.is_held_up = seen.is_held_up || seen.tracked.gains_by_stretch;
         Some(mover)
     };
     all.iter_mut().filter_map(mover).collect()

@@ -3,11 +3,13 @@
 mod entry;
 mod grants;
 mod horizon;
-mod pace;
 mod parking;
 mod robots;
+mod spots;
+mod stretch;
 mod term;
 mod waits;
+mod ways;
 
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
@@ -15,12 +17,13 @@ use core::time::Duration;
 
 use self::grants::Marks;
 use self::horizon::Horizon;
-use self::pace::Pace;
 use self::robots::{Robots, Tracked};
+use self::spots::Spots;
 use self::term::{ROUND, Term};
 use self::waits::{BLOCKED, Scene};
-use super::message::{Claim, Report};
+use super::message::{BodyNews, Claim, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
+use super::pace::Pace;
 use super::rules::Rules;
 use super::table::{Base, Table};
 use super::view::{FloorView, Holder};
@@ -38,6 +41,10 @@ use crate::time::Time;
 
 /// A view tells of waits from this length on.
 const SHOWN: Duration = Duration::from_secs(3);
+/// A robot that has come no nearer for so long is not on a way around its spots.
+const ON_ITS_WAY: Duration = Duration::from_secs(10);
+/// For this many robots without a way, one step of the planner looks whether spots are the cause. Each takes a search.
+const CUT_OFF: usize = 4;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
@@ -56,6 +63,9 @@ struct State {
     term: Option<Term>,
     robots: Robots,
     pace: Pace,
+    spots: Spots,
+    /// Counts the robots without a way that were looked at, so that each gets its turn.
+    looked_at: usize,
     next_plan: Time,
     /// Whether the planner had nothing to do in its last step.
     rests: bool,
@@ -112,7 +122,7 @@ impl Leader {
         // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
         state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
-            state.take_claim(robot, claim, rules, now);
+            state.take_claim(robot, claim, self.horizon.closures(), rules, now);
         }
         let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get_mut(&robot)) else {
             return;
@@ -125,6 +135,27 @@ impl Leader {
             state.next_plan = now;
         }
         term.answer(robot, tracked, state.pace.told, rules, cx);
+    }
+
+    /// Takes the news of a robot about its body.
+    pub(crate) fn hear_body(&mut self, robot: RobotId, news: &BodyNews, now: Time) {
+        let (State { robots, spots, .. }, rules) = (&mut self.state, &self.rules);
+        let Some(tracked) = robots.get_mut(&robot) else {
+            return;
+        };
+        tracked.stops_at_ends = news.stops_at_ends;
+        let known = tracked.obstruction.take().map(|(number, _)| number);
+        let Some(found) = &news.obstruction else { return };
+        tracked.obstruction = Some((
+            found.numbers[1],
+            found.goal.and_then(|goal| rules.vertex_for(goal)),
+        ));
+        if known != Some(found.numbers[1]) {
+            spots.add(robot, found, &rules.roadmap, now);
+        }
+        if now.since(tracked.since) < ON_ITS_WAY {
+            spots.renew(robot, found, now);
+        }
     }
 
     /// Does what is due. `me` is this node, if it leads.
@@ -205,8 +236,12 @@ impl Leader {
             horizon::drop_all(&mut state.robots);
         }
         term.has_changes |= has_entered;
-        state.rests = !self.horizon.step(table, &mut state.robots, rules, cx);
+        state.spots.expire(now);
+        state.rests = !self
+            .horizon
+            .step(table, state.spots.lanes(), &mut state.robots, rules, cx);
         state.may_grant = state.robots.values().any(|robot| !robot.horizon.is_empty());
+        state.let_through(self.horizon.closures(), rules, now);
     }
 
     /// `is_halted` tells whether a robot has confirmed a halt.
@@ -297,8 +332,8 @@ impl Leader {
 }
 
 impl State {
-    /// Frees what the robot has left, or takes its new claim.
-    fn take_claim(&mut self, robot: RobotId, claim: Claim, rules: &Rules, now: Time) {
+    /// Frees what the robot has left, or takes its new claim. People have `closed` these lanes.
+    fn take_claim(&mut self, robot: RobotId, claim: Claim, closed: &[u32], rules: &Rules, now: Time) {
         let (Some(term), Some(tracked)) = (&mut self.term, self.robots.get_mut(&robot)) else {
             return;
         };
@@ -312,15 +347,38 @@ impl State {
         if is_next {
             let base = term.draft.bases.entry(robot).or_default();
             *base = base.claimed(claim.id, claim.at, rules);
+            if let Some((_, goal)) = tracked.obstruction {
+                self.spots.turn_back(base, claim.at, goal, closed, rules);
+            }
         } else {
             let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known);
-            if !base.is_some_and(|base| base.advance(claim.reached, &rules.roadmap)) {
+            let Some(base) = base else { return };
+            let delay = tracked.delay(base, rules, now);
+            if !base.advance(claim.reached, &rules.roadmap) {
                 return;
             }
+            tracked.learn_slack(delay);
         }
         (tracked.set_out, term.has_changes, self.may_grant) = (now, true, true);
         if is_next {
             horizon::drop_all(&mut self.robots);
+        }
+    }
+
+    /// Lets robots try spots again around which they have no way.
+    fn let_through(&mut self, closed: &[u32], rules: &Rules, now: Time) {
+        let Some(term) = self.term.as_ref().filter(|_| !self.spots.lanes().is_empty()) else {
+            return;
+        };
+        let trip = |(robot, tracked): (&RobotId, &Tracked)| {
+            let start = term.draft.bases.get(robot)?.end(&rules.roadmap)?;
+            Some((*robot, [start, tracked.goal.filter(|_| tracked.is_cut_off)?]))
+        };
+        let trips: Vec<(RobotId, [u32; 2])> = self.robots.iter().filter_map(trip).collect();
+        for _ in 0..trips.len().min(CUT_OFF) {
+            self.looked_at = self.looked_at.wrapping_add(1);
+            let (robot, trip) = trips[self.looked_at % trips.len()];
+            self.spots.let_through(robot, trip, closed, &rules.roadmap, now);
         }
     }
 

@@ -14,8 +14,13 @@ use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::travel;
 
-/// A robot counts as stalled when a step takes twice its time, and this much more.
-const STALL: Duration = Duration::from_secs(2);
+/// A robot counts as stalled when a step takes twice its time, and its slack. That is at least this, and grows to what the
+/// body has needed to turn, set out and brake.
+const LEAST_SLACK: Duration = Duration::from_secs(2);
+/// A step that is later than this has met something, and says nothing of the body.
+const MOST_SLACK: Duration = Duration::from_secs(15);
+/// The slack shrinks by this share with each step.
+const FADING: u32 = 64;
 
 pub(super) type Robots = SortedMap<RobotId, Tracked>;
 
@@ -33,6 +38,7 @@ pub(super) struct Tracked {
     to_go: Option<(u32, u32)>,
     /// Since when it drives its present step.
     pub(super) set_out: Time,
+    slack: Duration,
     /// The lanes that are planned after its base, each with the number of the planner's step.
     pub(super) horizon: VecDeque<(u64, u32)>,
     pub(super) heading: Heading,
@@ -40,6 +46,14 @@ pub(super) struct Tracked {
     pub(super) parking: Option<u32>,
     /// When and at which vertex its trip to the goal began, if this leader saw that.
     trip: Option<(Time, u32)>,
+    /// Whether its body stops at the end of each drive.
+    pub(super) stops_at_ends: bool,
+    /// Whether a stretch leads it nearer to its goal than it has been, and it has yet to drive most of that.
+    pub(super) gains_by_stretch: bool,
+    /// The number of its latest obstruction, and the vertex for the goal of that trip.
+    pub(super) obstruction: Option<(u32, Option<u32>)>,
+    /// Whether the planner has found no way to its goal.
+    pub(super) is_cut_off: bool,
 }
 
 impl Tracked {
@@ -52,10 +66,15 @@ impl Tracked {
             since: now,
             to_go: None,
             set_out: now,
+            slack: LEAST_SLACK,
             horizon: VecDeque::new(),
             heading: Heading::East,
             parking: None,
             trip: None,
+            stops_at_ends: false,
+            gains_by_stretch: false,
+            obstruction: None,
+            is_cut_off: false,
         }
     }
 
@@ -132,17 +151,29 @@ impl Tracked {
     }
 
     fn is_stalled(&self, base: &Base, rules: &Rules, now: Time) -> bool {
-        base.steps_left() > 0 && {
-            let entry = base
-                .line_beside(&rules.roadmap)
-                .map(|[from, to]| from.distance(to));
-            let metres = entry.unwrap_or_else(|| rules.roadmap.lane(base.lanes[0]).length);
-            now.since(self.set_out + STALL).as_secs_f64() > 2.0 * metres / self.speed()
-        }
+        self.delay(base, rules, now) > self.slack
     }
 
-    /// Notes the price of the robot's way to its goal.
-    pub(super) fn note_progress(&mut self, price: u32, now: Time) {
+    /// By how much the present step has taken more than twice its time.
+    pub(super) fn delay(&self, base: &Base, rules: &Rules, now: Time) -> Duration {
+        let entry = base.line_beside(&rules.roadmap).filter(|_| base.vertex.is_some());
+        let lane = base.lanes.first().map(|lane| rules.roadmap.lane(*lane).length);
+        let metres = entry.map(|[from, to]| from.distance(to)).or(lane);
+        let due = metres.and_then(|metres| Duration::try_from_secs_f64(2.0 * metres / self.speed()).ok());
+        due.map_or(Duration::ZERO, |due| now.since(self.set_out + due))
+    }
+
+    /// The robot has finished a step with this `delay`. Without a slack for it, a body that turns slowly would spoil the
+    /// plan at each turn, and could never be led out of the way.
+    pub(super) fn learn_slack(&mut self, delay: Duration) {
+        let needed = Some(delay + delay / 4)
+            .filter(|_| delay <= MOST_SLACK)
+            .unwrap_or_default();
+        self.slack = (self.slack - self.slack / FADING).max(needed).max(LEAST_SLACK);
+    }
+
+    /// Notes the price of the robot's way to its goal. Returns whether it is lower than ever.
+    pub(super) fn note_progress(&mut self, price: u32, now: Time) -> bool {
         let (least, last) = self.to_go.unwrap_or((price, price));
         if price < least {
             self.since = now;
@@ -150,5 +181,6 @@ impl Tracked {
         // No single move raises the price so much. The way has changed, and a detour is progress too.
         let is_detour = price > last.saturating_add(DEAREST);
         self.to_go = Some((if is_detour { price } else { least.min(price) }, price));
+        price < least
     }
 }

@@ -1,14 +1,14 @@
 //! Why a robot comes no nearer to its goal.
 
-use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::robots::Robots;
+use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::ids::RobotId;
-use crate::movement::roadmap::{Floor, Roadmap, discs_overlap};
+use crate::movement::roadmap::{Floor, discs_overlap};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Table};
 use crate::sorted::SortedMap;
@@ -66,7 +66,7 @@ impl Scene<'_> {
             let other = near(roadmap.radius() + self.rules.usual_lane / 2.0);
             return Some(other.map_or(Blockage::OffRoadmap, Blockage::Robot));
         };
-        let Some(way) = fewest_lanes(roadmap, start, goal) else {
+        let Some(way) = fewest_lanes(roadmap, [start, goal], |_| true) else {
             return Some(Blockage::NoWay);
         };
         let others = || self.table.holders().filter(|(other, _)| *other != robot);
@@ -103,24 +103,4 @@ impl Scene<'_> {
         let known = self.robots.get(&robot).zip(self.table.bases.get(&robot));
         known.is_none_or(|(tracked, base)| tracked.is_fixed(base, self.rules, self.now, self.config))
     }
-}
-
-/// The lanes of a way from `start` to `goal`, on a floor without robots.
-fn fewest_lanes(roadmap: &Roadmap, start: u32, goal: u32) -> Option<Vec<u32>> {
-    let mut next = alloc::vec![None; roadmap.vertex_count()];
-    let mut queue = VecDeque::from([goal]);
-    while let Some(vertex) = queue.pop_front() {
-        if vertex == start {
-            let after = |lane: &u32| next[roadmap.lane(*lane).to as usize];
-            return Some(core::iter::successors(next[start as usize], after).collect());
-        }
-        for &lane in roadmap.lanes_to(vertex) {
-            let from = roadmap.lane(lane).from;
-            if from != goal && next[from as usize].is_none() {
-                next[from as usize] = Some(lane);
-                queue.push_back(from);
-            }
-        }
-    }
-    None
 }

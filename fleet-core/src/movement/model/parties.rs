@@ -113,7 +113,7 @@ fn act(
                 };
                 Frame::Answer(usize::from(to != id(ROBOTS)), answer.into())
             }
-            Message::Ask => unreachable!("only a whole node asks"),
+            Message::Ask | Message::Body(..) => unreachable!("only a whole node sends that"),
         });
     }
     mail

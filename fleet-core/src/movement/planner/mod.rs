@@ -175,6 +175,32 @@ impl Planner {
         self.fields.close(lanes);
     }
 
+    /// Whether the escort leads a robot. No other move may then be added to the planner's.
+    pub(super) const fn is_escorting(&self) -> bool {
+        self.escort.is_some()
+    }
+
+    /// The price of the way that robot `k` of the last step, which had this `aim`, has from `vertex`.
+    pub(super) fn to_go(&self, k: usize, aim: Aim, vertex: u32) -> Option<u32> {
+        Some(self.fields.of(k, aim)?.least(&self.graph, vertex)).filter(|price| *price != NONE)
+    }
+
+    /// The first lane of that way.
+    pub(super) fn next_lane(&self, k: usize, aim: Aim, vertex: u32) -> Option<u32> {
+        let here = self.to_go(k, aim, vertex)?;
+        let price = |link: &Link| {
+            let further = self
+                .to_go(k, aim, link.vertex)
+                .filter(|further| *further < here)?;
+            Some((
+                further.saturating_add(self.graph.prices[link.lane as usize]),
+                link.lane,
+            ))
+        };
+        let (_, lane) = self.graph.out.of(vertex).iter().filter_map(price).min()?;
+        Some(lane)
+    }
+
     fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
         let vertices = self.graph.vertices();
         let mut taken = vec![false; vertices];

@@ -1,17 +1,19 @@
 //! The calls by which an application sets up [traffic control](crate::movement), and looks at the floor.
 
 use alloc::boxed::Box;
+use core::time::Duration;
 
-use crate::condition::Blockage;
+use crate::condition::{Condition, LoadMismatch};
 use crate::ids::RobotId;
 use crate::invalid::{Invalid, Problem};
 use crate::membership::HaltState;
-use crate::movement::{FloorError, FloorOrder, FloorView, Leader, Posture, Rules, Way};
+use crate::movement::{BodyNews, FloorError, FloorOrder, FloorView, Leader, Posture, Rules, Way};
 use crate::node::Node;
 use crate::node::recording::Input;
 use crate::node::turn::Turn;
+use crate::place::Place;
 use crate::time::Time;
-use crate::travel::Travel;
+use crate::travel::{self, Travel};
 
 impl Node {
     /// Makes this witness control the [traffic](crate::movement) of its fleet. Call this on each witness, after
@@ -106,9 +108,44 @@ impl Node {
         self.extensions.movement.follower.is_on
     }
 
-    pub(in crate::node) fn blockage(&self, robot: RobotId, now: Time) -> Option<Blockage> {
-        let leader = self.extensions.movement.leader.as_ref()?;
-        leader.blockage(robot, now, self.config())
+    /// Tells the node what is unusual about the body. The node adds where an obstructed body was driving to.
+    pub(crate) fn set_body_news(&mut self, now: Time, mut news: BodyNews, travel: &mut dyn Travel) {
+        let movement = &mut self.extensions.movement;
+        news.stops_at_ends &= movement.follower.is_on;
+        if let Some(found) = &mut news.obstruction {
+            found.towards = match &movement.own_body.news().obstruction {
+                Some(known) if known.numbers == found.numbers => known.towards,
+                _ => movement.follower.stop_short(found.at),
+            };
+        }
+        if movement.own_body.set(news, now) && self.takes_part() {
+            self.with(now, travel, |_, _| ());
+        }
+    }
+
+    /// A drive without traffic control has `taken` so long. The robot learns from it what stops and turns cost.
+    pub(crate) fn note_drive(&mut self, [from, to]: [Place; 2], taken: Duration, travel: &mut dyn Travel) {
+        let Some(robot) = &self.robot else { return };
+        let free = travel::way(travel, from, to).map(|metres| metres / robot.speed());
+        if let Some(Ok(free)) = free.filter(|free| *free > 0.0).map(Duration::try_from_secs_f64) {
+            self.extensions.movement.pace.note(taken, free);
+        }
+    }
+
+    /// The condition of a robot that is on its way, if it does not get on.
+    pub(in crate::node) fn hindrance(&self, robot: RobotId, now: Time) -> Option<Condition> {
+        let (movement, config) = (&self.extensions.movement, self.config());
+        let in_traffic = || movement.leader.as_ref()?.blockage(robot, now, config);
+        let found = movement.bodies.obstacle(robot, now, config);
+        found.or_else(|| in_traffic().map(Condition::Blocked))
+    }
+
+    pub(in crate::node) fn load_mismatch(&self, robot: RobotId, now: Time) -> Option<LoadMismatch> {
+        self.extensions
+            .movement
+            .bodies
+            .of(robot, now, self.config())?
+            .mismatch
     }
 
     /// How often the moves that this witness planned have waited for each other in a circle.

@@ -1,15 +1,18 @@
 //! A node's part in [traffic control](crate::movement): its frames, and which robots a witness listens to.
 
+mod bodies;
 mod calls;
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use self::bodies::{Bodies, OwnBody};
 use super::Parts;
 use crate::config::Config;
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
-use crate::movement::{Follower, Leader, Message};
+use crate::movement::{Follower, Leader, Message, Pace};
 use crate::output::Event;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
@@ -27,6 +30,10 @@ pub(super) struct Movement {
     deniers: SortedSet<NodeId>,
     /// At a witness: which robots keep to grants.
     robots: SortedMap<RobotId, Conduct>,
+    own_body: OwnBody,
+    bodies: Bodies,
+    /// At a robot without traffic control: how long its own drives have taken.
+    pace: Pace,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -44,7 +51,10 @@ impl Movement {
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
         let leader = self.leader.as_ref().and_then(|leader| leader.next_timeout());
-        self.follower.next_timeout().into_iter().chain(leader).min()
+        [self.follower.next_timeout(), self.own_body.next_timeout(), leader]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// A witness that takes part tells a robot whether it `controls` the traffic. One is enough to make the robot keep to
@@ -119,6 +129,12 @@ impl Parts<'_> {
                     movement.note(from.robot(), Conduct::Reports(report.stamp.boot), cx);
                 }
             }
+            (Message::Body(boot, sent, news), _) if self.coordinator.is_some() => {
+                let news = movement.bodies.hear(from.robot(), (boot, sent), news, cx);
+                if let Some((leader, news)) = movement.leader.as_mut().zip(news) {
+                    leader.hear_body(from.robot(), news, cx.now.time);
+                }
+            }
             _ => {}
         }
     }
@@ -127,8 +143,13 @@ impl Parts<'_> {
         let movement = &mut self.extensions.movement;
         if let Some(robot) = self.robot {
             if !movement.follower.is_on {
-                robot.end_pace(cx);
+                robot.keep_pace(movement.pace.told.unwrap_or(100), cx);
             }
+            // Before the claim, which the leader takes by this news.
+            let witnesses = cx.config.witnesses.iter().copied();
+            let witnesses =
+                witnesses.filter(|witness| !self.register.lacks_now(*witness, Features::BODY_NEWS));
+            movement.own_body.send(robot.boot(), witnesses, cx);
             movement.follower.step(robot.boot(), robot.speed(), cx);
         }
         if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_ref()) {

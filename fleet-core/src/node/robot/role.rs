@@ -248,6 +248,11 @@ impl RobotRole {
         self.bidder.keep_advice(tasks, config);
     }
 
+    /// The number of people's latest order to stand still or to go on.
+    pub(crate) const fn latest_order(&self) -> u64 {
+        self.service.latest_order()
+    }
+
     /// The witness `from` tells of orders to robots. The answer says which one this robot obeys.
     pub(crate) fn obey_halts(&mut self, from: NodeId, halts: &[Halt], cx: &mut Context<'_>) {
         let Some(change) = self.service.keep_halt(halts, cx) else {
@@ -263,6 +268,9 @@ impl RobotRole {
                 self.work.go_to_refuge(&self.service, cx);
             }
             HaltChange::Same | HaltChange::Stale => {}
+        }
+        if change != HaltChange::Stale && !self.service.is_halted() {
+            self.work.try_again();
         }
         // A robot that is a witness hears its own answer, and must not answer that.
         if change != HaltChange::Stale || from != self.state().id().node() {
@@ -442,14 +450,14 @@ impl RobotRole {
         self.set_pace(self.pace, cx);
     }
 
-    /// The speed at which the body drives. Under traffic control, the robot plans with a lower one.
+    /// The speed at which the body drives. The robot plans with a lower one if its trips take longer.
     pub(crate) const fn speed(&self) -> f64 {
         self.speed.0
     }
 
-    pub(crate) fn end_pace(&mut self, cx: &mut Context<'_>) {
-        if self.pace != 100 {
-            self.set_pace(100, cx);
+    pub(crate) fn keep_pace(&mut self, percent: u16, cx: &mut Context<'_>) {
+        if self.pace != percent {
+            self.set_pace(percent, cx);
         }
     }
 

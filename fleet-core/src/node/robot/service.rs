@@ -174,6 +174,10 @@ impl Service {
         })
     }
 
+    pub(super) const fn latest_order(&self) -> u64 {
+        self.halt.number
+    }
+
     /// Tells the witnesses which order the robot obeys.
     pub(super) fn tell_halt(&self, witnesses: &[NodeId], cx: &mut Context<'_>) {
         if !witnesses.is_empty() {

@@ -2,13 +2,15 @@
 
 use super::overlaps::Counter;
 use crate::sim::body::Body;
+use crate::sim::obstacles::Blocker;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// Robots are named by their slots.
 #[derive(Debug)]
 pub(in crate::sim) struct Bodies {
-    pub(super) seed: u64,
+    pub(in crate::sim) seed: u64,
+    pub(in crate::sim) blockers: Vec<Blocker>,
     pub(super) counter: Option<Counter>,
     /// Since when each node is down that will not come back.
     pub(super) lost: SortedMap<usize, Time>,
@@ -20,10 +22,15 @@ impl Bodies {
     pub(in crate::sim) const fn new(seed: u64) -> Self {
         Bodies {
             seed,
+            blockers: Vec::new(),
             counter: None,
             lost: SortedMap::new(),
             removed: SortedSet::new(),
         }
+    }
+
+    pub(in crate::sim) fn body_radius(&self) -> Option<f64> {
+        self.counter.as_ref().map(|counter| counter.radius)
     }
 
     pub(in crate::sim) fn is_removed(&self, slot: usize) -> bool {

@@ -65,7 +65,7 @@ impl Sim {
     }
 
     /// Under traffic control, lets each body stand for a time from `least` to `most` before this `share` of the lines
-    /// that it follows.
+    /// that it follows. Bodies with a [model](Self::set_bodies) do not: let [people](Self::add_blocker) delay them.
     pub fn delay_steps(&mut self, share: f64, least: Duration, most: Duration) {
         for slot in &mut self.slots {
             let random = Random::new(self.floor.seed ^ slot.node.id().scrambled());

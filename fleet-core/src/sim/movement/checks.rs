@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::condition::Condition;
+use crate::drive::Standstill;
 use crate::ids::RobotId;
 use crate::movement::{discs_overlap, reaches};
 use crate::place::Point;
@@ -25,6 +26,7 @@ pub(super) struct Checks {
     next_look: Time,
     pub(super) has_reported: bool,
     pub(super) has_made_way: bool,
+    pub(super) has_met_obstacle: bool,
 }
 
 impl Checks {
@@ -37,12 +39,15 @@ impl Checks {
             next_look: calm,
             has_reported: false,
             has_made_way: false,
+            has_met_obstacle: false,
         }
     }
 
     /// Returns the promise that is broken, and how.
     pub(super) fn look(&mut self, sim: &Sim) -> Option<(&'static str, String)> {
         while let Some(robot) = self.commanded.pop() {
+            let body = sim.slots[sim.index[&robot.node()]].body.as_ref();
+            self.has_met_obstacle |= body.is_some_and(|body| body.standstill() == Some(Standstill::Blocked));
             if let Some(other) = self.in_the_way(sim, robot) {
                 return Some(("T1", format!("{robot:?} is sent onto floor of {other:?}")));
             }
@@ -86,6 +91,8 @@ impl Checks {
 fn trespass(sim: &Sim, robot: RobotId) -> Option<&String> {
     let slot = sim.index[&robot.node()];
     let (place, lines) = (&sim.slots[slot], ahead(sim, slot));
+    // The node ends its permit so early that a halted body stands before the lease is over.
+    place.body.as_ref().filter(|body| !body.is_braking())?;
     let grant = place
         .node
         .resource_permit(&Purpose::Way, place.clock.show(sim.now()));

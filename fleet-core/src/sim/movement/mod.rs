@@ -3,6 +3,7 @@
 mod bodies;
 mod calls;
 mod checks;
+mod clutter;
 mod maps;
 pub(super) mod overlaps;
 mod storm;

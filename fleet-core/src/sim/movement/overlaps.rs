@@ -22,7 +22,7 @@ pub struct Overlaps {
 
 #[derive(Clone, Debug)]
 pub(super) struct Counter {
-    radius: f64,
+    pub(super) radius: f64,
     /// By slot.
     motions: Vec<Option<Motion>>,
     robots: SortedMap<usize, RobotId>,

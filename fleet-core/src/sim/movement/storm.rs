@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::checks::Checks;
+use super::clutter::Clutter;
 use super::maps::{self, TOLERANCE};
 use crate::action::Action;
 use crate::movement::{Closure, Defect, FloorOrder, Roadmap, Rules};
@@ -30,6 +31,11 @@ const WITHOUT_ROOM: Duration = Duration::from_secs(300);
 
 /// All names that the [`Coverage`] of a [`FloorStorm`] can have.
 pub const COVERED: &[&str] = &[
+    "body: brakes and turns",
+    "body: noisy pose",
+    "body: stops after each drive",
+    "floor: pallet",
+    "floor: person",
     "map: crossing lanes",
     "map: dead ends",
     "map: full core",
@@ -41,6 +47,7 @@ pub const COVERED: &[&str] = &[
     "planner: nothing",
     "resource: lease",
     "robot: made way",
+    "robot: met an obstacle",
     "robot: removed",
     "robot: reported as blocked",
     "robot: stalls",
@@ -50,8 +57,8 @@ pub const COVERED: &[&str] = &[
 
 /// A [`Storm`] of a fleet with traffic control, on a roadmap that is drawn too.
 ///
-/// Beside the storm's faults, bodies stall, people close floor, the table is lost, and the planner proposes nonsense or
-/// nothing. A person removes the robots that are down for good.
+/// Beside the storm's faults, bodies brake, turn, stall and have noisy poses, and meet pallets and people. People close
+/// floor, the table is lost, and the planner proposes nonsense or nothing. A person removes the robots that are down for good.
 #[derive(Clone, Debug)]
 pub struct FloorStorm {
     storm: Storm,
@@ -59,6 +66,7 @@ pub struct FloorStorm {
     has_room: bool,
     /// The share of the lines before which a body stalls, and the longest stall.
     stalls: (f64, Duration),
+    clutter: Clutter,
     /// In order.
     incidents: Vec<(Time, Incident)>,
     traits: Vec<&'static str>,
@@ -134,7 +142,10 @@ impl FloorStorm {
         incidents.order_by_key(|(at, _)| *at);
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
         traits.extend((stalls.0 > 0.0).then_some("robot: stalls"));
+        let clutter = Clutter::draw(seed, &places);
+        traits.extend(&clutter.traits);
         FloorStorm {
+            clutter,
             storm,
             rules,
             has_room,
@@ -163,6 +174,7 @@ impl FloorStorm {
             checks, mut coverage, ..
         } = watch;
         coverage.count("robot: made way", checks.has_made_way.into());
+        coverage.count("robot: met an obstacle", checks.has_met_obstacle.into());
         coverage.count("robot: reported as blocked", checks.has_reported.into());
         let violation = broken.map(|(promise, what)| Violation {
             promise,
@@ -179,6 +191,7 @@ impl FloorStorm {
     fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
         let calm = self.storm.calm();
         sim.tending.from = calm;
+        self.clutter.put_into(sim);
         sim.attend(Time::ZERO, Duration::from_secs(15));
         sim.remove_broken_after(Duration::from_secs(15));
         sim.delay_steps(self.stalls.0, Duration::ZERO, self.stalls.1);

@@ -114,10 +114,14 @@ impl Own {
 
     /// Whether nobody knows if the load has changed, or if the team has begun.
     fn is_in_doubt(&self) -> bool {
+        self.stage == Stage::Unknown && self.would_be_in_doubt()
+    }
+
+    /// Whether it would be in doubt after a restart.
+    fn would_be_in_doubt(&self) -> bool {
         let commitment = &self.commitment;
         let has_team = self.task.as_ref().is_some_and(|task| !task.team().is_empty());
-        let matters = !commitment.is_certain() || (has_team && commitment.stops_done() == 0);
-        self.stage == Stage::Unknown && matters
+        !commitment.is_certain() || (has_team && commitment.stops_done() == 0)
     }
 
     fn may_go_on(&self) -> bool {
@@ -484,6 +488,16 @@ impl Commitments {
     pub(super) fn give_up(&mut self, task: TaskId) {
         if let Some(index) = self.held(task) {
             self.own[index].has_given_up = true;
+        }
+    }
+
+    /// A person has told the robot to go on. It claims the tasks that it has given up, unless their work is in doubt.
+    pub(super) fn try_again(&mut self) {
+        let may_go_on = |own: &Own| own.has_given_up && own.waits() && !own.would_be_in_doubt();
+        while let Some(index) = self.own.iter().position(may_go_on) {
+            (self.own[index].has_given_up, self.own[index].taken_since) = (false, None);
+            // The answers of the witnesses make the robot claim the task again.
+            self.ask_anew();
         }
     }
 

@@ -67,6 +67,10 @@ impl Work {
         self.commitments.clear(task, cx)
     }
 
+    pub(in super::super) fn try_again(&mut self) {
+        self.commitments.try_again();
+    }
+
     fn resume(&mut self, service: &Service, cx: &mut Context<'_>) {
         if self.charging.is_on() || self.tasks.iter().any(Held::has_begun) {
             return;

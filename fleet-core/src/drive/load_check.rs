@@ -1,0 +1,44 @@
+//! Compares the load that a body tells with what its robot knows.
+
+use core::time::Duration;
+
+use crate::condition::LoadMismatch;
+use crate::time::Time;
+
+/// A sensor may lag behind the work for so long.
+const LAG: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Default)]
+pub(super) struct LoadCheck {
+    /// The difference, and since when it holds.
+    found: Option<(LoadMismatch, Time)>,
+}
+
+impl LoadCheck {
+    /// The body has `told` this load. The robot `surely` carries one, or `perhaps`.
+    pub(super) fn compare(&mut self, now: Time, told: Option<f64>, (surely, perhaps): (bool, bool)) {
+        let mismatch = match told {
+            Some(told) if told <= 0.0 && surely => Some(LoadMismatch::Vanished),
+            Some(told) if told > 0.0 && !perhaps => Some(LoadMismatch::Unexplained),
+            Some(_) => None,
+            // Only a reading ends the doubt, or a person who clears the load.
+            None => self
+                .found
+                .map(|(found, _)| found)
+                .filter(|found| surely && *found == LoadMismatch::Vanished),
+        };
+        let known = self.found.filter(|(found, _)| Some(*found) == mismatch);
+        self.found = known.or(mismatch.map(|mismatch| (mismatch, now)));
+    }
+
+    /// Whether the two differ at this moment. No work may begin then.
+    pub(super) const fn differs(&self) -> bool {
+        self.found.is_some()
+    }
+
+    /// The difference, if it has lasted.
+    pub(super) fn mismatch(&self, now: Time) -> Option<LoadMismatch> {
+        let (mismatch, since) = self.found?;
+        (now.since(since) >= LAG).then_some(mismatch)
+    }
+}

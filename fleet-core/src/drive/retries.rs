@@ -1,0 +1,96 @@
+//! Drives that could not go on: when to try again, what to tell the fleet, and when to give up.
+
+use alloc::string::String;
+use core::time::Duration;
+
+use crate::limits::shortened_to;
+use crate::movement::Obstruction;
+use crate::place::Point;
+use crate::time::Time;
+
+/// The pause before the next try. It doubles with each try that ends at the same place.
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
+const LONGEST_PAUSE: Duration = Duration::from_secs(10);
+/// Within this many metres of where it was stopped, a body is still there.
+const THERE: f64 = 1.0;
+/// People are told of a body that is stopped again and again for so long. So long a drive without a stop ends that count.
+const LASTS: Duration = Duration::from_secs(30);
+/// After so long, a robot that may give up does.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+#[derive(Debug, Default)]
+pub(super) struct Retries {
+    /// Counts the drives that could not go on.
+    count: u32,
+    trip: Option<Trip>,
+}
+
+/// A trip on which the body was stopped.
+#[derive(Debug)]
+struct Trip {
+    /// The count at its first stop.
+    first: u32,
+    goal: Option<Point>,
+    at: Point,
+    words: String,
+    pause: Duration,
+    /// When the present series of stops began, and when its latest was.
+    since: Time,
+    latest: Time,
+}
+
+impl Retries {
+    /// The body has stopped `at` a point on its way to `goal`. Returns when to try again.
+    pub(super) fn note(&mut self, now: Time, at: Point, goal: Option<Point>, words: &str) -> Time {
+        self.count = self.count.wrapping_add(1);
+        let before = self.trip.take();
+        let here = before.as_ref().filter(|trip| trip.at.distance(at) <= THERE);
+        let pause = here.map_or(FIRST_PAUSE, |trip| {
+            (trip.pause * 2).clamp(FIRST_PAUSE, LONGEST_PAUSE)
+        });
+        let series = here.or(before.as_ref().filter(|trip| now.since(trip.latest) < LASTS));
+        self.trip = Some(Trip {
+            first: before.as_ref().map_or(self.count, |trip| trip.first),
+            goal,
+            at,
+            words: shortened_to(words.into(), Obstruction::WORDS),
+            pause,
+            since: series.map_or(now, |trip| trip.since),
+            latest: now,
+        });
+        now + pause
+    }
+
+    pub(super) fn has_lost_patience(&self, now: Time) -> bool {
+        self.trip
+            .as_ref()
+            .is_some_and(|trip| now.since(trip.since) >= PATIENCE)
+    }
+
+    /// A person has told the robot to try again.
+    pub(super) const fn begin_anew(&mut self, now: Time) {
+        if let Some(trip) = &mut self.trip {
+            (trip.pause, trip.since) = (Duration::ZERO, now);
+        }
+    }
+
+    /// The body has arrived, or has another goal.
+    pub(super) fn end_trip(&mut self) {
+        self.trip = None;
+    }
+
+    /// What the fleet should know, with the body `here`.
+    pub(super) fn news(&self, now: Time, here: Option<Point>) -> Option<Obstruction> {
+        let trip = self.trip.as_ref()?;
+        // A robot without a goal only made way, and arrives nowhere.
+        (trip.goal.is_some() || now.since(trip.latest) < LASTS).then(|| Obstruction {
+            numbers: [trip.first, self.count],
+            at: trip.at,
+            towards: None,
+            goal: trip.goal,
+            words: trip.words.clone(),
+            is_there: here.is_some_and(|here| here.distance(trip.at) <= THERE),
+            has_lasted: now.since(trip.since) >= LASTS,
+        })
+    }
+}

@@ -1,0 +1,182 @@
+//! The spots at which bodies could not drive on. The planner avoids them. They grant nothing, so they may expire.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::ways::fewest_lanes;
+use crate::ids::RobotId;
+use crate::movement::message::Obstruction;
+use crate::movement::roadmap::{Floor, Line, Roadmap, is_on};
+use crate::movement::rules::Rules;
+use crate::movement::table::Base;
+use crate::place::Point;
+use crate::sorted::Sort;
+use crate::time::Time;
+
+/// A spot is avoided for so long after its robot has last been on its way around it.
+const AVOIDED: Duration = Duration::from_secs(60);
+/// For so long, only its own robot makes the leader forget a spot. So that robot gets away from it.
+const KEPT: Duration = Duration::from_secs(10);
+const MOST: usize = 64;
+/// The leader takes an obstacle for a robot that touches the body. A line may pass it by this share of the distance between
+/// the two: a pose is not exact, and the lanes at the body's own vertex must stay open.
+const CLEARANCE: f64 = 0.8;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Spots {
+    /// The oldest first.
+    spots: Vec<Spot>,
+    /// The lanes that lead into any of them, in order.
+    lanes: Vec<u32>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Spot {
+    centre: Point,
+    robot: RobotId,
+    /// That of the robot's obstruction.
+    number: u32,
+    found: Time,
+    renewed: Time,
+    lanes: Vec<u32>,
+}
+
+impl Spots {
+    pub(super) fn lanes(&self) -> &[u32] {
+        &self.lanes
+    }
+
+    /// Adds the spot before a body that has stopped.
+    pub(super) fn add(&mut self, robot: RobotId, found: &Obstruction, roadmap: &Roadmap, now: Time) {
+        let Some(towards) = found.towards.filter(|towards| *towards != found.at) else {
+            return;
+        };
+        let (at, share) = (found.at, 2.0 * roadmap.radius() / found.at.distance(towards));
+        let mix = |from: f64, to: f64| from + (to - from) * share;
+        let centre = Point::new(mix(at.x(), towards.x()), mix(at.y(), towards.y()));
+        let is_barred = |lane: &u32| {
+            let mut lines = roadmap.lines(Floor::Lane(*lane));
+            lines.any(|line| leads_into(line, centre, roadmap))
+        };
+        if self.spots.len() == MOST {
+            self.spots.remove(0);
+        }
+        self.spots.push(Spot {
+            centre,
+            robot,
+            number: found.numbers[1],
+            found: now,
+            renewed: now,
+            lanes: (0..roadmap.lane_count() as u32).filter(is_barred).collect(),
+        });
+        self.list_lanes();
+    }
+
+    /// Keeps the spots of the trip on which `robot` still is. Otherwise a long way around would lead it back.
+    pub(super) fn renew(&mut self, robot: RobotId, found: &Obstruction, now: Time) {
+        let [first, last] = found.numbers;
+        let is_of_trip = |spot: &&mut Spot| spot.robot == robot && (first..=last).contains(&spot.number);
+        for spot in self.spots.iter_mut().filter(is_of_trip) {
+            spot.renewed = now;
+        }
+    }
+
+    pub(super) fn expire(&mut self, now: Time) {
+        self.forget(|spot| now.since(spot.renewed) > AVOIDED);
+    }
+
+    /// If only spots keep `robot` from its goal, forgets those on its way, so that it tries again. No way leads over the
+    /// `closed` lanes, which are in order.
+    pub(super) fn let_through(
+        &mut self,
+        robot: RobotId,
+        trip: [u32; 2],
+        closed: &[u32],
+        roadmap: &Roadmap,
+        now: Time,
+    ) {
+        if self.has_way_around(trip, closed, roadmap) {
+            return;
+        }
+        let Some(way) = fewest_lanes(roadmap, trip, |lane| closed.binary_search(&lane).is_err()) else {
+            return;
+        };
+        self.forget(|spot| {
+            let may_go = spot.robot == robot || now.since(spot.found) > KEPT;
+            may_go && way.iter().any(|lane| spot.lanes.contains(lane))
+        });
+    }
+
+    /// Turns a robot back that stands `here` on a lane with a spot ahead, if a way to its `goal` leads around.
+    ///
+    /// The opposite lane must have the same conflicts. Then the robot holds the same floor as before.
+    pub(super) fn turn_back(
+        &self,
+        base: &mut Base,
+        here: Point,
+        goal: Option<u32>,
+        closed: &[u32],
+        rules: &Rules,
+    ) {
+        let roadmap = &rules.roadmap;
+        let &[lane] = &base.lanes[..] else { return };
+        let meets_spot = |lane: u32| {
+            let mut lines = roadmap.lines(Floor::Lane(lane));
+            let under = lines.find(|line| is_on(here, *line, rules.tolerance));
+            let mut ahead = under.map(|[_, end]| [here, end]).into_iter().chain(lines);
+            ahead.any(|line| {
+                self.spots
+                    .iter()
+                    .any(|spot| leads_into(line, spot.centre, roadmap))
+            })
+        };
+        let own = roadmap.lane(lane);
+        let is_opposite = |back: &u32| {
+            let conflicts = |lane: u32| {
+                let mut all = Vec::from_iter(roadmap.blocked_by(Floor::Lane(lane)));
+                all.order();
+                all
+            };
+            roadmap.lane(*back).to == own.from
+                && rules.is_under(Floor::Lane(*back), here)
+                && conflicts(*back) == conflicts(lane)
+        };
+        if !own.by_lift
+            && meets_spot(lane)
+            && let Some(back) = roadmap.lanes_from(own.to).iter().copied().find(is_opposite)
+            && !meets_spot(back)
+            && goal.is_none_or(|goal| self.has_way_around([own.from, goal], closed, roadmap))
+        {
+            base.put_on(back, roadmap);
+        }
+    }
+
+    fn has_way_around(&self, trip: [u32; 2], closed: &[u32], roadmap: &Roadmap) -> bool {
+        let is_open = |lane: u32| {
+            [closed, &self.lanes]
+                .iter()
+                .all(|list| list.binary_search(&lane).is_err())
+        };
+        fewest_lanes(roadmap, trip, is_open).is_some()
+    }
+
+    fn forget(&mut self, is_meant: impl Fn(&Spot) -> bool) {
+        let before = self.spots.len();
+        self.spots.retain(|spot| !is_meant(spot));
+        if self.spots.len() < before {
+            self.list_lanes();
+        }
+    }
+
+    fn list_lanes(&mut self) {
+        self.lanes = self.spots.iter().flat_map(|spot| &spot.lanes).copied().collect();
+        self.lanes.order();
+        self.lanes.dedup();
+    }
+}
+
+/// Whether a robot on `line` comes nearer to an obstacle at `centre`, and too near.
+fn leads_into([from, to]: Line, centre: Point, roadmap: &Roadmap) -> bool {
+    let along = (to.x() - from.x()) * (centre.x() - from.x()) + (to.y() - from.y()) * (centre.y() - from.y());
+    along > 0.0 && is_on(centre, [from, to], CLEARANCE * 2.0 * roadmap.radius())
+}

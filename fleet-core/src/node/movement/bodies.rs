@@ -1,0 +1,112 @@
+//! News about bodies: a robot repeats what is unusual about its own, and each witness keeps the latest of each robot.
+
+use crate::condition::{Blockage, BlockedDrive, Condition};
+use crate::config::Config;
+use crate::context::Context;
+use crate::ids::{NodeId, RobotId};
+use crate::limits::shortened_to;
+use crate::movement::{BodyNews, Message, Obstruction};
+use crate::place::Place;
+use crate::sorted::SortedMap;
+use crate::time::Time;
+
+/// At a robot.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct OwnBody {
+    news: BodyNews,
+    /// When the robot sends the news next. `None` while nothing is unusual.
+    next: Option<Time>,
+}
+
+/// At a witness.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Bodies(SortedMap<RobotId, Heard>);
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Heard {
+    at: Time,
+    stamp: (u32, Time),
+    news: BodyNews,
+}
+
+impl OwnBody {
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        self.next
+    }
+
+    pub(super) const fn news(&self) -> &BodyNews {
+        &self.news
+    }
+
+    /// Returns whether the news is new.
+    pub(super) fn set(&mut self, news: BodyNews, now: Time) -> bool {
+        let is_new = news != self.news;
+        if is_new {
+            (self.news, self.next) = (news, Some(now));
+        }
+        is_new
+    }
+
+    /// Sends the news to these `witnesses`, if that is due.
+    pub(super) fn send(&mut self, boot: u32, witnesses: impl Iterator<Item = NodeId>, cx: &mut Context<'_>) {
+        let now = cx.now.time;
+        if self.next.is_none_or(|next| now < next) {
+            return;
+        }
+        self.next = (self.news != BodyNews::default()).then(|| now + cx.config.heartbeat);
+        let message = Message::Body(boot, now, self.news.clone());
+        witnesses.for_each(|witness| message.send(witness, cx));
+    }
+}
+
+impl Bodies {
+    /// Keeps `news`, and returns it unless it is late or not valid.
+    pub(super) fn hear(
+        &mut self,
+        robot: RobotId,
+        stamp: (u32, Time),
+        mut news: BodyNews,
+        cx: &Context<'_>,
+    ) -> Option<&BodyNews> {
+        let (now, config) = (cx.now.time, cx.config);
+        if let Some(found) = &mut news.obstruction {
+            let mut points = [Some(found.at), found.towards, found.goal].into_iter().flatten();
+            points
+                .try_for_each(|point| Place::Point(point).check().map(drop))
+                .ok()?;
+            // The words reach terminals and logs.
+            found.words = shortened_to(found.words.replace(char::is_control, " "), Obstruction::WORDS);
+        }
+        if self.0.len() >= config.limits.robots {
+            self.0.retain(|_, heard| heard.is_fresh(now, config));
+        }
+        let is_taken = match self.0.get(&robot) {
+            Some(known) => known.stamp <= stamp || !known.is_fresh(now, config),
+            None => self.0.len() < config.limits.robots,
+        };
+        is_taken.then(|| self.0.insert(robot, Heard { at: now, stamp, news }))?;
+        Some(&self.0[&robot].news)
+    }
+
+    /// The condition of `robot` if its body stands before an obstacle.
+    pub(super) fn obstacle(&self, robot: RobotId, now: Time, config: &Config) -> Option<Condition> {
+        let found = self.of(robot, now, config)?.obstruction.as_ref();
+        let found = found.filter(|found| found.is_there)?;
+        let (at, words) = (found.at, found.words.clone());
+        Some(match found.has_lasted {
+            true => Condition::Blocked(Blockage::Obstacle(BlockedDrive { at, words })),
+            false => Condition::Obstructed(BlockedDrive { at, words }),
+        })
+    }
+
+    pub(super) fn of(&self, robot: RobotId, now: Time, config: &Config) -> Option<&BodyNews> {
+        let heard = self.0.get(&robot).filter(|heard| heard.is_fresh(now, config))?;
+        Some(&heard.news)
+    }
+}
+
+impl Heard {
+    fn is_fresh(&self, now: Time, config: &Config) -> bool {
+        now.since(self.at) <= config.suspicion
+    }
+}
