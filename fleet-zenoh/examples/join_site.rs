@@ -19,6 +19,10 @@ impl Body for Cart {
 
     fn halt(&mut self) {} // a real robot brakes here
 
+    fn stops_by_itself(&self) -> bool {
+        false // say `true` only if the motors stop when this program dies: see `renew`
+    }
+
     fn look(&mut self, _now: Time) -> Progress {
         Progress::Finished // a real robot is `Busy` until it has done the latest command
     }

@@ -54,6 +54,10 @@ pub(super) struct Action {
     wanted: Option<Vec<u8>>,
     /// The goal that the server may have.
     sent: Option<Sent>,
+    /// Whether the wanted goal is a later one than that, and is to replace it without a cancellation.
+    is_ahead: bool,
+    /// The goal that `sent` replaces, until the server has accepted that.
+    replaced: Option<Sent>,
     /// The last sign of life from the server, or the start of the wanted goal.
     heard: Instant,
     progress: Progress,
@@ -98,6 +102,8 @@ impl Action {
             patience,
             wanted: None,
             sent: None,
+            is_ahead: false,
+            replaced: None,
             heard: Instant::now(),
             progress: Progress::Idle,
             is_proven: false,
@@ -113,6 +119,13 @@ impl Action {
     pub(super) fn start(&mut self, request: &impl Cdr, now: Instant) {
         self.give_up(Progress::Busy);
         (self.wanted, self.heard) = (Some(cdr::encode(request)), now);
+        self.poll(now);
+    }
+
+    /// Sends a goal that the server takes in place of the running one, as Nav2 does.
+    pub(super) fn replace(&mut self, request: &impl Cdr, now: Instant) {
+        self.is_ahead = self.sent.as_ref().is_some_and(|sent| sent.cancel.is_none());
+        (self.wanted, self.progress) = (Some(cdr::encode(request)), Progress::Busy);
         self.poll(now);
     }
 
@@ -180,12 +193,20 @@ impl Action {
                 }
             }
         }
+        if self.sent.as_ref().is_some_and(|sent| sent.accepted) {
+            // One at a time, so that two goals cannot overtake each other.
+            self.replaced = self.sent.take_if(|_| self.is_ahead);
+        }
         let is_silent = now.duration_since(self.heard) > self.patience;
         if is_silent && self.wanted.is_some() {
             self.give_up(Progress::NoServer);
         }
         if self.sent.is_none() {
             self.sent = self.wanted.clone().map(|request| self.send(request, now));
+            self.is_ahead = false;
+            if self.sent.is_none() {
+                self.cancel_replaced();
+            }
         }
         match &self.progress {
             Progress::Idle if self.sent.is_some() && !is_silent => Progress::Busy,
@@ -194,7 +215,7 @@ impl Action {
     }
 
     fn give_up(&mut self, progress: Progress) {
-        (self.wanted, self.progress) = (None, progress);
+        (self.wanted, self.progress, self.is_ahead) = (None, progress, false);
         if let Some(sent) = &mut self.sent {
             sent.cancel.get_or_insert_default();
         }
@@ -260,8 +281,20 @@ impl Action {
     fn finish(&mut self, sent: &Sent, end: Progress) {
         self.is_proven &= end != Progress::Forgotten;
         let sends_again = end == Progress::Forgotten && (self.kind == Kind::Drive || !sent.accepted);
-        if sent.cancel.is_none() && !sends_again {
+        // The end of a goal on the way says nothing of the wanted one, unless the robot has given up.
+        let is_passed = self.is_ahead && matches!(end, Progress::Ended(GoalState::Succeeded, _));
+        if self.replaced.is_some() {
+            // A server that replaces no goals still follows the former one. It gets the wanted one when that has ended.
+            self.cancel_replaced();
+        } else if sent.cancel.is_none() && !sends_again && !is_passed {
             (self.wanted, self.progress) = (None, end);
+        }
+    }
+
+    fn cancel_replaced(&mut self) {
+        (self.sent, self.is_ahead) = (self.replaced.take(), false);
+        if let Some(sent) = &mut self.sent {
+            sent.cancel.get_or_insert_default();
         }
     }
 

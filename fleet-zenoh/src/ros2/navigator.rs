@@ -55,6 +55,8 @@ struct State {
     left: Option<(Instant, f64)>,
     /// How the drive has ended. It stays so until the next command.
     end: Option<Drive>,
+    /// Whether that end is a failure that an obstacle can cause.
+    may_be_blocked: bool,
     readiness: Readiness,
 }
 
@@ -71,6 +73,7 @@ impl Navigator {
                 goal: None,
                 left: None,
                 end: None,
+                may_be_blocked: false,
                 readiness: Readiness::new(get_state),
             }),
         }
@@ -118,12 +121,30 @@ impl Navigator {
 
     /// Like [`drive`](Self::drive), with the heading at the goal: in radians, counter-clockwise from the x axis.
     pub fn drive_facing(&self, x: f64, y: f64, heading: f64, now: Instant) {
+        let (request, mut state) = (self.request(x, y, heading), self.lock());
+        state.action.start(&request, now);
+        state.begin(Some(request));
+    }
+
+    /// Like [`drive_facing`](Self::drive_facing), but the former goal is not cancelled. Nav2 takes the new one in its
+    /// place, and the robot need not stop. If the server refuses that, the former goal is cancelled after all.
+    pub fn replace_goal(&self, x: f64, y: f64, heading: f64, now: Instant) {
+        let (request, mut state) = (self.request(x, y, heading), self.lock());
+        state.action.replace(&request, now);
+        state.begin(Some(request));
+    }
+
+    /// Returns whether an obstacle may be why the drive has [failed](Drive::Failed): the robot has given it up, or has
+    /// stopped before its goal.
+    pub fn may_be_blocked(&self) -> bool {
+        self.lock().may_be_blocked
+    }
+
+    fn request(&self, x: f64, y: f64, heading: f64) -> SendGoal {
         let mut request = SendGoal::default();
         request.pose.header.frame_id.clone_from(&self.frame);
         request.pose.pose = Pose::on_floor(x, y, heading);
-        let mut state = self.lock();
-        state.action.start(&request, now);
-        state.begin(Some(request));
+        request
     }
 
     /// Cancels the goal. [`look`](Self::look) tells when the robot stands still.
@@ -156,6 +177,10 @@ impl Navigator {
         if let Some(end) = &state.end {
             return end.clone();
         }
+        state.may_be_blocked = matches!(
+            progress,
+            Progress::Ended(GoalState::Succeeded | GoalState::Aborted, _)
+        );
         let end = match progress {
             Progress::Idle => return Drive::Idle,
             Progress::Busy => return Drive::Busy,

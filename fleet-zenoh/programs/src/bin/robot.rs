@@ -166,7 +166,11 @@ fn run(args: &Args) -> Result<(), String> {
     let stop = args.service.stop_flag()?;
     match settings.robot.body.unwrap_or_default() {
         BodyKind::Simulated => {
-            let body = |now| Simulated::new(&robot, charging, now).with_map(map.clone());
+            let dynamics = settings.robot.dynamics()?;
+            let body = |now| {
+                let body = Simulated::new(&robot, charging, now).with_map(map.clone());
+                body.with_dynamics(dynamics, settings.config.stopping)
+            };
             robot::serve(&settings, &map, body, None, &stop)
         }
         BodyKind::Ros2 => robot::serve_ros2(&settings, &map, None, &stop),

@@ -9,7 +9,7 @@ use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Action, Load, Place, Point, Pose, Progress, Task, TaskId, Time, UtcTime};
 
-use super::{Body, Doing, PoseLog};
+use super::{Body, Doing, MapCheck, PoseLog};
 
 /// What the execution log is told of a body.
 pub(crate) enum Logged {
@@ -25,6 +25,7 @@ pub(crate) struct Adapter<B> {
     /// For the execution log, each with its moment.
     pub(crate) notices: Sender<(UtcTime, Logged)>,
     pub(crate) poses: Option<PoseLog>,
+    pub(crate) on_map: MapCheck,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
     /// The task for which the body picks up or puts down.
@@ -97,7 +98,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
                     self.in_doubt = Some((task, reason));
                     Progress::Busy
                 }
-                None => Progress::Failed(reason),
+                None => self.body.classify(reason),
             },
         }
     }
@@ -108,6 +109,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn battery(&self) -> Option<f64> {
         self.body.battery()
+    }
+
+    fn load(&self) -> Option<f64> {
+        self.body.load()
     }
 
     fn charge(&mut self, level: f64) {
@@ -153,7 +158,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     /// The loop gets the verdict of all checks, whatever their source, so that it acts in the same step.
     fn health(&mut self) -> Vec<Status> {
-        let is_unsafe = (self.is_unsafe)(self.body.health());
+        let is_unsafe = (self.is_unsafe)(self.on_map.readings(&mut self.body));
         let level = if is_unsafe { Level::Error } else { Level::Ok };
         vec![Status::new("safety", level, "")]
     }

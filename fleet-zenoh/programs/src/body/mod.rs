@@ -2,6 +2,7 @@
 //! in any language. A robot in Rust can have a [`Body`] of its own.
 
 mod adapter;
+mod map_check;
 mod poses;
 mod ros2;
 mod simulated;
@@ -14,9 +15,10 @@ use std::time::{Duration, Instant};
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::Status;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Point, Pose, Stop, Task, TaskId};
+use fleet_core::{Action, Place, Point, Pose, Progress, Stop, Task, TaskId};
 
 pub(crate) use adapter::{Adapter, Logged};
+pub(crate) use map_check::MapCheck;
 pub(crate) use poses::PoseLog;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
@@ -53,6 +55,15 @@ pub trait Body: Send {
     /// and the load counts as perhaps aboard until a person clears it.
     fn knows_outcome(&self) -> bool {
         true
+    }
+    /// Tells what kind of failure the command that has just [failed](Doing::Failed) for this `reason` is. Return
+    /// [`Progress::Blocked`] if something is in the way, and [`Progress::Impossible`] if no other try can succeed.
+    fn classify(&self, reason: String) -> Progress {
+        Progress::Failed(reason)
+    }
+    /// Returns how much the body carries. See [`fleet_core::Body::load`].
+    fn load(&self) -> Option<f64> {
+        None
     }
     /// Starts to charge up to the level `to`, from 0 to 1. The body is already at the charger.
     fn charge(&mut self, to: f64, now: Instant);

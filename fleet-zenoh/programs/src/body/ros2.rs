@@ -12,7 +12,7 @@ use std::{fmt, thread};
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Ability, Place, Point, Pose, Robot, Stop, Task};
+use fleet_core::{Ability, Place, Point, Pose, Progress, Robot, Stop, Task};
 use fleet_zenoh::ros2::{Drive, Navigator, Ros2Node, Work, Worker, message};
 use serde_json::json;
 use tracing::warn;
@@ -28,6 +28,8 @@ use speed::Speed;
 const STOPPING: Duration = Duration::from_secs(3);
 /// Time between two looks at the robot meanwhile.
 const LOOK: Duration = Duration::from_millis(20);
+/// A drive grows only along a line that passes within this many metres of where it began. Nav2 would cut a corner.
+const STRAIGHT: f64 = 0.1;
 
 /// Where a place of the fleet is in the robot's map.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -55,6 +57,9 @@ pub struct Ros2 {
     speed: Speed,
     places: Box<dyn Fn(Place) -> Option<Target> + Send>,
     act: Act,
+    replaces_goals: bool,
+    /// The straight line that the robot follows under traffic control, if its drive can grow.
+    line: Option<Line>,
     pose: Pose,
     /// What the navigator has for a pose before the robot tells one.
     assumed: Option<message::Pose>,
@@ -64,6 +69,23 @@ pub struct Ros2 {
     battery_timeout: Option<Duration>,
     has_warned: bool,
     _node: Ros2Node,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Line {
+    /// Where the robot stood.
+    start: Point,
+    end: Point,
+}
+
+impl Line {
+    /// Whether the line runs straight on to `to`.
+    fn leads_to(self, to: Point) -> bool {
+        let from = self.start;
+        let [dx, dy] = [to.x() - self.end.x(), to.y() - self.end.y()];
+        let [bx, by] = [self.end.x() - from.x(), self.end.y() - from.y()];
+        dx * bx + dy * by > 0.0 && (dx * by - dy * bx).abs() <= STRAIGHT * dx.hypot(dy)
+    }
 }
 
 #[derive(Debug)]
@@ -150,6 +172,8 @@ impl Ros2 {
             speed: Speed::new(node.publisher(&speed).map_err(wrong)?, every, robot.speed()),
             places: Box::new(|_| None),
             act: Act::Nothing,
+            replaces_goals: table.replaces_goals,
+            line: None,
             pose: robot.pose(),
             charge: None,
             battery_timeout: robot.battery().map(|_| battery_timeout),
@@ -207,11 +231,47 @@ impl Body for Ros2 {
         self.navigator.stop(now);
         self.stop_work(now);
         self.grants.drive(now);
+        self.line = None;
         self.act = match ((self.places)(to), to) {
             (Some(target), _) => Act::Leaving(target),
             (None, Place::Point(point)) => Act::Leaving(Target { point, heading: None }),
             (None, Place::Site(site)) => Act::Failed(format!("the robot has no map with the place {site}")),
         };
+    }
+
+    fn follow(&mut self, to: Point, now: Instant) {
+        self.drive(to.into(), now);
+        let start = self.pose.place.point().filter(|_| self.replaces_goals);
+        self.line = start.map(|start| Line { start, end: to });
+    }
+
+    fn extend(&mut self, to: Point, now: Instant) -> bool {
+        let Some(line) = self.line.filter(|line| line.leads_to(to)) else {
+            return false;
+        };
+        let target = (self.places)(to.into()).unwrap_or(Target {
+            point: to,
+            heading: None,
+        });
+        let along = (to.y() - line.end.y()).atan2(to.x() - line.end.x());
+        match self.act {
+            Act::Leaving(_) => self.act = Act::Leaving(target),
+            Act::Driving => {
+                let Target { point, heading } = target;
+                self.navigator
+                    .replace_goal(point.x(), point.y(), heading.unwrap_or(along), now);
+            }
+            _ => return false,
+        }
+        self.line = Some(Line { end: to, ..line });
+        true
+    }
+
+    fn classify(&self, reason: String) -> Progress {
+        match self.act {
+            Act::Driving if self.navigator.may_be_blocked() => Progress::Failed(reason),
+            _ => Progress::Impossible(reason),
+        }
     }
 
     fn enter(&mut self, grant: &Grant) {

@@ -1,7 +1,8 @@
 use std::time::{Duration, Instant};
 
 use fleet_core::settings::Parameters;
-use fleet_core::{Battery, Place, Point, Pose, Robot, Stop, Task};
+use fleet_core::travel::{Dynamics, Profile};
+use fleet_core::{Battery, Place, Point, Pose, Progress, Robot, Stop, Task};
 
 use super::way::Way;
 use super::{Body, Doing};
@@ -16,6 +17,12 @@ pub struct Simulated {
     speed: f64,
     /// The speed without a limit.
     top_speed: f64,
+    /// How it brakes and turns, and the time in which it stands after a halt. `None` for an ideal body.
+    dynamics: Option<(Dynamics, Duration)>,
+    /// The speed at this moment.
+    moves_at: f64,
+    /// The way on which it still brakes after a halt, and how hard. Its next command waits for that.
+    braking: Option<(Way, Dynamics)>,
     battery: Option<Battery>,
     /// From empty to full.
     charging_time: Duration,
@@ -47,6 +54,9 @@ impl Simulated {
             heading: robot.pose().heading(),
             speed: robot.speed(),
             top_speed: robot.speed(),
+            dynamics: None,
+            moves_at: 0.0,
+            braking: None,
             battery: robot.battery().copied(),
             charging_time: charging_time.max(Duration::from_secs(1)),
             doing: Act::Nothing,
@@ -66,8 +76,22 @@ impl Simulated {
         self
     }
 
+    /// Makes the body accelerate, brake and turn. After a halt it brakes so hard that it stands within `stopping`.
+    #[must_use]
+    pub const fn with_dynamics(mut self, dynamics: Dynamics, stopping: Duration) -> Self {
+        self.dynamics = Some((dynamics, stopping));
+        self
+    }
+
     fn act(&mut self, doing: Act, now: Instant) {
         self.look(now);
+        if let (Act::Driving, Some(way), Some((dynamics, stopping))) = (self.doing, &self.way, self.dynamics)
+            && self.moves_at > 0.0
+            && self.braking.is_none()
+        {
+            let (harder, metres) = dynamics.for_halt(self.moves_at, stopping.as_secs_f64());
+            self.braking = Some((way.beginning(self.place, metres), harder));
+        }
         (self.doing, self.follows) = (doing, false);
     }
 
@@ -77,18 +101,57 @@ impl Simulated {
         }
     }
 
+    /// Where it will stand when it has braked.
+    fn standpoint(&self) -> Place {
+        let mut place = self.place;
+        if let Some((way, _)) = &self.braking {
+            way.clone().advance(&mut place, f64::INFINITY);
+        }
+        place
+    }
+
+    fn profile(&self, way: &Way, dynamics: Dynamics) -> Profile {
+        dynamics.profile(self.speed, (self.moves_at, self.heading), way.legs(self.place))
+    }
+
+    /// Drives along `way` for `seconds`. Returns those that are left at its end, if the body has come there.
+    fn drive_along(&mut self, way: &mut Way, dynamics: Option<Dynamics>, seconds: f64) -> Option<f64> {
+        let (profile, ideal) = (
+            self.profile(way, dynamics.unwrap_or(Dynamics::IDEAL)),
+            self.speed * seconds,
+        );
+        let (metres, speed, heading) = profile.at(seconds);
+        let (metres, left) = match dynamics {
+            Some(_) => (metres, seconds - profile.seconds()),
+            None => (ideal, seconds - self.seconds_without_dynamics(way)),
+        };
+        let metres = way.advance(&mut self.place, if left >= 0.0 { f64::INFINITY } else { metres });
+        (self.moves_at, self.heading) = (speed, heading);
+        self.use_up(metres, 0.0);
+        (left >= 0.0).then_some(left)
+    }
+
+    fn seconds_without_dynamics(&self, way: &Way) -> f64 {
+        way.legs(self.place).map(|(metres, _)| metres).sum::<f64>() / self.speed
+    }
+
+    /// Returns the `seconds` that are left when the body has braked, if it has.
+    fn brake_for(&mut self, seconds: f64) -> Option<f64> {
+        let Some((mut way, dynamics)) = self.braking.take() else {
+            return Some(seconds);
+        };
+        let left = self.drive_along(&mut way, Some(dynamics), seconds);
+        self.braking = left.is_none().then_some((way, dynamics));
+        left
+    }
+
     fn drive_for(&mut self, seconds: f64) -> Doing {
-        let Some(way) = &mut self.way else {
+        let Some(mut way) = self.way.take() else {
             return Doing::Failed("there is no way there".into());
         };
-        let metres = way.advance(&mut self.place, self.speed * seconds);
-        let doing = if way.is_done() {
-            Doing::Finished
-        } else {
-            Doing::Busy
-        };
-        self.use_up(metres, 0.0);
-        doing
+        let left = self.drive_along(&mut way, self.dynamics.map(|(dynamics, _)| dynamics), seconds);
+        self.way = Some(way);
+        left.map_or(Doing::Busy, |_| Doing::Finished)
     }
 
     /// On a new map the body goes to its start, unless it has driven to a place that is still free.
@@ -104,6 +167,7 @@ impl Simulated {
             self.place = start.into();
         }
         *seen = map.0.hash();
+        (self.braking, self.moves_at) = (None, 0.0);
         if matches!(self.doing, Act::Driving) {
             self.way = None;
         }
@@ -114,12 +178,12 @@ impl Body for Simulated {
     fn drive(&mut self, to: Place, now: Instant) {
         self.act(Act::Driving, now);
         let map = self.map.as_ref().and_then(|(map, _)| map.get());
-        self.way = Way::find(map.as_ref(), self.place, to);
+        self.way = Way::find(map.as_ref(), self.standpoint(), to);
     }
 
     fn follow(&mut self, to: Point, now: Instant) {
         self.act(Act::Driving, now);
-        (self.way, self.follows) = (Way::find(None, self.place, to.into()), true);
+        (self.way, self.follows) = (Way::find(None, self.standpoint(), to.into()), true);
     }
 
     fn extend(&mut self, to: Point, now: Instant) -> bool {
@@ -157,16 +221,13 @@ impl Body for Simulated {
         let seconds = passed.as_secs_f64();
         self.use_up(0.0, seconds);
         let flat = self.battery.is_some_and(|battery| battery.level() <= 0.0);
+        let Some(seconds) = self.brake_for(seconds) else {
+            return Doing::Busy;
+        };
         let doing = match self.doing {
             Act::Nothing => Doing::Finished,
             Act::Driving | Act::Working(_) if flat => Doing::Failed("the battery is empty".into()),
-            Act::Driving => {
-                let (from, doing) = (self.place.point(), self.drive_for(seconds));
-                if let Some((from, to)) = from.zip(self.place.point()).filter(|(from, to)| from != to) {
-                    self.heading = (to.y() - from.y()).atan2(to.x() - from.x());
-                }
-                doing
-            }
+            Act::Driving => self.drive_for(seconds),
             Act::Working(left) if left > passed => {
                 self.doing = Act::Working(left - passed);
                 Doing::Busy
@@ -184,14 +245,23 @@ impl Body for Simulated {
             }
         };
         if doing != Doing::Busy {
-            self.doing = Act::Nothing;
+            (self.doing, self.moves_at) = (Act::Nothing, 0.0);
         }
         doing
     }
 
+    fn classify(&self, reason: String) -> Progress {
+        Progress::Impossible(reason)
+    }
+
     fn time_left(&self) -> Option<Duration> {
         match self.doing {
-            Act::Driving => Duration::try_from_secs_f64(self.way.as_ref()?.metres() / self.speed).ok(),
+            _ if self.braking.is_some() => None,
+            Act::Driving => Duration::try_from_secs_f64(match (self.way.as_ref()?, self.dynamics) {
+                (way, Some((dynamics, _))) => self.profile(way, dynamics).seconds(),
+                (way, None) => self.seconds_without_dynamics(way),
+            })
+            .ok(),
             Act::Working(left) => Some(left),
             Act::Nothing | Act::Charging(_) => None,
         }
@@ -300,6 +370,29 @@ mod tests {
             (body.look(at(20)), body.pose().place),
             (Doing::Finished, Place::at(2.0, 4.0))
         );
+    }
+
+    #[test]
+    fn a_body_with_dynamics_turns_before_it_sets_out_and_brakes_after_a_halt() {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs_f64(seconds);
+        let dynamics = Dynamics::new(1.0, std::f64::consts::FRAC_PI_2).unwrap();
+        let mut body = body(100.0, start).with_dynamics(dynamics, Duration::from_secs(1));
+        body.drive(Place::at(0.0, 20.0), start);
+        let mut look = |seconds, halts| {
+            let doing = body.look(at(seconds));
+            if halts {
+                body.halt(at(seconds));
+            }
+            (
+                doing,
+                (body.pose().place.point().unwrap().y() * 100.0).round() / 100.0,
+            )
+        };
+        assert_eq!(look(1.0, false), (Doing::Busy, 0.0));
+        assert_eq!(look(4.0, true), (Doing::Busy, 4.0));
+        assert_eq!(look(4.5, false), (Doing::Busy, 4.75));
+        assert_eq!(look(5.1, false), (Doing::Finished, 5.0));
     }
 
     #[test]

@@ -29,12 +29,33 @@ impl Way {
         end.is_some()
     }
 
-    pub(super) fn is_done(&self) -> bool {
-        self.0.is_empty()
+    /// The metres of each leg from `place` on, and its direction unless it is a ride.
+    pub(super) fn legs(&self, place: Place) -> impl Iterator<Item = (f64, Option<f64>)> + '_ {
+        let starts = [place.point()]
+            .into_iter()
+            .chain(self.0.iter().map(|(to, ..)| Some(*to)));
+        starts.zip(&self.0).map(|(from, (to, metres, by_lift))| {
+            let from = from.filter(|_| !by_lift);
+            (
+                *metres,
+                from.map(|from| (to.y() - from.y()).atan2(to.x() - from.x())),
+            )
+        })
     }
 
-    pub(super) fn metres(&self) -> f64 {
-        self.0.iter().map(|(_, metres, _)| metres).sum()
+    /// The first `metres` of the way from `place`.
+    pub(super) fn beginning(&self, mut place: Place, metres: f64) -> Self {
+        let mut rest = self.clone();
+        rest.advance(&mut place, metres);
+        let mut legs: VecDeque<_> = self.0.iter().copied().take(self.0.len() - rest.0.len()).collect();
+        let left = metres - legs.iter().map(|(_, metres, _)| metres).sum::<f64>();
+        let part = rest
+            .0
+            .front()
+            .zip(place.point())
+            .filter(|((.., by_lift), _)| !by_lift);
+        legs.extend(part.map(|(_, end)| (end, left, false)));
+        Way(legs)
     }
 
     /// Moves `place` along the way by up to `most` metres. Returns how far it went.

@@ -152,6 +152,11 @@ impl body::Body for VehicleBody {
         }
     }
 
+    /// The vehicle waits for obstacles by itself, and a refused order has been sent again already.
+    fn classify(&self, reason: String) -> Progress {
+        Progress::Impossible(reason)
+    }
+
     /// Each step begins with this call, so the messages are read here.
     fn health(&mut self) -> Vec<Status> {
         if let Some(reason) = self.go_on_with_survey() {

@@ -16,7 +16,7 @@ use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body, PoseLog, Ros2, Socket};
+use crate::body::{Adapter, Body, MapCheck, PoseLog, Ros2, Socket};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -148,6 +148,7 @@ fn take_part<B: Body>(
         body,
         notices,
         poses,
+        on_map: MapCheck::new(map.clone()),
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
         loading: None,
         in_doubt: None,

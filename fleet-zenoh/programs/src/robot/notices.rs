@@ -36,7 +36,7 @@ impl Notices {
     /// Warns when a fault has begun to keep the body. The node's events tell of the other causes.
     pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>, checks: &Checks) {
         let is_fault = |why: &Standstill| {
-            matches!(why, Standstill::Pose | Standstill::Safety)
+            matches!(why, Standstill::Pose | Standstill::Safety | Standstill::Load)
                 || (*why == Standstill::Node && robot.task().is_some())
         };
         let standstill = robot.standstill().filter(is_fault);
@@ -88,6 +88,13 @@ impl Notices {
                 }
                 Notice::CannotCharge(reason) => {
                     warn!("cannot charge: {reason}");
+                    continue;
+                }
+                Notice::Blocked(reason) => {
+                    warn!(
+                        "the body cannot drive on, and will try again: {}",
+                        reason.escape_debug()
+                    );
                     continue;
                 }
                 _ => continue,

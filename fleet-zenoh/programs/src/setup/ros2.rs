@@ -59,6 +59,8 @@ pub struct Ros2Table {
     pub patience: Option<f64>,
     /// How many metres from its goal the robot may stop.
     pub goal_tolerance: Option<f64>,
+    /// Whether the action server takes a new goal in place of a running one, as Nav2 does. Drives can then grow.
+    pub replaces_goals: bool,
 }
 
 /// The flags for ROS 2 that `orchestrator` and `robot` share.

@@ -117,7 +117,7 @@ impl<B: Body> Body for OnMap<B> {
             self.check_position();
         }
         if self.refused {
-            Progress::Failed("the place is not on the robot's level".into())
+            Progress::Impossible("the place is not on the robot's level".into())
         } else {
             progress
         }
@@ -169,5 +169,9 @@ impl<B: Body> Body for OnMap<B> {
 
     fn battery(&self) -> Option<f64> {
         self.body.battery()
+    }
+
+    fn load(&self) -> Option<f64> {
+        self.body.load()
     }
 }

@@ -3,15 +3,17 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use fleet_core::TaskId;
+use fleet_core::{Progress, TaskId};
 
-use super::protocol::{Act, Answer, Command, Control, End, Term, ToBody, shortened};
+use super::protocol::{Act, Answer, Command, Control, End, Goal, Term, ToBody, shortened};
 use crate::body::Doing;
 
 /// How often in a row a command may expire unrenewed before it counts as failed.
 const EXPIRIES: u32 = 10;
 /// For how many tasks the last work is remembered. A robot keeps fewer commitments.
 const REMEMBERED: usize = 64;
+/// The most points of one drive.
+const POINTS: usize = 1024;
 
 /// The stop of a task at which the body works.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,6 +41,8 @@ struct Open {
     misanswered: Option<(Instant, String)>,
     at: Option<WorkAt>,
     load_before: Option<f64>,
+    /// How many of the drive's further points the body has got.
+    extended: usize,
 }
 
 /// What has become of work that must not start again.
@@ -54,11 +58,15 @@ pub(super) struct Commands {
     queue: VecDeque<Act>,
     /// Where the work in the queue is.
     at: Option<WorkAt>,
+    /// The points after the first of the drive in the queue.
+    further: Vec<Goal>,
     open: Option<Open>,
     last_id: u64,
     expiries: u32,
     may_be_docked: bool,
     failure: Option<String>,
+    /// Whether the body has answered `failed` to a drive, and whether it has called that blocked.
+    failed_drive: Option<bool>,
     knows_outcome: bool,
     result: Option<String>,
     /// The loop starts halted work again, and the body's `done` can cross the halt. A load must not be picked twice.
@@ -79,8 +87,28 @@ impl Commands {
         let undocks = self.may_be_docked && acts.first().is_some_and(|act| *act != Act::Dock);
         self.queue = undocks.then_some(Act::Undock).into_iter().chain(acts).collect();
         (self.at, self.expiries, self.failure, self.result) = (at, 0, None, None);
+        (self.further, self.failed_drive) = (Vec::new(), None);
         self.open.as_mut()?.is_wanted = false;
         self.halt(now)
+    }
+
+    /// Appends a point to the drive in the queue. Returns whether there is one with room for it.
+    pub(super) fn extend(&mut self, to: Goal) -> bool {
+        let has_room = matches!(self.queue.back(), Some(Act::Drive(_))) && self.further.len() + 1 < POINTS;
+        self.further.extend(has_room.then_some(to));
+        has_room
+    }
+
+    /// Returns the line with the next point that the body's open drive lacks.
+    pub(super) fn next_extension(&mut self) -> Option<ToBody> {
+        let drives = matches!(self.queue.front(), Some(Act::Drive(_)));
+        let open = self
+            .open
+            .as_mut()
+            .filter(|open| drives && open.is_wanted && open.halted.is_none())?;
+        let (id, to) = (open.term.id, self.further.get(open.extended)?.clone());
+        open.extended += 1;
+        Some(ToBody::Control(Control::Extend { id, to }))
     }
 
     /// Returns the line that is due: the next command, more time for the open one, or its halt if it lacks a `permit`.
@@ -126,6 +154,7 @@ impl Commands {
             misanswered: None,
             at,
             load_before: load,
+            extended: 0,
         });
         Some(ToBody::Command(Command { act, term }))
     }
@@ -155,7 +184,12 @@ impl Commands {
                 self.may_be_docked &= self.queue.pop_front() != Some(Act::Undock);
                 (self.result, self.expiries) = (answer.result.clone(), 0);
             }
-            End::Failed => self.fail(why),
+            End::Failed => {
+                let is_drive = matches!(self.queue.front(), Some(Act::Drive(_)));
+                self.failed_drive = is_drive.then_some(answer.blocked == Some(true));
+                self.fail(why);
+            }
+            End::Stopped | End::Expired if open.extended > 0 => self.break_off(),
             End::Stopped | End::Expired if open.halted.is_some() => {}
             End::Stopped | End::Expired => {
                 self.expiries += 1;
@@ -195,15 +229,20 @@ impl Commands {
                 id: term.id,
                 is: End::Failed,
                 why,
+                blocked: None,
                 result: None,
                 load: None,
             });
+            self.failed_drive = None;
         }
         is_over
     }
 
     /// The connection is gone, and no answer will come.
     pub(super) fn disconnected(&mut self) {
+        if !self.further.is_empty() {
+            self.break_off();
+        }
         if let Some(Open {
             at: Some(stop),
             is_wanted,
@@ -236,17 +275,33 @@ impl Commands {
         }
     }
 
+    pub(super) const fn classify(&self, reason: String) -> Progress {
+        match self.failed_drive {
+            Some(true) => Progress::Blocked(reason),
+            Some(false) => Progress::Failed(reason),
+            None => Progress::Impossible(reason),
+        }
+    }
+
     /// The command that is open or next.
     pub(super) fn current(&self) -> Option<&Act> {
         self.queue.front()
     }
 
-    /// The open command, if it has this `id` and no later order has replaced it.
-    pub(super) fn wanted(&self, id: u64) -> Option<&Act> {
-        self.open
+    /// The points of the open drive, if it has this `id` and no later order has replaced it. The body may end it at any of
+    /// them: its answer can cross the later ones.
+    pub(super) fn goals(&self, id: u64) -> impl Iterator<Item = &Goal> {
+        let is_meant = self
+            .open
             .as_ref()
-            .filter(|open| open.is_wanted && open.term.id == id)?;
-        self.current()
+            .is_some_and(|open| open.is_wanted && open.term.id == id);
+        let first = match self.queue.front() {
+            Some(Act::Drive(goal)) if is_meant => Some(goal),
+            _ => None,
+        };
+        first
+            .into_iter()
+            .flat_map(|first| [first].into_iter().chain(&self.further))
     }
 
     /// Since when the body owes the answer to a halt.
@@ -260,6 +315,13 @@ impl Commands {
 
     pub(super) const fn take_result(&mut self) -> Option<String> {
         self.result.take()
+    }
+
+    /// Ends a drive of several points. To send it again would lead the body back to the first. The robot's loop gives it the
+    /// rest of its way, from where it stands.
+    fn break_off(&mut self) {
+        self.queue.clear();
+        self.further.clear();
     }
 
     fn halt(&mut self, now: Instant) -> Option<ToBody> {
@@ -308,6 +370,7 @@ mod tests {
             id,
             is,
             why,
+            blocked: None,
             result,
             load,
         }
@@ -427,6 +490,34 @@ mod tests {
             Some(ToBody::Control(Control::Halt { id: 1 }))
         );
         assert_eq!(commands.next(permit(6), None, now), None);
+    }
+
+    #[test]
+    fn a_drive_that_has_grown_is_never_sent_again() {
+        let goal = |x| Goal {
+            x,
+            y: 0.0,
+            heading: None,
+            site: None,
+        };
+        let ends: [fn(&mut Commands); 2] = [
+            |it| it.answered(&answer(1, End::Expired, None)),
+            Commands::disconnected,
+        ];
+        for end in ends {
+            let (mut commands, now) = (Commands::new(false), Instant::now());
+            commands.replace(vec![Act::Drive(goal(1.0))], None, now);
+            assert!(commands.extend(goal(2.0)));
+            assert_eq!(commands.next_extension(), None, "the body has no drive yet");
+            assert!(commands.next(permit(1), None, now).is_some());
+            let line = ToBody::Control(Control::Extend { id: 1, to: goal(2.0) });
+            assert_eq!([(); 2].map(|()| commands.next_extension()), [Some(line), None]);
+            end(&mut commands);
+            assert_eq!(
+                (commands.next(permit(2), None, now), commands.doing()),
+                (None, Doing::Finished)
+            );
+        }
     }
 
     #[test]

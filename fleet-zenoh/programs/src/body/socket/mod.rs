@@ -19,7 +19,7 @@ use fleet_core::drive::Notice;
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Load, Place, Point, Pose, Robot, Stop, Task, TaskId};
+use fleet_core::{Load, Place, Point, Pose, Progress, Robot, Stop, Task, TaskId};
 use fleet_site::protocol::to_json;
 use tracing::{info, warn};
 
@@ -31,7 +31,9 @@ use crate::{Wrong, names, out, say, tasks};
 use commands::{Commands, Permit, WorkAt};
 use frame::Origin;
 use listener::{Arrival, Connection, Heard, Listener};
-use protocol::{Act, Answer, BadLine, Control, End, Hello, State, ToBody, VERSION, Welcome, Work, shortened};
+use protocol::{
+    Act, Answer, BadLine, Control, End, Goal, Hello, State, ToBody, VERSION, Welcome, Work, shortened,
+};
 
 /// The default of `robot.silence`, in seconds.
 const SILENCE: f64 = 1.0;
@@ -259,11 +261,12 @@ impl Socket {
     /// A drive that ends far from its goal has failed, whatever the body says: the work would be done at the wrong place.
     fn checked(&self, mut answer: Answer) -> Answer {
         let pose = self.link.as_ref().and_then(|link| link.state.as_ref()?.pose);
-        if let (End::Done, Some(Act::Drive { x, y, .. }), Some(pose)) =
-            (answer.is, self.commands.wanted(answer.id), pose)
-        {
-            let off = (pose[0] - x).hypot(pose[1] - y);
-            if off > self.tolerance {
+        if let (End::Done, Some([x, y, _])) = (answer.is, pose) {
+            let offs = self
+                .commands
+                .goals(answer.id)
+                .map(|goal| (x - goal.x).hypot(y - goal.y));
+            if let Some(off) = offs.reduce(f64::min).filter(|off| *off > self.tolerance) {
                 answer.is = End::Failed;
                 answer.why = Some(format!(
                     "the body has ended its drive {off:.2} m from the goal: see robot.goal_tolerance"
@@ -273,7 +276,7 @@ impl Socket {
         answer
     }
 
-    fn drive_to(&self, to: Place) -> Option<Act> {
+    fn goal(&self, to: Place) -> Option<Goal> {
         let with_start = self.map.0.with_start();
         let point = with_start
             .as_ref()
@@ -285,7 +288,7 @@ impl Socket {
                 false => Some(map.locate(map.point(map.locate(*start).level, point).ok()?)),
             });
         let [x, y] = self.origin.to_body(point);
-        Some(Act::Drive {
+        Some(Goal {
             x,
             y,
             heading: location
@@ -311,6 +314,9 @@ impl Socket {
             .commands
             .next(permit, self.state().and_then(|state| state.load), now);
         self.send(line);
+        while let Some(line) = self.commands.next_extension() {
+            self.send(Some(line));
+        }
     }
 
     fn permit_for(&self, left: Duration) -> Option<Permit> {
@@ -350,7 +356,7 @@ fn status(reading: protocol::Reading) -> Option<Status> {
 impl Body for Socket {
     fn drive(&mut self, to: Place, now: Instant) {
         let grant = self.grant.take();
-        let Some(drive) = self.drive_to(to) else {
+        let Some(drive) = self.goal(to).map(Act::Drive) else {
             self.halt(now);
             return self
                 .commands
@@ -364,6 +370,25 @@ impl Body for Socket {
             })
         });
         self.order(enter.chain([drive]).collect(), None, now);
+    }
+
+    fn extend(&mut self, to: Point, now: Instant) -> bool {
+        let goal = self
+            .goal(to.into())
+            .filter(|_| self.hello.is_some_and(|hello| hello.extends));
+        let is_extended = goal.is_some_and(|goal| self.commands.extend(goal));
+        if is_extended {
+            self.go_on(now);
+        }
+        is_extended
+    }
+
+    fn classify(&self, reason: String) -> Progress {
+        self.commands.classify(reason)
+    }
+
+    fn load(&self) -> Option<f64> {
+        self.state()?.load
     }
 
     fn enter(&mut self, grant: &Grant) {

@@ -40,6 +40,9 @@ pub(super) struct Hello {
     /// Whether the body can change levels. Its coordinates are then those of the fleet's plane.
     #[serde(default)]
     pub(super) rides_lifts: bool,
+    /// Whether the body takes `extend`, so that its drives can grow.
+    #[serde(default)]
+    pub(super) extends: bool,
 }
 
 /// The whole state of the body, ten times a second and before each answer.
@@ -87,6 +90,8 @@ pub(super) struct Answer {
     pub(super) is: End,
     /// Why the command has failed.
     pub(super) why: Option<String>,
+    /// Whether a drive has failed because something is in its way.
+    pub(super) blocked: Option<bool>,
     /// What the work has found, such as a reading.
     pub(super) result: Option<String>,
     /// As in a state line, at this moment.
@@ -153,16 +158,7 @@ pub(super) struct Term {
 #[serde(tag = "do", rename_all = "lowercase")]
 pub(super) enum Act {
     /// Drive to this place.
-    Drive {
-        x: f64,
-        y: f64,
-        /// How to stand there, if the map tells.
-        #[serde(skip_serializing_if = "Option::is_none")]
-        heading: Option<f64>,
-        /// The name of the place, if it has one.
-        #[serde(skip_serializing_if = "Option::is_none")]
-        site: Option<String>,
-    },
+    Drive(Goal),
     /// Do the work at a stop.
     Work(Work),
     /// Get this door or lift ready for the next drive.
@@ -173,6 +169,19 @@ pub(super) enum Act {
     Charge { to: f64 },
     /// Leave the charger, if the body is docked.
     Undock,
+}
+
+/// A point of a drive.
+#[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
+pub(super) struct Goal {
+    pub(super) x: f64,
+    pub(super) y: f64,
+    /// How to stand there, if the map tells.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) heading: Option<f64>,
+    /// The name of the place, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) site: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
@@ -203,6 +212,12 @@ pub(super) struct Work {
 pub(super) enum Control {
     /// The command is valid until this later time, unless it has expired.
     Continue(Term),
+    /// Drive on to this point, in a straight line from the last one of this drive.
+    Extend {
+        id: u64,
+        #[serde(flatten)]
+        to: Goal,
+    },
     /// End this command.
     Halt { id: u64 },
     /// Use these settings of the fleet from now on.

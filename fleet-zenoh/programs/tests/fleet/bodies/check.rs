@@ -33,7 +33,7 @@ fn failures(body: &Command) -> Vec<String> {
     check.envs(body.get_envs().filter_map(|(name, value)| Some((name, value?))));
     let output = check.output().unwrap();
     let findings: Vec<Value> = out(&output).lines().map(|line| line.parse().unwrap()).collect();
-    assert_eq!(findings.len(), 10, "{}", err(&output));
+    assert_eq!(findings.len(), 12, "{}", err(&output));
     let failed = findings.iter().filter(|finding| finding["verdict"] == "failed");
     let failed: Vec<String> = failed
         .map(|finding| finding["check"].as_str().unwrap().to_owned())

@@ -1,8 +1,10 @@
 //! Bodies that are programs of their own: the carts in Python and C, and bodies that a test plays.
 
+mod blocked;
 mod check;
 mod faults;
 mod protocol;
+pub(crate) mod vehicle;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

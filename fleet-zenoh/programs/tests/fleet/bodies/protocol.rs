@@ -268,6 +268,8 @@ fn a_halt_that_crosses_a_pick_neither_repeats_nor_forgets_it() {
             None => {
                 until_said(&fleet, &["list"], "cart may carry the load");
                 // A person takes the load back, and the same robot starts afresh.
+                body.state["load"] = 0.into();
+                body.tell();
                 for order in [&["clear", "cart"][..], &["reopen", "WMS-2026-12-27-000001"]] {
                     assert!(fleet.ctl(order).status.success());
                 }
@@ -285,8 +287,60 @@ fn a_body_that_has_lost_its_load_delivers_nothing() {
     body.does("drive");
     body.does("work");
     body.state["load"] = 0.into();
+    let drive = body.gets("drive");
+    body.answer(&drive, "done");
+    until_said(&fleet, &["status"], "has lost its load");
+    until_said(&fleet, &["list"], "cart carries the load");
+    assert_eq!(body.lines.try_iter().find(|line| line["do"] == "work"), None);
+    // A person has found the load, and puts it back.
+    body.state["load"] = 1.into();
     body.does("drive");
-    until_said(&fleet, &["list"], "cart may carry the load");
+    assert_eq!(body.does("work")["action"], "drop");
+    until_done(&fleet);
+}
+
+#[test]
+fn a_body_with_a_load_that_no_task_explains_picks_nothing_until_it_is_empty() {
+    let (fleet, _socket, _robot, mut body) = site("body-loaded", "", true);
+    body.state["load"] = 1.into();
+    body.tell();
+    until_said(&fleet, &["status"], "carries a load that no task explains");
+    submit(&fleet, &delivery());
+    until_said(&fleet, &["list"], "open");
+    assert_eq!(body.lines.try_iter().find(|line| line["id"].is_u64()), None);
+    body.state["load"] = 0.into();
+    body.does("drive");
+    assert_eq!(body.gets("work")["action"], "pick");
+}
+
+#[test]
+fn one_order_lets_a_robot_try_its_failed_work_again() {
+    let (fleet, _socket, _robot, mut body) = site("body-again", "", true);
+    submit(&fleet, &delivery());
+    for word in ["drive", "work", "drive"] {
+        body.does(word);
+    }
+    let work = body.gets("work");
+    body.answer(&work, "failed");
+    until_said(&fleet, &["list"], "it waits for this robot");
+    assert!(fleet.ctl(&["resume", "--robot", "cart"]).status.success());
+    body.does("drive");
+    assert_eq!(body.does("work")["action"], "drop");
+    until_done(&fleet);
+}
+
+#[test]
+fn a_pose_outside_the_map_is_an_error_of_health() {
+    let map = crate::traffic::hall::rooms(&crate::processes::folder("body-outside-map"));
+    let (fleet, _socket, _robot, mut body) = site("body-outside", &format!("map = {map:?}\n"), true);
+    for (x, is_outside) in [(1.5, false), (90.0, true), (1.5, false)] {
+        body.state["pose"] = json!([x, 1.5, 0]);
+        until("the health follows the pose", || {
+            body.tell();
+            let said = out(&fleet.ctl(&["health"]));
+            (fleet.alive() == 1 && said.contains("no free floor at (90.0, 1.5)") == is_outside).then_some(())
+        });
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The programs with ROS 2 at the other end.
 
+mod blocked;
 mod commitments;
 mod rclpy;
 mod readiness;

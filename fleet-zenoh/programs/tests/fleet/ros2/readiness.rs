@@ -111,14 +111,15 @@ fn a_robot_that_stops_short_of_its_goal_has_not_arrived() {
         });
         server.feed_back(&goal, x, 0.0);
         server.end(&goal, SUCCEEDED, "");
+        if x == 4.25 {
+            super::wait_for_reason(
+                &site.fleet,
+                "the robot has stopped 0.75 m from its goal, and may be 0.5 m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small",
+            );
+        }
     }
     wait_for_phase(&site.fleet, "t", "done");
-    assert_eq!(
-        logged(&site.fleet, "failed", "why"),
-        [
-            "the robot has stopped 0.75 m from its goal, and may be 0.5 m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small"
-        ]
-    );
+    assert_eq!(logged(&site.fleet, "failed", "why"), NONE);
 }
 
 #[test]

@@ -80,7 +80,8 @@ fn ten_tasks_end_once_despite_a_refusal_an_abort_a_cancellation_and_a_dead_serve
     );
     assert_eq!(
         logged(fleet, "failed", "why"),
-        ["the robot gave up the drive: a wall"]
+        [""; 0],
+        "the aborted drive is only tried again"
     );
 }
 

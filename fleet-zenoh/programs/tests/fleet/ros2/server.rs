@@ -103,7 +103,33 @@ impl Server {
     /// Answers the next goal, and returns its request.
     #[track_caller]
     pub(super) fn next(&self, accepts: bool) -> Vec<u8> {
-        let query = self.goals.recv_timeout(LONG).expect("a goal");
+        self.answer(self.goals.recv_timeout(LONG).expect("a goal"), accepts)
+    }
+
+    /// Accepts a goal that has come, and returns its request.
+    pub(super) fn accept_waiting(&self) -> Option<Vec<u8>> {
+        Some(self.answer(self.goals.try_recv().ok()?, true))
+    }
+
+    /// Answers the cancellations that have come. Returns whether one was for the `running` goal.
+    pub(super) fn cancels_waiting(&self, running: Option<&[u8]>) -> bool {
+        let answer = |query: &Query| match running.filter(|goal| id(query) == goal[4..20]) {
+            Some(goal) => {
+                reply(
+                    query,
+                    &[&[0, 0, 0, 0, 1, 0, 0, 0], &goal[4..20], &[0; 8]].concat(),
+                );
+                true
+            }
+            None => {
+                reply(query, &[3, 0, 0, 0, 0, 0, 0, 0]);
+                false
+            }
+        };
+        self.cancels.try_iter().filter(answer).count() > 0
+    }
+
+    fn answer(&self, query: Query, accepts: bool) -> Vec<u8> {
         if accepts {
             assert!(
                 self.results

@@ -1,6 +1,7 @@
 //! `robot check-body`: plays `robot` to a body, and says which rules of the protocol the body breaks.
 
 mod rig;
+mod seen;
 mod trials;
 
 use std::ffi::OsString;
@@ -17,7 +18,7 @@ use serde_json::Value;
 
 use crate::out::{self, outln};
 use rig::Rig;
-use trials::TRIALS;
+use trials::{GROWING, TRIALS};
 
 /// How long the body's program gets to end by itself.
 const ENDING: Duration = Duration::from_secs(3);
@@ -166,6 +167,10 @@ fn check(args: &Args, socket: &Path) -> Result<usize, String> {
             None if trial.needs_watchdog && !rig.stops_itself() => (
                 Verdict::Skipped,
                 "the body has said that it cannot stop by itself".to_owned(),
+            ),
+            None if trial.name == GROWING && !rig.extends() => (
+                Verdict::Skipped,
+                "the body has not said `extends`: under traffic control it stops after each drive".to_owned(),
             ),
             None => {
                 let tried = (trial.run)(&mut rig);

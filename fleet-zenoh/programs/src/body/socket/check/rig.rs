@@ -12,6 +12,7 @@ use serde_json::json;
 use super::super::SILENCE;
 use super::super::listener::{Arrival, Connection, Heard, Listener};
 use super::super::protocol::{Act, Answer, Command, Control, Hello, Term, VERSION, Welcome};
+use super::seen::Seen;
 use super::{Args, Program};
 
 /// The longest wait for a line, before the rig looks at the clock and at signals again.
@@ -43,6 +44,7 @@ pub(super) struct Rig<'a> {
     /// What was wrong with the body's lines: the first one, and how many there were.
     pub(super) bad: Option<(String, usize)>,
     pub(super) longest_gap: Duration,
+    pub(super) seen: Seen,
 }
 
 impl<'a> Rig<'a> {
@@ -66,11 +68,16 @@ impl<'a> Rig<'a> {
             answer: None,
             bad: None,
             longest_gap: Duration::ZERO,
+            seen: Seen::default(),
         })
     }
 
     pub(super) fn stops_itself(&self) -> bool {
         self.hello.is_none_or(|hello| hello.stops_itself)
+    }
+
+    pub(super) fn extends(&self) -> bool {
+        self.hello.is_some_and(|hello| hello.extends)
     }
 
     /// Waits until a body is connected and has told its pose.
@@ -205,6 +212,9 @@ impl<'a> Rig<'a> {
                     self.longest_gap = self.longest_gap.max(at - self.heard);
                 }
                 (self.seq, self.heard, self.pose) = (state.seq, at, state.pose);
+                if let Some((line, [x, y, _])) = self.line.zip(self.pose) {
+                    self.seen.note_pose(line, [x, y]);
+                }
                 if let Some(seconds) = self.renewal.filter(|_| self.is_open) {
                     self.send(&Control::Continue(self.term(seconds)));
                 }

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use serde_json::json;
 
-use super::super::protocol::{Act, Command, Control, End, Term, Work, shortened};
+use super::super::protocol::{Act, Command, Control, End, Goal, Term, Work, shortened};
 use super::super::{SILENCE, TOLERANCE};
 use super::rig::Rig;
 
@@ -26,7 +26,10 @@ pub(super) struct Trial {
     pub(super) run: fn(&mut Rig<'_>) -> Found,
 }
 
-pub(super) const TRIALS: [Trial; 10] = [
+/// The name of the trial that only a body with `extends` gets.
+pub(super) const GROWING: &str = "growing drive";
+
+pub(super) const TRIALS: [Trial; 12] = [
     Trial {
         name: "hello",
         why: "A robot joins its fleet only when its body has said `hello`, stands still, and knows where it is.",
@@ -38,6 +41,12 @@ pub(super) const TRIALS: [Trial; 10] = [
         why: "The work at a stop begins when the drive is `done`. Operators count on the speed limit.",
         needs_watchdog: false,
         run: drive,
+    },
+    Trial {
+        name: GROWING,
+        why: "A body that says `extends` gets its way point by point. It must drive on to the last, and ignore the points of an ended drive.",
+        needs_watchdog: false,
+        run: growing_drive,
     },
     Trial {
         name: "halt",
@@ -87,6 +96,12 @@ pub(super) const TRIALS: [Trial; 10] = [
         needs_watchdog: false,
         run: lines,
     },
+    Trial {
+        name: "settings",
+        why: "Traffic control halts a body that is farther from its way than the tolerance.",
+        needs_watchdog: false,
+        run: |rig| Ok(rig.seen.to_string()),
+    },
 ];
 
 fn hello(rig: &mut Rig<'_>) -> Found {
@@ -115,10 +130,35 @@ fn drive(rig: &mut Rig<'_>) -> Found {
             rig.args.speed
         ));
     }
+    rig.seen.deviation = rig.seen.deviation.max(off);
     stands(rig, "after `done`")?;
     Ok(format!(
         "it arrived after {seconds:.1} s, {off:.2} m from the goal"
     ))
+}
+
+fn growing_drive(rig: &mut Rig<'_>) -> Found {
+    let (from, goal, began) = (position(rig)?, far_end(rig)?, Instant::now());
+    let share = |share: f64| [0, 1].map(|k| from[k] + (goal[k] - from[k]) * share);
+    let extend = |rig: &mut Rig<'_>, to| {
+        let (id, to) = (rig.term(0.0).id, point(to));
+        rig.send(&Control::Extend { id, to });
+    };
+    rig.command(drive_to(share(0.5)));
+    extend(rig, share(0.75));
+    let third = distance(from, goal) / 3.0;
+    rig.wait(rig.args.timeout, |rig| {
+        rig.answer.is_some() || has_left(rig, from, third)
+    })?;
+    extend(rig, goal);
+    answers(rig, End::Done, rig.args.timeout, "the drive")?;
+    let (off, seconds) = (distance(position(rig)?, goal), began.elapsed().as_secs_f64());
+    if off > TOLERANCE.min(distance(from, goal) / 8.0) {
+        return Err(format!("it answered `done` {off:.2} m from the last point"));
+    }
+    extend(rig, from);
+    stands(rig, "after `done` and a late `extend`")?;
+    Ok(format!("it drove through three points in {seconds:.1} s"))
 }
 
 fn halt(rig: &mut Rig<'_>) -> Found {
@@ -126,8 +166,10 @@ fn halt(rig: &mut Rig<'_>) -> Found {
     set_out(rig, rig.args.distance / 3.0)?;
     // The command stays valid, so that only the halt can end it.
     rig.send(&Control::Continue(rig.term(LONG)));
+    let from = position(rig)?;
     rig.halt();
     let seconds = answers(rig, End::Stopped, rig.args.stopping, "the halt")?;
+    rig.seen.halt = Some((seconds, distance(from, position(rig)?), rig.args.speed));
     stands(rig, "after `stopped`")?;
     Ok(format!("it stood after {seconds:.2} s"))
 }
@@ -259,8 +301,12 @@ fn lines(rig: &mut Rig<'_>) -> Found {
     }
 }
 
-const fn drive_to([x, y]: [f64; 2]) -> Act {
-    Act::Drive {
+const fn drive_to(to: [f64; 2]) -> Act {
+    Act::Drive(point(to))
+}
+
+const fn point([x, y]: [f64; 2]) -> Goal {
+    Goal {
         x,
         y,
         heading: None,
@@ -349,9 +395,13 @@ fn stays_at(rig: &mut Rig<'_>, at: [f64; 2], when: &str) -> Result<(), String> {
         rig.pose
             .is_some_and(|[.., now]| (now - heading).cos() < TURN.cos())
     };
-    match rig.wait(WATCHED, |rig| {
+    let mut noise = rig.seen.noise;
+    let has_moved = rig.wait(WATCHED, |rig| {
+        noise = noise.max(position(rig).map_or(0.0, |here| distance(here, at)));
         has_turned(rig) || has_left(rig, at, rig.args.noise)
-    })? {
+    })?;
+    rig.seen.noise = noise;
+    match has_moved {
         true if has_turned(rig) => Err(format!("it turned by more than {TURN} rad {when}")),
         true => Err(format!("it moved by more than {} m {when}", rig.args.noise)),
         false if rig.seq == seq => Err(format!("it sent no state line for {WATCHED} s {when}")),
