@@ -103,6 +103,12 @@ fn grants(folder: Option<&Path>) -> Result<(), Box<dyn Error>> {
     println!("\n{}", Comparison::HEAD);
     for course in &courses {
         println!("{}", Comparison::run(course, DURATION, 0)?);
+        for growing_drives in [true, false] {
+            println!(
+                "{}",
+                Comparison::run_braking(course, growing_drives, DURATION, 0)?
+            );
+        }
     }
     let plant = Course::plant(12, 0)?;
     let pauses = (0..10).map(|seed| takeover(&plant, seed).map(|pause| pause.as_secs_f64()));

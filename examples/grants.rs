@@ -25,6 +25,14 @@ struct Args {
     #[arg(long, value_name = "SECONDS", default_value_t = 4000)]
     duration: u32,
 
+    /// Let the bodies brake with 0.5 m/s² and turn with 1.5 rad/s [default: they do both in no time].
+    #[arg(long)]
+    braking: bool,
+
+    /// Let such bodies stop at the end of each drive [default: their drives grow].
+    #[arg(long, requires = "braking")]
+    fixed_drives: bool,
+
     /// Number that all chance comes from.
     #[arg(long, value_name = "NUMBER", default_value_t = 0)]
     seed: u64,
@@ -45,7 +53,11 @@ fn compare(args: &Args) -> Result<Comparison, Box<dyn Error>> {
             Course::of_problem(&Problem::open(file, &options)?)
         }
     };
-    Comparison::run(&course, Duration::from_secs(args.duration.into()), args.seed)
+    let duration = Duration::from_secs(args.duration.into());
+    match args.braking {
+        true => Comparison::run_braking(&course, !args.fixed_drives, duration, args.seed),
+        false => Comparison::run(&course, duration, args.seed),
+    }
 }
 
 fn main() -> ExitCode {

@@ -1,8 +1,8 @@
 //! What traffic control costs: whole fleets with grants, beside ghosts that pass through each other.
 //!
-//! Robots drive at 1 m/s, turn in no time, and each has its own list of goals. One witness grants the floor. A report
-//! and its grant take about 0.2 s together, and 1 % of the frames are lost. With grants, a body stalls for 0.3 to 1.3 s
-//! before 3 % of its steps.
+//! Robots drive at 1 m/s, and each has its own list of goals. One witness grants the floor. A report and its grant take
+//! about 0.2 s together, and 1 % of the frames are lost. Bodies have a model, or are ideal. With grants, an ideal body
+//! stalls for 0.3 to 1.3 s before 3 % of its steps.
 
 mod course;
 mod tally;
@@ -12,7 +12,8 @@ use std::fmt;
 use std::time::{Duration, Instant};
 
 use fleet_core::movement::Rules;
-use fleet_core::sim::{Arrivals, Mishap, Setup, Sim, Trouble};
+use fleet_core::sim::{Arrivals, BodyModel, Mishap, Setup, Sim, Trouble};
+use fleet_core::travel::Dynamics;
 use fleet_core::{Node, NodeId, Place, Robot, RobotSpec, Time};
 
 pub use self::course::Course;
@@ -56,16 +57,50 @@ impl Comparison {
 | course | robots | goals of ghosts | with grants | of ghosts | longest trip, s | of ghosts, s | overlaps | of ghosts | bias of bids | run time, s |
 |---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
 
-    /// Runs `course` for `duration`, without traffic control and with it. `seed` draws losses, delays and stalls.
+    /// Runs `course` with ideal bodies for `duration`, without traffic control and with it. `seed` draws losses, delays and stalls.
     ///
     /// # Errors
     /// If the simulation refuses the course, or a task ends before its last goal.
     pub fn run(course: &Course, duration: Duration, seed: u64) -> Result<Self, Box<dyn Error>> {
+        Comparison::run_with(course, None, duration, seed)
+    }
+
+    /// Like [`run`](Self::run), with bodies that brake with 0.5 m/s² and turn with 1.5 rad/s.
+    ///
+    /// # Errors
+    /// As [`run`](Self::run).
+    pub fn run_braking(
+        course: &Course,
+        growing_drives: bool,
+        duration: Duration,
+        seed: u64,
+    ) -> Result<Self, Box<dyn Error>> {
+        let model = BodyModel::new(Dynamics::new(0.5, 1.5)?).with_growing_drives(growing_drives);
+        let mut comparison = Comparison::run_with(course, Some(model), duration, seed)?;
+        comparison.name += if growing_drives {
+            ", braking"
+        } else {
+            ", braking, fixed drives"
+        };
+        Ok(comparison)
+    }
+
+    fn run_with(
+        course: &Course,
+        model: Option<BodyModel>,
+        duration: Duration,
+        seed: u64,
+    ) -> Result<Self, Box<dyn Error>> {
         let (rules, end) = (rules(course)?, Time::ZERO + duration);
-        let mut ghosts = Sim::new(fleet(course, seed)?)?;
+        let new = || -> Result<Sim, Box<dyn Error>> {
+            let mut sim = Sim::new(fleet(course, seed)?)?;
+            model.into_iter().for_each(|model| sim.set_bodies(model));
+            Ok(sim)
+        };
+        let mut ghosts = new()?;
         ghosts.count_overlaps(rules.body_radius());
         let ghosts = drive(&mut ghosts, &mut Tally::new(course), course, end)?;
-        let mut grants = Sim::new(fleet(course, seed)?)?.with_movement(rules)?;
+        let mut grants = new()?.with_movement(rules)?;
         grants.delay_steps(0.03, Duration::from_millis(300), Duration::from_millis(1300));
         Ok(Comparison {
             ghosts,

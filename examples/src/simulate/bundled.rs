@@ -6,6 +6,8 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use crate::readers::Origin;
 use crate::scenario::{Bundled, Operations, Scenario, Site, read_toml};
 
+const LIFTS: (&str, &str) = ("lifts.toml", include_str!("../../scenarios/lifts.toml"));
+
 /// A scenario with levels needs a [`Site`], which [`Bundled::read`] cannot return.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Choice {
@@ -25,12 +27,12 @@ impl Choice {
             .map(|name| Bundled::from_str(&name, false).map_or(Choice::Lifts, Choice::Flat))
     }
 
-    pub(super) fn operations(self, scenario: &Scenario) -> Operations {
-        let Choice::Flat(bundled) = self else {
-            return Operations::default();
+    pub(super) fn operations(self, scenario: &Scenario, site: Option<&Site>) -> Operations {
+        let (name, text) = match self {
+            Choice::Flat(bundled) => bundled.file(),
+            Choice::Lifts => LIFTS,
         };
-        let (name, text) = bundled.file();
-        Operations::read(name, text, scenario, None).expect("the bundled scenarios are tested")
+        Operations::read(name, text, scenario, site).expect("the bundled scenarios are tested")
     }
 
     pub(super) fn read(self, seed: Option<u64>) -> (Scenario, Option<Site>) {
@@ -46,12 +48,6 @@ impl Choice {
             };
             Ok((name.to_owned(), text.into()))
         };
-        read_toml(
-            "lifts.toml",
-            include_str!("../../scenarios/lifts.toml"),
-            seed,
-            &file,
-        )
-        .expect("the bundled scenarios are tested")
+        read_toml(LIFTS.0, LIFTS.1, seed, &file).expect("the bundled scenarios are tested")
     }
 }

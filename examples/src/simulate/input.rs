@@ -68,7 +68,7 @@ impl Input {
         };
         let operations = match file {
             Some(file) => readers::open_operations(file, &scenario, site.as_ref())?,
-            None => bundled.operations(&scenario),
+            None => bundled.operations(&scenario, site.as_ref()),
         };
         Ok((
             Input {

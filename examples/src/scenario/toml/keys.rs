@@ -54,6 +54,11 @@ pub(super) struct File {
     #[serde(default)]
     pub(super) resources: Vec<super::resources::ResourceKeys>,
     pub(super) traffic: Option<super::traffic::TrafficKeys>,
+    pub(super) bodies: Option<super::bodies::BodiesKeys>,
+    #[serde(default)]
+    pub(super) pallet: Vec<super::bodies::PalletKeys>,
+    #[serde(default)]
+    pub(super) person: Vec<super::bodies::PersonKeys>,
     pub(super) rollout: Option<super::rollout::RolloutKeys>,
     #[serde(default)]
     pub(super) settings: Vec<toml::Table>,

@@ -1,14 +1,14 @@
-//! What an operator does during a run: `[[settings]]`, `[rollout]`, `rescue` and `[traffic]`.
+//! What a run has beside its [`Scenario`]: `[[settings]]`, `[rollout]`, `rescue`, `[traffic]`, and bodies with what they meet.
 
 use fleet_core::Time;
 use fleet_core::settings::Values;
-use fleet_core::sim::Sim;
 use fleet_core::sim::updates::{UpdateSetup, Updates};
+use fleet_core::sim::{Blocker, BodyModel, Sim};
 
 use super::document::Document;
 use super::keys::File;
 use super::names::Names;
-use super::{rollout, traffic, values};
+use super::{bodies, rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
 use crate::scenario::{Regions, Scenario, Site, Traffic, Wrong};
@@ -19,6 +19,8 @@ pub(crate) struct Operations {
     rollout: Option<UpdateSetup>,
     rescue: Option<std::time::Duration>,
     pub(crate) traffic: Traffic,
+    bodies: Option<BodyModel>,
+    blockers: Vec<Blocker>,
 }
 
 #[derive(Clone)]
@@ -62,7 +64,11 @@ impl Operations {
         let traffic = traffic
             .transpose()
             .map_err(|wrong| document.wrong(wrong.within("traffic")))?;
+        let model = file.bodies.as_ref().map(bodies::model).transpose();
+        let blockers = bodies::blockers(&file.pallet, &file.person, &Regions::on(&scenario.floor, site));
         Ok(Operations {
+            bodies: model.map_err(|wrong| document.wrong(wrong.within("bodies")))?,
+            blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
             changes,
             rollout,
             rescue,
@@ -70,8 +76,12 @@ impl Operations {
         })
     }
 
-    /// Plans the changes of the settings in `sim`, and returns the rollout, which must then drive `sim`.
+    /// Puts the bodies and the changes of the settings into `sim`, and returns the rollout, which must then drive `sim`.
     pub(crate) fn start(self, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
+        self.bodies.into_iter().for_each(|model| sim.set_bodies(model));
+        self.blockers
+            .into_iter()
+            .for_each(|blocker| sim.add_blocker(blocker));
         for (origin, Change { at, values, stage }) in self.changes {
             sim.change_settings(at, values, stage)
                 .map_err(|error| origin.wrong(error))?;
