@@ -75,8 +75,9 @@ pub trait Body {
 
     /// Returns how much the body carries, in any unit: 0 if it is empty, `None` if it does not know.
     ///
-    /// If that contradicts what the robot has picked up and put down, the robot hands over its tasks and stands, until a
-    /// person has mended the load or [cleared](crate::Node::clear_load) it.
+    /// If that contradicts what the robot has picked up and put down, the robot hands over its tasks and stands. It goes on
+    /// when a person has taken off a load that no task explains, or has put back or [cleared](crate::Node::clear_load) a
+    /// lost one. So return exactly 0 for an empty body, whatever its scale shows.
     fn load(&self) -> Option<f64> {
         None
     }

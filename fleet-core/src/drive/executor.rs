@@ -85,6 +85,8 @@ pub struct Executor<B: Body> {
     /// Whether that may have changed since.
     is_way_stale: bool,
     lines: Lines,
+    /// Whether the robot has yet to give back a stretch of floor that was for its former goal.
+    has_spare_floor: bool,
     retries: Retries,
     load: LoadCheck,
     /// The number of people's latest order to stand still or to go on.
@@ -123,6 +125,7 @@ impl<B: Body> Executor<B> {
             way: None,
             is_way_stale: false,
             lines: Lines::default(),
+            has_spare_floor: false,
             retries: Retries::default(),
             load: LoadCheck::default(),
             order: 0,
@@ -272,6 +275,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn end(&mut self, notice: &Notice) {
+        self.has_spare_floor |= self.follows_a_stretch();
         self.halt();
         (self.goal, self.doubt) = (Goal::Idle, None);
         self.retries.end_trip();
@@ -279,6 +283,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn stop(&mut self, why: Option<StopReason>) {
+        self.has_spare_floor |= self.follows_a_stretch();
         match self.job().map(|job| job.permitted) {
             Some(permitted) => self.end(&Notice::Stopped { why, permitted }),
             None => self.halt(),
@@ -332,6 +337,7 @@ impl<B: Body> Executor<B> {
             task: self.job().map(task),
             intent: match (self.stage, self.goal.place()) {
                 (Stage::AtStop(..) | Stage::Work | Stage::Blocked(_), _) => Intent::Stand,
+                _ if self.has_spare_floor => Intent::Stand,
                 (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
             },
             is_still: !self.may_roll,
@@ -357,6 +363,7 @@ impl<B: Body> Executor<B> {
         (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
         (self.lacks_path, self.is_load_open) = (reply.lacks_path, reply.is_load_open);
+        self.has_spare_floor &= self.may_roll;
         self.compare_load(now, reply.carries);
         if core::mem::replace(&mut self.order, reply.order) != reply.order {
             self.retries.begin_anew(now);
@@ -377,11 +384,12 @@ impl<B: Body> Executor<B> {
     }
 
     fn compare_load(&mut self, now: Time, (surely, perhaps): (bool, bool)) {
-        // A task may pick something up and name no load. And the node has yet to hear of work that has just ended.
+        // The node has yet to hear of work that has just ended.
         let is_changing = self.stage == Stage::Work && !self.is_charging();
         let is_changing = is_changing || self.loaded.is_some() || self.unsent.is_some();
-        let has_begun = self.job().is_some_and(|job| job.stop > 0);
-        let carries = (surely && !is_changing, perhaps || has_begun || is_changing);
+        // The node is in doubt as soon as it has announced the next work, which may be long before that begins.
+        let surely = surely || (!self.is_load_open && self.job().is_some_and(Job::has_load));
+        let carries = (surely && !is_changing, perhaps || is_changing);
         self.load.compare(now, self.body.load(), carries);
     }
 

@@ -20,7 +20,15 @@ impl Node {
         let own = || self.robot.iter().flat_map(|robot| robot.commitments());
         let is_sure = own().all(Commitment::is_certain);
         let load = own().fold(Load::ZERO, |sum, one| sum + one.load());
-        (is_sure && !load.fits(&Load::ZERO), own().next().is_some())
+        // A task may pick something up and name no load.
+        let may_have = |one: &Commitment| {
+            one.has_load() || (!one.is_cleared && (one.stops_done() > 0 || one.open_work().is_some()))
+        };
+        let has_begun = self.robot.as_ref().is_some_and(|robot| robot.has_begun_a_task());
+        (
+            is_sure && !load.fits(&Load::ZERO),
+            has_begun || own().any(may_have),
+        )
     }
 
     /// Returns the commitments that are not over: those of all robots at a witness, and its own at another robot.

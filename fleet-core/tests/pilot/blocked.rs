@@ -110,3 +110,17 @@ fn a_load_that_no_task_explains_keeps_the_robot_until_it_is_taken_off() {
     site.cart_mut(0).load = Some(0.0);
     site.until("it is done", |site| site.is_done(1));
 }
+
+#[test]
+fn a_task_that_names_no_load_explains_one_also_during_a_halt() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.submit(task(1, &[1.0, 9.0]));
+    site.until("it picks", |site| site.cart(0).works());
+    site.cart_mut(0).load = Some(1.0);
+    site.until("it is on its way", |site| site.cart(0).x > 3.0);
+    site.halt(0, true);
+    site.wait(10);
+    site.halt(0, false);
+    site.until("it is done", |site| site.is_done(1));
+    assert_eq!(site.cart(0).worked_at, [1.0, 9.0]);
+}

@@ -206,3 +206,18 @@ fn no_resource_is_added_while_traffic_control_works() {
     let refused = site.chief.node_mut().control_movement(rules(1)).unwrap_err();
     assert_eq!(refused.field, "resources");
 }
+
+#[test]
+fn a_robot_whose_task_is_cancelled_gives_back_its_stretch() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.submit(task(1, &[20.0]));
+    site.until("it drives to the end", |site| {
+        site.cart(0).target.get() == Some(20.0)
+    });
+    let x = site.cart(0).x;
+    site.chief_turn()
+        .cancel(fleet_core::TaskId::from_u128(1))
+        .unwrap();
+    site.wait(30);
+    assert!(x < 5.0 && site.cart(0).x < x + 2.0, "{x} {}", site.cart(0).x);
+}

@@ -193,6 +193,10 @@ impl Action {
                 }
             }
         }
+        if let Some(mut replaced) = self.replaced.take() {
+            self.cancel(&mut replaced, now);
+            self.replaced = Some(replaced);
+        }
         if self.sent.as_ref().is_some_and(|sent| sent.accepted) {
             // One at a time, so that two goals cannot overtake each other.
             self.replaced = self.sent.take_if(|_| self.is_ahead);
@@ -216,7 +220,8 @@ impl Action {
 
     fn give_up(&mut self, progress: Progress) {
         (self.wanted, self.progress, self.is_ahead) = (None, progress, false);
-        if let Some(sent) = &mut self.sent {
+        // The server may never get the goal that was to replace the running one.
+        for sent in self.sent.iter_mut().chain(&mut self.replaced) {
             sent.cancel.get_or_insert_default();
         }
     }

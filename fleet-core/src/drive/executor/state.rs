@@ -82,6 +82,11 @@ impl<B: Body> Executor<B> {
         }
     }
 
+    /// Whether the robot may hold far more floor than the rules want it to have ahead.
+    pub(super) const fn follows_a_stretch(&self) -> bool {
+        self.lines.stops_at_corners() && matches!(self.stage, Stage::Follow { .. })
+    }
+
     pub(super) const fn is_charging(&self) -> bool {
         matches!((&self.goal, self.stage), (Goal::Charger(_), Stage::Work))
     }

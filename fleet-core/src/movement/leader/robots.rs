@@ -93,6 +93,12 @@ impl Tracked {
         if self.report.is_some_and(is_late) {
             return false;
         }
+        if self
+            .report
+            .is_some_and(|known| known.stamp.boot != report.stamp.boot)
+        {
+            (self.stops_at_ends, self.obstruction) = (false, None);
+        }
         let is_new = self.report.is_none_or(|known| known.intent != report.intent);
         if is_new {
             // A robot that only changes its goal has come no nearer by that.

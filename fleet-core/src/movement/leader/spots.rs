@@ -145,6 +145,7 @@ impl Spots {
             && meets_spot(lane)
             && let Some(back) = roadmap.lanes_from(own.to).iter().copied().find(is_opposite)
             && !meets_spot(back)
+            && closed.binary_search(&back).is_err()
             && goal.is_none_or(|goal| self.has_way_around([own.from, goal], closed, roadmap))
         {
             base.put_on(back, roadmap);

@@ -248,6 +248,10 @@ impl RobotRole {
         self.bidder.keep_advice(tasks, config);
     }
 
+    pub(crate) fn has_begun_a_task(&self) -> bool {
+        self.work.tasks().iter().any(|held| held.has_begun())
+    }
+
     /// The number of people's latest order to stand still or to go on.
     pub(crate) const fn latest_order(&self) -> u64 {
         self.service.latest_order()

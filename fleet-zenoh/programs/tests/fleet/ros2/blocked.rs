@@ -72,3 +72,20 @@ fn a_server_that_refuses_a_second_goal_gets_it_after_the_first_is_cancelled() {
     server.end(&first, CANCELED, "");
     assert!(target(&server.next(true))[0] > target(&first)[0]);
 }
+
+#[test]
+fn a_halt_cancels_the_running_goal_while_the_next_has_no_answer() {
+    let settings = format!(
+        "ros2.replaces_goals = true\n{}",
+        Pallet::Goes.settings("ros2-halt-goal")
+    );
+    let site = Site::start("ros2-halt-goal", &settings, |ros| amcl(ros, START[0], START[1]));
+    let server = Server::new(&site.endpoint, NAVIGATE);
+    site.wait_for_robot();
+    super::submit(&site.fleet, "id,x,y\nt,11.5,0.5\n");
+    let first = server.next(true);
+    server.feed_back(&first, 1.5, 0.5);
+    let _unanswered = server.goals.recv_timeout(crate::processes::LONG).unwrap();
+    site.fleet.ctl(&["halt", "robot-7"]);
+    server.agree_to_cancel(&first);
+}
