@@ -93,7 +93,13 @@ fn a_long_drive_takes_no_floor_that_another_robot_is_about_to_cross() {
 
 #[test]
 fn a_robot_goes_around_a_pallet_that_stays() {
-    for (x, radius, grows) in [(10.5, 0.3, true), (10.9, 0.5, false), (10.2, 1.5, true)] {
+    // Each body stops at another part of its lane.
+    for step in 0..60 {
+        let (x, radius, grows) = (
+            10.0 + 0.05 * f64::from(step / 3),
+            [0.3, 0.8, 1.5][step as usize % 3],
+            step % 2 == 0,
+        );
         let model = braking()
             .with_growing_drives(grows)
             .with_pose_noise(0.04)
@@ -101,7 +107,7 @@ fn a_robot_goes_around_a_pallet_that_stays() {
         let mut sim = hall(9, &[&[[2.5, 4.5], [26.5, 4.5]]], true, model);
         sim.add_blocker(Blocker::pallet(Point::new(x, 4.5), radius).unwrap());
         let seconds = seconds(&mut sim);
-        assert!((35.0..200.0).contains(&seconds), "{x}: {seconds}");
+        assert!((35.0..200.0).contains(&seconds), "{x} {radius}: {seconds}");
     }
 }
 

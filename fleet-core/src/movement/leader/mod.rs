@@ -151,7 +151,7 @@ impl Leader {
             found.goal.and_then(|goal| rules.vertex_for(goal)),
         ));
         if known != Some(found.numbers[1]) {
-            spots.add(robot, found, &rules.roadmap, now);
+            spots.add(robot, found, rules, now);
         }
         if now.since(tracked.since) < ON_ITS_WAY {
             spots.renew(robot, found, now);

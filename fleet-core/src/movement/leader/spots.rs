@@ -47,16 +47,26 @@ impl Spots {
     }
 
     /// Adds the spot before a body that has stopped.
-    pub(super) fn add(&mut self, robot: RobotId, found: &Obstruction, roadmap: &Roadmap, now: Time) {
-        let Some(towards) = found.towards.filter(|towards| *towards != found.at) else {
+    pub(super) fn add(&mut self, robot: RobotId, found: &Obstruction, rules: &Rules, now: Time) {
+        let (roadmap, at) = (&rules.roadmap, found.at);
+        let Some(towards) = found.towards.filter(|towards| *towards != at) else {
             return;
         };
-        let (at, share) = (found.at, 2.0 * roadmap.radius() / found.at.distance(towards));
-        let mix = |from: f64, to: f64| from + (to - from) * share;
-        let centre = Point::new(mix(at.x(), towards.x()), mix(at.y(), towards.y()));
+        let lanes = 0..roadmap.lane_count() as u32;
+        let is_driven = |line: &Line| line[1] == towards && is_on(at, *line, rules.tolerance);
+        // Just before the end of a line, a noisy pose tells little of the direction.
+        let mut lines = lanes.clone().flat_map(|lane| roadmap.lines(Floor::Lane(lane)));
+        let from = lines
+            .find(|line| is_driven(line) && line[0] != towards)
+            .map_or(at, |[from, _]| from);
+        let share = 2.0 * roadmap.radius() / from.distance(towards);
+        let centre = Point::new(
+            at.x() + (towards.x() - from.x()) * share,
+            at.y() + (towards.y() - from.y()) * share,
+        );
         let is_barred = |lane: &u32| {
             let mut lines = roadmap.lines(Floor::Lane(*lane));
-            lines.any(|line| leads_into(line, centre, roadmap))
+            lines.any(|line| is_driven(&line) || leads_into(line, centre, roadmap))
         };
         if self.spots.len() == MOST {
             self.spots.remove(0);
@@ -67,7 +77,7 @@ impl Spots {
             number: found.numbers[1],
             found: now,
             renewed: now,
-            lanes: (0..roadmap.lane_count() as u32).filter(is_barred).collect(),
+            lanes: lanes.filter(is_barred).collect(),
         });
         self.list_lanes();
     }
@@ -142,7 +152,7 @@ impl Spots {
                 && conflicts(*back) == conflicts(lane)
         };
         if !own.by_lift
-            && meets_spot(lane)
+            && self.lanes.binary_search(&lane).is_ok()
             && let Some(back) = roadmap.lanes_from(own.to).iter().copied().find(is_opposite)
             && !meets_spot(back)
             && closed.binary_search(&back).is_err()

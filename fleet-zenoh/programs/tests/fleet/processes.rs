@@ -234,8 +234,12 @@ impl Fleet {
         let endpoint = format!("{protocol}/127.0.0.1:{}", free_port());
         let has_lease = more.contains("timing.lease") || more.contains("timing = {");
         let lease = if has_lease { "" } else { SHORT_LEASE };
-        let text =
-            format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\nrobot.speed = 50.0\n{lease}{more}");
+        let speed = if more.contains("robot.speed") {
+            ""
+        } else {
+            "robot.speed = 50.0\n"
+        };
+        let text = format!("fleet = {name:?}\nlink.connect = [{endpoint:?}]\n{speed}{lease}{more}");
         fs::write(folder.join("fleet.toml"), text).unwrap();
         let mut fleet = Fleet {
             folder: folder.to_owned(),
