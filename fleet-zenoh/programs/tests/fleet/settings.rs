@@ -196,12 +196,14 @@ fn the_deprecated_types_lose_no_setting() {
     let nesting = ["fleet: \"hall\",", "site: Settings {"];
     // The frozen types cannot get these fields.
     let later = [
+        "acceleration: None,",
         "actions: [],",
         "derived_leases: None,",
         "names_zone: true,",
         "on_loss_with_load: Retry,",
         "pose_log: None,",
         "traffic: None,",
+        "turning_rate: None,",
         "webhooks: [],",
     ];
     let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
