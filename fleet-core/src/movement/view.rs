@@ -38,6 +38,6 @@ pub struct Holder {
     /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
     pub is_silent: bool,
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s
-    /// on.
+    /// on. An obstacle that the robot reports is told at once.
     pub wait: Option<(Duration, Blockage)>,
 }

@@ -6,7 +6,8 @@ use fleet_core::movement::{Roadmap, Rules};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Fingerprint, Setup, Sim};
 use fleet_core::travel::{Dynamics, GridMap, GridTravel};
 use fleet_core::{
-    Config, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Time,
+    Blockage, Config, NodeId, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec,
+    Time,
 };
 
 fn braking() -> BodyModel {
@@ -117,6 +118,10 @@ fn a_robot_without_a_way_around_waits_where_it_is_and_goes_on_soon_after() {
         let mut sim = hall(1, &[&[[2.5, 0.5], [26.5, 0.5]]], has_control, braking());
         let pallet = Blocker::pallet(Point::new(10.5, 0.5), 0.3).unwrap();
         sim.add_blocker(pallet.during(Time::ZERO, Time::from_secs(310)));
+        sim.run(Time::from_secs(100), &mut Fingerprint::new());
+        let wait = sim.floor().and_then(|mut floor| floor.holders.remove(0).wait);
+        let is_shown = matches!(wait, Some((time, Blockage::Obstacle(_))) if time.as_secs() > 70);
+        assert_eq!(is_shown, has_control);
         let seconds = seconds(&mut sim);
         assert!((315.0..335.0).contains(&seconds), "{has_control}: {seconds}");
         assert!(sim.robots().all(|robot| robot.metres < 24.01));

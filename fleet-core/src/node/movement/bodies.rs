@@ -1,5 +1,7 @@
 //! News about bodies: a robot repeats what is unusual about its own, and each witness keeps the latest of each robot.
 
+use core::time::Duration;
+
 use crate::condition::{Blockage, BlockedDrive, Condition};
 use crate::config::Config;
 use crate::context::Context;
@@ -26,6 +28,8 @@ pub(super) struct Bodies(SortedMap<RobotId, Heard>);
 struct Heard {
     at: Time,
     stamp: (u32, Time),
+    /// Since when the news has the body before an obstacle, if it has.
+    since: Time,
     news: BodyNews,
 }
 
@@ -84,19 +88,39 @@ impl Bodies {
             Some(known) => known.stamp <= stamp || !known.is_fresh(now, config),
             None => self.0.len() < config.limits.robots,
         };
-        is_taken.then(|| self.0.insert(robot, Heard { at: now, stamp, news }))?;
+        let since = self.stop(robot, now, config).map_or(now, |(since, _)| since);
+        is_taken.then(|| {
+            self.0.insert(
+                robot,
+                Heard {
+                    at: now,
+                    stamp,
+                    since,
+                    news,
+                },
+            )
+        })?;
         Some(&self.0[&robot].news)
     }
 
     /// The condition of `robot` if its body stands before an obstacle.
     pub(super) fn obstacle(&self, robot: RobotId, now: Time, config: &Config) -> Option<Condition> {
-        let found = self.of(robot, now, config)?.obstruction.as_ref();
-        let found = found.filter(|found| found.is_there)?;
-        let (at, words) = (found.at, found.words.clone());
+        let (_, found) = self.stop(robot, now, config)?;
         Some(match found.has_lasted {
-            true => Condition::Blocked(Blockage::Obstacle(BlockedDrive { at, words })),
-            false => Condition::Obstructed(BlockedDrive { at, words }),
+            true => Condition::Blocked(Blockage::Obstacle(described(found))),
+            false => Condition::Obstructed(described(found)),
         })
+    }
+
+    /// The same as a wait for floor, with its length.
+    pub(super) fn wait(&self, robot: RobotId, now: Time, config: &Config) -> Option<(Duration, Blockage)> {
+        let (since, found) = self.stop(robot, now, config)?;
+        Some((now.since(since), Blockage::Obstacle(described(found))))
+    }
+
+    fn stop(&self, robot: RobotId, now: Time, config: &Config) -> Option<(Time, &Obstruction)> {
+        let found = self.of(robot, now, config)?.obstruction.as_ref()?;
+        found.is_there.then(|| (self.0[&robot].since, found))
     }
 
     pub(super) fn of(&self, robot: RobotId, now: Time, config: &Config) -> Option<&BodyNews> {
@@ -109,4 +133,9 @@ impl Heard {
     fn is_fresh(&self, now: Time, config: &Config) -> bool {
         now.since(self.at) <= config.suspicion
     }
+}
+
+fn described(found: &Obstruction) -> BlockedDrive {
+    let (at, words) = (found.at, found.words.clone());
+    BlockedDrive { at, words }
 }

@@ -79,12 +79,15 @@ impl Node {
     /// [control the traffic](Self::control_movement). Ask the witness that leads, which knows most.
     pub fn floor(&self, now: Time) -> Option<FloorView> {
         let (movement, store) = (&self.extensions.movement, &self.extensions.store);
-        Some(
-            movement
-                .leader
-                .as_ref()?
-                .view(store, movement.refused(), now, self.config()),
-        )
+        let leader = movement.leader.as_ref()?;
+        let mut view = leader.view(store, movement.refused(), now, self.config());
+        for holder in &mut view.holders {
+            holder.wait = movement
+                .bodies
+                .wait(holder.robot, now, self.config())
+                .or(holder.wait.take());
+        }
+        Some(view)
     }
 
     /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.

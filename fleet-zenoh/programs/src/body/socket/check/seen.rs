@@ -42,7 +42,7 @@ impl fmt::Display for Seen {
         );
         write!(
             f,
-            ". From {speed} m/s it stood after {seconds:.2} s and {metres:.2} m: for that speed, set timing.stopping = {stopping:.1} and traffic.ahead = {ahead:.1} or more"
+            ". From {speed} m/s it stood after {seconds:.2} s and {metres:.2} m: at that --speed it needs timing.stopping = {stopping:.1} or more, and traffic.ahead = {ahead:.1} or more"
         )
     }
 }
