@@ -57,7 +57,7 @@ impl Recorder {
         }
     }
 
-    /// Prepares for a run with traffic control, in which bodies report each step, and may be blocked for ever.
+    /// Prepares for a run with traffic control or obstacles, in which bodies report each step, and may be blocked for ever.
     pub(crate) fn expect_traffic(&mut self) {
         self.log.join_steps();
         self.work = Some(Work::default());

@@ -75,7 +75,8 @@ impl Run {
         let until = args.duration.or(scenario.duration).or(pool);
         let show = !args.quiet && !args.json && io::stderr().is_terminal();
         let mut recorder = Recorder::new(scenario, !args.no_report);
-        if input.control.is_on() {
+        let last_blocker = operations.last_blocker;
+        if input.control.is_on() || last_blocker.is_some() {
             recorder.expect_traffic();
         }
         let mut sim = Sim::new(setup)?;
@@ -92,7 +93,7 @@ impl Run {
             sim,
             watcher,
             until,
-            last_planned: last_planned(scenario),
+            last_planned: last_planned(scenario).max(last_blocker.unwrap_or_default()),
             progress: Progress::new(show, scenario, until),
             updates,
             wall: Duration::ZERO,

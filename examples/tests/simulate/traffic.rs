@@ -277,3 +277,29 @@ fn waits_beside_idle_robots_are_not_judged() {
     assert_eq!(unchecked("--no-traffic"), [""; 0]);
     assert_eq!(unchecked("--traffic"), ["L5"]);
 }
+
+#[test]
+fn a_scenario_has_bodies_that_brake_and_pallets_that_stop_them() {
+    let trip = "robots = [{ at = [[0, 0]] }]\ntask = [{ stops = [[8, 0]] }]\n";
+    let seconds = |test: &str, keys: &str, flags: &str| {
+        let folder = on_the_loop(test, &format!("{trip}{keys}"));
+        let summary = summary(&folder, &format!("hall.toml --no-report {flags}"));
+        assert_eq!(summary["tasks"]["done"], 1, "{test}");
+        summary["makespan"].as_f64().unwrap()
+    };
+    let braking = seconds("braking", "bodies = {}", "--no-traffic") - seconds("ideal", "", "--no-traffic");
+    assert!((braking - 2.0).abs() < 0.01, "{braking}");
+    let pallet = "pallet = [{ at = [4, 0], until = 5000 }]";
+    assert!(seconds("pallet-waits", pallet, "--no-traffic") > 5000.0);
+    assert!(seconds("pallet-around", pallet, "--traffic") < 60.0);
+
+    let folder = on_the_loop("pallet-stays", &format!("{trip}pallet = [{{ at = [8, 0] }}]"));
+    let ended = simulate(&folder, "hall.toml --no-report");
+    assert_eq!(ended.code, Some(3), "{ended:?}");
+    let folder = on_the_loop(
+        "pallet-wrong",
+        &format!("{trip}pallet = [{{ at = [8, 0], radius = -1 }}]"),
+    );
+    let ended = simulate(&folder, "hall.toml --no-report");
+    assert!(format!("{ended:?}").contains("pallet[0].radius"), "{ended:?}");
+}

@@ -1,5 +1,7 @@
 //! The table `[bodies]`, and the lists `[[pallet]]` and `[[person]]`.
 
+use std::time::Duration;
+
 use fleet_core::Time;
 use fleet_core::sim::{Blocker, BodyModel};
 use fleet_core::travel::Dynamics;
@@ -78,4 +80,16 @@ fn during(blocker: Blocker, from: Option<f64>, until: Option<f64>) -> Result<Blo
         until if until > from => Ok(blocker.during(from, until)),
         _ => Err(Wrong::new("until", "must be after `from`")),
     }
+}
+
+/// When the last pallet or person comes or goes. `None` without any.
+pub(super) fn last_change(pallets: &[PalletKeys], people: &[PersonKeys]) -> Option<Duration> {
+    let times = pallets.iter().map(|keys| keys.until.or(keys.from));
+    let times = times.chain(people.iter().map(|keys| keys.until.or(keys.from)));
+    times
+        .map(|time| {
+            time.and_then(|time| seconds("until", time).ok())
+                .unwrap_or_default()
+        })
+        .max()
 }

@@ -21,6 +21,8 @@ pub(crate) struct Operations {
     pub(crate) traffic: Traffic,
     bodies: Option<BodyModel>,
     blockers: Vec<Blocker>,
+    /// When the last of these comes or goes.
+    pub(crate) last_blocker: Option<std::time::Duration>,
 }
 
 #[derive(Clone)]
@@ -69,6 +71,7 @@ impl Operations {
         Ok(Operations {
             bodies: model.map_err(|wrong| document.wrong(wrong.within("bodies")))?,
             blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
+            last_blocker: bodies::last_change(&file.pallet, &file.person),
             changes,
             rollout,
             rescue,
