@@ -41,7 +41,7 @@ mod tests {
     #[test]
     fn the_first_format_is_written() {
         let statement = Statement {
-            features: Features::OWN,
+            features: Features(0xf),
             unreached: 2,
             heard: 7,
         };
