@@ -11,6 +11,9 @@ use crate::place::Point;
 
 /// The cosine of 120°. After a sharper turn, a way runs close beside itself.
 const TURNS_BACK: f64 = -0.5;
+/// A pose can be this many tolerances from the line that its body is about to drive. The body passed the line's start by a
+/// reading that was off, and the next reading is off the other way.
+const DOUBT: f64 = 3.0;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Route {
@@ -92,6 +95,7 @@ impl Route {
             // Between two levels a body has no place on the map.
             return is_at(self.from) || self.ahead.front().is_some_and(|to| to.by_lift);
         };
+        let behind = self.earlier_line_near(here, behind).unwrap_or(behind);
         // A point that was only just within the tolerance could be beyond it by the next reading.
         let near = if is_still { tolerance } else { tolerance / 2.0 };
         let at = self
@@ -105,6 +109,26 @@ impl Route {
             self.reached = self.reached.saturating_add(passed.ends_step.into());
         }
         true
+    }
+
+    /// A line before the one `under` the pose, on which the body may be as well, because the route comes back there.
+    ///
+    /// To take the later line would free the floor between the two, which the body is still to drive.
+    fn earlier_line_near(&self, here: Point, under: usize) -> Option<usize> {
+        let reach = DOUBT * self.tolerance.0;
+        let is_near = |point: Point| point.distance(here) <= reach;
+        let starts = [self.from]
+            .into_iter()
+            .chain(self.ahead.iter().map(|to| to.point));
+        let first = starts
+            .zip(&self.ahead)
+            .take(under)
+            .position(|(from, to)| match to.by_lift {
+                true => is_near(from),
+                false => is_on(here, [from, to.point], reach),
+            })?;
+        let leads_away = |to: &Waypoint| !is_near(to.point);
+        self.ahead.range(first..under).any(leads_away).then_some(first)
     }
 
     /// The points ahead, up to a lift or to the first at which the body turns back.
@@ -147,5 +171,35 @@ impl Route {
     /// Where the body stands, if it has come to the end.
     pub(super) fn end_reached(&self) -> Option<Point> {
         self.ahead.is_empty().then_some(self.from)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::movement::message::Step;
+
+    #[test]
+    fn a_noisy_pose_at_a_corner_skips_no_way_that_comes_back_there() {
+        let step = |(x, y)| Step {
+            points: alloc::vec![Point::new(x, y)],
+            by_lift: false,
+        };
+        let mut route = Route::new(&Steps {
+            tolerance: 0.05.into(),
+            start: Point::new(1.0, 0.0),
+            first: 0,
+            further: [(0.0, 0.0), (0.0, 1.0), (0.0, 0.0), (1.0, 0.0)].map(step).into(),
+        });
+        for (x, y, reached) in [
+            (0.02, 0.0, 1),
+            (0.07, 0.0, 1),
+            (0.0, 1.0, 2),
+            (0.07, 0.0, 3),
+            (1.0, 0.0, 4),
+        ] {
+            assert!(route.advance(Point::new(x, y), false));
+            assert_eq!(route.reached, reached, "at ({x}, {y})");
+        }
     }
 }
