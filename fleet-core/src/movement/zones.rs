@@ -84,20 +84,22 @@ impl Zones {
         lanes.copied().collect()
     }
 
-    /// The lanes from one vertex to another of the same hub, without leaving it.
-    pub(super) fn across(&self, roadmap: &Roadmap, from: u32, to: u32) -> Vec<u32> {
+    /// The lanes from one vertex to another of the same hub, without leaving it. `None` if each way has a `barred` lane.
+    pub(super) fn across(&self, roadmap: &Roadmap, [from, to]: [u32; 2], barred: &[u32]) -> Option<Vec<u32>> {
         let (mut next, mut queue) = (SortedMap::new(), VecDeque::from([to]));
         while let Some(vertex) = queue.pop_front().filter(|vertex| *vertex != from) {
             for &lane in roadmap.lanes_to(vertex) {
                 let before = roadmap.lane(lane).from;
-                if before != to && self.hub(before) == self.hub(to) && !next.contains_key(&before) {
+                let is_open = self.hub(before) == self.hub(to) && barred.binary_search(&lane).is_err();
+                if is_open && before != to && !next.contains_key(&before) {
                     next.insert(before, lane);
                     queue.push_back(before);
                 }
             }
         }
         let after = |lane: &u32| next.get(&roadmap.lane(*lane).to).copied();
-        core::iter::successors(next.get(&from).copied(), after).collect()
+        let lanes = core::iter::successors(next.get(&from).copied(), after);
+        (from == to || next.contains_key(&from)).then(|| lanes.collect())
     }
 }
 

@@ -49,6 +49,28 @@ fn robots_leave_a_dead_end_whose_door_holds_them_up() {
 }
 
 #[test]
+fn no_move_within_a_zone_is_planned_over_a_robot_that_stands_there() {
+    // In the first the other robot stands on a vertex, in the second beside a lane.
+    for (seed, strategy, among_robots) in [
+        (8159, Strategy::Distributed, false),
+        (9932, Strategy::Hybrid, true),
+    ] {
+        let scale = Scale {
+            robots: 3,
+            tasks: 5,
+            strategy,
+            among_robots,
+            ..SMALL
+        };
+        assert_eq!(
+            FloorStorm::draw(seed, scale).run(&mut ()).violation,
+            None,
+            "seed {seed}"
+        );
+    }
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();

@@ -41,6 +41,8 @@ pub(super) struct Horizon {
     steps: u64,
     /// The lanes that the horizons were planned around, in order.
     closed: Vec<u32>,
+    /// Those of them that closures and robots bar. A robot that is in a zone already may try the others.
+    barred: Vec<u32>,
     /// The lanes that closures and robots beside the roadmap bar. To find them takes a look at all lanes.
     closures: (Vec<Closure>, Vec<u32>),
     beside: SortedMap<Line, Vec<u32>>,
@@ -102,6 +104,7 @@ impl Horizon {
             zones,
             steps: 0,
             closed: Vec::new(),
+            barred: Vec::new(),
             closures: Default::default(),
             beside: SortedMap::new(),
             lost: SortedMap::new(),
@@ -144,7 +147,8 @@ impl Horizon {
         };
         let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
         let apart = keep_apart(&mut all, roadmap, &self.zones);
-        let closed = self.closed_lanes(table, avoided, &all, &apart, roadmap);
+        self.barred = self.barred_lanes(table, &all, &apart, roadmap);
+        let closed = self.closed_lanes(avoided, &all, roadmap);
         let is_spoilt = all
             .iter()
             .any(|seen| seen.is_fixed && !seen.tracked.horizon.is_empty());
@@ -221,10 +225,10 @@ impl Horizon {
                 (None, Aim::Goal(goal)) if zones.hub(goal) == zones.hub(real.vertex) => goal,
                 (None, _) => real.vertex,
             };
-            let lanes = zones
-                .across(roadmap, real.vertex, to)
-                .into_iter()
-                .chain(step.lane());
+            // Others may count on a move out of the zone, so that stays in the plan.
+            let way = |barred| zones.across(roadmap, [real.vertex, to], barred);
+            let across = way(&self.barred).or_else(|| step.lane().and_then(|_| way(&[])));
+            let lanes = across.into_iter().flatten().chain(step.lane());
             tracked.horizon.extend(lanes.map(|lane| (self.steps, lane)));
             tracked.heading = step.heading();
             if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some()) {
@@ -289,12 +293,10 @@ impl Horizon {
         }
     }
 
-    /// The lanes that people have closed, the `avoided` ones, and those near robots that the planner cannot take for
-    /// standing on a vertex.
-    fn closed_lanes(
+    /// The lanes that people have closed, and those near robots that the planner cannot take for standing on a vertex.
+    fn barred_lanes(
         &mut self,
         table: &Table,
-        avoided: &[u32],
         all: &[Seen<'_>],
         apart: &[bool],
         roadmap: &Roadmap,
@@ -304,10 +306,7 @@ impl Horizon {
             let is_barred = |lane: &u32| table.closures.iter().any(|closure| closure.bars(roadmap, *lane));
             self.closures = (table.closures.clone(), lanes.clone().filter(is_barred).collect());
         }
-        let (mut closed, mut known) = (
-            [&self.closures.1, avoided].concat(),
-            core::mem::take(&mut self.beside),
-        );
+        let (mut closed, mut known) = (self.closures.1.clone(), core::mem::take(&mut self.beside));
         for (seen, is_apart) in all.iter().zip(apart) {
             if *is_apart && !(seen.is_fixed && seen.base.steps_left() > 0) {
                 continue;
@@ -326,6 +325,14 @@ impl Horizon {
                 self.beside.insert(line, touched);
             }
         }
+        closed.order();
+        closed.dedup();
+        closed
+    }
+
+    /// The lanes that the planner must not take.
+    fn closed_lanes(&self, avoided: &[u32], all: &[Seen<'_>], roadmap: &Roadmap) -> Vec<u32> {
+        let mut closed = [&self.barred, avoided].concat();
         // The planner does not see the lanes within a zone. No robot may enter one that it might not get across.
         let planned = &self.zones.planned;
         let within = closed
@@ -337,6 +344,16 @@ impl Horizon {
             .copied()
             .collect();
         closed.extend(entrances);
+        // Nor may one that is inside leave by a lane that it cannot get to.
+        let ends = all.iter().filter_map(|seen| seen.base.end(roadmap));
+        for end in ends.filter(|end| !self.barred.is_empty() && self.zones.contain(*end)) {
+            let way = |lane: u32| {
+                self.zones
+                    .across(roadmap, [end, roadmap.lane(lane).from], &self.barred)
+            };
+            let exits = planned.lanes_from(self.zones.hub(end)).iter();
+            closed.extend(exits.filter(|lane| way(**lane).is_none()));
+        }
         closed.order();
         closed.dedup();
         closed
