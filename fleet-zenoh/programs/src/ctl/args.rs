@@ -117,6 +117,8 @@ pub(crate) enum Command {
     /// A robot stops what it does, keeps it, drives nowhere, and takes nothing new, until `resume`.
     Pause(Pause),
     /// Let paused tasks, and paused or halted robots, go on
+    ///
+    /// A robot whose drive is blocked, or whose work has failed, tries again at once.
     Resume(Pause),
     /// Let robots stand still at once. This is no emergency stop
     ///
