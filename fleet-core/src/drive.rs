@@ -2,17 +2,22 @@
 //! [`Body`]. A [`Pilot`] is both: a whole robot.
 
 mod body;
+mod course;
+mod doubts;
 mod executor;
 mod lines;
 mod load_check;
+mod motion;
 mod pilot;
 mod query;
+mod reports;
 mod retries;
 mod stage;
 #[cfg(feature = "std")]
 mod start;
 #[cfg(feature = "tracing")]
 mod trace;
+mod work;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;

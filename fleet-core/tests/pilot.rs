@@ -13,8 +13,8 @@ use fleet_core::journal::MemoryStorage;
 use fleet_core::output::Outside;
 use fleet_core::resource::{Change, Kind};
 use fleet_core::{
-    Config, Driver, Euclidean, Event, Journal, Load, MemoryNetwork, Node, Pilot, Place, RobotId, StartError,
-    StopReason, TaskId, Time, Turn,
+    Config, Driver, Euclidean, Event, Journal, Load, MemoryNetwork, Node, Pilot, Place, Progress, RobotId,
+    StartError, StopReason, TaskId, TaskSpec, Time, Turn,
 };
 use rig::{CHIEF, Cart, Site, TICK, config, door, robot, task, utc};
 
@@ -211,10 +211,7 @@ fn a_body_without_a_task_is_told_how_long_it_holds_its_door() {
 #[test]
 fn a_failed_drive_back_to_a_halted_pick_leaves_the_load_in_doubt() {
     let mut site = Site::new(config(), [Cart::at(0.0)]);
-    let mut delivery = task(1, &[1.0, 2.0]);
-    delivery.stops[0].load = Load::new(&[1.0]).unwrap();
-    delivery.stops[1].load = Load::new(&[-1.0]).unwrap();
-    site.submit(delivery);
+    site.submit(delivery());
     site.until("it picks", |site| site.cart(0).works());
     site.cart_mut(0).is_lost = true;
     site.wait(1);
@@ -226,6 +223,41 @@ fn a_failed_drive_back_to_a_halted_pick_leaves_the_load_in_doubt() {
         matches!(&stranded[..], [one] if !one.is_certain()),
         "{stranded:?}"
     );
+}
+
+fn delivery() -> TaskSpec {
+    let mut delivery = task(1, &[1.0, 2.0]);
+    delivery.stops[0].load = Load::new(&[1.0]).unwrap();
+    delivery.stops[1].load = Load::new(&[-1.0]).unwrap();
+    delivery
+}
+
+#[test]
+fn halted_work_that_the_body_has_finished_is_not_repeated() {
+    let mut site = Site::new(config(), [Cart::at(0.0)]);
+    site.cart_mut(0).finishes_work = true;
+    site.submit(delivery());
+    site.until("it picks", |site| site.cart(0).works());
+    site.cart_mut(0).is_lost = true;
+    site.wait(1);
+    site.cart_mut(0).is_lost = false;
+    site.until("it is done", |site| site.is_done(1));
+    assert_eq!(site.cart(0).worked_at, [1.0, 2.0]);
+}
+
+#[test]
+fn work_in_doubt_strands_a_load_and_otherwise_only_fails() {
+    for (spec, loads) in [(delivery(), 1), (task(1, &[1.0]), 0)] {
+        let mut site = Site::new(config(), [Cart::at(0.0)]);
+        site.submit(spec);
+        site.until("it works", |site| site.cart(0).works());
+        site.cart_mut(0).work_ends = Some(Progress::InDoubt("lost".into()));
+        site.wait(3);
+        let stranded = site.chief.node().stranded_loads();
+        assert_eq!(stranded.iter().filter(|one| !one.is_certain()).count(), loads);
+        let has_failed = site.cart(0).notices.contains(&Notice::Failed("lost".into()));
+        assert_eq!(has_failed, loads == 0);
+    }
 }
 
 #[test]

@@ -124,7 +124,8 @@ pub trait Body {
     /// the body keeps no record of its work, which is the default.
     ///
     /// The robot asks about work that it has left unfinished, and about that of an earlier process. So a vehicle that
-    /// picks up while it is out of reach can go on with its task, and no person must look.
+    /// picks up while it is out of reach can go on with its task, and no person must look. The robot also asks before it starts
+    /// halted work again, and does not repeat work that is done.
     fn outcome(&mut self, _number: u64) -> Option<Outcome> {
         None
     }
@@ -160,6 +161,11 @@ pub enum Progress {
     Blocked(String),
     /// Like [`Failed`](Self::Failed), but to try again is of no use, as with a place that the body's map lacks.
     Impossible(String),
+    /// The work has ended for this reason, and nobody knows how much of it is done, as after a lost link.
+    ///
+    /// At a stop that changes the load, the robot gives its task back, and the load counts as perhaps aboard until a person
+    /// clears it. Anywhere else this is the same as [`Failed`](Self::Failed).
+    InDoubt(String),
 }
 
 /// What has become of a body's task or of its charging.
@@ -190,12 +196,14 @@ pub enum Notice {
     },
     /// The task has failed, for this reason. Another robot may try it.
     Failed(String),
-    /// The program has given the task back.
+    /// The robot has given the task back.
     GivenBack,
     /// The body could not reach its charger or charge there, for this reason.
     CannotCharge(String),
     /// A drive could not go on, for this reason. The robot will try again.
     Blocked(String),
+    /// Nobody knows where the load is, for this reason. [`GivenBack`](Self::GivenBack) follows.
+    InDoubt(String),
 }
 
 impl<B: Body + ?Sized> Body for Box<B> {

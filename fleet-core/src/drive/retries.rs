@@ -23,6 +23,8 @@ pub(super) struct Retries {
     /// Counts the drives that could not go on.
     count: u32,
     trip: Option<Trip>,
+    /// The number of people's latest order to stand still or to go on.
+    order: u64,
 }
 
 /// A trip on which the body was stopped.
@@ -67,11 +69,13 @@ impl Retries {
             .is_some_and(|trip| now.since(trip.since) >= PATIENCE)
     }
 
-    /// A person has told the robot to try again.
-    pub(super) const fn begin_anew(&mut self, now: Time) {
-        if let Some(trip) = &mut self.trip {
+    /// Takes the number of people's latest order. Returns whether it is new: the robot then tries again at once.
+    pub(super) fn note_order(&mut self, now: Time, order: u64) -> bool {
+        let is_new = core::mem::replace(&mut self.order, order) != order;
+        if let Some(trip) = self.trip.as_mut().filter(|_| is_new) {
             (trip.pause, trip.since) = (Duration::ZERO, now);
         }
+        is_new
     }
 
     /// The body has arrived, or has another goal.

@@ -5,7 +5,6 @@ use alloc::sync::Arc;
 use super::query::Standstill;
 use crate::epoch::Epoch;
 use crate::load::Load;
-use crate::movement::Way;
 use crate::place::Place;
 use crate::task::Task;
 use crate::time::Time;
@@ -20,6 +19,13 @@ pub(super) enum Goal {
 }
 
 impl Goal {
+    pub(super) const fn job(&self) -> Option<&Job> {
+        match self {
+            Goal::Task(job) => Some(job),
+            _ => None,
+        }
+    }
+
     pub(super) fn place(&self) -> Option<Place> {
         match self {
             Goal::Idle => None,
@@ -38,6 +44,11 @@ pub(super) struct Job {
 }
 
 impl Job {
+    /// Whether the work at its stop picks up or puts down.
+    pub(super) fn changes_load(&self) -> bool {
+        self.task.stops()[self.stop].load != Load::ZERO
+    }
+
     /// Whether the body has picked up more for the task than it has put down.
     pub(super) fn has_load(&self) -> bool {
         let done = self.task.stops()[..self.stop].iter();
@@ -69,20 +80,4 @@ pub(super) enum Stage {
     Work,
     /// The body is idle and in nobody's way.
     Rest,
-}
-
-impl Stage {
-    /// What the body waits for, given what traffic control has allowed last.
-    pub(super) const fn standstill(self, way: Option<&Way>, lacks_path: bool) -> Option<Standstill> {
-        match (self, way) {
-            (Stage::Wait(_), Some(Way::Strayed)) => Some(Standstill::OffWay),
-            (Stage::Wait(_), Some(Way::Resource(_))) => Some(Standstill::Resource),
-            (Stage::Wait(_), Some(_)) => Some(Standstill::Traffic),
-            (Stage::Wait(_), None) if lacks_path => Some(Standstill::Path),
-            (Stage::Wait(_), None) => Some(Standstill::Resource),
-            (Stage::Blocked(_), _) => Some(Standstill::Blocked),
-            (Stage::AtStop(why, _), _) => Some(why),
-            _ => None,
-        }
-    }
 }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use fleet_core::drive::{Notice, Standstill};
+use fleet_core::drive::{Notice, Outcome, Standstill};
 use fleet_core::health::{Level, Status};
 use fleet_core::journal::MemoryStorage;
 use fleet_core::resource::{Grant, Kind, Region, Resource};
@@ -77,6 +77,11 @@ pub(super) struct Cart {
     pub(super) notices: Vec<Notice>,
     /// The time left of the latest `renew`.
     pub(super) renewed: Option<Duration>,
+    /// What it says of its work, in place of its progress.
+    pub(super) work_ends: Option<Progress>,
+    /// Whether it finishes its work although it is halted, and keeps a record of that.
+    pub(super) finishes_work: bool,
+    number: u64,
     work: Duration,
     braking: Duration,
 }
@@ -119,7 +124,18 @@ impl Body for Cart {
         if self.target.take().is_some() {
             self.braking = self.brakes_for;
         }
-        (self.work, self.charges_to) = (Duration::ZERO, None);
+        self.charges_to = None;
+        if !self.finishes_work {
+            self.work = Duration::ZERO;
+        }
+    }
+
+    fn number_work(&mut self, number: u64) {
+        self.number = number;
+    }
+
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        (self.finishes_work && !self.works() && number == self.number).then_some(Outcome::Done)
     }
 
     fn look(&mut self, _: Time) -> Progress {
@@ -130,6 +146,9 @@ impl Body for Cart {
             let step = self.speed * TICK.as_secs_f64();
             self.x = target.clamp(self.x - step, self.x + step);
             self.target.set(Some(target).filter(|target| *target != self.x));
+        }
+        if let Some(end) = self.work_ends.clone().filter(|_| self.works()) {
+            return end;
         }
         if self.charges_to.is_some() {
             self.level = self.level.map(|level| level + 0.005);

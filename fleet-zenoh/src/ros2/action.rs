@@ -61,6 +61,10 @@ pub(super) struct Action {
     /// The last sign of life from the server, or the start of the wanted goal.
     heard: Instant,
     progress: Progress,
+    /// The reply with the result of the latest goal, if that has succeeded, even after a cancellation.
+    success: Option<Vec<u8>>,
+    /// Counts the calls of `start`.
+    starts: u64,
     /// Whether the server has accepted a goal, and was not seen to restart since.
     is_proven: bool,
 }
@@ -68,6 +72,8 @@ pub(super) struct Action {
 #[derive(Debug)]
 struct Sent {
     id: Uuid,
+    /// The count of starts when it was sent.
+    start: u64,
     step: Step,
     asked: Instant,
     accepted: bool,
@@ -106,6 +112,8 @@ impl Action {
             replaced: None,
             heard: Instant::now(),
             progress: Progress::Idle,
+            success: None,
+            starts: 0,
             is_proven: false,
         }
     }
@@ -118,7 +126,8 @@ impl Action {
     /// Cancels the former goal, and then sends this one. `request` begins with a goal id, which the client fills in.
     pub(super) fn start(&mut self, request: &impl Cdr, now: Instant) {
         self.give_up(Progress::Busy);
-        (self.wanted, self.heard) = (Some(cdr::encode(request)), now);
+        self.starts += 1;
+        (self.wanted, self.success, self.heard) = (Some(cdr::encode(request)), None, now);
         self.poll(now);
     }
 
@@ -138,6 +147,10 @@ impl Action {
     /// Returns how the latest goal stood at the last [`poll`](Self::poll).
     pub(super) const fn progress(&self) -> &Progress {
         &self.progress
+    }
+
+    pub(super) fn success(&self) -> Option<&[u8]> {
+        self.success.as_deref()
     }
 
     /// Notes that the server has sent feedback for a goal. Returns whether that is the wanted goal.
@@ -231,6 +244,7 @@ impl Action {
         request[ID].copy_from_slice(&uuid);
         Sent {
             id: Uuid { uuid },
+            start: self.starts,
             step: Step::AwaitsAcceptance(self.send_goal.call(request, ANSWER)),
             asked: now,
             accepted: false,
@@ -285,6 +299,11 @@ impl Action {
 
     fn finish(&mut self, sent: &Sent, end: Progress) {
         self.is_proven &= end != Progress::Forgotten;
+        if let Progress::Ended(GoalState::Succeeded, reply) = &end
+            && sent.start == self.starts
+        {
+            self.success = Some(reply.clone());
+        }
         let sends_again = end == Progress::Forgotten && (self.kind == Kind::Drive || !sent.accepted);
         // The end of a goal on the way says nothing of the wanted one, unless the robot has given up.
         let is_passed = self.is_ahead && matches!(end, Progress::Ended(GoalState::Succeeded, _));

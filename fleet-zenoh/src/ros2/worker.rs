@@ -43,6 +43,8 @@ struct Trigger {
     work: Work,
     /// Whether the server has answered the latest call.
     is_answered: bool,
+    /// Whether that answer was a success.
+    is_done: bool,
 }
 
 impl Worker {
@@ -57,6 +59,7 @@ impl Worker {
             call: None,
             work: Work::Idle,
             is_answered: false,
+            is_done: false,
         }))
     }
 
@@ -67,7 +70,7 @@ impl Worker {
             Server::Trigger(trigger) => {
                 // ROS encodes a message without fields as one byte.
                 trigger.call = Some(trigger.service.call(cdr::encode(&0_u8), trigger.timeout));
-                (trigger.work, trigger.is_answered) = (Work::Busy, false);
+                (trigger.work, trigger.is_answered, trigger.is_done) = (Work::Busy, false, false);
             }
         }
     }
@@ -81,17 +84,22 @@ impl Worker {
         }
     }
 
-    /// Returns the text at the start of an action's result, once the work is [`Done`](Work::Done). `None` if it is
+    /// Returns the text at the start of an action's result, once the work is [done](Self::has_done_it). `None` if it is
     /// empty or missing, and for a service.
     pub fn result(&self) -> Option<String> {
         let Server::Action(action) = &self.0 else {
             return None;
         };
-        let Progress::Ended(GoalState::Succeeded, reply) = action.progress() else {
-            return None;
-        };
-        let (_, text) = cdr::decode_start::<(GoalState, String)>(reply).ok()?;
+        let (_, text) = cdr::decode_start::<(GoalState, String)>(action.success()?).ok()?;
         Some(text).filter(|text| !text.is_empty())
+    }
+
+    /// Returns whether the robot has done the latest work. It can do so after [`stop`](Self::stop) too.
+    pub fn has_done_it(&self) -> bool {
+        match &self.0 {
+            Server::Action(action) => action.success().is_some(),
+            Server::Trigger(trigger) => trigger.is_done,
+        }
     }
 
     /// Returns whether the robot itself has said how the latest work ended: it has done, refused or given up the work.
@@ -144,7 +152,7 @@ impl Trigger {
                 Err(error) => Work::Failed(format!("{key} is no std_srvs/srv/Trigger: its reply {error}")),
             },
         };
-        self.call = None;
+        (self.call, self.is_done) = (None, end == Work::Done);
         if self.work == Work::Busy {
             self.work = end;
         }

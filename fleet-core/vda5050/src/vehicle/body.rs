@@ -99,7 +99,7 @@ impl Body for Vehicle {
     }
 
     fn result(&mut self) -> Option<String> {
-        let is_of_work = matches!(&self.command, Command::Work(work) if self.orders.is_latest(work.tag));
+        let is_of_work = self.orders.is_latest(ids::tag(self.number));
         Some(self.orders.report.clone()).filter(|report| is_of_work && !report.is_empty())
     }
 

@@ -7,7 +7,7 @@ use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Load, Place, Point, Pose, Progress, Task, TaskId, Time, UtcTime};
+use fleet_core::{Action, Place, Point, Pose, Progress, Task, Time, UtcTime};
 
 use super::{Body, Doing, MapCheck, PoseLog};
 
@@ -28,11 +28,8 @@ pub(crate) struct Adapter<B> {
     pub(crate) on_map: MapCheck,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
-    /// The task for which the body picks up or puts down.
-    pub(crate) loading: Option<TaskId>,
-    /// The task whose work has failed with an unknown outcome, and why. The program must give it back: the node would take
-    /// a failure to mean that the load is as before.
-    pub(crate) in_doubt: Option<(TaskId, String)>,
+    /// Whether the latest command is work at a stop.
+    pub(crate) is_at_work: bool,
 }
 
 impl<B: Body> Adapter<B> {
@@ -51,12 +48,12 @@ impl<B: Body> Adapter<B> {
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
     fn drive(&mut self, to: Place) {
-        self.loading = None;
+        self.is_at_work = false;
         self.body.drive(to, Instant::now());
     }
 
     fn follow(&mut self, to: Point) {
-        self.loading = None;
+        self.is_at_work = false;
         self.body.follow(to, Instant::now());
         self.note_pose();
     }
@@ -71,7 +68,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         if let Some(action) = task.action(stop) {
             self.log(Logged::Action(stop, action.clone()));
         }
-        self.loading = (task.stops()[stop].load != Load::ZERO).then(|| task.id());
+        self.is_at_work = true;
         self.body.execute(task, &task.stops()[stop], Instant::now());
     }
 
@@ -82,7 +79,7 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
     }
 
     fn halt(&mut self) {
-        self.loading = None;
+        self.is_at_work = false;
         self.body.halt(Instant::now());
         self.note_pose();
     }
@@ -93,13 +90,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         match doing {
             Doing::Busy => Progress::Busy,
             Doing::Finished => Progress::Finished,
-            Doing::Failed(reason) => match self.loading.filter(|_| !self.body.knows_outcome()) {
-                Some(task) => {
-                    self.in_doubt = Some((task, reason));
-                    Progress::Busy
-                }
-                None => self.body.classify(reason),
-            },
+            Doing::Failed(reason) if self.is_at_work && !self.body.knows_outcome() => {
+                Progress::InDoubt(reason)
+            }
+            Doing::Failed(reason) => self.body.classify(reason),
         }
     }
 

@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
+use fleet_core::drive::Outcome;
 use fleet_core::health::{Level, Status};
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
@@ -52,6 +53,8 @@ pub struct Ros2 {
     work_timeout: Duration,
     /// Whether the latest work was an action of its task. Other work has no result.
     has_action: bool,
+    /// The number of the latest work.
+    number: Option<u64>,
     sensors: Sensors,
     grants: Grants,
     speed: Speed,
@@ -163,6 +166,7 @@ impl Ros2 {
             worker: action.or(service).transpose().map_err(wrong)?,
             work_timeout,
             has_action: false,
+            number: None,
             sensors: Sensors::new(&node, &pose, &battery).map_err(wrong)?,
             grants: Grants::new(
                 node.publisher(&grants).map_err(wrong)?,
@@ -296,6 +300,16 @@ impl Body for Ros2 {
     fn result(&mut self) -> Option<String> {
         let worker = self.worker.as_ref().filter(|_| self.has_action)?;
         worker.result()
+    }
+
+    fn number_work(&mut self, number: u64) {
+        self.number = Some(number);
+    }
+
+    /// A server can finish its work although it is cancelled, and a service always does.
+    fn outcome(&mut self, number: u64) -> Option<Outcome> {
+        let is_done = self.worker.as_ref().is_some_and(Worker::has_done_it);
+        (is_done && self.number == Some(number)).then_some(Outcome::Done)
     }
 
     fn knows_outcome(&self) -> bool {

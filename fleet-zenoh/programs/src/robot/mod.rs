@@ -150,8 +150,7 @@ fn take_part<B: Body>(
         poses,
         on_map: MapCheck::new(map.clone()),
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
-        loading: None,
-        in_doubt: None,
+        is_at_work: false,
     };
     let joiner = joiner.observed(on_event, monitoring.counters().on_step());
     let joiner = if has_readings {
@@ -184,14 +183,6 @@ fn take_part<B: Body>(
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
     let mut standing = membership::Watch::default();
     while let Some(events) = robot.step() {
-        if let Some((task, reason)) = robot.body_mut().in_doubt.take()
-            && robot.task() == Some(task)
-        {
-            let task = names::task(task);
-            warn!("{reason}: nobody knows where the load of {task} is, so the robot gives the task back");
-            robot.give_back();
-            robot.body_mut().in_doubt = None;
-        }
         notices.write(&robot);
         notices.warn_of_fault(&robot, monitoring.checks());
         if let Some(membership) = standing.follow(&events, node.clone()) {

@@ -11,7 +11,7 @@ use crate::body::Logged;
 use crate::health::Checks;
 use crate::log::Log;
 use crate::metrics::Counters;
-use crate::node;
+use crate::{names, node};
 
 pub(super) struct Notices {
     notices: Receiver<(UtcTime, Logged)>,
@@ -85,6 +85,17 @@ impl Notices {
                 Notice::Failed(reason) => {
                     self.counters.failed_attempts.inc();
                     ("failed", reason)
+                }
+                Notice::InDoubt(reason) => {
+                    let task = self
+                        .started
+                        .map(|(task, _)| names::task(task))
+                        .unwrap_or_default();
+                    let reason = reason.escape_debug();
+                    warn!(
+                        "{reason}: nobody knows where the load of {task} is, so the robot gives the task back"
+                    );
+                    continue;
                 }
                 Notice::CannotCharge(reason) => {
                     warn!("cannot charge: {reason}");

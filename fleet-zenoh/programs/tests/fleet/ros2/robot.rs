@@ -402,6 +402,27 @@ fn without_its_checks_a_robot_in_another_domain_is_a_warning_and_then_a_failure(
 }
 
 #[test]
+fn a_pick_that_succeeds_although_it_is_cancelled_is_not_repeated() {
+    let site = Site::new("ros2-crossed", "robot.capacity = [10]\nros2.work_action = 'work'");
+    let [drive, work] = [NAVIGATE, "work"].map(|action| Server::new(&site.endpoint, action));
+    let stops = r#"[{"x": 1, "y": 0, "load": [4]}, {"x": 2, "y": 0, "load": [-4]}]"#;
+    submit(&site.fleet, &format!(r#"{{"id": "crossed", "stops": {stops}}}"#));
+    drive.end(&drive.next(true), SUCCEEDED, "");
+    let pick = work.next(true);
+    assert!(site.fleet.ctl(&["halt", "robot-7"]).status.success());
+    work.agree_to_cancel(&pick);
+    work.end(&pick, SUCCEEDED, "");
+    until("the fleet knows the load", || {
+        let load = site.fleet.json(&["explain", "crossed"])["stranded"]
+            .get(0)
+            .cloned()?;
+        (load["certain"] == true).then_some(())
+    });
+    assert!(site.fleet.ctl(&["resume", "--robot", "robot-7"]).status.success());
+    assert_eq!(target(&drive.next(true))[0], 2.0);
+}
+
+#[test]
 fn a_load_may_be_aboard_after_work_whose_outcome_nobody_knows() {
     let more = "robot.capacity = [10]\nros2.work_action = 'work'\nros2.work_timeout = 3";
     let site = Site::new("ros2-doubt", more);

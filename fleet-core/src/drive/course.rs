@@ -1,0 +1,81 @@
+//! The floor and the resources that the node has last allowed on the robot's way.
+
+use super::query::{Reply, Standstill};
+use super::stage::Stage;
+use crate::movement::Way;
+
+#[derive(Debug, Default)]
+pub(super) struct Course {
+    /// `None` in a fleet without traffic control.
+    way: Option<Way>,
+    /// Whether that may have changed since.
+    is_stale: bool,
+    /// The epoch of the resources that the robot holds for its way.
+    grant: Option<u64>,
+    lacks_path: bool,
+    /// How often the resources of the node had changed.
+    resource_changes: u64,
+    /// Whether the robot has yet to give back a stretch of floor that was for its former goal.
+    has_spare_floor: bool,
+}
+
+impl Course {
+    pub(super) const fn way(&self) -> Option<&Way> {
+        self.way.as_ref()
+    }
+
+    pub(super) const fn grant(&self) -> Option<u64> {
+        self.grant
+    }
+
+    pub(super) const fn resource_changes(&self) -> u64 {
+        self.resource_changes
+    }
+
+    pub(super) const fn is_stale(&self) -> bool {
+        self.is_stale
+    }
+
+    pub(super) const fn set_stale(&mut self, is_stale: bool) {
+        self.is_stale = is_stale;
+    }
+
+    pub(super) const fn has_spare_floor(&self) -> bool {
+        self.has_spare_floor
+    }
+
+    pub(super) const fn leave_stretch(&mut self) {
+        self.has_spare_floor = true;
+    }
+
+    /// Takes the reply to a query that told whether the body `is_still`. Returns whether the resources have changed.
+    pub(super) fn note_reply(&mut self, reply: &mut Reply, is_still: bool) -> bool {
+        self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
+        (self.way, self.lacks_path) = (reply.way.take(), reply.lacks_path);
+        self.has_spare_floor &= !is_still;
+        core::mem::replace(&mut self.resource_changes, reply.resource_changes) != reply.resource_changes
+    }
+
+    /// Whether the body needs a resource in this `stage` that the robot does not hold any more.
+    pub(super) fn has_lost_resource(&self, stage: Stage, reply: &Reply) -> bool {
+        match stage {
+            Stage::Drive { grant, .. } => reply.lacks_resource || (grant.is_some() && grant != self.grant),
+            Stage::Work => reply.lacks_resource,
+            _ => false,
+        }
+    }
+
+    /// What the body waits for in this `stage`.
+    pub(super) const fn standstill(&self, stage: Stage) -> Option<Standstill> {
+        match (stage, &self.way) {
+            (Stage::Wait(_), Some(Way::Strayed)) => Some(Standstill::OffWay),
+            (Stage::Wait(_), Some(Way::Resource(_))) => Some(Standstill::Resource),
+            (Stage::Wait(_), Some(_)) => Some(Standstill::Traffic),
+            (Stage::Wait(_), None) if self.lacks_path => Some(Standstill::Path),
+            (Stage::Wait(_), None) => Some(Standstill::Resource),
+            (Stage::Blocked(_), _) => Some(Standstill::Blocked),
+            (Stage::AtStop(why, _), _) => Some(why),
+            _ => None,
+        }
+    }
+}
