@@ -34,7 +34,7 @@ impl Subject {
 
     /// Whether its storms use this option of the fleet.
     pub(crate) fn takes(self, option: &str) -> bool {
-        self == Subject::Traffic || self == Subject::Vehicles && !["among_robots", "trace"].contains(&option)
+        self == Subject::Traffic || self == Subject::Vehicles && option != "among_robots"
     }
 
     pub(crate) fn storm(
@@ -46,7 +46,10 @@ impl Subject {
         match self {
             Subject::Settings => sim::settings::storm(seed),
             Subject::Updates => sim::updates::storm(seed),
-            Subject::Vehicles => fleet_vda5050::sim::storm(seed, scale),
+            Subject::Vehicles => {
+                let verdict = fleet_vda5050::sim::VehicleStorm::draw(seed, scale).run(observer);
+                (verdict.violation, verdict.coverage)
+            }
             Subject::Traffic => {
                 let verdict = FloorStorm::draw(seed, scale).run(observer);
                 (verdict.violation, verdict.coverage)

@@ -19,6 +19,9 @@ use crate::task::Task;
 use crate::time::Time;
 use crate::travel::Travel;
 
+/// Hardware within this many metres of its route is on it.
+const OFF_ROUTE: f64 = 1e-3;
+
 #[derive(Clone, Debug)]
 pub(super) struct Body {
     place: Place,
@@ -56,6 +59,8 @@ pub(super) struct Body {
     pub(super) stalls: Option<Stalls>,
     /// `None` for an ideal body.
     pub(super) physics: Option<Box<Physics>>,
+    /// Where hardware was last seen, and the metres that it had driven by then.
+    mirrored: Option<(Place, f64)>,
 }
 
 /// The body's safety check, and what the body has done under it.
@@ -109,6 +114,7 @@ impl Body {
             commands: 0,
             stalls: None,
             physics: None,
+            mirrored: None,
         }
     }
 
@@ -315,6 +321,24 @@ impl Body {
     /// A person carries the broken body to `place`.
     pub(super) const fn carry_to(&mut self, place: Place) {
         self.place = place;
+    }
+
+    /// Takes the true pose of hardware, and the points `ahead` of it. Returns whether that departs from its route.
+    pub(super) fn mirror(&mut self, pose: Pose, mut ahead: Vec<(Time, Point)>) -> bool {
+        let apart = |place: Place| Some(place.point()?.distance(pose.place.point()?));
+        let (before, metres) = self.mirrored.unwrap_or((self.place, 0.0));
+        let is_off = apart(self.place).map_or(self.place != pose.place, |metres| metres > OFF_ROUTE);
+        (self.place, self.heading) = (pose.place, pose.heading());
+        self.metres = metres + apart(before).unwrap_or(0.0);
+        self.mirrored = Some((self.place, self.metres));
+        let end = |route: &[(Time, Point)]| route.last().map(|(_, point)| *point);
+        let departs = is_off || end(&ahead) != end(&self.route);
+        if departs {
+            let here = pose.place.point().filter(|_| !ahead.is_empty());
+            ahead.splice(..0, here.map(|here| (self.settled, here)));
+            self.route = ahead;
+        }
+        departs
     }
 
     /// Finds the route for a drive that was just ordered.

@@ -25,7 +25,8 @@ pub enum Trouble {
     Crash {
         /// Time until the process starts again; `None` if it never does.
         restart: Option<Duration>,
-        /// Whether the process still has its journal when it starts again. Only witnesses have a journal.
+        /// Whether the process still has its journal when it starts again. Only witnesses and robots with
+        /// [hardware](super::Hardware) have a journal.
         memory: bool,
     },
     /// The process of the node stands still for this time, and a robot's body with it. The process gets the frames that

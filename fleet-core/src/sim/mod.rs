@@ -10,12 +10,14 @@
 //! runs are the same if their [`Fingerprint`]s are equal.
 //!
 //! Robots pass through each other, unless the fleet has [traffic control](Sim::with_movement). They brake and turn if you
-//! give them a [model](Sim::set_bodies), and stop for [pallets and people](Sim::add_blocker).
+//! give them a [model](Sim::set_bodies), and stop for [pallets and people](Sim::add_blocker). A robot can also move
+//! [`Hardware`] that you simulate yourself.
 
 mod actions;
 mod agenda;
 mod allocator;
 mod astray;
+mod attach;
 mod body;
 mod client;
 mod clock;
@@ -24,6 +26,7 @@ mod draw;
 mod energy;
 mod frames;
 mod happening;
+mod hardware;
 mod invariants;
 mod loads;
 mod mishap;
@@ -57,6 +60,7 @@ pub use astray::{Astray, Incident, Odd, Slip};
 pub use clock::Clock;
 pub use frames::describe_frame;
 pub use happening::{Doing, Fingerprint, Happening, Observer};
+pub use hardware::Hardware;
 pub use invariants::{Invariants, Violation};
 pub use mishap::{Command, DiskFault, Mishap, Trouble, Wish};
 pub use movement::overlaps::Overlaps;

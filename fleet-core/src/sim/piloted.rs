@@ -5,8 +5,11 @@ use std::time::Duration;
 
 use super::body::Body;
 use super::happening::Doing;
+use super::hardware::{Aim, External};
 use crate::config::Config;
 use crate::drive::{Executor, Standstill};
+use crate::ids::TaskId;
+use crate::node::Node;
 use crate::node::turn::Turn;
 use crate::output::Event;
 use crate::robot::Robot;
@@ -17,6 +20,8 @@ use crate::time::Time;
 #[derive(Debug)]
 pub(super) struct Piloted {
     executor: Executor<Body>,
+    /// Hardware has a robot loop of its own. `executor` then rests, and its body only mirrors the machine.
+    pub(super) external: Option<Box<dyn External>>,
     /// Whether the robot must ask for resources or for floor before it drives.
     asks_for_way: bool,
     pub(super) is_under_control: bool,
@@ -42,6 +47,7 @@ impl Piloted {
     pub(super) fn new(robot: &Robot, charging_time: Duration, config: &Config) -> Self {
         Piloted {
             executor: Executor::new(Body::new(robot, charging_time)),
+            external: None,
             asks_for_way: !config.resources.is_empty(),
             is_under_control: false,
             turn: 0,
@@ -57,12 +63,32 @@ impl Piloted {
         self.settle(now);
         self.executor = Executor::new(self.executor.body().clone());
         self.set_doing(Doing::Idle);
+        self.set_up(true);
+    }
+
+    pub(super) fn set_up(&mut self, is_up: bool) {
+        self.external
+            .iter_mut()
+            .for_each(|external| external.set_up(is_up));
+    }
+
+    /// Returns whether the hardware moves in another way than observers were told.
+    pub(super) fn advance_hardware(&mut self, now: Time, node: Option<&Node>) -> bool {
+        self.settle(now);
+        let level = self.level();
+        let seen = self.external.as_mut().map(|it| it.advance(now, node, level));
+        seen.is_some_and(|(pose, route)| self.mirror(pose, route))
     }
 
     /// Returns whether the event has stopped the body, or given it a new goal.
     pub(super) fn obey(&mut self, now: Time, event: &Event) -> bool {
-        let halts = self.halts();
+        let (halts, doing) = (self.halts(), self.doing());
         self.settle(now);
+        if let Some(external) = &mut self.external {
+            external.handle_event(now, event);
+            self.describe();
+            return self.doing() != doing;
+        }
         self.executor.handle_event(now, event);
         let is_order = self.halts() != halts;
         if is_order {
@@ -73,7 +99,10 @@ impl Piloted {
 
     pub(super) fn step(&mut self, now: Time, turn: &mut Turn<'_>) {
         self.settle(now);
-        self.executor.step(now, turn);
+        match &mut self.external {
+            Some(external) => external.step(now, turn),
+            None => self.executor.step(now, turn),
+        }
         self.set_out(turn.travel);
         self.describe();
     }
@@ -83,16 +112,23 @@ impl Piloted {
         !self.asks_for_way && self.due() <= now
     }
 
-    pub(super) fn task(&self) -> Option<crate::ids::TaskId> {
-        self.executor.task()
+    fn aim(&self) -> Aim {
+        match &self.external {
+            Some(external) => external.aim(),
+            None => Aim::of(&self.executor),
+        }
+    }
+
+    pub(super) fn task(&self) -> Option<TaskId> {
+        self.aim().task
     }
 
     pub(super) fn standstill(&self) -> Option<Standstill> {
-        self.executor.standstill()
+        self.aim().standstill
     }
 
     pub(super) fn is_blocked(&self) -> bool {
-        self.is_running() && self.executor.standstill() == Some(Standstill::Resource)
+        self.is_running() && self.standstill() == Some(Standstill::Resource)
     }
 
     /// When the body comes to the end of what it does, or the executor wants a step.
@@ -104,7 +140,7 @@ impl Piloted {
         // Without resources and traffic control an idle robot is in nobody's way.
         let has_business =
             self.asks_for_way || self.executor.has_goal() || self.executor.has_load_to_report();
-        match self.is_running() && has_business {
+        match self.is_running() && has_business && self.external.is_none() {
             true => self.executor.due(),
             false => Time::NEVER,
         }
@@ -112,17 +148,22 @@ impl Piloted {
 
     /// What the body really does comes first, so that the checks would see a body that the executor forgot to halt.
     fn describe(&mut self) {
-        let (task, standstill) = (self.executor.task(), self.executor.standstill());
+        let Aim {
+            task,
+            standstill,
+            has_goal,
+            needs_charger,
+        } = self.aim();
         let goes = match self.is_under_control {
             // A robot that only makes way is still idle, and one that waits for floor is still on its way.
             true => {
-                self.executor.has_goal()
+                has_goal
                     && matches!(
                         standstill,
                         None | Some(Standstill::Traffic | Standstill::OffWay | Standstill::Blocked)
                     )
             }
-            false => self.is_driving() || (standstill.is_none() && self.executor.has_goal()),
+            false => self.is_driving() || (standstill.is_none() && has_goal),
         };
         let waits = matches!(
             standstill,
@@ -135,10 +176,13 @@ impl Piloted {
                     | Standstill::Commitment
             )
         );
+        let works = self.external.as_ref().is_some_and(|it| it.is_working());
         let doing = self.occupation().unwrap_or(match task {
+            Some(task) if works => Doing::Working(task),
+            None if works && needs_charger => Doing::Charging,
             Some(task) if goes => Doing::Travelling(task),
             Some(task) if waits => Doing::Waiting(task),
-            None if (goes || waits) && self.executor.needs_charger() => Doing::ToCharger,
+            None if (goes || waits) && needs_charger => Doing::ToCharger,
             None if goes => Doing::Retreating,
             _ => Doing::Idle,
         });

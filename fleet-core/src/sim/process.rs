@@ -106,7 +106,10 @@ impl Sim {
             *calendar = now;
             node.set_utc(shown, utc(now));
         }
-        if let Some(body) = body {
+        if let Some(external) = body.as_ref().and_then(|body| body.external.as_ref()) {
+            // The node must not learn the true place. The robot loop deals with a pose that is not valid.
+            let _ = external.reading().map(|pose| node.moved(pose));
+        } else if let Some(body) = body {
             body.settle(now);
             // A body is always at a finite pose with a charge from 0 to 1.
             let _ = node.moved(crate::Body::pose(&**body));
@@ -121,7 +124,7 @@ impl Sim {
 
     /// Does what a node wants done: what it says, and what it tells its application, only when all that it wanted
     /// written down before is durable.
-    fn perform(&mut self, slot: usize, observer: &mut dyn Observer) {
+    pub(super) fn perform(&mut self, slot: usize, observer: &mut dyn Observer) {
         let mut unsynced = false;
         let hasty = planted::is(Bug::AckBeforeSync);
         while let Some(output) = self.slots[slot].node.poll_output() {
@@ -271,6 +274,10 @@ impl Sim {
 
     fn go_down(&mut self, slot: usize, observer: &mut dyn Observer) {
         self.slots[slot].up = false;
+        self.slots[slot]
+            .body
+            .iter_mut()
+            .for_each(|body| body.set_up(false));
         self.network.set_up(slot, false);
         self.show(slot, observer);
     }

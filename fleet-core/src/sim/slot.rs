@@ -79,9 +79,6 @@ pub(super) struct Slot {
 
 impl Slot {
     pub(super) fn new(node: Node, body: Option<Piloted>, clock: Clock, journals: bool) -> Self {
-        let opened = journals
-            .then(|| Journal::open(MemoryStorage::new()).ok())
-            .flatten();
         Slot {
             node,
             wake: Time::ZERO,
@@ -96,11 +93,15 @@ impl Slot {
             clock,
             calendar: Time::NEVER,
             asleep: None,
-            journal: opened.map(|(journal, _)| journal),
+            journal: journals.then(empty_journal).flatten(),
             copied: None,
             looked_at: 0,
             failing: None,
         }
+    }
+
+    pub(super) fn keep_journal(&mut self) {
+        self.journal = self.journal.take().or_else(empty_journal);
     }
 
     /// Takes what the node wants written down.
@@ -191,6 +192,10 @@ impl Slot {
     }
 
     fn restored(&mut self, config: &Config, memory: bool) -> Result<Node, Invalid> {
+        // A real program counts its starts in its journal.
+        if !memory && self.body.as_ref().is_some_and(|body| body.external.is_some()) {
+            self.boot = 0;
+        }
         self.boot += 1;
         let own = self.program.settings.clone();
         let config = own.as_ref().unwrap_or(config);
@@ -225,4 +230,8 @@ impl Slot {
         let _ = robot.charged(body.level().unwrap_or(1.0));
         Some(robot)
     }
+}
+
+fn empty_journal() -> Option<Journal<MemoryStorage>> {
+    Some(Journal::open(MemoryStorage::new()).ok()?.0)
 }

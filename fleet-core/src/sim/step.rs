@@ -27,6 +27,7 @@ impl Sim {
             SimEvent::Wake(slot) => self.wake(slot, observer),
             SimEvent::Frame { from, to, frame } => self.deliver(from, to, &frame, observer),
             SimEvent::Body { robot, turn } => self.milestone(robot, turn, observer),
+            SimEvent::Tick(slot) => self.tick(slot, observer),
             SimEvent::Submit => self.submit(observer),
             SimEvent::SubmitAgain(task) => self.submit_again(task, observer),
             SimEvent::Command(what) => self.command(what, observer),

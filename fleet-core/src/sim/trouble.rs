@@ -5,9 +5,17 @@ use std::time::Duration;
 use super::happening::{Happening, Observer};
 use super::mishap::Trouble;
 use super::world::{Sim, SimEvent};
+use crate::ids::NodeId;
 use crate::time::Time;
 
 impl Sim {
+    /// Lets a fault hit `node` now, as a [`Mishap`](super::Mishap) of the setup does. A node that is down is spared.
+    pub fn cause(&mut self, node: NodeId, what: Trouble, observer: &mut dyn Observer) {
+        if let Some(slot) = self.index.get(&node).copied() {
+            self.trouble(slot, what, observer);
+        }
+    }
+
     pub(super) fn trouble(&mut self, slot: usize, what: Trouble, observer: &mut dyn Observer) {
         if !self.slots[slot].up {
             return;

@@ -8,7 +8,7 @@ use super::astray::Plight;
 use super::clock::Clock;
 use super::happening::{Happening, Observer};
 use super::mishap::{Command, Mishap, Trouble, Wish};
-use super::network::{Faults, Network, Topology};
+use super::network::{Faults, Network, Partition, Topology};
 use super::operator::Operator;
 use super::piloted::Piloted;
 use super::setup::{Arrivals, Breakdown, Setup, SetupError};
@@ -38,6 +38,8 @@ pub(super) enum SimEvent {
     },
     /// A body's milestone, if it is still at that turn.
     Body { robot: usize, turn: u64 },
+    /// A robot with hardware makes its next step.
+    Tick(usize),
     /// The next task is submitted.
     Submit,
     /// A task that was not acknowledged is submitted again.
@@ -170,7 +172,6 @@ impl Sim {
             robots: Vec::new(),
             network: Network::new(faults, topology, seed)
                 .with_sites(sites)
-                .with_partitions(partitions)
                 .with_spikes(spikes)
                 .with_lost(lose),
             places,
@@ -220,17 +221,7 @@ impl Sim {
         for Command { at, what } in commands {
             sim.agenda.enter(at, SimEvent::Command(what));
         }
-        for (number, cut) in sim.network.partitions().iter().enumerate() {
-            sim.agenda
-                .enter(cut.from, SimEvent::Partition { number, begins: true });
-            sim.agenda.enter(
-                cut.until,
-                SimEvent::Partition {
-                    number,
-                    begins: false,
-                },
-            );
-        }
+        partitions.into_iter().for_each(|cut| sim.add_partition(cut));
         Ok(sim)
     }
 
@@ -275,6 +266,16 @@ impl Sim {
         faults.check()?;
         self.network.set_faults(faults);
         Ok(())
+    }
+
+    /// Adds a partition after those of the setup. It has no effect on frames that are under way.
+    pub fn add_partition(&mut self, cut: Partition) {
+        let edges = [(cut.from, true), (cut.until, false)];
+        let number = self.network.add_partition(cut);
+        for (at, begins) in edges {
+            self.agenda
+                .enter(at.max(self.now), SimEvent::Partition { number, begins });
+        }
     }
 
     /// Changes which nodes are direct neighbours from now on.

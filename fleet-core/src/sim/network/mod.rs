@@ -138,8 +138,9 @@ impl Network {
         self.mesh.set_topology(topology);
     }
 
-    pub(super) fn partitions(&self) -> &[Partition] {
-        self.partitions.all()
+    /// Returns its number.
+    pub(super) fn add_partition(&mut self, cut: Partition) -> usize {
+        self.partitions.add(cut)
     }
 
     /// Returns whether [`look`](Self::look) must be called before the next frame is sent. This is so at the start and

@@ -69,8 +69,10 @@ impl Partitions {
         }
     }
 
-    pub(super) fn all(&self) -> &[Partition] {
-        &self.all
+    pub(super) fn add(&mut self, cut: Partition) -> usize {
+        self.all.push(cut);
+        self.next = Time::ZERO;
+        self.all.len() - 1
     }
 
     /// Goes on to `now`, and returns whether any may have begun or healed.

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use fleet_core::Time;
+use fleet_core::sim::{Direction, Partition, Trouble};
+use fleet_core::{Node, Time};
 use rand::RngExt;
 
+use super::fleet::{Fleet, robot_of};
 use super::site::Random;
-use super::world::{World, durable};
 
 /// All names that the coverage of a [`storm`](super::storm()) can have.
 pub const COVERED: &[&str] = &[
@@ -75,8 +76,8 @@ pub(super) struct Fault {
     pub(super) at: Time,
     pub(super) span: Duration,
     pub(super) unit: usize,
-    /// Whether it waits until that vehicle is at a stop, where most can go wrong.
-    pub(super) is_aimed: bool,
+    /// If it waits until that vehicle is at a stop, where most can go wrong: for how long after that.
+    pub(super) aim: Option<Duration>,
 }
 
 impl Fault {
@@ -94,49 +95,43 @@ impl Fault {
                 at: Time::from_micros(random.random_range(0..last.as_micros())),
                 span: Duration::from_secs_f64(random.random_range(0.2..longest)),
                 unit: random.random_range(0..units),
-                is_aimed: random.random_bool(0.7),
+                aim: random
+                    .random_bool(0.7)
+                    .then(|| Duration::from_millis(100 * random.random_range(0..8))),
             }
         };
         (0..4 * units).map(fault).collect()
     }
 
-    pub(super) fn begin(&self, world: &mut World) {
-        let (now, until) = (world.now, world.now + self.span);
-        let unit = &mut world.units[self.unit];
-        let (id, task) = (
-            unit.id,
-            unit.gateway.running.as_ref().and_then(|pilot| pilot.task()),
-        );
+    pub(super) fn begin(&self, fleet: &mut Fleet<'_>) {
+        let (now, id) = (fleet.sim.now(), robot_of(self.unit));
+        let (until, task) = (now + self.span, fleet.sim.task_in_hand(id));
+        let (restart, memory) = (Some(self.span), self.kind != Kind::Replaced);
+        let (crash, unit) = (Trouble::Crash { restart, memory }, fleet.unit(self.unit));
         match self.kind {
             Kind::Broker => {
-                for unit in &mut world.units {
-                    unit.broker.cut(until);
-                    unit.connects = Some(until);
-                    unit.gateway
-                        .running
-                        .iter_mut()
-                        .for_each(|pilot| pilot.body_mut().handle_disconnected());
+                for number in 0..fleet.units {
+                    fleet.unit(number).broker.cut(until);
+                    fleet.unit(number).connects = Some(until);
+                    if let Some(gateway) = fleet.gateway(number) {
+                        gateway.handle_disconnected();
+                    }
                 }
             }
-            Kind::CutOff => drop(world.network.borrow_mut().cut.insert(id.node(), until)),
-            Kind::Killed | Kind::Replaced => {
-                if let Some(mut pilot) = unit.gateway.running.take() {
-                    let is_same_disk = self.kind == Kind::Killed;
-                    unit.gateway.journal = if is_same_disk {
-                        durable(pilot.driver_mut())
-                    } else {
-                        Vec::new()
-                    };
-                    unit.gateway.starts = until;
-                }
-            }
+            Kind::CutOff => fleet.sim.add_partition(Partition {
+                from: now,
+                until,
+                nodes: [id.node()].into(),
+                direction: Direction::Both,
+            }),
+            Kind::Killed | Kind::Replaced => fleet.sim.cause(id.node(), crash, fleet.observer),
             Kind::LinkDown => unit.broker.cut(until),
             Kind::Late if now > unit.broker.stalled + Duration::from_secs(5) => {
                 unit.broker.stalled = until.min(now + Duration::from_secs_f64(LATE));
             }
             Kind::Late => {}
-            Kind::Cancel => drop(task.map(|task| world.command(|turn| turn.cancel(task)))),
-            Kind::Halt => drop(world.command(|turn| turn.halt(id, true))),
+            Kind::Cancel => drop(task.map(|task| fleet.command(|turn| turn.cancel(task)))),
+            Kind::Halt => drop(fleet.command(|turn| turn.halt(id, true))),
             Kind::ActionFails => unit.vehicle.fail_next_action(),
             Kind::EmergencyStop => unit.vehicle.set_emergency_stop(true),
             Kind::Manual => unit.vehicle.set_manual(true),
@@ -147,24 +142,20 @@ impl Fault {
                 unit.broker.cut(until + Duration::from_secs(1));
             }
             Kind::Witness => {
-                let leads = |driver: &fleet_core::Driver<_>| driver.node().leads(now);
-                for witness in &mut world.witnesses {
-                    if let Some(mut driver) = witness.running.take_if(|driver| leads(driver)) {
-                        (witness.journal, witness.starts) = (durable(&mut driver), until);
-                    }
+                for leader in Vec::from_iter(fleet.leaders().map(Node::id)) {
+                    fleet.sim.cause(leader, crash, fleet.observer);
                 }
             }
         }
     }
 
-    pub(super) fn end(&self, world: &mut World) {
-        let unit = &mut world.units[self.unit];
-        let id = unit.id;
+    pub(super) fn end(&self, fleet: &mut Fleet<'_>) {
+        let vehicle = &mut fleet.unit(self.unit).vehicle;
         match self.kind {
-            Kind::Halt => drop(world.command(|turn| turn.halt(id, false))),
-            Kind::EmergencyStop => unit.vehicle.set_emergency_stop(false),
-            Kind::Manual => unit.vehicle.set_manual(false),
-            Kind::Paused => unit.vehicle.set_paused(false),
+            Kind::Halt => drop(fleet.command(|turn| turn.halt(robot_of(self.unit), false))),
+            Kind::EmergencyStop => vehicle.set_emergency_stop(false),
+            Kind::Manual => vehicle.set_manual(false),
+            Kind::Paused => vehicle.set_paused(false),
             _ => {}
         }
     }

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use fleet_core::{Phase, TaskId};
 
-use super::site::RADIUS;
+use super::fleet::{Fleet, robot_of};
+use super::site::{RADIUS, Site};
 use super::vehicle::Deed;
-use super::world::World;
 
 /// A promise, and how it was broken.
 pub(super) type Broken = (&'static str, String);
@@ -22,7 +22,8 @@ pub(super) enum Pallet {
 }
 
 #[derive(Debug)]
-pub(super) struct Judge {
+pub(super) struct Judge<'a> {
+    pub(super) site: &'a Site,
     pub(super) pallets: Vec<Pallet>,
     /// The vehicles that have begun any work.
     pub(super) workers: BTreeSet<usize>,
@@ -30,25 +31,25 @@ pub(super) struct Judge {
     pub(super) failed: BTreeSet<usize>,
 }
 
-pub(super) fn task_of(pallet: usize) -> TaskId {
-    TaskId::from_u128(pallet as u128 + 1)
+pub(super) fn pallet_of(task: TaskId) -> usize {
+    task.uuid().as_u128() as usize - 1
 }
 
-impl Judge {
-    pub(super) fn look(&mut self, world: &mut World) -> Result<(), Broken> {
-        for unit in 0..world.units.len() {
-            for deed in world.units[unit].vehicle.take_deeds() {
-                self.follow(unit, &deed, world)?;
+impl Judge<'_> {
+    pub(super) fn look(&mut self, fleet: &mut Fleet<'_>) -> Result<(), Broken> {
+        for unit in 0..fleet.units {
+            for deed in fleet.unit(unit).vehicle.take_deeds() {
+                self.follow(unit, &deed, fleet)?;
             }
         }
-        for (number, one) in world.units.iter().enumerate() {
-            for other in &world.units[..number] {
-                let [a, b] = [one, other].map(|unit| unit.vehicle.position());
+        let places = Vec::from_iter((0..fleet.units).map(|unit| fleet.unit(unit).vehicle.position()));
+        for (number, &a) in places.iter().enumerate() {
+            for &b in &places[..number] {
                 let shares =
                     |it: &&fleet_core::resource::Resource| it.covers(a.into()) && it.covers(b.into());
-                if world.site.rules.is_some() && a.distance(b) < 2.0 * RADIUS {
+                if self.site.rules.is_some() && a.distance(b) < 2.0 * RADIUS {
                     return Err(("T1", format!("two vehicles overlap, at {a:?} and {b:?}")));
-                } else if let Some(zone) = world.site.config.resources.iter().find(shares) {
+                } else if let Some(zone) = self.site.config.resources.iter().find(shares) {
                     return Err((
                         "B2",
                         format!("two vehicles are in {}, at {a:?} and {b:?}", zone.name),
@@ -60,12 +61,13 @@ impl Judge {
     }
 
     /// Returns whether all tasks have ended.
-    pub(super) fn is_over(&self, world: &World) -> Result<bool, Broken> {
-        let mut is_over = true;
-        for (number, pallet) in self.pallets.iter().enumerate() {
-            let phase = world
-                .leader()
-                .and_then(|node| node.record(task_of(number)))
+    pub(super) fn is_over(&self, fleet: &Fleet<'_>) -> Result<bool, Broken> {
+        let (mut is_over, leader) = (true, fleet.leaders().next());
+        for task in &self.site.tasks {
+            let number = pallet_of(task.id());
+            let pallet = &self.pallets[number];
+            let phase = leader
+                .and_then(|node| node.record(task.id()))
                 .map(|it| &it.state.phase);
             if phase == Some(&Phase::Done) && *pallet != Pallet::Delivered {
                 return Err((
@@ -78,7 +80,7 @@ impl Judge {
         Ok(is_over)
     }
 
-    fn follow(&mut self, unit: usize, deed: &Deed, world: &World) -> Result<(), Broken> {
+    fn follow(&mut self, unit: usize, deed: &Deed, fleet: &Fleet<'_>) -> Result<(), Broken> {
         let Some(number) = deed.parameters["pallet"].as_u64().map(|number| number as usize) else {
             return Ok(());
         };
@@ -101,7 +103,7 @@ impl Judge {
         if deed.status != "RUNNING" {
             return Ok(());
         }
-        let (id, task) = (world.units[unit].id, task_of(number));
+        let (id, task) = (robot_of(unit), TaskId::from_u128(number as u128 + 1));
         let lacks = |node: &&fleet_core::Node| {
             let has_ended = node
                 .record(task)
@@ -112,7 +114,7 @@ impl Judge {
                     .iter()
                     .any(|it| it.robot() == id && it.task() == Some(task))
         };
-        match 2 * world.nodes().filter(lacks).count() > world.witnesses.len() {
+        match 2 * fleet.witnesses().filter(lacks).count() > self.site.config.witnesses.len() {
             true => Err((
                 "F1",
                 format!("vehicle {unit} works on task {number} before a majority knows"),

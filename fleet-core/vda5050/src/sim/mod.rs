@@ -1,17 +1,18 @@
 //! A simulated vehicle with the faults that real ones have, and storms of a fleet of them (feature `sim`).
 
 mod broker;
+mod connected;
 mod faults;
+mod fleet;
 mod judge;
-mod network;
 mod order;
 mod person;
 mod report;
 mod site;
 mod storm;
 mod vehicle;
-mod world;
 
+pub use connected::ConnectedVehicle;
 pub use faults::COVERED;
-pub use storm::storm;
+pub use storm::{VehicleStorm, storm};
 pub use vehicle::{Deed, Quirks, SimulatedVehicle};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::drive::Standstill;
-use fleet_core::{RobotId, TaskId, Time};
+use fleet_core::{Node, RobotId, TaskId, Time};
 
-use super::judge::{Judge, Pallet};
-use super::world::World;
+use super::fleet::{Fleet, robot_of, unit_of};
+use super::judge::{Judge, Pallet, pallet_of};
 
 /// How long a task waits for its vehicle before the person looks.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -20,32 +20,23 @@ pub(super) struct Person {
 
 impl Person {
     /// Returns the number of each vehicle whose task the person has freed.
-    pub(super) fn tend(&mut self, world: &mut World, judge: &mut Judge) -> Vec<usize> {
-        let now = world.now;
-        for number in 0..world.units.len() {
-            let unit = &mut world.units[number];
-            let id = unit.id;
-            let trouble = unit
-                .gateway
-                .running
-                .as_ref()
-                .and_then(|pilot| pilot.body().trouble());
-            if trouble.is_some() && unit.vehicle.memory.is_paused {
-                unit.vehicle.set_paused(false);
+    pub(super) fn tend(&mut self, fleet: &mut Fleet<'_>, judge: &mut Judge<'_>) -> Vec<usize> {
+        let now = fleet.sim.now();
+        for unit in 0..fleet.units {
+            let has_trouble = fleet
+                .gateway(unit)
+                .is_some_and(|gateway| gateway.trouble().is_some());
+            let vehicle = &mut fleet.unit(unit).vehicle;
+            if has_trouble && vehicle.memory.is_paused {
+                vehicle.set_paused(false);
             }
-            if unit
-                .gateway
-                .running
-                .as_ref()
-                .is_some_and(|pilot| pilot.standstill() == Some(Standstill::Halted))
-            {
-                world.command(|turn| turn.halt(id, false));
+            if fleet.sim.standstill(robot_of(unit)) == Some(Standstill::Halted) {
+                fleet.command(|turn| turn.halt(robot_of(unit), false));
             }
         }
-        let all = world.leader().map(|node| node.commitments()).unwrap_or_default();
-        let in_hand = |robot: RobotId| world.units[unit_of(robot)].gateway.running.as_ref()?.task();
+        let all = fleet.leaders().next().map(Node::commitments).unwrap_or_default();
         let waiting = all.iter().filter_map(|it| Some((it.robot(), it.task()?)));
-        let waiting = waiting.filter(|(robot, task)| in_hand(*robot) != Some(*task));
+        let waiting = waiting.filter(|(robot, task)| fleet.sim.task_in_hand(*robot) != Some(*task));
         self.since = waiting
             .map(|key| (key, self.since.get(&key).copied().unwrap_or(now)))
             .collect();
@@ -56,15 +47,12 @@ impl Person {
         let overdue = Vec::from_iter(overdue.map(|(key, _)| *key));
         let free = |(robot, task): (RobotId, TaskId)| {
             self.since.remove(&(robot, task));
-            let (unit, pallet) = (
-                unit_of(robot),
-                &mut judge.pallets[task.uuid().as_u128() as usize - 1],
-            );
+            let (unit, pallet) = (unit_of(robot), &mut judge.pallets[pallet_of(task)]);
             if *pallet == Pallet::On(unit) {
-                (*pallet, world.units[unit].vehicle.is_loaded) = (Pallet::Waits, false);
+                (*pallet, fleet.unit(unit).vehicle.is_loaded) = (Pallet::Waits, false);
             }
             let is_delivered = *pallet == Pallet::Delivered;
-            world.command(|turn| {
+            fleet.command(|turn| {
                 let _ = turn.clear_load(robot, Some(task));
                 if is_delivered {
                     turn.cancel(task)
@@ -76,8 +64,4 @@ impl Person {
         };
         overdue.into_iter().map(free).collect()
     }
-}
-
-fn unit_of(robot: RobotId) -> usize {
-    robot.uuid().as_u128() as usize - 1
 }

@@ -19,7 +19,7 @@ const SPACING: f64 = 3.0;
 const TOLERANCE: f64 = 0.2;
 const ROWS: u32 = 3;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Site {
     pub(super) map: SiteMap,
     pub(super) config: Config,

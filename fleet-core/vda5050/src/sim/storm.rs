@@ -2,20 +2,23 @@
 
 use std::time::Duration;
 
-use fleet_core::Time;
 use fleet_core::drive::Standstill;
-use fleet_core::sim::trial::Coverage;
-use fleet_core::sim::{Scale, Violation};
+use fleet_core::sim::trial::{Coverage, Verdict};
+use fleet_core::sim::{Arrivals, Faults, Observer, Scale, Setup, Sim, Violation};
+use fleet_core::{Ability, Place, Robot, RobotSpec, Time};
 use rand::{RngExt, SeedableRng};
 
+use super::connected::ConnectedVehicle;
 use super::faults::Fault;
-use super::judge::{Broken, Judge, Pallet, task_of};
+use super::fleet::{Fleet, robot_of};
+use super::judge::{Broken, Judge, Pallet};
 use super::person::Person;
-use super::site::{Random, Site};
-use super::world::World;
+use super::site::{MAP_ID, Random, Site};
+use super::vehicle::{Quirks, SimulatedVehicle};
+use crate::{Address, Dialect, Version};
 
 const STEP: Duration = Duration::from_millis(100);
-/// The steps between two looks of the person, who also submits the tasks.
+/// The steps between two looks of the person.
 const LOOK: u64 = 10;
 /// No fault is due after the first, and none begins after the second.
 const LAST: [Time; 2] = [Time::from_secs(50), Time::from_secs(70)];
@@ -23,114 +26,217 @@ const CALM: Time = Time::from_secs(92);
 /// The time for each task after the calm.
 const FOR_A_TASK: Duration = Duration::from_secs(150);
 
-/// Runs the storm of a seed: vehicles deliver pallets while they, their links, their gateways, the broker and the witnesses
-/// fail. Returns the first promise that was broken, and what has happened.
-///
-/// It checks F1, F2, T1 or B2, and L3. The scale's teams, and witnesses among the robots, are not used.
+/// Draws the [`VehicleStorm`] of a seed, and runs it. Returns the first promise that was broken, and what has happened.
 pub fn storm(seed: u64, scale: Scale) -> (Option<Violation>, Coverage) {
-    let mut random = Random::seed_from_u64(seed);
-    let site = Site::draw(scale, &mut random);
-    let mut storm = Storm {
-        due: Fault::draw(site.starts.len(), LAST[0], &mut random),
-        begun: Vec::new(),
-        may_need_person: vec![false; site.starts.len()],
-        judge: Judge {
-            pallets: vec![Pallet::Waits; site.tasks.len()],
-            workers: Default::default(),
-            failed: Default::default(),
-        },
-        person: Person::default(),
-        coverage: Coverage::default(),
-        world: World::new(site, random),
-    };
-    let broken = storm.run().err().map(|(promise, what)| Violation {
-        promise,
-        at: storm.world.now,
-        what,
-    });
-    let kind = if storm.world.site.rules.is_some() {
-        "site: traffic control"
-    } else {
-        "site: zone"
-    };
-    let delivered = storm.judge.pallets.iter().filter(|it| **it == Pallet::Delivered);
-    storm.coverage.count("task: done", delivered.count() as u64);
-    storm.coverage.count(kind, 1);
-    (broken, storm.coverage)
+    let verdict = VehicleStorm::draw(seed, scale).run(&mut ());
+    (verdict.violation, verdict.coverage)
 }
 
-struct Storm {
-    world: World,
+/// A storm in which vehicles deliver pallets while they, their links, their gateways, the broker and the witnesses fail.
+/// It checks F1, F2, T1 or B2, and L3.
+#[derive(Clone, Debug)]
+pub struct VehicleStorm {
+    site: Site,
+    units: Vec<Unit>,
+    faults: Vec<Fault>,
+    /// Between the gateways and the witnesses.
+    network: Faults,
+    pallets: u32,
+    seed: u64,
+}
+
+/// What is drawn for one vehicle.
+#[derive(Clone, Debug)]
+struct Unit {
+    dialect: Dialect,
+    quirks: Quirks,
+    /// Of its link to the broker.
+    loss: f64,
+    delay: f64,
+    seed: u64,
+}
+
+impl Unit {
+    fn draw(random: &mut Random) -> Self {
+        Unit {
+            dialect: Dialect {
+                version: [Version::V2_0, Version::V2_1, Version::V3_0][random.random_range(0..3)],
+                pause: random.random_bool(0.8),
+                order_interval: [0.0, 0.0, 1.0][random.random_range(0..3)],
+                ..Dialect::default()
+            },
+            quirks: Quirks {
+                stops_only_at_nodes: random.random(),
+                finishes_actions: random.random(),
+                hides_instant_actions: random.random_bool(0.3),
+            },
+            loss: [0.0, 0.0, 0.03, 0.1][random.random_range(0..4)],
+            delay: [0.0, 0.2, 0.5][random.random_range(0..3)],
+            seed: random.random(),
+        }
+    }
+}
+
+impl VehicleStorm {
+    /// Draws a storm of this size from a seed. The scale's teams, and witnesses among the robots, are not used.
+    pub fn draw(seed: u64, scale: Scale) -> Self {
+        let mut random = Random::seed_from_u64(seed);
+        let site = Site::draw(scale, &mut random);
+        VehicleStorm {
+            faults: Fault::draw(site.starts.len(), LAST[0], &mut random),
+            units: site.starts.iter().map(|_| Unit::draw(&mut random)).collect(),
+            network: Faults {
+                loss: [0.0, 0.0, 0.02, 0.1][random.random_range(0..4)],
+                delay_max: Duration::from_millis([10, 100, 200][random.random_range(0..3)]),
+                ..Faults::default()
+            },
+            pallets: scale.tasks,
+            seed: random.random(),
+            site,
+        }
+    }
+
+    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Stops when a promise is broken.
+    pub fn run(&self, observer: &mut dyn Observer) -> Verdict {
+        let units = self.units.len();
+        let (broken, over, coverage) = match self.sim() {
+            Ok(sim) => Run::new(self, Fleet { sim, observer, units }).finish(),
+            Err(error) => (
+                Some(("setup", error.to_string())),
+                Time::ZERO,
+                Coverage::default(),
+            ),
+        };
+        let violation = broken.map(|(promise, what)| Violation {
+            promise,
+            at: over,
+            what,
+        });
+        Verdict {
+            violation,
+            coverage,
+            over,
+        }
+    }
+
+    fn sim(&self) -> Result<Sim, Box<dyn std::error::Error>> {
+        let (site, mut robots, mut vehicles) = (&self.site, Vec::new(), Vec::new());
+        for (number, (unit, at)) in self.units.iter().zip(&site.starts).enumerate() {
+            let address = Address::new("acme", &(number + 1).to_string())?;
+            let vehicle = SimulatedVehicle::new(address, unit.dialect.clone(), MAP_ID, *at);
+            let mut spec = RobotSpec::new(robot_of(number), Place::from(*at));
+            (spec.speed, spec.capacity) = (vehicle.speed, vec![1.0]);
+            spec.abilities
+                .extend([Ability::of_action("pick")?, Ability::of_action("drop")?]);
+            robots.push(Robot::new(spec)?);
+            let vehicle = ConnectedVehicle::new(vehicle.with_quirks(unit.quirks), unit.seed)?;
+            vehicles.push(
+                vehicle
+                    .with_map(site.map.clone())
+                    .with_faults(unit.loss, unit.delay)?,
+            );
+        }
+        let tasks = site.tasks.iter().map(|task| (Duration::ZERO, task.clone()));
+        let (travel, tasks) = (Box::new(site.map.travel()), Arrivals::Timed(tasks.collect()));
+        let mut setup = Setup::new(site.config.clone(), travel, robots, tasks);
+        (setup.faults, setup.seed) = (self.network, self.seed);
+        let mut sim = Sim::new(setup)?;
+        for (number, vehicle) in vehicles.into_iter().enumerate() {
+            sim.set_hardware(robot_of(number), vehicle)?;
+        }
+        Ok(match &site.rules {
+            Some(rules) => sim.with_movement(rules.clone())?,
+            None => sim,
+        })
+    }
+}
+
+struct Run<'a> {
+    fleet: Fleet<'a>,
+    /// Of the network, after the calm.
+    calm: Faults,
     due: Vec<Fault>,
     /// Each with the time of its beginning.
     begun: Vec<Fault>,
     /// For each vehicle, whether it has had a fault that can leave a task to a person.
     may_need_person: Vec<bool>,
-    judge: Judge,
+    judge: Judge<'a>,
     person: Person,
     coverage: Coverage,
 }
 
-impl Storm {
-    fn run(&mut self) -> Result<(), Broken> {
+impl<'a> Run<'a> {
+    fn new(storm: &'a VehicleStorm, fleet: Fleet<'a>) -> Self {
+        Run {
+            calm: Faults {
+                loss: 0.0,
+                ..storm.network
+            },
+            due: storm.faults.clone(),
+            begun: Vec::new(),
+            may_need_person: vec![false; fleet.units],
+            judge: Judge {
+                site: &storm.site,
+                pallets: vec![Pallet::Waits; storm.pallets as usize],
+                workers: Default::default(),
+                failed: Default::default(),
+            },
+            person: Person::default(),
+            coverage: Coverage::default(),
+            fleet,
+        }
+    }
+
+    fn finish(mut self) -> (Option<Broken>, Time, Coverage) {
+        let broken = self.go().err();
+        let kind = match self.judge.site.rules {
+            Some(_) => "site: traffic control",
+            None => "site: zone",
+        };
+        let delivered = self.judge.pallets.iter().filter(|it| **it == Pallet::Delivered);
+        self.coverage.count("task: done", delivered.count() as u64);
+        self.coverage.count(kind, 1);
+        (broken, self.fleet.sim.now(), self.coverage)
+    }
+
+    fn go(&mut self) -> Result<(), Broken> {
         let end = CALM + FOR_A_TASK * self.judge.pallets.len() as u32;
         for step in 0.. {
-            self.world.step(self.world.now + STEP);
-            self.judge.look(&mut self.world)?;
+            let now = self.fleet.sim.now() + STEP;
+            while self.fleet.sim.step(now, self.fleet.observer) {}
+            self.judge.look(&mut self.fleet)?;
             self.cause_faults();
             if step % LOOK != 0 {
                 continue;
             }
-            if self.judge.is_over(&self.world)? {
+            if self.judge.is_over(&self.fleet)? {
                 break;
-            } else if self.world.now > end {
+            } else if now > end {
                 return Err(("L3", format!("tasks never end: {}", self.describe())));
-            }
-            self.submit();
-            if self.world.now >= CALM {
+            } else if now >= CALM {
                 self.calm()?;
             }
         }
         Ok(())
     }
 
-    fn submit(&mut self) {
-        for number in 0..self.judge.pallets.len() {
-            if self
-                .world
-                .leader()
-                .is_some_and(|node| node.record(task_of(number)).is_none())
-            {
-                let task = self.world.site.tasks[number].clone();
-                self.world.command(|turn| turn.submit(task));
-            }
-        }
-    }
-
     fn cause_faults(&mut self) {
-        let (now, world) = (self.world.now, &mut self.world);
+        let (now, fleet) = (self.fleet.sim.now(), &mut self.fleet);
         for fault in self.begun.extract_if(.., |fault| now >= fault.at + fault.span) {
-            fault.end(world);
+            fault.end(fleet);
         }
         self.due.retain(|_| now <= LAST[1]);
         let is_due = |fault: &mut Fault| {
-            let unit = &world.units[fault.unit];
-            let commits =
-                unit.gateway.running.as_ref().and_then(|it| it.standstill()) == Some(Standstill::Commitment);
-            let acts = unit
-                .vehicle
-                .memory
-                .actions
-                .iter()
-                .any(|action| !action.has_ended());
-            if now >= fault.at && fault.is_aimed && (commits || acts) {
-                let delay = Duration::from_millis(100 * world.random.random_range(0..8));
-                (fault.at, fault.is_aimed) = (now + delay, false);
+            let commits = fleet.sim.standstill(robot_of(fault.unit)) == Some(Standstill::Commitment);
+            let actions = &fleet.unit(fault.unit).vehicle.memory.actions;
+            let is_at_stop = commits || actions.iter().any(|action| !action.has_ended());
+            if let Some(delay) = fault.aim.take_if(|_| now >= fault.at && is_at_stop) {
+                fault.at = now + delay;
             }
-            now >= fault.at && !fault.is_aimed
+            now >= fault.at && fault.aim.is_none()
         };
         for fault in Vec::from_iter(self.due.extract_if(.., is_due)) {
-            fault.begin(world);
+            fault.begin(fleet);
             self.coverage.count(fault.name, 1);
             self.may_need_person[fault.unit] |=
                 fault.may_need_person(self.judge.workers.contains(&fault.unit));
@@ -139,13 +245,10 @@ impl Storm {
     }
 
     fn calm(&mut self) -> Result<(), Broken> {
-        self.world.network.borrow_mut().loss = 0.0;
-        self.world
-            .units
-            .iter_mut()
-            .for_each(|unit| unit.broker.loss = 0.0);
+        let _ = self.fleet.sim.set_faults(self.calm);
+        (0..self.fleet.units).for_each(|unit| self.fleet.unit(unit).broker.loss = 0.0);
         let described = self.describe();
-        for unit in self.person.tend(&mut self.world, &mut self.judge) {
+        for unit in self.person.tend(&mut self.fleet, &mut self.judge) {
             self.coverage.count("task: waits for a person", 1);
             if !self.may_need_person[unit] && !self.judge.failed.contains(&unit) {
                 return Err((
@@ -160,12 +263,11 @@ impl Storm {
     }
 
     fn describe(&self) -> String {
-        let units = self
-            .world
-            .units
-            .iter()
-            .filter_map(|unit| unit.gateway.running.as_ref());
-        let units = units.map(|pilot| (pilot.task(), pilot.standstill(), pilot.body().trouble()));
+        let sim = &self.fleet.sim;
+        let units = (0..self.fleet.units).map(robot_of).filter_map(|robot| {
+            let gateway = sim.hardware::<ConnectedVehicle>(robot)?.1?;
+            Some((sim.task_in_hand(robot), sim.standstill(robot), gateway.trouble()))
+        });
         format!(
             "pallets {:?}, vehicles {:?}",
             self.judge.pallets,

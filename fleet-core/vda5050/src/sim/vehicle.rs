@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::order::{Action, Node, Order};
 use crate::{Address, Dialect, Publish, Version};
 
-/// The time of an action that has no parameter `duration`.
+/// The least time of an action that has no parameter `duration`.
 const ACTION: Duration = Duration::from_secs(2);
 /// The share of the battery that a second of charging adds, and that a metre takes.
 const CHARGE: [f64; 2] = [0.02, 1e-4];
@@ -55,6 +55,8 @@ pub struct SimulatedVehicle {
     pub(super) is_manual: bool,
     pub(super) is_stopped: bool,
     pub(super) fails_next: bool,
+    /// The time of the next action, if that is more than the least.
+    pub(super) service: Duration,
     pub(super) memory: Memory,
     pub(super) outbox: VecDeque<Publish>,
     deeds: Vec<Deed>,
@@ -100,6 +102,7 @@ impl SimulatedVehicle {
             is_manual: false,
             is_stopped: false,
             fails_next: false,
+            service: Duration::ZERO,
             memory: Memory::default(),
             outbox: VecDeque::new(),
             deeds: Vec::new(),
@@ -212,6 +215,18 @@ impl SimulatedVehicle {
         }
     }
 
+    /// The rest of the base while it drives, with the time at which it reaches each node.
+    pub(super) fn route(&self) -> Vec<(Time, Point)> {
+        let base = self.memory.nodes.iter();
+        let base = base.take_while(|node| node.is_released && self.memory.is_driving);
+        let reach = |(at, from): &mut (Time, Point), node: &Node| {
+            let seconds = from.distance(node.point) / self.speed.min(node.speed);
+            (*at, *from) = (*at + Duration::try_from_secs_f64(seconds).ok()?, node.point);
+            Some((*at, *from))
+        };
+        base.scan((self.now, self.at), reach).collect()
+    }
+
     pub(super) fn is_busy(&self) -> bool {
         !self.memory.nodes.is_empty() || !self.memory.due.is_empty()
     }
@@ -301,7 +316,7 @@ impl SimulatedVehicle {
             let told = action.parameters["duration"].as_f64();
             memory.left = told
                 .and_then(|it| Duration::try_from_secs_f64(it).ok())
-                .unwrap_or(ACTION);
+                .unwrap_or(ACTION.max(self.service));
             action.status = "RUNNING";
         } else if memory.left.is_zero() {
             let is_possible = action.kind != if self.is_loaded { "pick" } else { "drop" };

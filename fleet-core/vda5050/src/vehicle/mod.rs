@@ -160,6 +160,20 @@ impl Vehicle {
         actions::names(&self.link.dialect, self.factsheet())
     }
 
+    /// What is left of the stop's service time, while the vehicle works or charges.
+    #[cfg(feature = "sim")]
+    pub(crate) fn work_left(&self) -> Option<Duration> {
+        match &self.command {
+            Command::Work(work) => {
+                let is_done = self.orders.outcome(work.tag) == Some(fleet_core::drive::Outcome::Done);
+                let goes_on = self.link.now <= work.until || (work.wish.is_some() && !is_done);
+                goes_on.then(|| work.until.since(self.link.now))
+            }
+            Command::Charge(charge) => charge.has_begun.then_some(Duration::ZERO),
+            _ => None,
+        }
+    }
+
     /// The vehicle has lost the order of the command, or part of it.
     fn start_over(&mut self) {
         self.must_stop = true;
