@@ -70,7 +70,7 @@ pub(crate) struct Args {
 
     /// Storm this part of the library in place of the tasks. For settings and updates, the seed chooses the fleet.
     #[arg(long, value_enum, value_name = "PART", help_heading = "Storm", conflicts_with_all = [
-        "teams", "plan_based", "invited", "broken_assumptions", "leave_out", "resources",
+        "teams", "plan_based", "invited", "broken_assumptions", "resources",
     ])]
     pub(crate) of: Option<Subject>,
 

@@ -15,10 +15,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use args::Args;
-use fleet_core::sim::Astray;
+use fleet_core::sim::trial::shrink_parts;
 use fleet_examples::program::stop_on_signal;
 use progress::Progress;
-use storms::{Broken, Plan, run_storm};
+use storms::{Broken, Plan};
 use subject::Subject;
 use summary::{Failure, Smaller, Summary, Tally};
 use trace::Trace;
@@ -180,11 +180,7 @@ impl Soak<'_> {
 
     /// The first failure of each promise, made smaller.
     fn shrink(&self, tally: &Tally) -> Vec<Smaller> {
-        if self.args.no_shrink
-            || self.args.of.is_some()
-            || !self.leave_out.is_empty()
-            || self.stop.load(Ordering::Relaxed)
-        {
+        if self.args.no_shrink || !self.leave_out.is_empty() || self.stop.load(Ordering::Relaxed) {
             return Vec::new();
         }
         let first = tally.first.values();
@@ -194,21 +190,21 @@ impl Soak<'_> {
     }
 
     fn shrink_one(&self, seed: u64, first: &Broken) -> Smaller {
-        let storm = self.plan().storm(seed);
-        let names = storm.parts();
+        let plan = self.plan();
+        let names = plan.storm(seed).leave_out(&[]);
         let unit = format!("parts of seed {seed} left out");
         let progress = Progress::new(self.shows(), names.len() as u64, &unit);
         let mut last = first.clone();
-        let fails = |less: &Astray| {
+        let fails = |leave_out: &[usize]| {
             // Who interrupts this has what was left out so far.
             if self.stop.load(Ordering::Relaxed) {
                 return false;
             }
-            let broken = run_storm(less, &mut ()).0;
+            let broken = Plan { leave_out, ..plan }.run_one(seed, &mut ()).broken;
             let same = broken.filter(|broken| broken.promise == first.promise);
             same.map(|broken| last = broken).is_some()
         };
-        let left_out = storm.shrink_where(fails, |out, _| progress.parts(out));
+        let left_out = shrink_parts(names.len(), fails, |out, _| progress.parts(out));
         progress.finish();
         let left = names
             .into_iter()

@@ -7,8 +7,8 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 
 use fleet_core::Scheduling;
 use fleet_core::planted::Bug;
-use fleet_core::sim::trial::Coverage;
-use fleet_core::sim::{Astray, Observer, Scale, Storm, Violation};
+use fleet_core::sim::trial::{Case, Coverage, Verdict};
+use fleet_core::sim::{Astray, Observer, Scale, Storm};
 
 use crate::plant;
 use crate::subject::Subject;
@@ -51,8 +51,11 @@ pub(crate) struct Plan<'a> {
 }
 
 impl Plan<'_> {
-    /// The storm of a seed, without what is to be left out.
-    pub(crate) fn storm(&self, seed: u64) -> Astray {
+    /// The whole storm of a seed.
+    pub(crate) fn storm(&self, seed: u64) -> Box<dyn Case> {
+        if let Some(subject) = self.of {
+            return subject.draw(seed, self.scale);
+        }
         let mut storm = Storm::draw(seed, self.scale);
         storm.config.scheduling = self.scheduling;
         if self.resources {
@@ -61,11 +64,10 @@ impl Plan<'_> {
         if let Some(invited) = self.invited {
             storm.config.limits.invited = invited as usize;
         }
-        let storm = match self.astray {
-            true => Astray::draw(storm),
-            false => storm.into(),
-        };
-        storm.without(self.leave_out)
+        match self.astray {
+            true => Box::new(Astray::draw(storm)),
+            false => Box::new(storm),
+        }
     }
 
     /// Runs all seeds, and tells `each` what came of them, until it or `stop` says that it is enough. Every seed below
@@ -87,12 +89,13 @@ impl Plan<'_> {
         });
     }
 
-    /// Runs the storm of one seed.
+    /// Runs the storm of one seed, without what is to be left out. A panic of the code under test is a broken promise too.
     pub(crate) fn run_one(&self, seed: u64, observer: &mut dyn Observer) -> Outcome {
-        let (broken, coverage) = match self.of {
-            Some(subject) => catch_panic(|| subject.storm(seed, self.scale, observer)),
-            None => run_storm(&self.storm(seed), observer),
-        };
+        let (broken, coverage) = catch_panic(|| {
+            let mut storm = self.storm(seed);
+            storm.leave_out(self.leave_out);
+            storm.run(observer)
+        });
         Outcome {
             seed,
             broken,
@@ -115,17 +118,11 @@ impl Plan<'_> {
     }
 }
 
-/// Runs one storm; a panic of the code under test is a broken promise too.
-pub(crate) fn run_storm(storm: &Astray, observer: &mut dyn Observer) -> (Option<Broken>, Coverage) {
-    catch_panic(|| {
-        let verdict = storm.run_storm(observer);
-        (verdict.violation, verdict.coverage)
-    })
-}
-
-fn catch_panic(run: impl FnOnce() -> (Option<Violation>, Coverage)) -> (Option<Broken>, Coverage) {
+fn catch_panic(run: impl FnOnce() -> Verdict) -> (Option<Broken>, Coverage) {
     match catch_unwind(AssertUnwindSafe(run)) {
-        Ok((violation, coverage)) => {
+        Ok(Verdict {
+            violation, coverage, ..
+        }) => {
             let broken = violation.map(|violation| Broken {
                 promise: violation.promise,
                 at: Some(violation.at.as_secs_f64()),

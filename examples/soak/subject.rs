@@ -1,9 +1,8 @@
 //! Storms of one part of the library. Those of settings and updates draw their own fleets from the seed.
 
 use clap::ValueEnum;
-use fleet_core::sim::movement::FloorStorm;
-use fleet_core::sim::trial::Coverage;
-use fleet_core::sim::{self, Observer, Scale, Violation};
+use fleet_core::sim::trial::Case;
+use fleet_core::sim::{self, Scale};
 
 /// The part that is stormed in place of the tasks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
@@ -37,23 +36,12 @@ impl Subject {
         self == Subject::Traffic || self == Subject::Vehicles && option != "among_robots"
     }
 
-    pub(crate) fn storm(
-        self,
-        seed: u64,
-        scale: Scale,
-        observer: &mut dyn Observer,
-    ) -> (Option<Violation>, Coverage) {
+    pub(crate) fn draw(self, seed: u64, scale: Scale) -> Box<dyn Case> {
         match self {
-            Subject::Settings => sim::settings::storm(seed),
-            Subject::Updates => sim::updates::storm(seed),
-            Subject::Vehicles => {
-                let verdict = fleet_vda5050::sim::VehicleStorm::draw(seed, scale).run(observer);
-                (verdict.violation, verdict.coverage)
-            }
-            Subject::Traffic => {
-                let verdict = FloorStorm::draw(seed, scale).run(observer);
-                (verdict.violation, verdict.coverage)
-            }
+            Subject::Settings => Box::new(sim::settings::SettingsStorm::draw(seed)),
+            Subject::Updates => Box::new(sim::updates::UpdateStorm::draw(seed)),
+            Subject::Traffic => Box::new(sim::movement::FloorStorm::draw(seed, scale)),
+            Subject::Vehicles => Box::new(fleet_vda5050::sim::VehicleStorm::draw(seed, scale)),
         }
     }
 }

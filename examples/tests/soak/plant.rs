@@ -15,9 +15,23 @@ fn a_build_without_mistakes_says_how_to_get_one_with_them() {
 #[cfg(all(feature = "planted", debug_assertions))]
 #[test]
 fn a_mistake_is_found_made_smaller_and_replayed() {
+    find_shrink_and_replay("grant-without-majority", "");
+}
+
+#[cfg(all(feature = "planted", debug_assertions))]
+#[test]
+fn storms_of_each_part_are_made_smaller_too() {
+    find_shrink_and_replay("broken-promise", "--of settings");
+    find_shrink_and_replay("update-at-work", "--of updates");
+    find_shrink_and_replay("missing-conflict", "--of traffic --robots 4 --tasks 6");
+    find_shrink_and_replay("base-beyond-grant", "--of vehicles --robots 3 --tasks 6");
+}
+
+#[cfg(all(feature = "planted", debug_assertions))]
+fn find_shrink_and_replay(bug: &str, storms: &str) {
     use serde_json::Value;
 
-    let folder = folder("plant");
+    let folder = folder(bug);
     let told = |arguments: &[&str]| {
         let ended = run("soak", &folder, &[arguments, &["--json"]].concat());
         assert_eq!((ended.code, ended.err.as_str()), (Some(1), ""), "{arguments:?}");
@@ -27,15 +41,9 @@ fn a_mistake_is_found_made_smaller_and_replayed() {
     // until a failure loses most of its parts.
     let mut from = 0;
     let shrunk = (0..20).find_map(|_| {
-        let first = from.to_string();
-        let found = told(&[
-            "--plant",
-            "grant-without-majority",
-            "--stop-at-failure",
-            "--from",
-            &first,
-        ]);
-        assert_eq!(found["plant"], "grant-without-majority");
+        let options = format!("--plant {bug} --stop-at-failure --from {from} {storms}");
+        let found = told(&Vec::from_iter(options.split_whitespace()));
+        assert_eq!(found["plant"], bug);
         from = found["failures"][0]["seed"].as_u64().expect("a seed") + 1;
         let count = |parts: &str| found["smaller"][0][parts].as_array().map_or(0, Vec::len);
         let (left, left_out) = (count("parts"), count("left_out"));

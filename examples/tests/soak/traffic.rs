@@ -47,7 +47,7 @@ fn a_storm_of_traffic_can_be_traced() {
 fn options_that_a_part_would_ignore_are_refused() {
     for (options, says) in [
         ("--of traffic --resources", "--resources"),
-        ("--of traffic --seed 1 --leave-out 2", "--leave-out"),
+        ("--of vehicles --among-robots", "--among-robots"),
         ("--of settings --strategy centralized", "--strategy"),
         ("--of updates --among-robots", "--among-robots"),
     ] {

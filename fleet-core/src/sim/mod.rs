@@ -19,6 +19,7 @@ mod allocator;
 mod astray;
 mod attach;
 mod body;
+mod case;
 mod client;
 mod clock;
 mod cluster;

@@ -18,8 +18,8 @@ use crate::regime::Mode;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
+pub use super::case::{Case, Parts, shrink_parts};
 pub use super::energy::COVERED_ENERGY;
-pub(super) use super::parts::shrink_numbers;
 pub use super::parts::{parts, shrink, shrink_where, without};
 pub use super::resources::COVERED_RESOURCES;
 
@@ -123,6 +123,18 @@ pub struct Verdict {
     pub coverage: Coverage,
     /// Simulated time at which the run ended.
     pub over: Time,
+}
+
+impl Verdict {
+    /// Creates the verdict of a run that has ended at `over`, perhaps because a promise was `broken` in some way.
+    pub fn new(broken: Option<(&'static str, String)>, coverage: Coverage, over: Time) -> Self {
+        let at = over;
+        Verdict {
+            violation: broken.map(|(promise, what)| Violation { promise, at, what }),
+            coverage,
+            over,
+        }
+    }
 }
 
 /// Runs a storm and the calm after it. Checks the promises after every step, and stops when one is broken.

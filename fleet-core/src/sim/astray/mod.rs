@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use super::happening::Observer;
 use super::storm::Storm;
-use super::trial::{self, Verdict, shrink_numbers};
+use super::trial::{self, Case, Parts, Verdict, shrink_parts};
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::ledger::LeaseTerms;
@@ -158,6 +158,21 @@ impl From<Storm> for Astray {
     }
 }
 
+impl Case for Astray {
+    fn sift(&mut self, parts: &mut Parts<'_>) {
+        self.storm.sift(parts);
+        self.first_version
+            .retain(|node| parts.keeps("first version", &format_args!("{node:?}")));
+        self.odd
+            .retain(|node, odd| parts.keeps("settings", &format_args!("{node:?}, {odd:?}")));
+        parts.list("incident", &mut self.incidents);
+    }
+
+    fn run(&self, observer: &mut dyn Observer) -> Verdict {
+        self.run_storm(observer)
+    }
+}
+
 impl Astray {
     /// Runs the storm and the calm after it. Checks the promises after every step, and stops when one is broken.
     pub fn run_storm(&self, observer: &mut dyn Observer) -> Verdict {
@@ -167,43 +182,16 @@ impl Astray {
     /// Lists the parts that can be left out, each with its kind and a description. The parts of the storm come first.
     /// The index of a part is its number for [`without`](Self::without).
     pub fn parts(&self) -> Vec<String> {
-        let mut parts = trial::parts(&self.storm);
-        let first_version = self.first_version.iter();
-        parts.extend(
-            first_version
-                .enumerate()
-                .map(|(k, node)| format!("first version {k}: {node:?}")),
-        );
-        let odd = self.odd.iter();
-        parts.extend(odd.enumerate().map(|(k, odd)| format!("settings {k}: {odd:?}")));
-        let incidents = self.incidents.iter();
-        parts.extend(
-            incidents
-                .enumerate()
-                .map(|(k, one)| format!("incident {k}: {one:?}")),
-        );
-        parts
+        self.clone().leave_out(&[])
     }
 
     /// Returns a copy without these parts, which are given by their index in [`parts`](Self::parts). Other numbers have
     /// no effect.
     #[must_use]
     pub fn without(&self, parts: &[usize]) -> Self {
-        let first = trial::parts(&self.storm).len();
-        let mut number = first..;
-        let mut stays = || number.next().is_some_and(|number| !parts.contains(&number));
-        let first_version = self.first_version.iter().copied().filter(|_| stays()).collect();
-        let odd = self.odd.iter().filter(|_| stays());
-        let odd = odd.map(|(node, odd)| (*node, *odd)).collect();
-        let incidents = self.incidents.iter().copied().filter(|_| stays()).collect();
-        let of_storm: Vec<usize> = parts.iter().copied().filter(|part| *part < first).collect();
-        Astray {
-            storm: trial::without(&self.storm, &of_storm),
-            asks: self.asks,
-            first_version,
-            odd,
-            incidents,
-        }
+        let mut less = self.clone();
+        less.leave_out(parts);
+        less
     }
 
     /// Finds the parts that a failure does not need: `fails` returns whether a smaller storm still fails. Returns the
@@ -216,7 +204,7 @@ impl Astray {
         mut fails: impl FnMut(&Astray) -> bool,
         progress: impl FnMut(usize, usize),
     ) -> Vec<usize> {
-        shrink_numbers(self.parts().len(), |out| fails(&self.without(out)), progress)
+        shrink_parts(self.parts().len(), |out| fails(&self.without(out)), progress)
     }
 }
 

@@ -6,6 +6,7 @@ use crate::sim::draw::{Random, time};
 use crate::sim::obstacles::Blocker;
 use crate::sim::physics::{BodyModel, between};
 use crate::sim::storm::LAST;
+use crate::sim::trial::Parts;
 use crate::sim::world::Sim;
 use crate::travel::Dynamics;
 
@@ -15,8 +16,10 @@ const CLUTTER: u64 = 0x636c_7574_7465_7221;
 #[derive(Clone, Default, Debug)]
 pub(super) struct Clutter {
     model: Option<BodyModel>,
-    blockers: Vec<Blocker>,
-    pub(super) traits: Vec<&'static str>,
+    /// The names of the model in the coverage.
+    traits: Vec<&'static str>,
+    /// Each with its name in the coverage.
+    blockers: Vec<(&'static str, Blocker)>,
 }
 
 impl Clutter {
@@ -47,16 +50,28 @@ impl Clutter {
             };
             let from = random.between(0.0, LAST);
             let until = random.corner(from, LAST);
-            clutter
-                .blockers
-                .push(blocker.expect("in range").during(time(from), time(until)));
-            clutter.traits.push(name);
+            let blocker = blocker.expect("in range").during(time(from), time(until));
+            clutter.blockers.push((name, blocker));
         }
         clutter
     }
 
+    pub(super) fn traits(&self) -> impl Iterator<Item = &'static str> {
+        let of_model = self.traits.iter().filter(|_| self.model.is_some());
+        of_model
+            .chain(self.blockers.iter().map(|(name, _)| name))
+            .copied()
+    }
+
+    pub(super) fn sift(&mut self, parts: &mut Parts<'_>) {
+        parts.option("bodies", &mut self.model);
+        parts.list("blocker", &mut self.blockers);
+    }
+
     pub(super) fn put_into(&self, sim: &mut Sim) {
         self.model.into_iter().for_each(|model| sim.set_bodies(model));
-        self.blockers.iter().for_each(|blocker| sim.add_blocker(*blocker));
+        self.blockers
+            .iter()
+            .for_each(|(_, blocker)| sim.add_blocker(*blocker));
     }
 }

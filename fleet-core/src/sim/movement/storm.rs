@@ -15,7 +15,7 @@ use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
 use crate::sim::network::{Faults, Topology};
 use crate::sim::storm::{LAST, Scale, Storm};
-use crate::sim::trial::{Coverage, Verdict};
+use crate::sim::trial::{Case, Coverage, Parts, Verdict};
 use crate::sim::world::Sim;
 use crate::sorted::Sort;
 use crate::store::{self, Document};
@@ -127,10 +127,6 @@ impl FloorStorm {
             1 => Some(Defect::Lame),
             _ => None,
         };
-        traits.extend(rules.defect.map(|defect| match defect {
-            Defect::Nonsense(_) => "planner: nonsense",
-            Defect::Lame => "planner: nothing",
-        }));
         let mut incidents = vec![(storm.calm(), Incident::Calm)];
         if random.chance(0.3) {
             let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
@@ -141,11 +137,8 @@ impl FloorStorm {
         }
         incidents.order_by_key(|(at, _)| *at);
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
-        traits.extend((stalls.0 > 0.0).then_some("robot: stalls"));
-        let clutter = Clutter::draw(seed, &places);
-        traits.extend(&clutter.traits);
         FloorStorm {
-            clutter,
+            clutter: Clutter::draw(seed, &places),
             storm,
             rules,
             has_room,
@@ -164,7 +157,15 @@ impl FloorStorm {
             coverage: Coverage::default(),
             observer,
         };
-        self.traits.iter().for_each(|name| watch.coverage.count(name, 1));
+        let planner = self.rules.defect.map(|defect| match defect {
+            Defect::Nonsense(_) => "planner: nonsense",
+            Defect::Lame => "planner: nothing",
+        });
+        let stalls = (self.stalls.0 > 0.0).then_some("robot: stalls");
+        let traits = self.traits.iter().copied().chain(self.clutter.traits());
+        for name in traits.chain(planner).chain(stalls) {
+            watch.coverage.count(name, 1);
+        }
         let (broken, over) =
             match Sim::new(self.storm.setup()).and_then(|sim| sim.with_movement(self.rules.clone())) {
                 Ok(mut sim) => (self.go(&mut sim, &mut watch).err(), sim.now()),
@@ -176,16 +177,7 @@ impl FloorStorm {
         coverage.count("robot: made way", checks.has_made_way.into());
         coverage.count("robot: met an obstacle", checks.has_met_obstacle.into());
         coverage.count("robot: reported as blocked", checks.has_reported.into());
-        let violation = broken.map(|(promise, what)| Violation {
-            promise,
-            at: over,
-            what,
-        });
-        Verdict {
-            violation,
-            coverage,
-            over,
-        }
+        Verdict::new(broken, coverage, over)
     }
 
     fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
@@ -246,6 +238,25 @@ impl FloorStorm {
             }
         }
         Ok(())
+    }
+}
+
+impl Case for FloorStorm {
+    fn sift(&mut self, parts: &mut Parts<'_>) {
+        self.storm.sift(parts);
+        self.incidents.retain(|incident| {
+            matches!(incident.1, Incident::Calm) || parts.keeps("incident", &format_args!("{incident:?}"))
+        });
+        parts.option("planner", &mut self.rules.defect);
+        let (share, longest) = self.stalls;
+        if share > 0.0 && !parts.keeps("stalls", &format_args!("up to {longest:?}, share {share:.3}")) {
+            self.stalls.0 = 0.0;
+        }
+        self.clutter.sift(parts);
+    }
+
+    fn run(&self, observer: &mut dyn Observer) -> Verdict {
+        FloorStorm::run(self, observer)
     }
 }
 

@@ -14,6 +14,7 @@
 //!
 //! In every third storm, a second fleet goes through such faults with versions on trial.
 
+mod plan;
 mod storm;
 mod trials;
 mod writers;
@@ -22,12 +23,13 @@ use std::time::Duration;
 
 use rand::rngs::Xoshiro256PlusPlus as Random;
 
-use super::Violation;
 use super::cluster::Cluster;
-use super::trial::Coverage;
+use super::trial::{Case, Coverage, Parts, Verdict};
+use super::{Observer, Violation};
 use crate::config::Config;
 use crate::ids::NodeId;
 use crate::time::Time;
+use plan::{Plan, Seconds};
 use writers::Writers;
 
 /// The first machines are robots.
@@ -39,20 +41,43 @@ const END: Time = Time::from_secs(100);
 
 /// Runs the storm of `seed`. Returns the first promise that it breaks, and what happened in it.
 pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
-    let mut storm = Storm::draw(seed);
-    let mut violation = storm.run().err();
-    if violation.is_none() && seed.is_multiple_of(3) {
-        storm = Storm {
-            coverage: storm.coverage,
-            ..Storm::draw(!seed)
-        };
-        violation = storm.run_trials().err();
+    let verdict = SettingsStorm::draw(seed).run(&mut ());
+    (verdict.violation, verdict.coverage)
+}
+
+/// A storm of the settings, with its fleets.
+#[derive(Clone, Debug)]
+pub struct SettingsStorm {
+    first: Plan,
+    /// The fleet with versions on trial.
+    second: Option<Plan>,
+}
+
+impl SettingsStorm {
+    /// Draws a storm from a seed.
+    pub fn draw(seed: u64) -> Self {
+        SettingsStorm {
+            first: Plan::draw(seed),
+            second: seed.is_multiple_of(3).then(|| Plan::draw(!seed)),
+        }
     }
-    let at = storm.cluster.now;
-    (
-        violation.map(|(promise, what)| Violation { promise, at, what }),
-        storm.coverage,
-    )
+}
+
+impl Case for SettingsStorm {
+    fn sift(&mut self, parts: &mut Parts<'_>) {
+        self.first.sift(1, parts);
+        self.second.iter_mut().for_each(|plan| plan.sift(2, parts));
+    }
+
+    fn run(&self, _observer: &mut dyn Observer) -> Verdict {
+        let mut storm = Storm::new(&self.first, Coverage::default());
+        let mut broken = storm.run().err();
+        if let (None, Some(plan)) = (&broken, &self.second) {
+            storm = Storm::new(plan, storm.coverage);
+            broken = storm.run_trials().err();
+        }
+        Verdict::new(broken, storm.coverage, storm.cluster.now)
+    }
 }
 
 /// A promise, and how it was broken.
@@ -68,6 +93,8 @@ struct Storm {
     joins: bool,
     /// The chance of a write in each tick.
     writes: f64,
+    crashes_in: Seconds,
+    writes_in: Seconds,
     writers: Writers,
     coverage: Coverage,
 }

@@ -1,80 +1,31 @@
 //! One storm: its fleet, what befalls the fleet, and how it settles.
 
-use std::ops::Range;
-use std::time::Duration;
+use rand::RngExt;
 
-use rand::rngs::Xoshiro256PlusPlus as Random;
-use rand::{RngExt, SeedableRng};
-
+use super::plan::Plan;
 use super::writers::Writers;
 use super::{Broken, CALM, END, MACHINES, ROBOTS, Storm, TICK};
 use crate::config::Config;
-use crate::ids::NodeId;
 use crate::node::Node;
 use crate::place::Place;
 use crate::robot::{Robot, RobotSpec};
-use crate::sim::cluster::Cluster;
+use crate::sim::Faults;
 use crate::sim::trial::Coverage;
-use crate::sim::{Clock, Direction, Faults, Network, Partition, Topology};
-use crate::time::{Time, UtcTime};
-
-fn ids(machines: Range<usize>) -> Vec<NodeId> {
-    machines.map(|at| NodeId::from_u128(at as u128 + 1)).collect()
-}
-
-fn draw_network(random: &mut Random) -> Network {
-    let faults = Faults {
-        delay_max: Duration::from_millis(random.random_range(5..150)),
-        loss: random.random_range(0.0..0.4),
-        duplicate: 0.1,
-        reorder: 0.1,
-        ..Faults::default()
-    };
-    let count = random.random_range(0..8);
-    let partitions = (0..count).map(|_| {
-        let from = Time::from_micros(random.random_range(0..CALM.as_micros()));
-        Partition {
-            from,
-            until: CALM.min(from + Duration::from_millis(random.random_range(300..12_000))),
-            nodes: ids(0..MACHINES)
-                .into_iter()
-                .filter(|_| random.random_bool(0.3))
-                .collect(),
-            direction: [Direction::Both, Direction::In, Direction::Out][random.random_range(0..3)],
-        }
-    });
-    let partitions = partitions.collect();
-    Network::new(faults, Topology::default(), random.random()).with_partitions(partitions)
-}
+use crate::time::UtcTime;
 
 impl Storm {
-    pub(super) fn draw(seed: u64) -> Self {
-        let mut random = Random::seed_from_u64(seed);
-        let clock = |_| Clock {
-            offset: Duration::from_secs(random.random_range(0..1000)),
-            ppm: random.random_range(-900..900),
-        };
-        let clocks = (0..MACHINES).map(clock).collect();
-        let (witnesses, successors) = match random.random_range(0..10) {
-            0 => (3..4, Some(4..7)),
-            1 => (3..6, Some(5..8)),
-            2 => (3..6, Some(5..6)),
-            3 => (3..8, None),
-            4 => (0..3, None),
-            _ => (3..6, None),
-        };
+    pub(super) fn new(plan: &Plan, coverage: Coverage) -> Self {
         Storm {
-            cluster: Cluster::new(draw_network(&mut random), clocks),
-            config: Config {
-                witnesses: ids(witnesses),
-                ..Config::new(NodeId::default())
-            },
-            joins: successors.is_none() && random.random_bool(0.5),
-            successors: successors.map(ids),
-            writes: random.random_range(0.02..0.6),
+            random: plan.random.clone(),
+            cluster: plan.cluster(),
+            config: plan.config.clone(),
+            successors: plan.successors.clone(),
+            joins: plan.joins,
+            writes: plan.writes,
+            crashes_in: plan.crashes_in,
+            writes_in: plan.writes_in,
             writers: Writers::default(),
-            coverage: Coverage::default(),
-            random,
+            coverage,
         }
     }
 
@@ -82,7 +33,7 @@ impl Storm {
         (0..MACHINES).try_for_each(|at| self.start(at))?;
         while self.cluster.now < CALM {
             self.disturb()?;
-            if self.random.random_bool(self.writes) {
+            if self.random.random_bool(self.writes) && self.writes_in.has(self.cluster.now) {
                 self.write(0.6);
             }
             self.tick()?;
@@ -136,15 +87,16 @@ impl Storm {
     }
 
     pub(super) fn disturb(&mut self) -> Result<(), Broken> {
+        let crashes = self.crashes_in.has(self.cluster.now);
         for at in 0..MACHINES {
             let machine = &mut self.cluster.machines[at];
             match (&machine.node, self.random.random_range(0..200)) {
-                (Some(_), 0..4) => machine.fuse = Some(self.random.random_range(0..20)),
+                (Some(_), 0..4) => machine.fuse = crashes.then_some(self.random.random_range(0..20)),
                 (Some(node), 4) => {
                     machine.journal = node.memory().collect();
                     self.coverage.count("journal: compacted", 1);
                 }
-                (None, 0..30) => self.lose_journal(at),
+                (None, 0..30) if crashes => self.lose_journal(at),
                 (None, 30..130) => self.start(at)?,
                 _ => {}
             }

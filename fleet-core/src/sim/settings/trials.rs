@@ -67,7 +67,9 @@ impl Storm {
                 self.disturb()?;
             }
             let defect = self.draw_defect();
-            self.stage(&mut trials, defect);
+            if self.writes_in.has(self.cluster.now) {
+                self.stage(&mut trials, defect);
+            }
             self.tick_trials(&mut trials)?;
         }
         self.cluster.network.set_faults(Faults::default());

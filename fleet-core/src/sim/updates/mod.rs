@@ -6,7 +6,7 @@ mod storm;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-pub use storm::{COVERED, storm};
+pub use storm::{COVERED, UpdateStorm, storm};
 
 use super::happening::{Doing, Observer};
 use super::mishap::Trouble;

@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use super::{Defect, UpdateSetup, Updates};
+use crate::ids::RobotId;
 use crate::regime::Strategy;
 use crate::robot::{Robot, RobotSpec};
 use crate::rollout::{Command, Group, OnFailure, Plan, Progress, Resume, Stage, Threshold};
 use crate::sim::draw::{Random, time};
-use crate::sim::trial::Coverage;
-use crate::sim::{Faults, Invariants, Scale, Sim, Storm, Topology, Violation, Wish};
+use crate::sim::trial::{Case, Coverage, Parts, Verdict};
+use crate::sim::{Faults, Invariants, Observer, Scale, Sim, Storm, Topology, Violation, Wish};
 use crate::sorted::SortedSet;
 use crate::time::Time;
 
@@ -28,42 +29,85 @@ pub const COVERED: &[&str] = &[
     "failed: silent",
 ];
 
-/// Runs a fleet, its faults and a rollout, all drawn from `seed`. Checks the promises for tasks, and these:
+/// Draws the [`UpdateStorm`] of `seed`, and runs it. Returns the first promise that it breaks, and what happened in it.
+pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
+    let verdict = UpdateStorm::draw(seed).run(&mut ());
+    (verdict.violation, verdict.coverage)
+}
+
+/// A fleet, its faults and a rollout. Its run checks the promises for tasks, and these:
 ///
 /// - `U1`: no robot installs while it has a task, moves, lacks charge or has a fault from before.
 /// - `U2`: the update never takes the fleet below a floor.
 /// - `U3`: no rollout goes on while a group exceeds a threshold.
 /// - `U4`: a robot that counts as updated was healthy on the new version for the stated time.
 /// - `U5`: the rollout ends completed or rolled back, and each running robot has the matching version.
-pub fn storm(seed: u64) -> (Option<Violation>, Coverage) {
-    let mut random = Random::new(seed ^ 0x726f_6c6c_6f75_7421);
-    let storm = &fleet(seed, &mut random);
-    let mut trial = Trial {
-        updates: Updates::new(draw(storm, &mut random)),
-        abort: random.chance(0.2).then(|| time(random.between(10.0, 120.0))),
-        retries: random.below(3),
-        seen: SortedSet::new(),
-    };
-    for robot in &storm.robots {
-        if random.chance(0.15) {
-            let machine = trial.updates.machines.entry(robot.id()).or_default();
-            machine.ill_until = time(random.between(5.0, 60.0));
+#[derive(Clone, Debug)]
+pub struct UpdateStorm {
+    storm: Storm,
+    setup: UpdateSetup,
+    abort: Option<Time>,
+    retries: u32,
+    /// The robots that have a fault from before, and until when.
+    ill: Vec<(RobotId, Time)>,
+}
+
+impl UpdateStorm {
+    /// Draws a storm, with its fleet, from a seed.
+    pub fn draw(seed: u64) -> Self {
+        let mut random = Random::new(seed ^ 0x726f_6c6c_6f75_7421);
+        let storm = fleet(seed, &mut random);
+        let setup = draw(&storm, &mut random);
+        let abort = random.chance(0.2).then(|| time(random.between(10.0, 120.0)));
+        let retries = random.below(3);
+        let ill = |robot: &Robot| {
+            random
+                .chance(0.15)
+                .then(|| (robot.id(), time(random.between(5.0, 60.0))))
+        };
+        let ill = storm.robots.iter().filter_map(ill).collect();
+        UpdateStorm {
+            storm,
+            setup,
+            abort,
+            retries,
+            ill,
         }
     }
-    // Robots restart until the rollout ends, so the fleet is not calm before that.
-    let mut tasks = Invariants::of(&storm.config, &storm.robots, Time::NEVER);
-    let (violation, over) = match Sim::new(storm.setup()) {
-        Ok(mut sim) => (trial.run(storm, &mut sim, &mut tasks), sim.now()),
-        Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
-    };
-    let mut coverage = Coverage::default();
-    trial.seen.into_iter().for_each(|name| coverage.count(name, 1));
-    let violation = violation.map(|(promise, what)| Violation {
-        promise,
-        at: over,
-        what,
-    });
-    (tasks.violation().cloned().or(violation), coverage)
+}
+
+impl Case for UpdateStorm {
+    fn sift(&mut self, parts: &mut Parts<'_>) {
+        self.storm.sift(parts);
+        let defects = &mut self.setup.defects;
+        defects.retain(|robot, defect| parts.keeps("defect", &format_args!("{robot:?}, {defect:?}")));
+        parts.list("ill until", &mut self.ill);
+        parts.option("abort", &mut self.abort);
+    }
+
+    fn run(&self, _observer: &mut dyn Observer) -> Verdict {
+        let storm = &self.storm;
+        let mut trial = Trial {
+            updates: Updates::new(self.setup.clone()),
+            abort: self.abort,
+            retries: self.retries,
+            seen: SortedSet::new(),
+        };
+        for (robot, until) in &self.ill {
+            trial.updates.machines.entry(*robot).or_default().ill_until = *until;
+        }
+        // Robots restart until the rollout ends, so the fleet is not calm before that.
+        let mut tasks = Invariants::of(&storm.config, &storm.robots, Time::NEVER);
+        let (broken, over) = match Sim::new(storm.setup()) {
+            Ok(mut sim) => (trial.run(storm, &mut sim, &mut tasks), sim.now()),
+            Err(error) => (Some(("setup", error.to_string())), Time::ZERO),
+        };
+        let mut coverage = Coverage::default();
+        trial.seen.into_iter().for_each(|name| coverage.count(name, 1));
+        let mut verdict = Verdict::new(broken, coverage, over);
+        verdict.violation = tasks.violation().cloned().or(verdict.violation);
+        verdict
+    }
 }
 
 fn fleet(seed: u64, random: &mut Random) -> Storm {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::drive::Standstill;
-use fleet_core::sim::trial::{Coverage, Verdict};
+use fleet_core::sim::trial::{Case, Coverage, Parts, Verdict};
 use fleet_core::sim::{Arrivals, Faults, Observer, Scale, Setup, Sim, Violation};
 use fleet_core::{Ability, Place, Robot, RobotSpec, Time};
 use rand::{RngExt, SeedableRng};
@@ -96,29 +96,6 @@ impl VehicleStorm {
         }
     }
 
-    /// Runs the storm and the calm after it, and tells `observer` everything that happens. Stops when a promise is broken.
-    pub fn run(&self, observer: &mut dyn Observer) -> Verdict {
-        let units = self.units.len();
-        let (broken, over, coverage) = match self.sim() {
-            Ok(sim) => Run::new(self, Fleet { sim, observer, units }).finish(),
-            Err(error) => (
-                Some(("setup", error.to_string())),
-                Time::ZERO,
-                Coverage::default(),
-            ),
-        };
-        let violation = broken.map(|(promise, what)| Violation {
-            promise,
-            at: over,
-            what,
-        });
-        Verdict {
-            violation,
-            coverage,
-            over,
-        }
-    }
-
     fn sim(&self) -> Result<Sim, Box<dyn std::error::Error>> {
         let (site, mut robots, mut vehicles) = (&self.site, Vec::new(), Vec::new());
         for (number, (unit, at)) in self.units.iter().zip(&site.starts).enumerate() {
@@ -148,6 +125,42 @@ impl VehicleStorm {
             Some(rules) => sim.with_movement(rules.clone())?,
             None => sim,
         })
+    }
+}
+
+impl Case for VehicleStorm {
+    fn sift(&mut self, parts: &mut Parts<'_>) {
+        parts.list("fault", &mut self.faults);
+        self.site.tasks.retain(|task| {
+            let [from, to] = [0, 1].map(|stop| task.stops()[stop].place);
+            parts.keeps("task", &format_args!("from {from:?} to {to:?}"))
+        });
+        parts.network(&mut self.network);
+        for unit in &mut self.units {
+            if !parts.keeps(
+                "link",
+                &format_args!("loss {}, delay {} s", unit.loss, unit.delay),
+            ) {
+                (unit.loss, unit.delay) = (0.0, 0.0);
+            }
+        }
+        for unit in &mut self.units {
+            if !parts.keeps("quirks", &format_args!("{:?}", unit.quirks)) {
+                unit.quirks = Quirks::default();
+            }
+        }
+    }
+
+    fn run(&self, observer: &mut dyn Observer) -> Verdict {
+        let units = self.units.len();
+        match self.sim() {
+            Ok(sim) => Run::new(self, Fleet { sim, observer, units }).finish(),
+            Err(error) => Verdict::new(
+                Some(("setup", error.to_string())),
+                Coverage::default(),
+                Time::ZERO,
+            ),
+        }
     }
 }
 
@@ -187,7 +200,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn finish(mut self) -> (Option<Broken>, Time, Coverage) {
+    fn finish(mut self) -> Verdict {
         let broken = self.go().err();
         let kind = match self.judge.site.rules {
             Some(_) => "site: traffic control",
@@ -196,7 +209,7 @@ impl<'a> Run<'a> {
         let delivered = self.judge.pallets.iter().filter(|it| **it == Pallet::Delivered);
         self.coverage.count("task: done", delivered.count() as u64);
         self.coverage.count(kind, 1);
-        (broken, self.fleet.sim.now(), self.coverage)
+        Verdict::new(broken, self.coverage, self.fleet.sim.now())
     }
 
     fn go(&mut self) -> Result<(), Broken> {
