@@ -16,3 +16,4 @@ mod runs;
 mod signals;
 mod site;
 mod traffic;
+mod vehicles;

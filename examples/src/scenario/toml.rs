@@ -18,6 +18,7 @@ mod task;
 mod tasks;
 mod traffic;
 mod values;
+mod vehicles;
 
 use std::time::Duration;
 

@@ -29,6 +29,7 @@ impl Input {
         let (mut input, operations) = Self::read_files(args)?;
         let site = input.site.as_ref();
         input.control = Control::new(&args.traffic, &operations.traffic, &mut input.scenario, site)?;
+        operations.check_ways(&input.scenario, input.control.is_on())?;
         Ok((input, operations))
     }
 

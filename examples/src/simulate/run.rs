@@ -84,7 +84,7 @@ impl Run {
             sim = sim.with_allocator(allocator)?;
         }
         sim = input.control.start(sim)?;
-        let updates = operations.start(&mut sim)?;
+        let updates = operations.start(scenario, &mut sim)?;
         let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
         if let Some(folder) = &args.events {
             watcher.log_events(folder, input, &mut sim)?;

@@ -61,6 +61,7 @@ fn newest_source(name: &str) -> SystemTime {
         "../fleet-core/maps/src",
         "../fleet-core/site/src",
         "../fleet-core/src",
+        "../fleet-core/vda5050/src",
     ]
     .map(str::to_owned);
     let all = own.into_iter().chain(shared).map(|path| package.join(path));

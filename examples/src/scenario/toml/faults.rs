@@ -108,16 +108,7 @@ fn named(all: &[String], names: &Names<'_>) -> Result<Vec<RobotId>, Wrong> {
             "must not be empty: name the robots that are cut off",
         ));
     }
-    let mut robots = Vec::new();
-    for (k, name) in all.iter().enumerate() {
-        let key = format!("robots[{k}]");
-        let id = names.robot(&key, name)?;
-        if robots.contains(&id) {
-            return Err(Wrong::new(key, format_args!("names {name:?} twice")));
-        }
-        robots.push(id);
-    }
-    Ok(robots)
+    names.robots("robots", all)
 }
 
 pub(super) fn breakdowns(all: &[BreakdownKeys], names: &Names<'_>) -> Result<Vec<Breakdown>, Wrong> {

@@ -55,6 +55,7 @@ pub(super) struct File {
     pub(super) resources: Vec<super::resources::ResourceKeys>,
     pub(super) traffic: Option<super::traffic::TrafficKeys>,
     pub(super) bodies: Option<super::bodies::BodiesKeys>,
+    pub(super) vda5050: Option<super::vehicles::VehiclesKeys>,
     #[serde(default)]
     pub(super) pallet: Vec<super::bodies::PalletKeys>,
     #[serde(default)]

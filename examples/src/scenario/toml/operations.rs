@@ -8,6 +8,7 @@ use fleet_core::sim::{Blocker, BodyModel, Sim};
 use super::document::Document;
 use super::keys::File;
 use super::names::Names;
+use super::vehicles::Vehicles;
 use super::{bodies, rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
@@ -20,6 +21,7 @@ pub(crate) struct Operations {
     rescue: Option<std::time::Duration>,
     pub(crate) traffic: Traffic,
     bodies: Option<BodyModel>,
+    vehicles: Option<Vehicles>,
     blockers: Vec<Blocker>,
     /// When the last of these comes or goes.
     pub(crate) last_blocker: Option<std::time::Duration>,
@@ -49,6 +51,12 @@ impl Operations {
     ) -> Result<Self, ReadError> {
         let (document, names) = (Document::parse(name, text)?, Names::of(&scenario.robots));
         let file: File = document.deserialize()?;
+        let vehicles = file.vda5050.as_ref().map(|keys| {
+            let vehicles = Vehicles::read(keys, &names, document.origin("vda5050"));
+            let vehicles = vehicles.map_err(|wrong| wrong.within("vda5050"))?;
+            vehicles.check(&file, scenario, site).map(|()| vehicles)
+        });
+        let vehicles = vehicles.transpose().map_err(|wrong| document.wrong(wrong))?;
         let mut changes = Vec::new();
         for (k, table) in file.settings.into_iter().enumerate() {
             let key = format!("settings[{k}]");
@@ -72,6 +80,7 @@ impl Operations {
             bodies: model.map_err(|wrong| document.wrong(wrong.within("bodies")))?,
             blockers: blockers.map_err(|wrong| document.wrong(wrong))?,
             last_blocker: bodies::last_change(&file.pallet, &file.person),
+            vehicles,
             changes,
             rollout,
             rescue,
@@ -79,8 +88,17 @@ impl Operations {
         })
     }
 
+    /// Refuses bodies that would not find their ways.
+    pub(crate) fn check_ways(&self, scenario: &Scenario, has_control: bool) -> Result<(), ReadError> {
+        let mut vehicles = self.vehicles.iter();
+        vehicles.try_for_each(|vehicles| vehicles.check_ways(scenario, has_control))
+    }
+
     /// Puts the bodies and the changes of the settings into `sim`, and returns the rollout, which must then drive `sim`.
-    pub(crate) fn start(self, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
+    pub(crate) fn start(self, scenario: &Scenario, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
+        if let Some(vehicles) = &self.vehicles {
+            vehicles.start(scenario, sim)?;
+        }
         self.bodies.into_iter().for_each(|model| sim.set_bodies(model));
         self.blockers
             .into_iter()

@@ -62,7 +62,7 @@ impl World {
             .map(|named| (named.robot.id().node(), named.name.clone()));
         let mut sim = input.control.start(Sim::new(setup(choices.cache_bytes))?)?;
         Ok(World {
-            updates: operations.start(&mut sim)?,
+            updates: operations.start(&input.scenario, &mut sim)?,
             sim,
             routes: setup(Some(ROUTE_CACHE)).travel,
             reasons: BTreeMap::new(),
