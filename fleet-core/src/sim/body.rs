@@ -207,6 +207,10 @@ impl Body {
         self.is_empty
     }
 
+    pub(super) fn swap_battery(&mut self) {
+        (self.is_empty, self.battery) = (false, self.battery.map(|battery| battery.at_level(1.0)));
+    }
+
     pub(super) const fn battery_now(&self) -> Option<Battery> {
         self.battery
     }

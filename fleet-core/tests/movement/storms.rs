@@ -71,6 +71,18 @@ fn no_move_within_a_zone_is_planned_over_a_robot_that_stands_there() {
 }
 
 #[test]
+fn work_goes_on_when_two_of_three_witnesses_have_run_flat_and_get_new_batteries() {
+    let scale = Scale {
+        robots: 3,
+        tasks: 5,
+        strategy: Strategy::Hybrid,
+        among_robots: true,
+        ..SMALL
+    };
+    assert_eq!(FloorStorm::draw(9392, scale).run(&mut ()).violation, None);
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();

@@ -127,6 +127,18 @@ impl Sim {
         }
     }
 
+    /// A person gives each witness that has run flat a full battery, and starts it. The floor needs a majority.
+    pub(super) fn revive_witnesses(&mut self, observer: &mut dyn Observer) {
+        for k in 0..self.witnesses.len() {
+            let slot = self.witnesses[k];
+            if let Some(body) = self.slots[slot].body.as_mut().filter(|body| body.is_empty()) {
+                body.swap_battery();
+                self.floor.lost.remove(&slot);
+                self.restart(slot, true, observer);
+            }
+        }
+    }
+
     /// Gives an order about the floor to all witnesses, once. Returns whether one has taken it.
     pub fn order_floor(&mut self, order: &FloorOrder, observer: &mut dyn Observer) -> bool {
         let mut is_taken = false;

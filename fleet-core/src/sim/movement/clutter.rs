@@ -63,6 +63,11 @@ impl Clutter {
             .copied()
     }
 
+    /// Only these stall. People delay the others.
+    pub(super) const fn has_ideal_bodies(&self) -> bool {
+        self.model.is_none()
+    }
+
     pub(super) fn sift(&mut self, parts: &mut Parts<'_>) {
         parts.option("bodies", &mut self.model);
         parts.list("blocker", &mut self.blockers);

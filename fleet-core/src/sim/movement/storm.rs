@@ -58,7 +58,8 @@ pub const COVERED: &[&str] = &[
 /// A [`Storm`] of a fleet with traffic control, on a roadmap that is drawn too.
 ///
 /// Beside the storm's faults, bodies brake, turn, stall and have noisy poses, and meet pallets and people. People close
-/// floor, the table is lost, and the planner proposes nonsense or nothing. A person removes the robots that are down for good.
+/// floor, the table is lost, and the planner proposes nonsense or nothing. A person removes the robots that are down for good,
+/// and gives a witness that has run flat a new battery.
 #[derive(Clone, Debug)]
 pub struct FloorStorm {
     storm: Storm,
@@ -161,7 +162,7 @@ impl FloorStorm {
             Defect::Nonsense(_) => "planner: nonsense",
             Defect::Lame => "planner: nothing",
         });
-        let stalls = (self.stalls.0 > 0.0).then_some("robot: stalls");
+        let stalls = (self.stalls.0 > 0.0 && self.clutter.has_ideal_bodies()).then_some("robot: stalls");
         let traits = self.traits.iter().copied().chain(self.clutter.traits());
         for name in traits.chain(planner).chain(stalls) {
             watch.coverage.count(name, 1);
@@ -227,6 +228,7 @@ impl FloorStorm {
             if let Some(broken) = watch.checks.look(sim) {
                 return Err(broken);
             }
+            sim.revive_witnesses(watch);
             let is_sound = !matches!(self.rules.defect, Some(Defect::Nonsense(_)));
             if is_sound
                 && sim
