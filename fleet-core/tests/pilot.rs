@@ -8,7 +8,7 @@ mod traffic;
 
 use std::time::Duration;
 
-use fleet_core::drive::{Executor, NodeAccess, Notice, Standstill};
+use fleet_core::drive::{Executor, NodeAccess, Notice, Outcome, Standstill};
 use fleet_core::journal::MemoryStorage;
 use fleet_core::output::Outside;
 use fleet_core::resource::{Change, Kind};
@@ -233,16 +233,38 @@ fn delivery() -> TaskSpec {
 }
 
 #[test]
-fn halted_work_that_the_body_has_finished_is_not_repeated() {
+fn a_halted_pick_is_repeated_only_if_the_body_knows_that_it_is_not_done() {
+    for (record, worked_at) in [
+        (Outcome::NotDone, &[1.0, 1.0, 2.0][..]),
+        (Outcome::Done, &[1.0, 2.0]),
+        (Outcome::Unknown, &[1.0]),
+    ] {
+        let mut site = Site::new(config(), [Cart::at(0.0)]);
+        site.cart_mut(0).record = Some(record);
+        site.submit(delivery());
+        site.until("it picks", |site| site.cart(0).works());
+        site.cart_mut(0).is_lost = true;
+        site.wait(1);
+        site.cart_mut(0).is_lost = false;
+        site.wait(60);
+        assert_eq!(site.cart(0).worked_at, worked_at);
+        assert_eq!(site.is_done(1), record != Outcome::Unknown);
+    }
+}
+
+#[test]
+fn a_halt_in_the_same_step_hides_no_doubt_about_a_pick() {
     let mut site = Site::new(config(), [Cart::at(0.0)]);
-    site.cart_mut(0).finishes_work = true;
     site.submit(delivery());
     site.until("it picks", |site| site.cart(0).works());
-    site.cart_mut(0).is_lost = true;
+    let cart = site.cart_mut(0);
+    (cart.work_ends, cart.is_lost) = (Some(Progress::InDoubt("lost".into())), true);
     site.wait(1);
-    site.cart_mut(0).is_lost = false;
-    site.until("it is done", |site| site.is_done(1));
-    assert_eq!(site.cart(0).worked_at, [1.0, 2.0]);
+    let cart = site.cart_mut(0);
+    (cart.work_ends, cart.is_lost) = (None, false);
+    site.wait(30);
+    assert_eq!(site.cart(0).worked_at, [1.0]);
+    assert!(site.cart(0).notices.contains(&Notice::InDoubt("lost".into())));
 }
 
 #[test]

@@ -125,7 +125,7 @@ pub trait Body {
     ///
     /// The robot asks about work that it has left unfinished, and about that of an earlier process. So a vehicle that
     /// picks up while it is out of reach can go on with its task, and no person must look. The robot also asks before it starts
-    /// halted work again, and does not repeat work that is done.
+    /// halted work again, and repeats neither work that is done, nor a pick or drop whose end is unknown.
     fn outcome(&mut self, _number: u64) -> Option<Outcome> {
         None
     }

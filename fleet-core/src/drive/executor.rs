@@ -34,6 +34,7 @@ const SHORTEST_LOOK: Duration = Duration::from_millis(1);
 /// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const NO_VERTEX: &str = "the stop is not at a vertex of the roadmap";
+const FORGOTTEN: &str = "the body does not know how its halted work has ended";
 const FALLS_SHORT: &str =
     "the body stops further from its points than the tolerance of traffic control allows";
 
@@ -142,6 +143,9 @@ impl<B: Body> Executor<B> {
             self.check(now, node);
         }
         self.report_load(node);
+        if let Some(reason) = self.work.take_doubt(self.task()) {
+            self.give_back_in_doubt(reason);
+        }
         let progress = self.motion.look(now, &mut self.body);
         if self.is_held_back() {
             return;
@@ -163,8 +167,7 @@ impl<B: Body> Executor<B> {
             (_, Progress::Busy) => {}
             (Stage::AtStop(..), _) => self.begin(now, node),
             (Stage::Work, Progress::InDoubt(reason)) if self.goal.job().is_some_and(Job::changes_load) => {
-                self.body.notice(&Notice::InDoubt(reason));
-                self.give_back();
+                self.give_back_in_doubt(reason);
             }
             (
                 Stage::Work,
@@ -300,17 +303,27 @@ impl<B: Body> Executor<B> {
     /// Halts the body. It keeps its goal, and sets out again when it may.
     fn halt(&mut self) {
         // The work may have ended since the last look, and must not be done twice.
-        if let Some(job) = self
+        let job = self
             .goal
             .job()
-            .filter(|job| self.stage == Stage::Work && job.changes_load())
-            && self.motion.has_just_finished(&mut self.body)
-        {
-            self.reports
-                .add_late(job.task.id(), work::success(&mut self.body));
+            .filter(|job| self.stage == Stage::Work && job.changes_load());
+        if let Some(task) = job.map(|job| job.task.id()) {
+            match self.motion.look_again(&mut self.body) {
+                Progress::Finished => self.reports.add_late(task, work::success(&mut self.body)),
+                Progress::InDoubt(reason) => self.work.note_doubt(task, reason),
+                _ => {}
+            }
         }
         self.motion.halt(&mut self.body);
         self.stage = Stage::Ask;
+    }
+
+    /// The node would take a failure to mean that the load is as before.
+    fn give_back_in_doubt(&mut self, reason: String) {
+        self.body.notice(&Notice::InDoubt(reason));
+        self.give_back();
+        // The halt has found the same doubt again.
+        self.work.take_doubt(None);
     }
 
     /// Halts the body, which leaves its goal.
@@ -585,15 +598,13 @@ impl<B: Body> Executor<B> {
         self.stage = match result {
             // After a halt of the executor's own, the node still takes the work for begun.
             Ok(()) | Err(ReportError::OutOfOrder) if !reply.lacks_resource => {
-                if job.stop == 0 {
-                    self.body.notice(&Notice::Begun);
-                }
                 match self
                     .work
                     .start(job, reply.work, self.motion.is_busy(), &mut self.body)
                 {
                     Start::Begun => Stage::Work,
-                    Start::Later => Stage::Wait(now + ASK_AGAIN),
+                    Start::Later => Stage::AtStop(Standstill::Work, now + ASK_AGAIN),
+                    Start::InDoubt => return self.give_back_in_doubt(FORGOTTEN.into()),
                     Start::Done => return self.finish(now, node),
                 }
             }
@@ -623,6 +634,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn leave_stop(&mut self) {
+        self.work.leave_stop();
         match &mut self.goal {
             Goal::Task(job) if job.stop + 1 < job.task.stops().len() => {
                 job.stop += 1;

@@ -26,9 +26,9 @@ impl Motion {
         progress
     }
 
-    /// Whether the command has ended since the last look. A body that acts while it is looked at gets no more time.
-    pub(super) fn has_just_finished(&self, body: &mut impl Body) -> bool {
-        body.look(self.looked) == Progress::Finished
+    /// The command may have ended since the last look. A body that acts while it is looked at gets no more time.
+    pub(super) fn look_again(&self, body: &mut impl Body) -> Progress {
+        body.look(self.looked)
     }
 
     pub(super) fn halt(&mut self, body: &mut impl Body) {

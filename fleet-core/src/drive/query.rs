@@ -69,6 +69,8 @@ pub enum Standstill {
     Blocked,
     /// The [load](super::Body::load) of the body is not what the fleet knows.
     Load,
+    /// The robot is at its stop, and the body has not ended the work in which it was halted.
+    Work,
 }
 
 impl fmt::Display for Standstill {
@@ -87,6 +89,7 @@ impl fmt::Display for Standstill {
             Standstill::OffWay => "the body has left its granted floor",
             Standstill::Blocked => "the body could not drive on",
             Standstill::Load => "the load of the body is not what the fleet knows",
+            Standstill::Work => "the robot waits for the end of its halted work",
             Standstill::Team => "the robot waits for its team",
             Standstill::Safety => "a safety check fails",
         })

@@ -2,19 +2,22 @@
 
 use alloc::string::String;
 
-use super::body::Body;
+use super::body::{Body, Notice};
 use super::query::Reply;
 use super::stage::Job;
+use crate::ids::TaskId;
 use crate::ledger::Outcome;
 use crate::ledger::commitment::work_number;
 use crate::node::Report;
 
 #[derive(Debug, Default)]
 pub(super) struct Work {
-    /// The number of the latest work that the body has begun.
+    /// The number of the latest work that the body has begun, until the robot leaves that stop.
     number: Option<u64>,
     /// Whether the node waits for the end of work that changes the load.
     is_load_open: bool,
+    /// The task whose work has ended in doubt just before a halt, and why.
+    doubt: Option<(TaskId, String)>,
 }
 
 /// What has become of work that was to begin.
@@ -25,6 +28,8 @@ pub(super) enum Start {
     Later,
     /// The body was halted in this work, and has finished it all the same.
     Done,
+    /// The body was halted in this work, and does not know whether the load has changed.
+    InDoubt,
 }
 
 impl Work {
@@ -51,13 +56,32 @@ impl Work {
         if self.number.replace(number) == Some(number) {
             match body.outcome(number) {
                 Some(Outcome::Done) => return Start::Done,
+                Some(Outcome::Unknown) if job.changes_load() => return Start::InDoubt,
                 None if is_busy => return Start::Later,
                 _ => {}
             }
         }
+        if job.stop == 0 {
+            body.notice(&Notice::Begun);
+        }
         body.number_work(number);
         body.work(&job.task, job.stop);
         Start::Begun
+    }
+
+    /// A later task of the same id can have the same numbers.
+    pub(super) const fn leave_stop(&mut self) {
+        self.number = None;
+    }
+
+    pub(super) fn note_doubt(&mut self, task: TaskId, reason: String) {
+        self.doubt = Some((task, reason));
+    }
+
+    /// Returns why the load of the task `in_hand` is in doubt, once.
+    pub(super) fn take_doubt(&mut self, in_hand: Option<TaskId>) -> Option<String> {
+        let (task, reason) = self.doubt.take()?;
+        (in_hand == Some(task)).then_some(reason)
     }
 
     /// The report of a task that has failed for this `reason`, at work or on the way.

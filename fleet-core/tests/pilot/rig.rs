@@ -79,8 +79,8 @@ pub(super) struct Cart {
     pub(super) renewed: Option<Duration>,
     /// What it says of its work, in place of its progress.
     pub(super) work_ends: Option<Progress>,
-    /// Whether it finishes its work although it is halted, and keeps a record of that.
-    pub(super) finishes_work: bool,
+    /// If this is set, it goes on with its work although it is halted, and then has this record of it.
+    pub(super) record: Option<Outcome>,
     number: u64,
     work: Duration,
     braking: Duration,
@@ -125,7 +125,7 @@ impl Body for Cart {
             self.braking = self.brakes_for;
         }
         self.charges_to = None;
-        if !self.finishes_work {
+        if self.record.is_none() {
             self.work = Duration::ZERO;
         }
     }
@@ -135,7 +135,7 @@ impl Body for Cart {
     }
 
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
-        (self.finishes_work && !self.works() && number == self.number).then_some(Outcome::Done)
+        self.record.filter(|_| !self.works() && number == self.number)
     }
 
     fn look(&mut self, _: Time) -> Progress {

@@ -61,8 +61,10 @@ pub(super) struct Action {
     /// The last sign of life from the server, or the start of the wanted goal.
     heard: Instant,
     progress: Progress,
-    /// The reply with the result of the latest goal, if that has succeeded, even after a cancellation.
-    success: Option<Vec<u8>>,
+    /// How the latest goal has ended, even after a cancellation.
+    end: Option<Progress>,
+    /// Whether the patience was over at the last poll.
+    is_silent: bool,
     /// Counts the calls of `start`.
     starts: u64,
     /// Whether the server has accepted a goal, and was not seen to restart since.
@@ -112,7 +114,8 @@ impl Action {
             replaced: None,
             heard: Instant::now(),
             progress: Progress::Idle,
-            success: None,
+            end: None,
+            is_silent: false,
             starts: 0,
             is_proven: false,
         }
@@ -127,7 +130,7 @@ impl Action {
     pub(super) fn start(&mut self, request: &impl Cdr, now: Instant) {
         self.give_up(Progress::Busy);
         self.starts += 1;
-        (self.wanted, self.success, self.heard) = (Some(cdr::encode(request)), None, now);
+        (self.wanted, self.end, self.heard) = (Some(cdr::encode(request)), None, now);
         self.poll(now);
     }
 
@@ -149,8 +152,17 @@ impl Action {
         &self.progress
     }
 
+    /// Returns the reply with the result of the latest goal, if that has succeeded.
     pub(super) fn success(&self) -> Option<&[u8]> {
-        self.success.as_deref()
+        match &self.end {
+            Some(Progress::Ended(GoalState::Succeeded, reply)) => Some(reply),
+            _ => None,
+        }
+    }
+
+    /// Whether a server may have worked on the latest goal, and none tells its end.
+    pub(super) fn has_lost_track(&self) -> bool {
+        self.end == Some(Progress::Forgotten) || (self.sent.is_some() && self.is_silent)
     }
 
     /// Notes that the server has sent feedback for a goal. Returns whether that is the wanted goal.
@@ -214,8 +226,8 @@ impl Action {
             // One at a time, so that two goals cannot overtake each other.
             self.replaced = self.sent.take_if(|_| self.is_ahead);
         }
-        let is_silent = now.duration_since(self.heard) > self.patience;
-        if is_silent && self.wanted.is_some() {
+        self.is_silent = now.duration_since(self.heard) > self.patience;
+        if self.is_silent && self.wanted.is_some() {
             self.give_up(Progress::NoServer);
         }
         if self.sent.is_none() {
@@ -226,7 +238,7 @@ impl Action {
             }
         }
         match &self.progress {
-            Progress::Idle if self.sent.is_some() && !is_silent => Progress::Busy,
+            Progress::Idle if self.sent.is_some() && !self.is_silent => Progress::Busy,
             progress => progress.clone(),
         }
     }
@@ -299,10 +311,8 @@ impl Action {
 
     fn finish(&mut self, sent: &Sent, end: Progress) {
         self.is_proven &= end != Progress::Forgotten;
-        if let Progress::Ended(GoalState::Succeeded, reply) = &end
-            && sent.start == self.starts
-        {
-            self.success = Some(reply.clone());
+        if sent.start == self.starts && (sent.accepted || end != Progress::Forgotten) {
+            self.end = Some(end.clone());
         }
         let sends_again = end == Progress::Forgotten && (self.kind == Kind::Drive || !sent.accepted);
         // The end of a goal on the way says nothing of the wanted one, unless the robot has given up.

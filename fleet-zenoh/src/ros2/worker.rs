@@ -45,6 +45,8 @@ struct Trigger {
     is_answered: bool,
     /// Whether that answer was a success.
     is_done: bool,
+    /// Whether the latest call has ended without an answer.
+    is_lost: bool,
 }
 
 impl Worker {
@@ -60,6 +62,7 @@ impl Worker {
             work: Work::Idle,
             is_answered: false,
             is_done: false,
+            is_lost: false,
         }))
     }
 
@@ -70,7 +73,8 @@ impl Worker {
             Server::Trigger(trigger) => {
                 // ROS encodes a message without fields as one byte.
                 trigger.call = Some(trigger.service.call(cdr::encode(&0_u8), trigger.timeout));
-                (trigger.work, trigger.is_answered, trigger.is_done) = (Work::Busy, false, false);
+                (trigger.work, trigger.is_answered) = (Work::Busy, false);
+                (trigger.is_done, trigger.is_lost) = (false, false);
             }
         }
     }
@@ -99,6 +103,14 @@ impl Worker {
         match &self.0 {
             Server::Action(action) => action.success().is_some(),
             Server::Trigger(trigger) => trigger.is_done,
+        }
+    }
+
+    /// Returns whether the server has restarted or fallen silent during the latest work, which may have been [stopped](Self::stop).
+    pub fn has_lost_track(&self) -> bool {
+        match &self.0 {
+            Server::Action(action) => action.has_lost_track(),
+            Server::Trigger(trigger) => trigger.is_lost,
         }
     }
 
@@ -152,7 +164,7 @@ impl Trigger {
                 Err(error) => Work::Failed(format!("{key} is no std_srvs/srv/Trigger: its reply {error}")),
             },
         };
-        (self.call, self.is_done) = (None, end == Work::Done);
+        (self.call, self.is_done, self.is_lost) = (None, end == Work::Done, !self.is_answered);
         if self.work == Work::Busy {
             self.work = end;
         }

@@ -147,11 +147,13 @@ impl Horizon {
         };
         let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
         let apart = keep_apart(&mut all, roadmap, &self.zones);
-        self.barred = self.barred_lanes(table, &all, &apart, roadmap);
+        let barred = self.barred_lanes(table, &all, &apart, roadmap);
+        let has_new_bars = core::mem::replace(&mut self.barred, barred) != self.barred;
         let closed = self.closed_lanes(avoided, &all, roadmap);
-        let is_spoilt = all
-            .iter()
-            .any(|seen| seen.is_fixed && !seen.tracked.horizon.is_empty());
+        let is_spoilt = has_new_bars
+            || all
+                .iter()
+                .any(|seen| seen.is_fixed && !seen.tracked.horizon.is_empty());
         if is_spoilt || closed != self.closed || rules.defect == Some(Defect::Nonsense(self.steps)) {
             all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
             self.planner.close(&closed);

@@ -308,8 +308,11 @@ impl Body for Ros2 {
 
     /// A server can finish its work although it is cancelled, and a service always does.
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
-        let is_done = self.worker.as_ref().is_some_and(Worker::has_done_it);
-        (is_done && self.number == Some(number)).then_some(Outcome::Done)
+        let worker = self.worker.as_ref().filter(|_| self.number == Some(number))?;
+        match worker.has_done_it() {
+            true => Some(Outcome::Done),
+            false => worker.has_lost_track().then_some(Outcome::Unknown),
+        }
     }
 
     fn knows_outcome(&self) -> bool {

@@ -412,14 +412,10 @@ fn a_pick_that_succeeds_although_it_is_cancelled_is_not_repeated() {
     assert!(site.fleet.ctl(&["halt", "robot-7"]).status.success());
     work.agree_to_cancel(&pick);
     work.end(&pick, SUCCEEDED, "");
-    until("the fleet knows the load", || {
-        let load = site.fleet.json(&["explain", "crossed"])["stranded"]
-            .get(0)
-            .cloned()?;
-        (load["certain"] == true).then_some(())
-    });
     assert!(site.fleet.ctl(&["resume", "--robot", "robot-7"]).status.success());
+    drive.end(&drive.next(true), SUCCEEDED, "");
     assert_eq!(target(&drive.next(true))[0], 2.0);
+    assert!(work.goals.try_recv().is_err());
 }
 
 #[test]
