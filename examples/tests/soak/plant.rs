@@ -21,7 +21,7 @@ fn a_mistake_is_found_made_smaller_and_replayed() {
 #[cfg(all(feature = "planted", debug_assertions))]
 #[test]
 fn storms_of_each_part_are_made_smaller_too() {
-    find_shrink_and_replay("broken-promise", "--of settings");
+    find_shrink_and_replay("late-copy-wins", "--of settings");
     find_shrink_and_replay("update-at-work", "--of updates");
     find_shrink_and_replay("missing-conflict", "--of traffic --robots 4 --tasks 6");
     find_shrink_and_replay("base-beyond-grant", "--of vehicles --robots 3 --tasks 6");
@@ -55,7 +55,7 @@ fn find_shrink_and_replay(bug: &str, storms: &str) {
         let command = told_so["replay"].as_str().expect("a command");
         let (cargo, options) = command.split_once(" -- ").expect("its options");
         assert_eq!(cargo, "cargo run --example soak --features planted");
-        let again = told(&options.split(' ').collect::<Vec<_>>());
+        let again = told(&Vec::from_iter(options.split(' ').chain(["--no-shrink"])));
         let again = &again["failures"][0];
         for same in ["seed", "promise", "at", "what"] {
             assert_eq!(again[same], told_so[same], "{command}");

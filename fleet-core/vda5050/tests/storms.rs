@@ -1,7 +1,8 @@
 //! Storms keep the promises, and find known mistakes.
 
 use fleet_core::sim::Scale;
-use fleet_vda5050::sim::storm;
+use fleet_core::sim::trial::Case;
+use fleet_vda5050::sim::{VehicleStorm, storm};
 
 const SCALE: Scale = Scale {
     robots: 3,
@@ -17,6 +18,25 @@ fn storms_keep_the_promises_and_repeat() {
         assert!(coverage.of("task: done") > 0);
     }
     assert_eq!(storm(3, SCALE).1, storm(3, SCALE).1);
+}
+
+#[test]
+fn a_storm_runs_without_the_parts_that_are_left_out() {
+    let mut storm = VehicleStorm::draw(0, SCALE);
+    let parts = storm.leave_out(&[]);
+    let is_out = |part: &usize| {
+        !["task 1:", "task 4:"]
+            .iter()
+            .any(|name| parts[*part].starts_with(name))
+    };
+    storm.leave_out(&Vec::from_iter((0..parts.len()).filter(is_out)));
+    let verdict = storm.run(&mut ());
+    assert_eq!(verdict.violation, None);
+    let counts = verdict
+        .coverage
+        .counts()
+        .filter(|(name, _)| !name.starts_with("site"));
+    assert_eq!(Vec::from_iter(counts), [("task: done", 2)]);
 }
 
 #[cfg(debug_assertions)]
