@@ -24,7 +24,7 @@ from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
-EXAMPLES = ["simulate", "compare", "soak", "solve"]
+EXAMPLES = ["simulate", "compare", "grants", "soak", "solve"]
 PROGRAMS = ["orchestrator", "robot", "router", "scheduler", "fleetctl", "demo", "offload"]
 ENVIRONMENT = {**os.environ, "PATH": f"{TARGET / 'debug/examples'}:{TARGET / 'debug'}:{os.environ['PATH']}"}
 
