@@ -48,6 +48,7 @@ fn soak(args: &Args) -> Result<ExitCode, Error> {
     if !args.json {
         eprintln!("{}", soak.announcement());
     }
+    soak.warn_of_idle_options();
     let began = Instant::now();
     let tally = soak.run();
     let wall = began.elapsed().as_secs_f64();
@@ -130,6 +131,20 @@ impl Soak<'_> {
             plan.plant
                 .map_or(String::new(), |bug| format!("; planted: {}", bug.name())),
         )
+    }
+
+    fn warn_of_idle_options(&self) {
+        if self.args.trace && self.args.seed.is_none() {
+            eprintln!("warning: --trace has no effect with several seeds: give one with --seed");
+        }
+        if let Some((seed, last)) = self.args.seed.zip(self.leave_out.last()) {
+            let parts = self.plan().storm(seed).leave_out(&[]).len();
+            if *last >= parts {
+                eprintln!(
+                    "warning: --leave-out names part {last}, but this storm has only {parts} parts, counted from 0"
+                );
+            }
+        }
     }
 
     /// Whether anybody sees a bar.

@@ -183,7 +183,7 @@ impl Run {
             return Ok(ExitCode::SUCCESS);
         }
         errln!(
-            "error: {} of {} tasks were left when no robot had done anything for an hour; the report says why",
+            "error: {} of {} tasks were left when no robot had done anything for an hour; the report has the story of each",
             self.sim.open() + self.sim.coming(),
             summary.tasks.total
         );

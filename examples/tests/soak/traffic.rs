@@ -44,6 +44,18 @@ fn a_storm_of_traffic_can_be_traced() {
 }
 
 #[test]
+fn options_without_an_effect_get_a_warning() {
+    for (options, says) in [
+        ("--seeds 2 --trace", "warning: --trace has no effect"),
+        ("--seed 1 --leave-out 999", "warning: --leave-out names part 999"),
+    ] {
+        let options = format!("--of traffic --robots 2 --tasks 2 --witnesses 1 {options}");
+        let ended = soak("traffic-idle", &options);
+        assert!(ended.code == Some(0) && ended.err.contains(says), "{ended:?}");
+    }
+}
+
+#[test]
 fn options_that_a_part_would_ignore_are_refused() {
     for (options, says) in [
         ("--of traffic --resources", "--resources"),

@@ -63,7 +63,7 @@ impl Vehicles {
             (
                 "bodies",
                 file.bodies.is_some() && are_all,
-                "neither brake nor turn",
+                "neither brake nor turn. Name only some robots in vda5050.robots",
             ),
             ("pallet", !file.pallet.is_empty(), "see no obstacles"),
             ("person", !file.person.is_empty(), "see no obstacles"),
@@ -95,7 +95,7 @@ impl Vehicles {
             true => Err(self
                 .origin
                 .clone()
-                .wrong("on a map, vehicles need traffic control: add [traffic], or run with --traffic")),
+                .wrong("on a map, vehicles need traffic control: add [traffic] or --traffic, and leave out --no-traffic")),
             false => Ok(()),
         }
     }
