@@ -83,9 +83,12 @@ fn one_program_can_depend_on_all_old_folders() {
             root().join(old)
         );
     }
-    // As a program that was written before the patch for TCP links.
-    let fix = root().join("fleet-zenoh/link-tls");
-    manifest += &format!("[patch.crates-io]\nzenoh-link-tls = {{ path = {fix:?} }}\n");
+    // Without the network, Cargo knows only the crates that this workspace has needed. Zenoh's own links are none of them.
+    manifest += "[patch.crates-io]\n";
+    for link in ["link-tcp", "link-tls"] {
+        let fix = root().join("fleet-zenoh").join(link);
+        manifest += &format!("zenoh-{link} = {{ path = {fix:?} }}\n");
+    }
     fs::write(user.join("Cargo.toml"), manifest).unwrap();
     fs::write(user.join("lib.rs"), "").unwrap();
     fs::copy(root().join("Cargo.lock"), user.join("Cargo.lock")).unwrap();
