@@ -137,11 +137,11 @@ impl Soak<'_> {
         if self.args.trace && self.args.seed.is_none() {
             eprintln!("warning: --trace has no effect with several seeds: give one with --seed");
         }
-        if let Some((seed, last)) = self.args.seed.zip(self.leave_out.last()) {
+        if let Some((seed, first)) = self.args.seed.zip(self.leave_out.first()) {
             let parts = self.plan().storm(seed).leave_out(&[]).len();
-            if *last >= parts {
+            if *first >= parts {
                 eprintln!(
-                    "warning: --leave-out names part {last}, but this storm has only {parts} parts, counted from 0"
+                    "warning: --leave-out has no effect: this storm has only {parts} parts, counted from 0"
                 );
             }
         }

@@ -47,7 +47,7 @@ fn a_storm_of_traffic_can_be_traced() {
 fn options_without_an_effect_get_a_warning() {
     for (options, says) in [
         ("--seeds 2 --trace", "warning: --trace has no effect"),
-        ("--seed 1 --leave-out 999", "warning: --leave-out names part 999"),
+        ("--seed 1 --leave-out 999", "warning: --leave-out has no effect"),
     ] {
         let options = format!("--of traffic --robots 2 --tasks 2 --witnesses 1 {options}");
         let ended = soak("traffic-idle", &options);
