@@ -2,8 +2,7 @@
 """Measures what traffic control costs a socket body that brakes, on a way of 24 m in a hall of 30 m.
 
 The body drives 1 m/s, brakes with 0.5 m/s², and turns on the spot with 1.5 rad/s. A second robot is parked aside.
-The first way runs along lanes of the roadmap, and the second begins beside them. The third is between two named places,
-which hang from the roadmap by side lanes.
+The first way runs along lanes of the roadmap. The second is between two named places, which hang from it by side lanes.
 
 Usage: straight_drive.py FOLDER, where FOLDER has the programs `orchestrator`, `robot` and `fleetctl`.
 """
@@ -22,11 +21,7 @@ SPEED, ACCELERATION, TURNING_RATE = 1.0, 0.5, 1.5
 TICK = 0.01  # seconds
 PATIENCE = 180.0  # seconds for one run
 WEST = (3.0, 9.0)
-WAYS = {
-    "along lanes": ((3.15, 14.85), (27.45, 14.85)),
-    "from beside a lane": ((3.0, 15.0), (27.0, 15.0)),
-    "between named places": (WEST, (27.0, 9.0)),
-}
+WAYS = {"along lanes": ((3.15, 14.85), (27.45, 14.85)), "between named places": (WEST, (27.0, 9.0))}
 FILES = {
     "hall.pgm": b"P5\n300 300\n255\n" + b"\xfe" * 300 * 300,
     "hall.yaml": b"image: hall.pgm\nresolution: 0.1\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.2\n",
