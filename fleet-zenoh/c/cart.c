@@ -3,6 +3,8 @@
  *     gcc cart.c -o cart -lm
  *     ./cart SOCKET
  *
+ * CART_LOAD is the number of loads that are on the cart at its start. A real cart reads its load sensor instead.
+ *
  * SPDX-License-Identifier: MIT OR Apache-2.0 */
 #include "fleet_body.h"
 
@@ -73,7 +75,20 @@ static void charge(fleet_body *body, double to) {
     motors.seconds = fleet_body_time_left(body);
 }
 
+/* The robot remembers a load over a restart of this program, and stands while the cart tells none. */
+static bool read_load(void) {
+    const char *text = getenv("CART_LOAD");
+    if (!text || !*text) return true;
+    if (text[strspn(text, "0123456789")]) {
+        fprintf(stderr, "cart: CART_LOAD must be a number of loads, such as 1, but is '%s'\n", text);
+        return false;
+    }
+    cart.load = strtod(text, NULL);
+    return true;
+}
+
 int main(int argc, char **argv) {
+    if (!read_load()) return 2;
     fleet_body *body = fleet_body_open(argc > 1 ? argv[1] : NULL, FLEET_STOPS_ITSELF | FLEET_EXTENDS);
     if (!body) {
         fprintf(stderr, "cart: %s. Give the socket of `robot` as the argument, or in FLEET_BODY_SOCKET\n", strerror(errno));

@@ -2,6 +2,7 @@
 """A simulated cart that joins a fleet: python cart.py --id cart-1 --config robot.toml
 
 To make it your robot, replace `Base` with calls to your vendor's SDK.
+CART_LOAD is the number of loads that are on the cart at its start. A real cart reads its load sensor instead.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from __future__ import annotations
 import argparse
 import asyncio
 import math
+import os
 import threading
 import time
 
@@ -47,10 +49,14 @@ parser = argparse.ArgumentParser(description="A simulated cart that joins a flee
 parser.add_argument("--id", help="the robot's name; by default that of the settings")
 parser.add_argument("--config", help="the settings file")
 given, more = parser.parse_known_args()
+# The robot remembers a load over a restart of this program, and stands while the cart tells none.
+on_board = os.environ.get("CART_LOAD") or "0"
+if not on_board.isdecimal():
+    parser.error(f"CART_LOAD must be a number of loads, such as 1, but is '{on_board}'")
 
 robot = fleet.Robot(given.id, config=given.config, stops_itself=True, extends=True, arguments=more)
 base = Base()
-top_speed, speed_limit, carried = 0.0, math.inf, 0
+top_speed, speed_limit, carried = 0.0, math.inf, int(on_board)
 
 
 @robot.welcome

@@ -15,7 +15,8 @@ use super::{Language, SocketPath, appended, start_robot, submit};
 use crate::processes::{Fleet, Process, until, until_ok};
 use crate::relay::Relay;
 
-const SETTINGS: &str = "robot.capacity = [10]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n";
+/// Each fault can strand a load, which keeps its room. A cart must have room for one more after twelve faults.
+const SETTINGS: &str = "robot.capacity = [13]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Fault {
@@ -108,10 +109,13 @@ impl<'a> Cart<'a> {
         let link = ["--connect", self.radio.endpoint()];
         self.robot
             .get_or_insert_with(|| start_robot(self.fleet, &self.name, Some(&self.socket), &link));
+        // A load stays on a cart whose program dies, and a real cart's sensor would still read it.
+        let load = self.load();
         self.body.get_or_insert_with(|| {
             let mut cart = self.language.cart().unwrap();
             let file = |ending| appended(&self.fleet.folder.join(format!("{}.{ending}", self.name)));
             cart.env("FLEET_BODY_SOCKET", &self.cable.path.0);
+            cart.env("CART_LOAD", load.to_string());
             Process(cart.stdout(file("did")).stderr(file("body")).spawn().unwrap())
         });
     }
@@ -133,6 +137,13 @@ impl<'a> Cart<'a> {
     /// What the body itself has printed.
     fn did(&self) -> Vec<String> {
         lines(self.fleet, &format!("{}.did", self.name))
+    }
+
+    /// How many loads the body has picked and not dropped.
+    fn load(&self) -> usize {
+        let did = self.did();
+        let count = |word| did.iter().filter(|line| line.starts_with(word)).count();
+        count("picked ") - count("dropped ")
     }
 
     /// Whether the body is reaching for a load that it has not picked.
@@ -203,6 +214,41 @@ fn the_python_cart_does_not_grip_what_another_robot_has() {
 #[test]
 fn the_c_cart_does_not_grip_what_another_robot_has() {
     a_cart_does_not_grip_what_another_robot_has(Language::C);
+}
+
+/// The cart is killed on its way to the drop, when its robot is sure of the load.
+fn a_restarted_cart_delivers_the_load_that_it_has(language: Language) {
+    if language.cart().is_none() {
+        return;
+    }
+    let name = format!("{language:?}-loaded").to_lowercase();
+    let fleet = Fleet::with(&name, 0, SETTINGS);
+    let mut cart = Cart::start(&fleet, &name, language);
+    let mut far = delivery("box", 1, 0.0, "ask");
+    far["stops"][1]["y"] = 300.into();
+    submit(&fleet, &far);
+    until("the cart has left with the load", || {
+        (fleet.status()["robots"][0]["y"].as_f64()? > 1.0).then_some(())
+    });
+    cart.set(Fault::KillBody, true);
+    cart.set(Fault::KillBody, false);
+    until_ok("the cart has delivered", || {
+        let is_done = fleet.task("box").0 == "done";
+        is_done.then_some(()).ok_or_else(|| fleet.status())
+    });
+    let mut did = cart.did();
+    did.retain(|line| !line.starts_with("reaching"));
+    assert_eq!(did, ["picked box", "dropped box"]);
+}
+
+#[test]
+fn the_restarted_python_cart_delivers_the_load_that_it_has() {
+    a_restarted_cart_delivers_the_load_that_it_has(Language::Python);
+}
+
+#[test]
+fn the_restarted_c_cart_delivers_the_load_that_it_has() {
+    a_restarted_cart_delivers_the_load_that_it_has(Language::C);
 }
 
 /// How often each line `picked TASK` and `dropped TASK` is in the carts' own output, or in the simulated robots' logs.
