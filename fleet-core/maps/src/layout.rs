@@ -59,11 +59,21 @@ pub(crate) struct Named {
     pub(crate) heading: Option<f64>,
 }
 
+/// What a file says that a vertex is for. It is not part of the [`Layout`], so the hash does not depend on it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Mark {
+    Parking,
+    Charger,
+}
+
+pub(crate) type Marks = BTreeSet<(Mark, Spot)>;
+
 /// A layout that is being read.
 #[derive(Default)]
 pub(crate) struct Draft {
     pub(crate) layout: Layout,
     pub(crate) track: Track,
+    pub(crate) marks: Marks,
     pub(crate) remarks: BTreeSet<String>,
     /// Keys of the file that may limit robots, and that no reader has taken.
     passed_over: BTreeSet<String>,
@@ -128,6 +138,40 @@ impl Draft {
         if !name.is_empty() {
             let (name, spot) = (name.to_owned(), self.layout.vertices[vertex]);
             self.layout.places.push(Named { name, spot, heading });
+        }
+    }
+
+    pub(crate) fn mark(&mut self, mark: Mark, vertex: usize) {
+        self.marks.insert((mark, self.layout.vertices[vertex]));
+    }
+
+    /// Keeps the marks of named places on lanes. Only those are sure to be vertices of each roadmap.
+    pub(crate) fn settle_marks(&mut self) {
+        if self.marks.is_empty() {
+            return;
+        }
+        let Layout {
+            vertices,
+            lanes,
+            places,
+            ..
+        } = &self.layout;
+        let named: BTreeSet<Spot> = places.iter().map(|place| place.spot).collect();
+        let ends = lanes
+            .iter()
+            .flat_map(|lane| [vertices[lane.from], vertices[lane.to]]);
+        let usable: BTreeSet<Spot> = ends.filter(|end| named.contains(end)).collect();
+        let unused = self
+            .marks
+            .iter()
+            .map(|(_, spot)| *spot)
+            .filter(|spot| !usable.contains(spot));
+        let unused = unused.collect::<BTreeSet<_>>().len();
+        self.marks.retain(|(_, spot)| usable.contains(spot));
+        if unused > 0 {
+            self.remark(format!(
+                "parking places and chargers without a name or a lane are not used: the map has {unused}"
+            ));
         }
     }
 

@@ -14,7 +14,7 @@ use sha3::{Digest, Sha3_256};
 
 use crate::error::some_of;
 use crate::formats::Reading;
-use crate::layout::{Layout, Spot, level_named};
+use crate::layout::{Layout, Mark, Marks, Spot, level_named};
 use crate::ways::Network;
 use crate::{Files, Format, MapError, Track, formats};
 
@@ -34,6 +34,7 @@ struct Content {
     format: Format,
     remarks: Vec<String>,
     track: Track,
+    marks: Marks,
     by_name: BTreeMap<String, usize>,
     by_point: BTreeMap<Point, usize>,
 }
@@ -94,12 +95,19 @@ impl SiteMap {
                     format,
                     draft.remarks.into_iter().collect(),
                     draft.track,
+                    draft.marks,
                 )
             })
             .map_err(|message| MapError::new(path, message))
     }
 
-    fn new(layout: Layout, format: Format, remarks: Vec<String>, track: Track) -> Result<Self, String> {
+    fn new(
+        layout: Layout,
+        format: Format,
+        remarks: Vec<String>,
+        track: Track,
+        marks: Marks,
+    ) -> Result<Self, String> {
         layout.check()?;
         let digest = Sha3_256::digest(encode(&layout));
         let hash = digest[..8]
@@ -118,6 +126,7 @@ impl SiteMap {
                 format,
                 remarks,
                 track,
+                marks,
                 by_name,
                 by_point,
             }),
@@ -155,7 +164,7 @@ impl SiteMap {
         let read = ZlibDecoder::new(packed).take(UNPACKED).read_to_end(&mut bytes);
         read.map_err(|error| format!("is damaged: {error}"))?;
         let layout = postcard::from_bytes(&bytes).map_err(|error| format!("is damaged: {error}"))?;
-        Self::new(layout, Format::Packed, Vec::new(), Track::default())
+        Self::new(layout, Format::Packed, Vec::new(), Track::default(), Marks::new())
     }
 
     /// Returns the hash of what was read, for [`Node::set_map`](fleet_core::Node::set_map). It is never 0, and does not
@@ -188,7 +197,13 @@ impl SiteMap {
         }
         let mut layout = whole.clone();
         layout.lanes.retain(|lane| whole.level_of(lane).is_some());
-        let map = Self::new(layout, self.format(), Vec::new(), self.track().clone());
+        let map = Self::new(
+            layout,
+            self.format(),
+            Vec::new(),
+            self.track().clone(),
+            self.0.marks.clone(),
+        );
         let map = map.expect("a map stays valid with fewer lanes");
         SiteMap(map.0, self.1.clone())
     }
@@ -201,6 +216,25 @@ impl SiteMap {
             .iter()
             .map(|place| (place.name.as_str(), plane.point(place.spot)))
             .chain(self.1.iter().map(|(name, point)| (name.as_str(), *point)))
+    }
+
+    /// Returns the named places that the map's own file marks for parking. The [`hash`](Self::hash) and
+    /// [`pack`](Self::pack) leave the marks out.
+    pub fn parking(&self) -> impl Iterator<Item = (&str, Point)> {
+        self.marked(Mark::Parking)
+    }
+
+    /// Like [`parking`](Self::parking), for chargers.
+    pub fn chargers(&self) -> impl Iterator<Item = (&str, Point)> {
+        self.marked(Mark::Charger)
+    }
+
+    fn marked(&self, wanted: Mark) -> impl Iterator<Item = (&str, Point)> {
+        let marks = self.0.marks.iter().filter(move |(mark, _)| *mark == wanted);
+        marks.filter_map(|(_, spot)| {
+            let point = self.network().plane.point(*spot);
+            Some((self.locate(point).name?, point))
+        })
     }
 
     /// Returns the point of a named place. Letter case counts only where two names differ in nothing else. On a MovingAI

@@ -8,7 +8,7 @@ use super::frames::Frame;
 use super::tree::Node;
 use super::{Options, Reading, order};
 use crate::error::some_of;
-use crate::layout::{Draft, at_most};
+use crate::layout::{Draft, Mark, at_most};
 
 /// Parameters of lanes that are read, or that limit no robot.
 pub(super) const LANE_KEYS: [&str; 4] = [
@@ -32,6 +32,15 @@ pub(super) const VERTEX_KEYS: [&str; 12] = [
     "spawn_robot_type",
     "human_goal_set_name",
 ];
+
+/// Marks a vertex as its parameters say. `parameter` returns the value of a key.
+pub(super) fn mark<'a>(vertex: usize, parameter: impl Fn(&'static str) -> Node<'a>, draft: &mut Draft) {
+    for (key, mark) in [("is_parking_spot", Mark::Parking), ("is_charger", Mark::Charger)] {
+        if parameter(key).flag() == Ok(true) {
+            draft.mark(mark, vertex);
+        }
+    }
+}
 
 /// The vertices of lanes, by the name of the lift whose cabin they are marked as.
 type Cabins = BTreeMap<String, BTreeSet<usize>>;
@@ -110,6 +119,7 @@ fn level(
         let name = item.at(3).label();
         if let Some(&vertex) = vertices.get(&k) {
             draft.name(&name, vertex, None);
+            mark(vertex, |key| item.at(4).get(key).at(1), draft);
             draft.pass_over(item.at(4).other_keys(&VERTEX_KEYS));
             if let Ok(lift) = item.at(4).get("lift_cabin").at(1).text() {
                 cabins.entry(lift).or_default().insert(vertex);

@@ -6,7 +6,7 @@ use super::names::{Kind, Names};
 use super::tree::Node;
 use super::{Options, Reading, lif_rules, nurbs};
 use crate::error::some_of;
-use crate::layout::Draft;
+use crate::layout::{Draft, Mark};
 use crate::track::{TrackEdge, TrackNode};
 
 struct Reader<'a> {
@@ -135,6 +135,10 @@ impl Reader<'_> {
                 .add(Kind::NodeName, node.get("nodeName").label(), vertex, heading);
             entry = Some((vertex, heading));
             let types = lif_rules::read(&self.used(&node.get("vehicleTypeNodeProperties"))?);
+            let mut actions = types.iter().flat_map(|rules| &rules.actions);
+            if actions.any(|action| action.kind == "startCharging") {
+                self.draft.mark(Mark::Charger, vertex);
+            }
             let Draft { track, layout, .. } = &mut *self.draft;
             self.on_track.insert(vertex, track.nodes.len());
             track.nodes.push(TrackNode {
@@ -226,6 +230,12 @@ impl Reader<'_> {
                     vertex,
                     heading,
                 );
+                // LIF 1.0 has no such key, but editors write it.
+                match station.get("stationType").label().as_str() {
+                    "CHARGING" => self.draft.mark(Mark::Charger, vertex),
+                    "PARKING" => self.draft.mark(Mark::Parking, vertex),
+                    _ => {}
+                }
                 break;
             }
         }

@@ -98,13 +98,14 @@ impl fmt::Display for Format {
 
 pub(crate) fn read(path: &Path, files: Files<'_>, reading: Reading) -> Result<(Format, Draft), String> {
     let source = Source::open(path.to_owned(), files)?;
-    let draft = match source.format {
+    let mut draft = match source.format {
         Format::Site => site::read(&source, reading)?,
         _ => source.map(&Options {
             reading,
             ..Options::default()
         })?,
     };
+    draft.settle_marks();
     Ok((source.format, draft))
 }
 

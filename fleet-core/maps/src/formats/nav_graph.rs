@@ -24,6 +24,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             let level = draft.level(name)?;
             let vertex = draft.vertex(level, item.point()?);
             draft.name(&item.at(2).get("name").label(), vertex, None);
+            building::mark(vertex, |key| item.at(2).get(key), draft);
             draft.pass_over(item.at(2).other_keys(&building::VERTEX_KEYS));
             let names = ["lift", "lift_cabin"].map(|key| item.at(2).get(key).label());
             if let Some(lift) = names.into_iter().find(|name| !name.is_empty()) {

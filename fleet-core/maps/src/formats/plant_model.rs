@@ -8,7 +8,7 @@ use super::Reading;
 use super::names::{Kind, Names};
 use super::tree::Node;
 use crate::error::some_of;
-use crate::layout::Draft;
+use crate::layout::{Draft, Mark};
 use crate::track::{TrackAction, TrackEdge, TrackNode, VehicleRules};
 
 /// The keys for x, y and z since version 5 of the format, and before.
@@ -109,6 +109,9 @@ impl Reader {
                 "robots may halt at these points, despite REPORT_POSITION",
                 name.clone(),
             );
+        }
+        if point.get("type").label() == "PARK_POSITION" {
+            draft.mark(Mark::Parking, vertex);
         }
         // A point without a heading has NaN.
         let degrees = point.get("vehicleOrientationAngle").within(-360.0, 360.0);
@@ -222,9 +225,16 @@ impl Reader {
                     name.clone(),
                 );
             }
+            let operations = operations(location, root);
+            if operations
+                .iter()
+                .any(|operation| operation.kind.eq_ignore_ascii_case("charge"))
+            {
+                draft.mark(Mark::Charger, vertex);
+            }
             let node = &mut draft.track.nodes[vertex];
             node.is_station = true;
-            node.types[0].actions.extend(operations(location, root));
+            node.types[0].actions.extend(operations);
             self.names.add(Kind::StationId, name, vertex, heading);
         } else {
             self.remark(

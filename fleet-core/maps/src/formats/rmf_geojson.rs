@@ -91,7 +91,10 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     for (level, point, properties) in points {
         let name = properties.get("name").label();
         match vertices.get(&key(level, point)) {
-            Some(vertex) => draft.name(&name, *vertex, None),
+            Some(vertex) => {
+                draft.name(&name, *vertex, None);
+                building::mark(*vertex, |key| properties.get(key), draft);
+            }
             None => drop(aside.insert(name)),
         }
         draft.pass_over(properties.other_keys(&[&OWN_KEYS[..], &building::VERTEX_KEYS].concat()));

@@ -6,7 +6,7 @@ use fleet_core::Point;
 
 use super::tree::Node;
 use super::{Options, Reading, building, order};
-use crate::layout::{Draft, at_most};
+use crate::layout::{Draft, Mark, at_most};
 
 /// What an anchor belongs to. Levels and lifts are counted in the order in which they are read.
 #[derive(Clone, Copy, PartialEq)]
@@ -119,9 +119,13 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         }
         at_most("bytes in the name of a location", name.len(), 256)?;
         match vertices.get(id) {
-            Some(by_level) => by_level
-                .values()
-                .for_each(|vertex| draft.name(&name, *vertex, None)),
+            Some(by_level) => {
+                let marks = marks(&location);
+                for vertex in by_level.values() {
+                    draft.name(&name, *vertex, None);
+                    marks.iter().for_each(|mark| draft.mark(*mark, *vertex));
+                }
+            }
             None => drop(aside.insert(name)),
         }
         at_most("named places", draft.layout.places.len(), 500_000)?;
@@ -131,6 +135,17 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         draft.remark(remark);
     }
     Ok(())
+}
+
+/// What the tags of a location say that it is for.
+fn marks(location: &Node<'_>) -> BTreeSet<Mark> {
+    let mark = |tag: &Node<'_>| match tag.label().as_str() {
+        "ParkingSpot" => Some(Mark::Parking),
+        "Charger" => Some(Mark::Charger),
+        _ => None,
+    };
+    let tags = location.get("tags").items().unwrap_or_default();
+    tags.iter().filter_map(mark).collect()
 }
 
 /// Adds a level with its walls.

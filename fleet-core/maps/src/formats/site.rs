@@ -27,7 +27,7 @@ pub(super) fn read(source: &Source<'_>, reading: Reading) -> Result<Draft, Strin
         &[
             maps,
             &OPTIONS.map(|(key, _)| key),
-            &["lift_length", "lifts", "places", "reading"],
+            &["lift_length", "lifts", "marks", "places", "reading"],
         ]
         .concat(),
     )?;
@@ -64,6 +64,9 @@ pub(super) fn read(source: &Source<'_>, reading: Reading) -> Result<Draft, Strin
                 formats[0]
             ));
         }
+    }
+    if root.get("marks").optional(Node::flag)? == Some(false) {
+        draft.marks.clear();
     }
     draft.settle_names();
     places(&root.get("places"), &mut draft)?;
@@ -147,6 +150,10 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
             spot: Spot { level, ..place.spot },
             ..place
         }));
+    let marks = part.marks.into_iter();
+    draft
+        .marks
+        .extend(marks.map(|(mark, spot)| (mark, Spot { level, ..spot })));
     draft
         .remarks
         .extend(part.remarks.iter().map(|remark| table.wrong(remark)));

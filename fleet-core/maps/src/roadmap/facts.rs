@@ -78,7 +78,8 @@ impl SiteRoadmap {
         let vertices = || 0..roadmap.vertex_count() as u32;
         let bottleneck = capacity.bottleneck.map(|lane| roadmap.lane(lane));
         RoadmapFacts {
-            radius: roadmap.radius(),
+            // A sum such as 0.2 + 0.1 has too many digits to read.
+            radius: (roadmap.radius() * 1e6).round() / 1e6,
             vertices: roadmap.vertex_count(),
             lanes: roadmap.lane_count(),
             core_vertices: vertices().filter(|vertex| roadmap.is_core(*vertex)).count(),
