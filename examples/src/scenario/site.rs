@@ -1,8 +1,10 @@
 //! The map of a site as the floor of a simulation.
 
+use fleet_core::resource::Resource;
 use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
 use fleet_maps::{LevelFacts, SiteMap, Survey};
+use fleet_site::resources::chargers_of_map;
 
 use super::Floor;
 
@@ -72,6 +74,12 @@ impl Site {
     /// The point of the scenario for a named place.
     pub(crate) fn place(&self, name: &str) -> Result<Point, String> {
         Ok(on_floor(self.corner, self.map.place(name)?))
+    }
+
+    /// The chargers that the map marks, unless the scenario's `chargers` or `resources` have some.
+    pub(crate) fn own_chargers(&self, chargers: &[Point], resources: &[Resource]) -> Vec<Point> {
+        let marked = chargers_of_map(&self.map, chargers, resources).into_iter();
+        marked.map(|point| on_floor(self.corner, point)).collect()
     }
 
     pub(crate) fn part(&self, place: Place) -> Result<usize, PlaceError> {

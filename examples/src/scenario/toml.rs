@@ -73,9 +73,13 @@ fn build(
     let network = faults::network(file.network.as_ref(), file.pattern)?;
     let mut deployment = deployment::read(file, &robots, &network)?;
     deployment.config.resources = resources::read(&file.resources, &regions, &names)?;
+    let mut chargers = floor::chargers(&regions, &file.chargers)?;
+    if let Some(site) = site {
+        chargers.extend(site.own_chargers(&chargers, &deployment.config.resources));
+    }
     Ok(Scenario {
         name: file.name.clone().unwrap_or_else(|| document.stem().to_owned()),
-        chargers: floor::chargers(&regions, &file.chargers)?,
+        chargers,
         tasks,
         reveal: reveal(file)?,
         duration: duration(file)?,

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::Point;
+use fleet_site::traffic::SiteRules;
 
 /// The table `[traffic]`. The default is that of a file without it.
 #[derive(Clone, Default, Debug)]
@@ -21,4 +22,6 @@ pub(crate) struct Traffic {
     pub(crate) stations: Vec<Point>,
     /// After which time a person takes a broken robot off the floor.
     pub(crate) remove_after: Option<Duration>,
+    /// The rules of the orchestrators, if the table is from the settings of a site.
+    pub(crate) of_site: Option<SiteRules>,
 }

@@ -77,6 +77,14 @@ pub fn place<F: Floor>(
     tables.iter().enumerate().map(place).collect()
 }
 
+/// Returns the chargers that `map` marks, for a site whose own `chargers` and `resources` have none. Otherwise it is empty.
+pub fn chargers_of_map<T>(map: &SiteMap, chargers: &[T], resources: &[Resource]) -> Vec<Point> {
+    match chargers.is_empty() && resources.iter().all(|resource| resource.kind != Kind::Charger) {
+        true => map.chargers().map(|(_, point)| point).collect(),
+        false => Vec::new(),
+    }
+}
+
 /// Places the resource that is written under `key`.
 pub(crate) fn place_one<F: Floor>(
     key: &str,

@@ -2,7 +2,7 @@
 
 use fleet_core::movement::Rules;
 use fleet_core::{Place, Point};
-use fleet_maps::SiteMap;
+use fleet_maps::{SiteMap, SiteRoadmap};
 use serde::{Deserialize, Serialize};
 
 use crate::Wrong;
@@ -29,7 +29,8 @@ pub struct TrafficTable {
     pub ahead: Option<f64>,
     /// How far a stop may be from the vertex that serves it.
     pub reach: Option<f64>,
-    /// The named places to which idle robots go. All other named places are stations.
+    /// The named places to which idle robots go. If there are none, those that [the map marks](SiteMap::parking). All
+    /// other named places are stations.
     pub parking: Vec<String>,
 }
 
@@ -37,8 +38,10 @@ pub struct TrafficTable {
 #[derive(Clone, Debug)]
 pub struct SiteRules {
     map: SiteMap,
+    roadmap: SiteRoadmap,
     rules: Rules,
     robots: Option<usize>,
+    parking: Vec<String>,
 }
 
 impl TrafficTable {
@@ -59,20 +62,27 @@ impl TrafficTable {
         }
     }
 
-    /// Derives the roadmap of `map`, and makes the rules. On a large map this takes seconds.
+    /// Returns `radius`, or its default on `map`.
+    pub fn radius_on(&self, map: &SiteMap) -> f64 {
+        self.radius.or_else(|| map.radius()).unwrap_or(RADIUS)
+    }
+
+    /// Derives the roadmap of `map`, for the radius plus the tolerance. On a large map this takes seconds.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
+        self.check()?;
+        map.roadmap(Some(self.radius_on(map) + self.tolerance.unwrap_or(TOLERANCE)))
+            .map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
+    }
+
+    /// Derives the [`roadmap`](Self::roadmap), and makes the rules.
     ///
     /// # Errors
     /// Names the field that is wrong.
     pub fn rules(&self, map: &SiteMap) -> Result<SiteRules, Wrong> {
-        self.check()?;
-        let radius = self.radius.or_else(|| {
-            let levels = map.survey().levels().into_iter();
-            levels.filter_map(|level| level.radius).find(|own| *own >= 0.01)
-        });
-        let tolerance = self.tolerance.unwrap_or(TOLERANCE);
-        let roadmap = map
-            .roadmap(Some(radius.unwrap_or(RADIUS) + tolerance))
-            .map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))?;
+        let (roadmap, tolerance) = (self.roadmap(map)?, self.tolerance.unwrap_or(TOLERANCE));
         let wrong = |invalid| Wrong::from(invalid).within("traffic");
         let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance).map_err(wrong)?;
         if let Some(robots) = self.robots {
@@ -84,21 +94,32 @@ impl TrafficTable {
         if let Some(reach) = self.reach {
             rules = rules.with_reach(reach).map_err(wrong)?;
         }
-        let parking = self.parking_on(map, &rules)?;
+        let (names, parking): (Vec<String>, Vec<Point>) = self.parking_on(map, &rules)?.into_iter().unzip();
         let places = map.places().map(|(_, point)| point);
         let stations: Vec<Point> = places.filter(|point| !parking.contains(point)).collect();
         let rules = rules.with_parking(&parking).map_err(wrong)?;
         Ok(SiteRules {
             map: map.clone(),
+            roadmap,
             rules: rules.with_stations(&stations),
             robots: self.robots,
+            parking: names,
         })
     }
 
-    fn parking_on(&self, map: &SiteMap, rules: &Rules) -> Result<Vec<Point>, Wrong> {
+    fn parking_on(&self, map: &SiteMap, rules: &Rules) -> Result<Vec<(String, Point)>, Wrong> {
+        if self.parking.is_empty() {
+            // People have not chosen these, so one that is of no use is no error. The remarks tell of the flaw.
+            let is_usable = |(name, point): &(&str, Point)| {
+                let vertex = rules.vertex_for(*point).filter(|_| map.place(name) == Ok(*point));
+                vertex.is_some_and(|vertex| rules.roadmap().is_connected(vertex))
+            };
+            let usable = map.parking().filter(is_usable);
+            return Ok(usable.map(|(name, point)| (name.to_owned(), point)).collect());
+        }
         let place = |(k, name): (usize, &String)| {
             let point = map.place(name).and_then(|point| match rules.vertex_for(point) {
-                Some(_) => Ok(point),
+                Some(_) => Ok((name.clone(), point)),
                 None => Err(format!("'{name}' {}", off_roadmap(rules))),
             });
             point.map_err(|error| Wrong::new(format!("traffic.parking[{k}]"), error))
@@ -111,6 +132,16 @@ impl SiteRules {
     /// Returns the rules, for [`Node::control_movement`](fleet_core::Node::control_movement).
     pub const fn rules(&self) -> &Rules {
         &self.rules
+    }
+
+    /// Returns the roadmap of the rules, with its named places.
+    pub const fn roadmap(&self) -> &SiteRoadmap {
+        &self.roadmap
+    }
+
+    /// Returns the names of the places to which idle robots go: those of the table, or else those of the map.
+    pub fn parking(&self) -> &[String] {
+        &self.parking
     }
 
     /// Returns after how many robots have reported the first grants are made. `None` if a person must say so.
@@ -160,6 +191,25 @@ impl SiteRules {
     }
 }
 
+/// Returns the radius of the bodies and the tolerance that `rules` are made for, in metres.
+pub fn sizes(rules: &Rules) -> (f64, f64) {
+    let radius = rules.body_radius();
+    (readable(radius), readable(rules.roadmap().radius() - radius))
+}
+
+/// Says which roadmap `rules` have, in the words that all programs use.
+pub fn describe(rules: &Rules) -> String {
+    let (vertices, (radius, tolerance)) = (rules.roadmap().vertex_count(), sizes(rules));
+    format!(
+        "the roadmap has {vertices} vertices, for robots with a radius of {radius} m and a tolerance of {tolerance} m"
+    )
+}
+
+/// A sum such as 0.2 + 0.1 has too many digits to read.
+fn readable(metres: f64) -> f64 {
+    (metres * 1e6).round() / 1e6
+}
+
 fn off_roadmap(rules: &Rules) -> String {
     format!(
         "is farther than traffic.reach from all vertices of the roadmap: choose a named place with room for a robot, or raise traffic.reach. {} draws the vertices",
@@ -169,7 +219,6 @@ fn off_roadmap(rules: &Rules) -> String {
 
 /// The command that shows the roadmap of `rules`.
 fn map_check(rules: &Rules) -> String {
-    // A sum such as 0.2 + 0.1 has too many digits to read.
-    let radius = (rules.roadmap().radius() * 1e6).round() / 1e6;
+    let radius = readable(rules.roadmap().radius());
     format!("`fleetctl map check MAP --roadmap --robot-radius {radius}`")
 }

@@ -2,7 +2,7 @@
 
 use fleet_core::Node;
 use fleet_site::Wrong;
-use fleet_site::traffic::SiteRules;
+use fleet_site::traffic::{SiteRules, describe};
 use tracing::{info, warn};
 
 /// Makes the witness `node` grant floor by `rules`, and logs what people must know of them.
@@ -17,9 +17,8 @@ pub fn control(node: &mut Node, rules: &SiteRules) -> Result<(), Wrong> {
         None => "after `fleetctl traffic start`".to_owned(),
     };
     info!(
-        "traffic: the roadmap has {} vertices, for robots with a radius of {:.2} m. At a new site, grants start {start}",
-        rules.rules().roadmap().vertex_count(),
-        rules.rules().body_radius()
+        "traffic: {}. At a new site, grants start {start}",
+        describe(rules.rules())
     );
     for remark in rules.remarks() {
         warn!("traffic: {remark}");

@@ -8,10 +8,9 @@ mod work;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use fleet_core::movement::Rules;
 use fleet_core::{Config, Place};
 use fleet_maps::SiteMap;
-use fleet_site::traffic::TrafficTable;
+use fleet_site::traffic::{SiteRules, TrafficTable, sizes};
 
 use self::file::File;
 use self::plane::Plane;
@@ -108,10 +107,11 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
         tasks.extend(movingai::tasks(&file.source, area, seed, count, options.kind)?);
     }
     tasks.sort_by_key(|timed| timed.at);
+    notes.extend(rules.as_ref().and_then(|rules| work.off_roadmap(rules)));
     notes.extend(work.notes);
 
     let traffic = match (&settings.traffic, rules, &plane.site) {
-        (Some(table), Some(rules), Some(site)) => traffic(table, rules.rules(), site),
+        (Some(table), Some(rules), Some(site)) => traffic(table, rules, site),
         _ => Traffic::default(),
     };
     let config = plane.config(config);
@@ -138,19 +138,18 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
 }
 
 /// The site's table, in the points of the scenario. `rules` have its defaults, and have checked its places.
-fn traffic(table: &TrafficTable, rules: &Rules, site: &Site) -> Traffic {
+fn traffic(table: &TrafficTable, rules: SiteRules, site: &Site) -> Traffic {
     let point = |name: &str| site.place(name).ok();
     Traffic {
         control: true,
-        radius: Some(rules.body_radius()),
-        tolerance: table
-            .tolerance
-            .or(Some(rules.roadmap().radius() - rules.body_radius())),
+        radius: Some(table.radius_on(site.map())),
+        tolerance: table.tolerance.or(Some(sizes(rules.rules()).1)),
         ahead: table.ahead,
         reach: table.reach,
         parking: table.parking.iter().filter_map(|name| point(name)).collect(),
         stations: site.map().places().filter_map(|(name, _)| point(name)).collect(),
         remove_after: None,
+        of_site: Some(rules),
     }
 }
 

@@ -12,6 +12,7 @@ use fleet_maps::SiteMap;
 use fleet_site::rounds::{Overlap, Round};
 use fleet_site::tasks::places::{self, Written};
 use fleet_site::tasks::{self, NewIds};
+use fleet_site::traffic::SiteRules;
 use fleet_site::{Wrong, names};
 
 use super::Additions;
@@ -148,6 +149,22 @@ impl Work {
             });
         }
         Ok(())
+    }
+
+    /// Returns a note on the tasks with a stop that `rules` refuse. A run serves them all the same.
+    pub(super) fn off_roadmap(&self, rules: &SiteRules) -> Option<String> {
+        let mut refused = self.entries.iter().filter_map(|entry| {
+            let mut stops = entry.task.stops().iter();
+            Some((
+                &entry.name,
+                stops.find_map(|stop| rules.check_stop(stop.place).err())?,
+            ))
+        });
+        let (name, why) = refused.next()?;
+        Some(format!(
+            "with traffic control, the real site cannot do {} of the tasks: a stop of {name} {why}",
+            1 + refused.count()
+        ))
     }
 
     /// The first release of the list, or an hour before its first due time or deadline if that comes before.

@@ -9,6 +9,7 @@ use std::time::Duration;
 use fleet_core::movement::{Roadmap, Rules};
 use fleet_core::sim::{SetupError, Sim};
 use fleet_core::{Invalid, Point};
+use fleet_site::traffic::{TrafficTable, describe};
 
 use self::roadmap::nearest;
 pub(super) use self::summary::TrafficSummary;
@@ -16,8 +17,8 @@ use crate::scenario::{Scenario, Site, Traffic};
 
 /// The default radius of a body on a grid, and its tolerance, in cells: robots in neighbouring cells can pass.
 const ON_GRIDS: (f64, f64) = (0.35, 0.05);
-/// The same on the map of a site, in metres. A radius of the map goes first.
-const ON_SITES: (f64, f64) = (0.22, 0.05);
+/// The default tolerance on the map of a site, in metres. A table `[traffic]` in a site's settings has its own.
+const TOLERANCE: f64 = 0.05;
 /// The usual reach of the rules, and the most that they take, in metres.
 const REACH: f64 = 0.5;
 const MOST_REACH: f64 = 10.0;
@@ -70,19 +71,15 @@ impl Control {
         site: Option<&Site>,
     ) -> Result<Self, String> {
         let is_on = args.traffic || (table.control && !args.no_traffic);
-        let (radius, tolerance) = match (site, scenario.floor.map()) {
-            (Some(site), _) => {
-                let own = site
-                    .levels()
-                    .iter()
-                    .find_map(|level| level.radius.filter(|own| *own >= 0.01));
-                (own.unwrap_or(ON_SITES.0), ON_SITES.1)
-            }
-            (None, Some(grid)) => (ON_GRIDS.0 * grid.cell_size(), ON_GRIDS.1 * grid.cell_size()),
-            (None, None) if is_on => {
-                return Err(refusal("needs a map, but the floor is open: name a `map`"));
-            }
-            (None, None) => return Ok(args.radius.or(table.radius).map_or(Control::None, Control::Count)),
+        let Some(grid) = scenario.floor.map() else {
+            return match is_on {
+                true => Err(refusal("needs a map, but the floor is open: name a `map`")),
+                false => Ok(args.radius.or(table.radius).map_or(Control::None, Control::Count)),
+            };
+        };
+        let (radius, tolerance) = match site {
+            Some(site) => (TrafficTable::default().radius_on(site.map()), TOLERANCE),
+            None => (ON_GRIDS.0 * grid.cell_size(), ON_GRIDS.1 * grid.cell_size()),
         };
         let given = args.radius.or(table.radius);
         let radius = given.unwrap_or(radius);
@@ -95,7 +92,18 @@ impl Control {
             });
         }
         let tolerance = table.tolerance.unwrap_or(tolerance.max(0.01));
-        let roadmap = roadmap::of(&scenario.floor, site, radius + tolerance).map_err(refusal)?;
+        let mut parking = table.parking.clone();
+        let (roadmap, remarks) = match site {
+            Some(site) => {
+                let rules = roadmap::rules_of(site, table, radius, tolerance).map_err(refusal)?;
+                if parking.is_empty() {
+                    parking.extend(rules.parking().iter().filter_map(|name| site.place(name).ok()));
+                }
+                (roadmap::of_site(site, &rules), rules.remarks())
+            }
+            None => (roadmap::of_grid(grid, radius + tolerance), Vec::new()),
+        };
+        let roadmap = roadmap.map_err(refusal)?;
         starts::spread(scenario, &roadmap).map_err(refusal)?;
         scenario
             .notes
@@ -112,9 +120,13 @@ impl Control {
             if let Some(ahead) = table.ahead {
                 rules = rules.with_ahead(ahead)?;
             }
-            Ok(rules.with_parking(&table.parking)?.with_stations(&stations))
+            Ok(rules.with_parking(&parking)?.with_stations(&stations))
         };
         let rules = rules().map_err(|invalid| format!("traffic.{invalid}"))?;
+        let said = [describe(&rules)].into_iter().chain(remarks);
+        scenario
+            .notes
+            .extend(said.map(|words| format!("traffic: {words}")));
         let removal = table.remove_after.filter(|_| !args.no_removal);
         Ok(Control::Grant(rules, removal))
     }

@@ -1,27 +1,49 @@
 //! The roadmap of a scenario's floor. Errors continue the words "traffic control".
 
 use fleet_core::movement::{Flaw, Roadmap, RoadmapBuilder};
+use fleet_core::travel::GridMap;
 use fleet_core::{Invalid, Point};
+use fleet_site::traffic::{SiteRules, TrafficTable};
 
-use crate::scenario::{Floor, Site};
+use crate::scenario::{Site, Traffic};
 
-/// Returns the roadmap for discs of `radius`, in the coordinates of the scenario.
-pub(super) fn of(floor: &Floor, site: Option<&Site>, radius: f64) -> Result<Roadmap, String> {
-    let none = |why: String| format!("needs a roadmap ({why}): change the map or the radius");
-    match (site, floor.map()) {
-        (Some(site), _) => {
-            let roadmap = site.map().roadmap(Some(radius)).map_err(none)?;
-            counting_from(roadmap.roadmap(), site.corner()).map_err(|invalid| none(invalid.to_string()))
-        }
-        (None, Some(grid)) if 2.0 * radius >= grid.cell_size() => Err(format!(
+/// Returns the rules that orchestrators have on the map of `site`, for bodies of this `radius` and `tolerance`.
+pub(super) fn rules_of(
+    site: &Site,
+    table: &Traffic,
+    radius: f64,
+    tolerance: f64,
+) -> Result<SiteRules, String> {
+    let read = table.of_site.as_ref();
+    if let Some(rules) = read.filter(|_| table.radius == Some(radius)) {
+        return Ok(rules.clone());
+    }
+    let mut keys = TrafficTable::default();
+    (keys.radius, keys.tolerance) = (Some(radius), Some(tolerance));
+    (keys.reach, keys.robots) = (table.reach, read.and_then(SiteRules::robots));
+    keys.rules(site.map()).map_err(|wrong| none(wrong.message))
+}
+
+/// Returns the roadmap of `rules`, in the coordinates of the scenario.
+pub(super) fn of_site(site: &Site, rules: &SiteRules) -> Result<Roadmap, String> {
+    counting_from(rules.rules().roadmap(), site.corner()).map_err(none)
+}
+
+/// Returns the roadmap for discs of `radius`, with a vertex in each free cell.
+pub(super) fn of_grid(grid: &GridMap, radius: f64) -> Result<Roadmap, String> {
+    if 2.0 * radius >= grid.cell_size() {
+        return Err(format!(
             "needs robots that fit into a cell of {} m, but radius and tolerance make them {:.2} m wide: \
              lower these, raise `cell_size`",
             grid.cell_size(),
             2.0 * radius
-        )),
-        (None, Some(grid)) => Roadmap::of_grid(grid, radius).map_err(|invalid| none(invalid.to_string())),
-        (None, None) => Err(none("the floor is open".into())),
+        ));
     }
+    Roadmap::of_grid(grid, radius).map_err(none)
+}
+
+fn none(why: impl std::fmt::Display) -> String {
+    format!("needs a roadmap ({why}): change the map or the radius")
 }
 
 /// The same roadmap for points that count from `corner`.

@@ -16,6 +16,7 @@ use super::files::{RECORDING, Series};
 use super::line::crc;
 use super::map::PackedMap;
 use super::{Ending, Map, Options};
+use crate::traffic::TrafficTable;
 
 pub(super) const MAGIC: &[u8] = b"fleet replay 2\n";
 /// Bytes of a frame before its payload.
@@ -36,6 +37,19 @@ pub(super) enum Record {
     Config(String),
     /// The table `[traffic]` as JSON. It follows the start, and only at a site with traffic control.
     Traffic(String),
+}
+
+/// Returns `table` with the parking places that it leaves to the map, since a packed map has no marks.
+fn with_parking(table: &TrafficTable, map: &Map) -> TrafficTable {
+    let mut table = table.clone();
+    if let Map::Site(map) = map
+        && table.parking.is_empty()
+        && map.parking().next().is_some()
+        && let Ok(rules) = table.rules(map)
+    {
+        table.parking = rules.parking().to_vec();
+    }
+    table
 }
 
 pub(super) struct RecordingWriter {
@@ -62,7 +76,8 @@ impl RecordingWriter {
         });
         writer.files.write(&[MAGIC, &frame].concat())?;
         if let Some(table) = &options.traffic {
-            let json = serde_json::to_string(table).expect("settings are serialisable");
+            let table = with_parking(table, map);
+            let json = serde_json::to_string(&table).expect("settings are serialisable");
             let frame = writer.frame(&Record::Traffic(json));
             writer.files.write(&frame)?;
         }

@@ -162,13 +162,18 @@ impl Settings {
         map.transpose().map_err(|error| Wrong::new("map", error))
     }
 
-    /// Returns `config` with the resources placed on `map`. Only witnesses need this: robots learn the result.
+    /// Returns `config` with the resources placed on `map`, and with the map's chargers if the settings have none. Only
+    /// witnesses need this: robots learn the result.
     ///
     /// # Errors
     /// Names the field that is wrong.
     pub fn witness_config(&self, map: Option<&SiteMap>) -> Result<Config, Wrong> {
         let mut config = self.config.clone();
         config.resources.extend(resources::place(&self.resources, &map)?);
+        if let Some(map) = map {
+            let marked = resources::chargers_of_map(map, &config.chargers, &config.resources);
+            config.chargers.extend(marked.into_iter().map(Place::Point));
+        }
         config.check()?;
         Ok(config)
     }

@@ -1,11 +1,12 @@
 //! `fleetctl map`: shows what the programs read from a map. It asks nobody.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use fleet_core::{Point, Travel};
 use fleet_maps::{LevelFacts, Part, RoadmapFacts, SiteMap, SiteRoadmap, Survey};
+use fleet_site::traffic::{self, SiteRules};
 use serde::Serialize;
 
 use super::{Failure, show};
@@ -27,7 +28,7 @@ pub enum Map {
 #[derive(Args, Clone)]
 pub struct Check {
     /// A Nav2 map or route graph, LIF, an Open-RMF building, site or graph, an openTCS plant model, a MovingAI map, a road
-    /// map, or a site file; by default the map of the settings
+    /// map, a site file, or a settings file that names a map; by default the map of the settings
     file: Option<PathBuf>,
     /// The SVG file to write
     #[arg(long, value_name = "FILE", default_value = "fleet-map.svg")]
@@ -41,10 +42,12 @@ pub struct Check {
     /// Measure and draw the shortest way to this place
     #[arg(long, value_name = "PLACE", allow_hyphen_values = true, requires = "from")]
     to: Option<String>,
-    /// Show the roadmap: where robots stand and pass each other under traffic control
+    /// Show the roadmap: where robots stand and pass each other under traffic control. It is that of the settings'
+    /// table `traffic`, if they have one
     #[arg(long)]
     roadmap: bool,
-    /// The radius of the robots on the roadmap; by default that of the map, or else 0.22
+    /// The radius of the robots on the roadmap; by default radius plus tolerance of the settings, else that of the map,
+    /// else 0.22
     #[arg(
         long,
         value_name = "METRES",
@@ -63,6 +66,11 @@ struct Facts<'a> {
     parts: &'a [Part],
     places: Vec<NamedPlace<'a>>,
     unreached: Vec<Unreached<'a>>,
+    /// The places that the map's own file marks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    parking: Vec<&'a str>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    chargers: Vec<&'a str>,
     remarks: &'a [String],
     /// Metres of the way that was asked for. It is null if there is no way.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -71,6 +79,32 @@ struct Facts<'a> {
     picture: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     roadmap: Option<RoadmapFacts>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    traffic: Option<TrafficFacts>,
+}
+
+/// What an orchestrator with the same settings makes of the map.
+#[derive(Serialize)]
+struct TrafficFacts {
+    radius: f64,
+    tolerance: f64,
+    parking: Vec<String>,
+    warnings: Vec<String>,
+    #[serde(skip)]
+    description: String,
+}
+
+impl TrafficFacts {
+    fn of(rules: &SiteRules) -> Self {
+        let (radius, tolerance) = traffic::sizes(rules.rules());
+        TrafficFacts {
+            radius,
+            tolerance,
+            parking: rules.parking().to_vec(),
+            warnings: rules.remarks(),
+            description: traffic::describe(rules.rules()),
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -90,13 +124,7 @@ struct Unreached<'a> {
 }
 
 pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Result<(), Failure> {
-    let file = match &check.file {
-        Some(file) => file.clone(),
-        None => Settings::read(common)?
-            .site
-            .map
-            .ok_or_else(|| Wrong::new("map", "is missing: name a file"))?,
-    };
+    let (file, settings) = inputs(check, common)?;
     if !check
         .picture
         .extension()
@@ -124,10 +152,23 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
                 .map(|leg| leg.to),
         );
     }
-    let roadmap = check.roadmap.then(|| map.roadmap(check.robot_radius));
-    let roadmap = roadmap
-        .transpose()
-        .map_err(|error| Wrong::new("--roadmap", error))?;
+    let rules = settings
+        .as_ref()
+        .map_or(Ok(None), |settings| settings.traffic_rules(Some(&map)));
+    let table = settings.as_ref().and_then(|settings| settings.traffic.as_ref());
+    let roadmap = match (&rules, table) {
+        (Ok(Some(rules)), _) => {
+            facts.traffic = Some(TrafficFacts::of(rules));
+            Some(rules.roadmap().clone())
+        }
+        // People need the picture to mend a place that the roadmap lacks, so that refusal comes last.
+        (_, Some(table)) => Some(table.roadmap(&map)?),
+        _ if check.roadmap => Some(
+            map.roadmap(check.robot_radius)
+                .map_err(|error| Wrong::new("--roadmap", error))?,
+        ),
+        _ => None,
+    };
     facts.roadmap = roadmap.as_ref().map(SiteRoadmap::facts);
     if !check.no_picture {
         let name = check.picture.display();
@@ -136,7 +177,39 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
         facts.picture = Some(name.to_string());
     }
     show::answer(&facts, json, print);
+    rules?;
     Ok(())
+}
+
+/// Returns the file of the map, and the settings if the roadmap is to be theirs.
+fn inputs(check: &Check, common: &Common) -> Result<(PathBuf, Option<Settings>), Wrong> {
+    let asks_settings = check.roadmap && check.robot_radius.is_none();
+    let settings = match &check.file {
+        Some(file) if names_a_map(file) => Settings::open(file)?,
+        Some(file) => {
+            let settings = (asks_settings && common.config.is_some()).then(|| Settings::read(common));
+            return Ok((file.clone(), settings.transpose()?));
+        }
+        None => Settings::read(common)?,
+    };
+    let file = settings.map.clone();
+    let file = file.ok_or_else(|| Wrong::new("map", "is missing: name a file"))?;
+    Ok((file, asks_settings.then_some(settings)))
+}
+
+/// Whether `file` has settings. Some maps are TOML too, but none has the key `map`.
+fn names_a_map(file: &Path) -> bool {
+    // A pipe cannot be read twice.
+    let is_toml = file.is_file()
+        && file
+            .extension()
+            .is_some_and(|end| end.eq_ignore_ascii_case("toml"));
+    let keys = || {
+        let bytes = fs::read(file).ok()?;
+        let text = fleet_files::text::decode(&bytes).ok()?.text;
+        text.replace('\u{a0}', " ").parse::<toml::Table>().ok()
+    };
+    is_toml && keys().is_some_and(|keys| keys.contains_key("map"))
 }
 
 fn place(map: &SiteMap, text: &str) -> Result<Point, String> {
@@ -184,10 +257,13 @@ fn facts<'a>(map: &'a SiteMap, survey: &'a Survey, reached: usize) -> Facts<'a> 
         parts: survey.parts(),
         places,
         unreached,
+        parking: map.parking().map(|(name, _)| name).collect(),
+        chargers: map.chargers().map(|(name, _)| name).collect(),
         remarks: map.remarks(),
         distance: None,
         picture: None,
         roadmap: None,
+        traffic: None,
     }
 }
 
@@ -206,6 +282,14 @@ fn print(facts: &Facts<'_>) {
         facts.places.iter().map(|place| name(place.name)),
         ", ",
     );
+    for (title, marked) in [
+        ("marked for parking", &facts.parking),
+        ("marked as chargers", &facts.chargers),
+    ] {
+        if !marked.is_empty() {
+            print_list(title, marked.iter().copied().map(name), ", ");
+        }
+    }
     let unreached = facts
         .unreached
         .iter()
@@ -218,6 +302,18 @@ fn print(facts: &Facts<'_>) {
     }
     if let Some(roadmap) = &facts.roadmap {
         outln!("{roadmap}");
+    }
+    if let Some(traffic) = &facts.traffic {
+        outln!("traffic: {}", traffic.description);
+        print_list(
+            "parking places",
+            traffic.parking.iter().map(|place| name(place)),
+            ", ",
+        );
+        traffic
+            .warnings
+            .iter()
+            .for_each(|warning| outln!("warning: {}", name(warning)));
     }
     facts.remarks.iter().for_each(|remark| outln!("note: {remark}"));
     if let Some(picture) = &facts.picture {

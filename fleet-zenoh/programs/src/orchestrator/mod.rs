@@ -59,16 +59,17 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let topics = Topics::of_orchestrator(settings, id)?;
     let (mut reading, map) = Reading::open(settings, &names::node(id))?;
     let map = map.as_ref();
-    let mut settings = settings
-        .with_resources(map)
-        .map_err(|wrong| reading.explain(wrong))?;
-    let mut lease = Lease::choose(&mut settings, &names::node(id));
-    let settings = &settings;
+    // These check what people have written, so they come before the map adds its own chargers.
     map.map_or(Ok(()), |map| settings.check_places(map))
         .map_err(|wrong| reading.explain(wrong))?;
     let rules = settings
         .traffic_rules(map)
         .map_err(|wrong| reading.explain(wrong))?;
+    let mut settings = settings
+        .with_resources(map)
+        .map_err(|wrong| reading.explain(wrong))?;
+    let mut lease = Lease::choose(&mut settings, &names::node(id));
+    let settings = &settings;
     let rounds = Round::all(settings, map).map_err(|wrong| reading.explain(wrong))?;
     for remark in rounds.iter().flat_map(Round::remarks) {
         tracing::warn!("{remark}");

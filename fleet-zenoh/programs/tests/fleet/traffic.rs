@@ -2,6 +2,7 @@
 
 pub(crate) mod hall;
 mod large;
+mod one_answer;
 mod order_ids;
 
 use std::fs;
