@@ -124,6 +124,8 @@ pub enum Blockage {
     Stalled,
     /// The body has stopped at an obstacle. The robot tries again and again.
     Obstacle(BlockedDrive),
+    /// This robot is in the way, and the floor has no room for the two to pass, however all robots move.
+    NoRoom(RobotId),
 }
 
 impl Blockage {
@@ -134,6 +136,12 @@ impl Blockage {
             Blockage::Robot(robot) => format!("waits for {}, which is in its way", name(robot.uuid())),
             Blockage::TooNear(robot) => {
                 format!("stands too near to {}: move one of the two", name(robot.uuid()))
+            }
+            Blockage::NoRoom(robot) => {
+                format!(
+                    "has no room to get past {}: move one of the two, or add a bay",
+                    name(robot.uuid())
+                )
             }
             Blockage::Closure(closure) => format!("waits until people open {closure}"),
             Blockage::NotStarted => "waits until all robots on the floor have reported".to_string(),

@@ -47,7 +47,9 @@ impl View<'_> {
             robot: names.robot(holder.robot),
             seconds: time.as_secs(),
             other: match blockage {
-                Blockage::Robot(other) | Blockage::TooNear(other) => Some(names.robot(*other)),
+                Blockage::Robot(other) | Blockage::TooNear(other) | Blockage::NoRoom(other) => {
+                    Some(names.robot(*other))
+                }
                 _ => None,
             },
             why: Condition::Blocked(blockage.clone()).describe(&|id| names.of_node(id.as_u128()), &|id| {

@@ -7,7 +7,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::parking;
+use super::corners::Corners;
+use super::parking::{self, Places};
+use super::queues::{Queues, Visitor};
 use super::robots::{Robots, Tracked};
 use super::stretch::{self, Need, Needs};
 use crate::context::Context;
@@ -22,7 +24,9 @@ use crate::movement::table::{Base, Table};
 use crate::movement::zones::Zones;
 use crate::planted::{self, Bug};
 use crate::random::Random;
+use crate::resource::HEAD_START;
 use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::task::Priority;
 use crate::time::Time;
 
 /// The planner takes a step in this share of the time in which the fastest robot drives the usual lane. So it gets ahead
@@ -37,6 +41,10 @@ const TOLL: u32 = 4;
 pub(super) struct Horizon {
     planner: Planner,
     pub(super) zones: Zones,
+    queues: Queues,
+    pub(super) corners: Corners,
+    /// For each vertex, how many vertices a robot on it can still drive around on.
+    room: Vec<u32>,
     /// The steps that the planner has taken.
     steps: u64,
     /// The lanes that the horizons were planned around, in order.
@@ -52,6 +60,7 @@ pub(super) struct Horizon {
 
 /// A robot as the planner sees it.
 struct Seen<'a> {
+    robot: RobotId,
     base: &'a Base,
     tracked: &'a mut Tracked,
     is_fixed: bool,
@@ -96,11 +105,15 @@ impl Horizon {
             .with_turns(false)
             .with_spacing(spacing);
         settings.is_for_grants = spacing != Spacing::Rings;
+        settings.usual_lane = Some(rules.usual_lane.into());
         settings.is_lame = rules.defect == Some(Defect::Lame);
         let mut planner = Planner::new(&zones.planned, &settings)?;
         planner.raise_prices(&zones.entrances(), TOLL);
         Ok(Horizon {
             planner,
+            queues: Queues::new(rules, &zones),
+            corners: Corners::default(),
+            room: rules.roadmap.room_ahead(),
             zones,
             steps: 0,
             closed: Vec::new(),
@@ -130,6 +143,7 @@ impl Horizon {
         avoided: &[u32],
         robots: &mut Robots,
         rules: &Rules,
+        priority: &dyn Fn(RobotId) -> Priority,
         cx: &Context<'_>,
     ) -> bool {
         let (roadmap, now, period) = (&rules.roadmap, cx.now.time, Self::period(robots, rules));
@@ -139,6 +153,7 @@ impl Horizon {
             let is_held_up =
                 is_fixed && base.vertex.is_some() && tracked.wants_to_drive(base, now, cx.config);
             base.holds_floor().then_some(Seen {
+                robot: *robot,
                 is_held_up,
                 base,
                 tracked,
@@ -159,6 +174,10 @@ impl Horizon {
             self.planner.close(&closed);
             self.closed = closed;
         }
+        let crowded = all.iter().zip(&apart).filter(|(_, is_apart)| !**is_apart);
+        let crowded =
+            crowded.filter_map(|(seen, _)| seen.base.vertex.filter(|vertex| self.zones.contain(*vertex)));
+        let crowded: Vec<u32> = crowded.collect();
         let mut apart = apart.into_iter();
         all.retain(|_| apart.next() == Some(true));
         for seen in all
@@ -187,7 +206,16 @@ impl Horizon {
                 seen.tracked.since = now;
             }
         }
-        let mut movers = movers(&mut all, rules, ahead, now);
+        let mut movers = movers(
+            &mut all,
+            rules,
+            &Places {
+                room: &self.room,
+                crowded: &crowded,
+            },
+            ahead,
+            now,
+        );
         let has_goals = movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
         let is_near = |seen: &Seen<'_>| match seen.is_on_stretch(ahead) {
             true => seen.tracked.horizon.len() < FURTHEST * ahead,
@@ -199,13 +227,20 @@ impl Horizon {
                 Some(Defect::Nonsense(until)) if self.steps <= until => {
                     self.plan_nonsense(&mut all, &movers, roadmap)
                 }
-                _ => self.plan(&mut all, &mut movers, roadmap, now),
+                _ => self.plan(&mut all, &mut movers, roadmap, priority, now),
             }
         }
         has_goals
     }
 
-    fn plan(&mut self, all: &mut [Seen<'_>], movers: &mut [Mover], roadmap: &Roadmap, now: Time) {
+    fn plan(
+        &mut self,
+        all: &mut [Seen<'_>],
+        movers: &mut [Mover],
+        roadmap: &Roadmap,
+        priority: &dyn Fn(RobotId) -> Priority,
+        now: Time,
+    ) {
         let (zones, real) = (&self.zones, movers.to_vec());
         for mover in movers.iter_mut() {
             mover.vertex = zones.hub(mover.vertex);
@@ -218,10 +253,29 @@ impl Horizon {
                 };
             }
         }
+        let visitor = |seen: &Seen<'_>| {
+            let planned = seen.tracked.horizon.iter().map(|(_, lane)| lane);
+            let mut lanes = seen
+                .base
+                .lanes
+                .iter()
+                .chain(planned)
+                .map(|lane| roadmap.lane(*lane));
+            Visitor {
+                robot: seen.robot,
+                has_goal: seen.tracked.goal.is_some(),
+                rides: lanes.find(|lane| lane.by_lift).map(|ride| zones.hub(ride.from)),
+            }
+        };
+        let visitors: Vec<Visitor> = all.iter().map(visitor).collect();
+        let ticket =
+            |robot| i128::from(now.as_micros()) - (HEAD_START * priority(robot) as u32).as_micros() as i128;
+        let has_moved_up = self.queues.admit(&visitors, movers, &self.planner, &ticket);
+        self.planner.set_turn_price(self.corners.price());
         let Ok(moves) = self.planner.step(movers) else {
             return all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
         };
-        for ((Seen { tracked, .. }, step), real) in all.iter_mut().zip(moves).zip(real) {
+        for (k, ((Seen { tracked, .. }, step), real)) in all.iter_mut().zip(moves).zip(real).enumerate() {
             let to = match (step.lane(), real.aim) {
                 (Some(lane), _) => roadmap.lane(lane).from,
                 (None, Aim::Goal(goal)) if zones.hub(goal) == zones.hub(real.vertex) => goal,
@@ -233,12 +287,18 @@ impl Horizon {
             let lanes = across.into_iter().flatten().chain(step.lane());
             tracked.horizon.extend(lanes.map(|lane| (self.steps, lane)));
             tracked.heading = step.heading();
-            if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some()) {
+            self.queues.note(k, movers[k].aim, &step);
+            let has_own_aim = !self.queues.is_diverted(k);
+            if has_moved_up[k] && tracked.goal.is_some() {
+                tracked.since = now;
+            }
+            if let Some(price) = step.to_go.filter(|_| tracked.goal.is_some() && has_own_aim) {
                 tracked.note_progress(price, now);
             }
             tracked.is_cut_off = step.is_cut_off();
+            tracked.lacks_room = step.lacks_room() && has_own_aim;
         }
-        if !self.planner.is_escorting() && all.iter().any(|seen| seen.tracked.stops_at_ends) {
+        if all.iter().any(|seen| seen.tracked.stops_at_ends) {
             self.stretch(all, movers, roadmap, now);
         }
     }
@@ -273,12 +333,14 @@ impl Horizon {
                     || ends.into_iter().any(|end| self.zones.contain(end))
                     || self.closed.binary_search(&lane).is_ok()
                     || needs.forbid(k, lane, roadmap)
+                    || !self.planner.allows(k, lane)
+                    || !self.queues.allows(k, ends[1])
                 {
                     break;
                 }
                 seen.tracked.horizon.push_back((self.steps, lane));
-                seen.tracked.gains_by_stretch |=
-                    after.is_some_and(|price| seen.tracked.note_progress(price, now));
+                seen.tracked.gains_by_stretch |= self.queues.is_diverted(k)
+                    || after.is_some_and(|price| seen.tracked.note_progress(price, now));
                 needs.add(k, Floor::Lane(lane), Need::Firm);
                 (last, room) = (Some(lane), room - 1);
             }
@@ -386,7 +448,7 @@ fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap, zones: &Zones) -> Vec<boo
     all.iter_mut().map(is_apart).collect()
 }
 
-fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<Mover> {
+fn movers(all: &mut [Seen<'_>], rules: &Rules, places: &Places<'_>, ahead: usize, now: Time) -> Vec<Mover> {
     let roadmap = &rules.roadmap;
     let mut taken = SortedSet::new();
     if !rules.parking.is_empty() || !rules.stations.is_empty() {
@@ -409,8 +471,14 @@ fn movers(all: &mut [Seen<'_>], rules: &Rules, ahead: usize, now: Time) -> Vec<M
             Some(goal) => Aim::Goal(goal),
             None => {
                 let tracked = &mut *seen.tracked;
+                // A robot that has only left a station has no reason to come back to this vertex.
+                let is_parking = |vertex: &u32| rules.parking.binary_search(vertex).is_ok();
+                tracked
+                    .parking
+                    .take_if(|place| *place == vertex && !is_parking(place));
                 if tracked.parking.is_none() && tracked.intent() == Intent::Idle {
-                    tracked.parking = parking::choose(rules, vertex, now.since(tracked.since), &taken);
+                    tracked.parking =
+                        parking::choose(rules, places, vertex, now.since(tracked.since), &taken);
                     taken.extend(tracked.parking);
                 }
                 tracked.parking.map_or(Aim::Idle, Aim::Goal)

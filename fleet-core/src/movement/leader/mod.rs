@@ -1,9 +1,11 @@
 //! A witness's part in traffic control: while it leads, it plans, grants and stores.
 
+mod corners;
 mod entry;
 mod grants;
 mod horizon;
 mod parking;
+mod queues;
 mod robots;
 mod spots;
 mod stretch;
@@ -15,6 +17,7 @@ use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
+use self::corners::Driven;
 use self::grants::Marks;
 use self::horizon::Horizon;
 use self::robots::{Robots, Tracked};
@@ -37,6 +40,7 @@ use crate::place::Place;
 use crate::planted::{self, Bug};
 use crate::resource::Resource;
 use crate::store::Store;
+use crate::task::Priority;
 use crate::time::Time;
 
 /// A view tells of waits from this length on.
@@ -122,7 +126,12 @@ impl Leader {
         // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
         state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
-            state.take_claim(robot, claim, self.horizon.closures(), rules, now);
+            let driven = state.take_claim(robot, claim, self.horizon.closures(), rules, now);
+            if let Some(driven) = driven {
+                self.horizon
+                    .corners
+                    .note(robot, &driven, &rules.roadmap, rules.usual_lane);
+            }
         }
         let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get_mut(&robot)) else {
             return;
@@ -158,8 +167,14 @@ impl Leader {
         }
     }
 
-    /// Does what is due. `me` is this node, if it leads.
-    pub(crate) fn step(&mut self, me: Option<NodeId>, store: &mut Store, cx: &mut Context<'_>) {
+    /// Does what is due. `me` is this node, if it leads. `priority` gives that of a robot's most urgent task.
+    pub(crate) fn step(
+        &mut self,
+        me: Option<NodeId>,
+        priority: &dyn Fn(RobotId) -> Priority,
+        store: &mut Store,
+        cx: &mut Context<'_>,
+    ) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         let Some(me) = me else {
             if state.term.is_some() {
@@ -178,7 +193,7 @@ impl Leader {
             (state.next_plan, state.rests) = (now + cx.config.retry, false);
         }
         if now >= state.next_plan {
-            self.plan(cx);
+            self.plan(priority, cx);
         }
         let state = &mut self.state;
         let Some(term) = state
@@ -202,7 +217,7 @@ impl Leader {
         }
     }
 
-    fn plan(&mut self, cx: &mut Context<'_>) {
+    fn plan(&mut self, priority: &dyn Fn(RobotId) -> Priority, cx: &mut Context<'_>) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         let Some(term) = &mut state.term else { return };
         state.next_plan = now + Horizon::period(&state.robots, rules);
@@ -229,7 +244,16 @@ impl Leader {
                 (Some(vertex), _) => {
                     entry::leave_crowd(table, *robot, vertex, &self.horizon.zones, &rules.roadmap)
                 }
-                (None, here) => here.is_some_and(|here| entry::enter(table, *robot, here, rules, cx)),
+                (None, Some(here)) if entry::enter(table, *robot, here, rules, cx) => {
+                    // The lane that it was put on may be the one that it could not drive on.
+                    if let Some((base, (_, goal))) = table.bases.get_mut(robot).zip(tracked.obstruction) {
+                        state
+                            .spots
+                            .turn_back(base, here, goal, self.horizon.closures(), rules);
+                    }
+                    true
+                }
+                (None, _) => false,
             };
         }
         if has_entered {
@@ -239,7 +263,7 @@ impl Leader {
         state.spots.expire(now);
         state.rests = !self
             .horizon
-            .step(table, state.spots.lanes(), &mut state.robots, rules, cx);
+            .step(table, state.spots.lanes(), &mut state.robots, rules, priority, cx);
         state.may_grant = state.robots.values().any(|robot| !robot.horizon.is_empty());
         state.let_through(self.horizon.closures(), rules, now);
     }
@@ -332,16 +356,24 @@ impl Leader {
 }
 
 impl State {
-    /// Frees what the robot has left, or takes its new claim. People have `closed` these lanes.
-    fn take_claim(&mut self, robot: RobotId, claim: Claim, closed: &[u32], rules: &Rules, now: Time) {
-        let (Some(term), Some(tracked)) = (&mut self.term, self.robots.get_mut(&robot)) else {
-            return;
-        };
+    /// Frees what the robot has left, or takes its new claim. People have `closed` these lanes. Returns the lane that the
+    /// robot has driven, if it reports just one.
+    fn take_claim(
+        &mut self,
+        robot: RobotId,
+        claim: Claim,
+        closed: &[u32],
+        rules: &Rules,
+        now: Time,
+    ) -> Option<Driven> {
+        let (term, tracked) = self.term.as_mut().zip(self.robots.get_mut(&robot))?;
+        let mut driven = None;
         let known = term.draft.claim_of(robot);
         term.note_loss(&claim);
         if term.has_gone_back(robot, &claim) {
             term.start_anew(rules);
-            return horizon::drop_all(&mut self.robots);
+            horizon::drop_all(&mut self.robots);
+            return None;
         }
         let is_next = claim.id.table == known.table && claim.id.number == known.number.wrapping_add(1);
         if is_next {
@@ -351,18 +383,25 @@ impl State {
                 self.spots.turn_back(base, claim.at, goal, closed, rules);
             }
         } else {
-            let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known);
-            let Some(base) = base else { return };
+            let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known)?;
+            let (first, lane) = (base.first, base.lanes.first().copied());
             let delay = tracked.delay(base, rules, now);
             if !base.advance(claim.reached, &rules.roadmap) {
-                return;
+                return None;
             }
             tracked.learn_slack(delay);
+            driven = lane.filter(|_| base.first == first + 1).map(|lane| Driven {
+                lane,
+                next: base.lanes.first().copied(),
+                taken: now.since(tracked.set_out),
+                speed: tracked.speed(),
+            });
         }
         (tracked.set_out, term.has_changes, self.may_grant) = (now, true, true);
         if is_next {
             horizon::drop_all(&mut self.robots);
         }
+        driven
     }
 
     /// Lets robots try spots again around which they have no way.

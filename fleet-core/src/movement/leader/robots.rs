@@ -54,6 +54,8 @@ pub(super) struct Tracked {
     pub(super) obstruction: Option<(u32, Option<u32>)>,
     /// Whether the planner has found no way to its goal.
     pub(super) is_cut_off: bool,
+    /// Whether it has found that no moves get it past the other robots.
+    pub(super) lacks_room: bool,
 }
 
 impl Tracked {
@@ -75,6 +77,7 @@ impl Tracked {
             gains_by_stretch: false,
             obstruction: None,
             is_cut_off: false,
+            lacks_room: false,
         }
     }
 

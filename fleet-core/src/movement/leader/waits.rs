@@ -96,7 +96,12 @@ impl Scene<'_> {
                 first.get_or_insert(other);
             }
         }
-        first.map(Blockage::Robot)
+        let lacks_room = self.robots.get(&robot).is_some_and(|tracked| tracked.lacks_room);
+        first.map(if lacks_room {
+            Blockage::NoRoom
+        } else {
+            Blockage::Robot
+        })
     }
 
     fn stays(&self, robot: RobotId) -> bool {

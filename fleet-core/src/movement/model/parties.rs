@@ -11,6 +11,7 @@ use crate::output::{Outbox, Output};
 use crate::place::Point;
 use crate::sorted::SortedSet;
 use crate::store::{self, Host, Store, StoreMessage};
+use crate::task::Priority;
 use crate::time::Time;
 use crate::transport::Destination;
 use crate::travel::{Euclidean, RoadMapSpec};
@@ -226,14 +227,24 @@ impl Witness {
         let mail = act(self.number, self.seconds, frames, |cx| {
             input(self, host, cx);
             loop {
-                self.leader.step(self.leads.then_some(me), &mut self.store, cx);
+                self.leader.step(
+                    self.leads.then_some(me),
+                    &|_| Priority::Normal,
+                    &mut self.store,
+                    cx,
+                );
                 self.store.step(host, cx);
                 let Some(frame) = cx.out.next_own_extension() else {
                     break;
                 };
                 self.store.handle(host, me, decode(&frame), cx);
             }
-            self.leader.step(self.leads.then_some(me), &mut self.store, cx);
+            self.leader.step(
+                self.leads.then_some(me),
+                &|_| Priority::Normal,
+                &mut self.store,
+                cx,
+            );
         });
         self.mail.extend(mail);
     }

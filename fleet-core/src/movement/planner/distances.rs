@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::graph::{DEAREST, Graph, NONE, STEP};
+use super::graph::{DEAREST, Graph, NONE};
 
 const BUCKETS: usize = DEAREST as usize + 1;
 
@@ -63,8 +63,8 @@ impl Distances {
                     }
                 }
                 if shift > 0 {
-                    reach(state ^ 1, STEP);
-                    reach(state ^ 3, STEP);
+                    reach(state ^ 1, graph.turn_price);
+                    reach(state ^ 3, graph.turn_price);
                 }
             }
             buckets[cost as usize % BUCKETS] = bucket;
@@ -84,7 +84,10 @@ impl Distances {
         });
         ahead.or_else(|| {
             let mut turns = [state ^ 1, state ^ 3].into_iter();
-            Some((turns.find(|next| shift > 0 && leads(*next, STEP))?, None))
+            Some((
+                turns.find(|next| shift > 0 && leads(*next, graph.turn_price))?,
+                None,
+            ))
         })
     }
 }

@@ -8,16 +8,12 @@ use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::fields::{Field, Fields};
-use super::graph::{Graph, Link, Lists, NONE, STEP};
+use super::fields::Field;
+use super::graph::{Graph, Link, Lists, NONE, quarters};
 use super::moves::{Aim, LONGEST, Mover};
+use super::scene::{HOLD_UP, PATIENCE, Scene};
 use super::table::Table;
 use crate::sorted::SortedMap;
-
-/// The escort gives up after so many steps in which no robot on its way moves up.
-const PATIENCE: u32 = 12;
-/// It waits so many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
-const HOLD_UP: u32 = 300;
 
 #[derive(Clone, Debug)]
 pub(super) struct Escort {
@@ -32,13 +28,6 @@ pub(super) struct Escort {
     left: usize,
     /// The steps for which it has waited for a robot that is held up.
     waited: u32,
-}
-
-/// What the escort sees of a step.
-pub(super) struct Scene<'a> {
-    pub(super) graph: &'a Graph,
-    pub(super) fields: &'a Fields,
-    pub(super) robots: &'a [Mover],
 }
 
 impl Escort {
@@ -152,7 +141,7 @@ impl Escort {
         let graph = scene.graph;
         let open = |link: &Link| {
             let closed = self.mouth != NONE && graph.mouths[link.vertex as usize] == self.mouth;
-            let is_barred = scene.fields.is_barred(link.lane);
+            let is_barred = scene.fields.is_barred(link.lane) || graph.traps[link.lane as usize];
             link.vertex != from && !closed && !is_barred && !stands(scene, table, link.vertex)
         };
         if stands(scene, table, to) || is_barred(scene, from, to) {
@@ -226,7 +215,8 @@ fn next_vertex(scene: &Scene<'_>, field: &Field, robot: &Mover) -> Option<u32> {
         .filter(|link| !scene.fields.closed[link.lane as usize]);
     let costs = links.filter_map(|link| {
         let rest = field.at(graph, link.vertex)?[usize::from(link.heading)];
-        let price = graph.prices[link.lane as usize] + STEP * graph.turns(robot.heading as u8, link.heading);
+        let price =
+            graph.prices[link.lane as usize] + graph.turn_price * quarters(robot.heading as u8, link.heading);
         Some((rest.checked_add(price)?, link.vertex))
     });
     costs.min().map(|(_, vertex)| vertex)

@@ -5,7 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::distances::Distances;
-use super::graph::{Graph, NONE};
+use super::graph::{Graph, Link, NONE};
 use super::moves::{Aim, Mover};
 use crate::movement::Floor;
 use crate::sorted::SortedMap;
@@ -43,6 +43,22 @@ impl Field {
     pub(super) fn least(&self, graph: &Graph, vertex: u32) -> u32 {
         let costs = self.at(graph, vertex).unwrap_or_default();
         costs.iter().copied().min().unwrap_or(NONE)
+    }
+
+    /// The first lane of the way from `vertex`.
+    pub(super) fn next_link<'a>(&self, graph: &'a Graph, vertex: u32) -> Option<&'a Link> {
+        let here = Some(self.least(graph, vertex)).filter(|here| *here != NONE)?;
+        let nearer = graph.out.of(vertex).iter();
+        nearer
+            .filter(|link| self.least(graph, link.vertex) < here)
+            .min_by_key(|link| {
+                let costs = self.at(graph, link.vertex).unwrap_or_default();
+                let further = costs.get(usize::from(link.heading)).copied().unwrap_or(NONE);
+                (
+                    further.saturating_add(graph.prices[link.lane as usize]),
+                    link.lane,
+                )
+            })
     }
 
     fn covers(&self, graph: &Graph, vertex: u32) -> bool {
@@ -94,6 +110,17 @@ impl Fields {
             Some(strip) => strip.as_ref().filter(|strip| strip.goal == goal),
             None => self.whole.get(&goal),
         }
+    }
+
+    /// Forgets all fields, because the graph has other prices.
+    pub(super) fn forget(&mut self) {
+        self.whole.clear();
+        self.strips.clear();
+    }
+
+    /// The lanes that no robot may take, in order.
+    pub(super) fn barred(&self) -> &[u32] {
+        &self.barred
     }
 
     /// Bars these lanes, which are in order, and no others.

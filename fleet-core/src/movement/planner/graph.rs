@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 
 use super::settings::{PlannerSettings, Spacing};
-use crate::movement::{Floor, Roadmap};
+use crate::movement::{Floor, Lane, Roadmap};
 
 /// No robot, vertex or cost.
 pub(super) const NONE: u32 = u32::MAX;
-/// The price of a step of waiting, turning, or driving on an empty lane.
-pub(super) const STEP: u32 = 16;
+/// The price of a step of waiting, turning, or driving on an empty lane of the usual length.
+pub(in crate::movement) const STEP: u32 = 16;
 /// No lane costs more.
 pub(in crate::movement) const DEAREST: u32 = 255;
 
@@ -54,14 +54,21 @@ pub(super) struct Graph {
     pub(super) is_for_grants: bool,
     /// 4, or 1 if turns are free. A state is `vertex * headings + heading`.
     pub(super) headings: usize,
+    /// The price of a quarter turn, and whether it takes a step of its own.
+    pub(super) turn_price: u32,
+    pub(super) turns_take_steps: bool,
     /// The steps of a window.
     pub(super) steps: usize,
     pub(super) out: Lists<Link>,
     pub(super) into: Lists<Link>,
-    /// By lane.
+    /// By lane: the price of the time that it takes, and that price with the tolls.
+    pub(super) times: Vec<u32>,
     pub(super) prices: Vec<u32>,
+    /// By lane: whether it leads to a smaller part of the roadmap, with no way back.
+    pub(super) traps: Vec<bool>,
     /// By vertex: where its dead end hangs from the core, or `NONE`.
     pub(super) mouths: Vec<u32>,
+    pub(super) has_core: bool,
     /// For each vertex, then each lane: the moves in conflict with it that common ends do not reveal.
     near: Lists<(u32, u32)>,
 }
@@ -87,12 +94,20 @@ impl Graph {
         let has_gaps = |vertex| {
             settings.spacing == Spacing::Gaps || (settings.is_for_grants && is_in_the_open(roadmap, vertex))
         };
+        let lanes = || (0..roadmap.lane_count() as u32).map(|lane| roadmap.lane(lane));
+        let time = |lane: Lane| {
+            let steps = settings.usual_lane.map_or(1.0, |usual| lane.length / usual.0);
+            ((f64::from(STEP) * steps + 0.5) as u32).clamp(1, DEAREST)
+        };
+        let room = roadmap.room_ahead();
         Graph {
             roadmap: roadmap.clone(),
             spacing: settings.spacing,
             gaps: (0..vertices as u32).map(has_gaps).collect(),
             is_for_grants: settings.is_for_grants,
             headings: if settings.turns { 4 } else { 1 },
+            turn_price: if settings.turns { STEP } else { 0 },
+            turns_take_steps: settings.turns,
             // Either gives about 130 windows on an open grid.
             steps: if settings.turns { super::moves::LONGEST } else { 3 },
             out: Lists::new(vertices, |vertex| {
@@ -103,11 +118,28 @@ impl Graph {
                 let lanes = roadmap.lanes_to(vertex).iter().filter(used);
                 lanes.map(|&lane| link(lane, roadmap.lane(lane).from))
             }),
-            prices: alloc::vec![STEP; roadmap.lane_count()],
+            times: lanes().map(time).collect(),
+            prices: lanes().map(time).collect(),
+            traps: lanes()
+                .map(|lane| room[lane.to as usize] < room[lane.from as usize])
+                .collect(),
             mouths: (0..vertices as u32)
                 .map(|vertex| roadmap.dead_end(vertex).unwrap_or(NONE))
                 .collect(),
+            has_core: (0..vertices as u32).any(|vertex| roadmap.is_core(vertex)),
             near,
+        }
+    }
+
+    /// Gives a quarter turn this price, in a graph whose turns take no step.
+    pub(super) fn set_turn_price(&mut self, price: u32) {
+        (self.turn_price, self.headings) = (price, if price > 0 { 4 } else { 1 });
+        for link in self.out.items.iter_mut().chain(&mut self.into.items) {
+            link.heading = if price > 0 {
+                heading(&self.roadmap, link.lane)
+            } else {
+                0
+            };
         }
     }
 
@@ -135,15 +167,22 @@ impl Graph {
     /// The steps that a robot needs to turn.
     #[inline]
     pub(super) fn turns(&self, from: u8, to: u8) -> u32 {
-        if self.headings == 1 {
-            return 0;
+        if self.turns_take_steps {
+            quarters(from, to)
+        } else {
+            0
         }
-        [0, 1, 2, 1][usize::from(to.wrapping_sub(from) % 4)]
     }
 }
 
+/// The quarter turns from one heading to another.
+#[inline]
+pub(super) fn quarters(from: u8, to: u8) -> u32 {
+    [0, 1, 2, 1][usize::from(to.wrapping_sub(from) % 4)]
+}
+
 /// The heading that is nearest to the direction of `lane`, in quarter turns from east.
-pub(super) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
+pub(in crate::movement) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
     let lane = roadmap.lane(lane);
     let (from, to) = (roadmap.point(lane.from), roadmap.point(lane.to));
     let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
@@ -157,7 +196,7 @@ pub(super) fn heading(roadmap: &Roadmap, lane: u32) -> u8 {
 }
 
 /// Whether two lanes from `vertex` meet again after one more, as in a lattice. Robots can pass each other there.
-fn is_in_the_open(roadmap: &Roadmap, vertex: u32) -> bool {
+pub(in crate::movement) fn is_in_the_open(roadmap: &Roadmap, vertex: u32) -> bool {
     let next = |from: u32| {
         let mut next: Vec<u32> = roadmap
             .lanes_from(from)

@@ -8,7 +8,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::distances::Distances;
-use super::graph::{DEAREST, Graph, STEP};
+use super::graph::{DEAREST, Graph};
 use crate::random::Random;
 
 /// The rounds search so many states in all, unless that gives too few or too many rounds.
@@ -60,8 +60,8 @@ pub(super) fn set_prices(graph: &mut Graph, robots: usize, random: &mut Random) 
             for link in into {
                 let against = opposites[link.lane as usize].map_or(0.0, |lane| flows[lane]);
                 let extra = scale * (ONCOMING * against + CROWD * arriving);
-                graph.prices[link.lane as usize] =
-                    ((f64::from(STEP) * (1.0 + extra) + 0.5) as u32).min(DEAREST);
+                let time = f64::from(graph.times[link.lane as usize]);
+                graph.prices[link.lane as usize] = ((time * (1.0 + extra) + 0.5) as u32).min(DEAREST);
             }
         }
     }

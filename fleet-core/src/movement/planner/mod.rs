@@ -5,10 +5,16 @@ mod escort;
 mod fields;
 mod graph;
 mod guidance;
+mod jams;
+mod joint;
 mod moves;
+mod progress;
+mod region;
+mod scene;
 mod search;
 mod settings;
 mod table;
+mod way_out;
 mod windows;
 
 use alloc::format;
@@ -16,12 +22,15 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use self::escort::{Escort, Scene};
+use self::escort::Escort;
 use self::fields::{Field, Fields};
-pub(super) use self::graph::DEAREST;
+pub(super) use self::graph::{DEAREST, STEP, heading, is_in_the_open};
 use self::graph::{Graph, Link, NONE};
+use self::jams::Jams;
 pub use self::moves::{Aim, Heading, Move, Mover};
 use self::moves::{LONGEST, Path};
+use self::progress::Progress;
+use self::scene::Scene;
 use self::search::Search;
 pub use self::settings::{PlannerSettings, Spacing};
 use self::table::Table;
@@ -33,10 +42,6 @@ use crate::random::Random;
 
 /// Ways lead around a robot that has stood for so many steps. Others wait for it before that.
 const LONG_STAND: u32 = 10;
-/// A robot gets the escort when it has come no nearer for so many steps. In a crowd an earlier escort costs errands.
-const STUCK: u32 = 80;
-/// The same for bodies on grants, which jam on single lanes. From 12 to 30, throughput hardly differs.
-const STUCK_ON_GRANTS: u32 = 30;
 
 /// Plans the moves of robots that all take their steps together, so that no two moves conflict.
 ///
@@ -70,31 +75,10 @@ pub struct Planner {
     progress: Vec<Progress>,
     /// For each robot, the steps for which it has stood.
     stood: Vec<u32>,
+    jams: Jams,
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
     kept: Vec<bool>,
-}
-
-/// How a robot has fared with its aim.
-#[derive(Clone, Copy, Debug)]
-struct Progress {
-    aim: Aim,
-    /// The steps with this aim.
-    age: u32,
-    /// The least cost to the goal so far, and the steps since then.
-    nearest: u32,
-    stuck: u32,
-}
-
-impl Progress {
-    fn new(aim: Aim) -> Self {
-        Progress {
-            aim,
-            age: 0,
-            nearest: NONE,
-            stuck: 0,
-        }
-    }
 }
 
 impl Planner {
@@ -123,6 +107,7 @@ impl Planner {
             windows: Windows::default(),
             progress: Vec::new(),
             stood: Vec::new(),
+            jams: Jams::default(),
             escort: None,
             kept: vec![false; graph.vertices()],
             graph,
@@ -146,7 +131,7 @@ impl Planner {
             .collect();
         self.table.restart(&self.graph, &kept);
         self.note_progress(robots);
-        self.escort(robots);
+        self.help_the_stuck(robots);
         self.list_windows(robots);
         let (order, weights) = self.priorities(robots);
         let mut search = Search::new(&self.graph, &self.windows, &mut self.table, &weights);
@@ -166,7 +151,15 @@ impl Planner {
     pub(super) fn raise_prices(&mut self, lanes: &[u32], steps: u32) {
         for &lane in lanes {
             let price = &mut self.graph.prices[lane as usize];
-            *price = DEAREST.min(*price + steps * graph::STEP);
+            *price = DEAREST.min(*price + steps * STEP);
+        }
+    }
+
+    /// Gives a quarter turn this price. Turns must take no step.
+    pub(super) fn set_turn_price(&mut self, price: u32) {
+        if price != self.graph.turn_price {
+            self.graph.set_turn_price(price.min(DEAREST));
+            self.fields.forget();
         }
     }
 
@@ -175,9 +168,9 @@ impl Planner {
         self.fields.close(lanes);
     }
 
-    /// Whether the escort leads a robot. No other move may then be added to the planner's.
-    pub(super) const fn is_escorting(&self) -> bool {
-        self.escort.is_some()
+    /// Whether a move of robot `k` on `lane` may be added to the planner's. None may hinder the help for stuck robots.
+    pub(super) fn allows(&self, k: usize, lane: u32) -> bool {
+        self.escort.is_none() && !self.jams.leads(k) && !self.jams.reserves(lane)
     }
 
     /// The price of the way that robot `k` of the last step, which had this `aim`, has from `vertex`.
@@ -187,18 +180,7 @@ impl Planner {
 
     /// The first lane of that way.
     pub(super) fn next_lane(&self, k: usize, aim: Aim, vertex: u32) -> Option<u32> {
-        let here = self.to_go(k, aim, vertex)?;
-        let price = |link: &Link| {
-            let further = self
-                .to_go(k, aim, link.vertex)
-                .filter(|further| *further < here)?;
-            Some((
-                further.saturating_add(self.graph.prices[link.lane as usize]),
-                link.lane,
-            ))
-        };
-        let (_, lane) = self.graph.out.of(vertex).iter().filter_map(price).min()?;
-        Some(lane)
+        Some(self.fields.of(k, aim)?.next_link(&self.graph, vertex)?.lane)
     }
 
     fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
@@ -282,55 +264,49 @@ impl Planner {
             if robot.is_held_up {
                 continue;
             }
-            if progress.aim != robot.aim {
-                *progress = Progress::new(robot.aim);
-            }
-            progress.age = progress.age.saturating_add(1);
             let cost = way(&self.graph, &self.fields, k, robot)
                 .map_or(NONE, |(_, field)| field.least(&self.graph, robot.vertex));
-            if cost < progress.nearest || cost == NONE || cost == 0 {
-                // A robot that is pushed off its goal begins a new trip.
-                (progress.nearest, progress.stuck) = (if cost == 0 { NONE } else { cost }, 0);
-            } else {
-                progress.stuck = progress.stuck.saturating_add(1);
-            }
+            progress.note(robot.aim, cost);
         }
     }
 
-    /// Goes on with the escort, or begins one for the robot that has been stuck longest.
-    fn escort(&mut self, robots: &[Mover]) {
-        if self.escort.is_none() && !planted::is(Bug::NoEscort) {
-            let longest = self
-                .progress
-                .iter()
-                .enumerate()
-                .filter(|(k, _)| !robots[*k].is_held_up)
-                .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
-            if let Some((k, progress)) = longest
-                && progress.stuck
-                    >= if self.graph.is_for_grants {
-                        STUCK_ON_GRANTS
-                    } else {
-                        STUCK
-                    }
-                && let Aim::Goal(goal) = progress.aim
-            {
-                self.escort = Some(Escort::new(&self.graph, k as u32, goal));
-            }
-        }
+    /// Moves the robots that pushing has failed: by a search of their joint moves, or else by the escort.
+    fn help_the_stuck(&mut self, robots: &[Mover]) {
         let scene = Scene {
             graph: &self.graph,
             fields: &self.fields,
             robots,
         };
+        self.jams.review(&scene, &mut self.progress);
+        if self.escort.is_none() && !planted::is(Bug::NoEscort) {
+            let waiting = self.progress.iter().enumerate();
+            let longest = waiting
+                .filter(|(k, progress)| !robots[*k].is_held_up && progress.is_long_stuck(&self.graph))
+                .filter(|(_, progress)| progress.is_given_up || self.is_lame)
+                .max_by_key(|(k, progress)| (progress.stuck, Reverse(*k)));
+            match longest.map(|(k, progress)| (k, progress.aim)) {
+                Some((k, Aim::Goal(goal))) if self.jams.is_empty() => {
+                    self.escort = Some(Escort::new(&self.graph, k as u32, goal));
+                }
+                // New ways out would keep the escort waiting.
+                None if !self.is_lame => self.jams.search(&scene, &mut self.progress),
+                _ => {}
+            }
+        }
+        self.jams.lead(&scene, &mut self.table);
         if let Some(ended) = self
             .escort
             .take_if(|escort| !escort.lead(&scene, &mut self.table))
             && let Some(progress) = self.progress.get_mut(ended.robot as usize)
         {
             // If the escort has failed, the others get their turn first.
-            (progress.nearest, progress.stuck) = (NONE, 0);
+            progress.begin_anew();
         }
+    }
+
+    /// The goal of robot `k` and its field, if the robot can get there.
+    fn trip(&self, k: usize, robot: &Mover) -> Option<(u32, &Field)> {
+        way(&self.graph, &self.fields, k, robot).filter(|_| !self.progress[k].lacks_room())
     }
 
     fn list_windows(&mut self, robots: &[Mover]) {
@@ -339,25 +315,29 @@ impl Planner {
         escorted
             .iter()
             .for_each(|vertex| self.kept[*vertex as usize] = true);
-        self.windows.clear();
+        let mut windows = core::mem::take(&mut self.windows);
+        windows.clear();
         for (k, robot) in robots.iter().enumerate() {
-            if robot.aim == Aim::Stand || self.kept[robot.vertex as usize] || self.is_lame {
-                self.windows.add_none();
+            let is_led = self.kept[robot.vertex as usize] || self.jams.leads(k);
+            if robot.aim == Aim::Stand || is_led || self.is_lame {
+                windows.add_none();
                 continue;
             }
+            let salt = self.random.below(1 << 30) as u32;
             let traveller = Traveller {
                 vertex: robot.vertex,
                 heading: robot.heading as u8,
                 is_late: robot.is_late,
-                goal: way(graph, &self.fields, k, robot),
+                goal: self.trip(k, robot),
             };
             let open = |from, &Link { vertex: to, lane, .. }: &Link| {
                 !self.fields.is_barred(lane)
+                    && !self.jams.reserves(lane)
                     && escort.is_none_or(|escort| !self.kept[to as usize] && !escort.bars(graph, from, to))
             };
-            self.windows
-                .add(graph, &traveller, open, self.random.below(1 << 30) as u32);
+            windows.add(graph, &traveller, open, salt);
         }
+        self.windows = windows;
         escorted
             .iter()
             .for_each(|vertex| self.kept[*vertex as usize] = false);
@@ -370,7 +350,7 @@ impl Planner {
     fn priorities(&self, robots: &[Mover]) -> (Vec<u32>, Vec<i64>) {
         let mouth = |vertex: u32| self.graph.mouths[vertex as usize];
         let rank = |(k, robot): (usize, &Mover)| {
-            let way = way(&self.graph, &self.fields, k, robot).filter(|(goal, _)| *goal != robot.vertex);
+            let way = self.trip(k, robot).filter(|(goal, _)| *goal != robot.vertex);
             let leaves = way.map(|(goal, _)| ![NONE, mouth(goal)].contains(&mouth(robot.vertex)));
             (Reverse(leaves), Reverse(self.progress[k].age), k as u32)
         };
@@ -391,12 +371,9 @@ impl Planner {
         let field = self.fields.of(k, robot.aim);
         let costs = field.and_then(|field| field.at(graph, robot.vertex));
         let now = robot.heading as u8;
-        let (lane, heading) = match self.departure(&path) {
-            Some((0, link)) => (
-                Some(link.lane),
-                Heading::of(graph::heading(&graph.roadmap, link.lane)),
-            ),
-            _ if graph.headings == 1 => (None, robot.heading),
+        let (lane, facing) = match self.departure(&path) {
+            Some((0, link)) => (Some(link.lane), Heading::of(heading(&graph.roadmap, link.lane))),
+            _ if !graph.turns_take_steps => (None, robot.heading),
             departure => {
                 let cost = |heading: u8| costs.map_or(0, |costs| costs[usize::from(heading)]);
                 let best = || (0..4).min_by_key(|heading| (cost(*heading), graph.turns(now, *heading)));
@@ -405,20 +382,21 @@ impl Planner {
                     .or_else(best)
                     .unwrap_or(now);
                 let (left, right) = (robot.heading.left(), robot.heading.right());
-                let heading = match wanted.wrapping_sub(now) % 4 {
+                let turned = match wanted.wrapping_sub(now) % 4 {
                     0 => robot.heading,
                     1 => left,
                     2 if cost(left as u8) <= cost(right as u8) => left,
                     _ => right,
                 };
-                (None, heading)
+                (None, turned)
             }
         };
         Move {
             path,
             steps: graph.steps,
             lane,
-            heading,
+            heading: facing,
+            lacks_room: self.progress[k].lacks_room(),
             cut_off: costs.is_some_and(|costs| costs[0] == NONE),
             to_go: way(graph, &self.fields, k, robot).map(|(_, field)| field.least(graph, robot.vertex)),
         }

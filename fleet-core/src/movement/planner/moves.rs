@@ -92,6 +92,7 @@ pub struct Move {
     pub(super) lane: Option<u32>,
     pub(super) heading: Heading,
     pub(super) cut_off: bool,
+    pub(super) lacks_room: bool,
     /// The price of the way to the goal before the step, if one is known.
     pub(in crate::movement) to_go: Option<u32>,
 }
@@ -122,5 +123,11 @@ impl Move {
     /// Such a robot makes way as an idle one does.
     pub fn is_cut_off(&self) -> bool {
         self.cut_off
+    }
+
+    /// Returns whether the robot cannot get past the others, however they move. Such a robot makes way as an idle one
+    /// does, until robots come, go or stand elsewhere.
+    pub fn lacks_room(&self) -> bool {
+        self.lacks_room
     }
 }

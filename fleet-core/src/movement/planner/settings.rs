@@ -1,5 +1,7 @@
 //! The rules by which robots move, and how much work the planner does.
 
+use ordered_float::OrderedFloat;
+
 /// How closely robots may follow each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -27,6 +29,8 @@ pub struct PlannerSettings {
     /// Whether the moves are for bodies that drive on grants. Those keep gaps on open floor whatever the spacing, wait where
     /// others would drive back and forth, and get the escort sooner.
     pub(in crate::movement) is_for_grants: bool,
+    /// The metres of a lane that costs one step. Without them each lane does, whatever its length.
+    pub(in crate::movement) usual_lane: Option<OrderedFloat<f64>>,
     /// For storms: only the escort moves robots.
     pub(in crate::movement) is_lame: bool,
 }
@@ -49,6 +53,7 @@ impl PlannerSettings {
             seed: 0,
             cache_bytes: 256 << 20,
             is_for_grants: false,
+            usual_lane: None,
             is_lame: false,
         }
     }

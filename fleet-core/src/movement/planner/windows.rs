@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::fields::Field;
-use super::graph::{Graph, Link, NONE, STEP};
+use super::graph::{Graph, Link, NONE, STEP, quarters};
 use super::moves::{LONGEST, Path};
 
 /// A window costs this much for each unit of price. Less than that breaks ties.
@@ -64,9 +64,24 @@ pub(super) struct Traveller<'a> {
 }
 
 impl Traveller<'_> {
-    fn leads_away(&self, graph: &Graph, from: u32, to: u32) -> bool {
-        self.goal
-            .is_some_and(|(_, field)| field.least(graph, to) >= field.least(graph, from))
+    /// Whether `link` brings the robot no nearer, which stands on `from` with this `heading`.
+    fn leads_away(&self, graph: &Graph, from: u32, heading: u8, link: &Link) -> bool {
+        self.goal.is_some_and(|(_, field)| {
+            let cost = |vertex, heading: u8| {
+                field
+                    .at(graph, vertex)
+                    .map_or(NONE, |costs| costs[usize::from(heading)])
+            };
+            cost(link.vertex, link.heading) >= cost(from, heading)
+        })
+    }
+
+    /// Whether `link` leads where the robot could not return from, and not towards its goal.
+    fn is_trapped_by(&self, graph: &Graph, link: &Link) -> bool {
+        graph.traps[link.lane as usize]
+            && self
+                .goal
+                .is_none_or(|(_, field)| field.least(graph, link.vertex) == NONE)
     }
 }
 
@@ -128,7 +143,10 @@ impl Windows {
                 let from = window.path[step];
                 let busy = goal != NONE && !window.arrived;
                 // With the four bits repeated, a shift is a quarter turn.
-                let turned = ((window.headings * 0x11) >> 1) | ((window.headings * 0x11) >> 3);
+                let turned = match graph.turns_take_steps {
+                    true => ((window.headings * 0x11) >> 1) | ((window.headings * 0x11) >> 3),
+                    false => 0,
+                };
                 self.next.push(Window {
                     cost: window.cost + if busy { (LOST_STEP + WAIT) as i32 } else { 0 },
                     headings: (window.headings | turned) & ((1 << graph.headings) - 1),
@@ -139,19 +157,34 @@ impl Windows {
                     continue;
                 }
                 for link in graph.out.of(from) {
-                    if window.headings & (1 << link.heading) == 0 || !open(from, link) {
+                    let faces = window.headings & (1 << link.heading) != 0;
+                    if (graph.turns_take_steps && !faces)
+                        || !open(from, link)
+                        || robot.is_trapped_by(graph, link)
+                    {
                         continue;
                     }
-                    let toll = i64::from(graph.prices[link.lane as usize] - STEP);
+                    // Where turns take no step, a window has one heading.
+                    let heading = if faces {
+                        link.heading
+                    } else {
+                        window.headings.trailing_zeros() as u8
+                    };
+                    let (lane, turn) = (
+                        link.lane as usize,
+                        graph.turn_price * quarters(heading, link.heading),
+                    );
+                    let time = i64::from(graph.times[lane] + turn);
+                    let toll = i64::from(graph.prices[lane] - graph.times[lane]);
                     // Of equal windows the one that moves earlier is better: else a robot could put it off for ever.
                     let mut cost = step as i64
                         + if busy {
-                            LOST_STEP + FINE / 2 * toll
+                            FINE * time + FINE / 2 * toll
                         } else {
-                            STIR + toll
+                            STIR + toll + (time - i64::from(STEP)).max(0)
                         };
                     // Otherwise a robot that is blocked would drive back and forth.
-                    if graph.is_for_grants && busy && robot.leads_away(graph, from, link.vertex) {
+                    if graph.is_for_grants && busy && robot.leads_away(graph, from, heading, link) {
                         cost += AWAY;
                     }
                     // A dead end is for those whose goal is in it. Others enter only to make way.

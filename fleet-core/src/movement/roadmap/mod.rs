@@ -303,6 +303,11 @@ impl Roadmap {
         }
     }
 
+    /// For each vertex, how many vertices a robot on it can still drive around on. It falls where no way leads back.
+    pub(super) fn room_ahead(&self) -> Vec<u32> {
+        parts::room_ahead(self.vertex_count(), &self.0.lanes)
+    }
+
     fn role(&self, vertex: u32) -> Role {
         self.0.roles.get(vertex as usize).copied().unwrap_or(Role::CutOff)
     }

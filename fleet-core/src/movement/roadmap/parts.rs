@@ -3,6 +3,7 @@
 use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 
 use super::Lane;
 use super::lists::Lists;
@@ -62,6 +63,27 @@ pub(super) fn roles(count: usize, lanes: &[Lane]) -> (Vec<Role>, usize) {
         .collect();
     let dead_ends = (0..count as u32).filter(|&vertex| flood(&near, vertex, &mut marks));
     (roles, dead_ends.count())
+}
+
+/// For each vertex, the size of the largest part that a way leads to, and in which a way leads from each vertex to each other.
+pub(super) fn room_ahead(count: usize, lanes: &[Lane]) -> Vec<u32> {
+    let arcs: Vec<_> = lanes.iter().map(|lane| (lane.from, lane.to)).collect();
+    let mut sizes = vec![0; count];
+    for part in strong_parts(count, &arcs) {
+        sizes[part as usize] += 1;
+    }
+    let mut parts: Vec<u32> = (0..count as u32)
+        .filter(|part| sizes[*part as usize] > 0)
+        .collect();
+    parts.order_by_key(|part| Reverse(sizes[*part as usize]));
+    let (backwards, mut marks) = (
+        Lists::of(count, arcs.iter().map(|&(from, to)| (to, from))),
+        vec![NONE; count],
+    );
+    for part in parts {
+        flood(&backwards, part, &mut marks);
+    }
+    marks.into_iter().map(|part| sizes[part as usize]).collect()
 }
 
 /// Marks with `start` all that it leads to and that has no mark. Returns whether `start` had none.

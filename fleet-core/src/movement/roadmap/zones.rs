@@ -67,9 +67,29 @@ impl Roadmap {
         strong_parts(self.vertex_count(), &arcs)
     }
 
-    /// The roadmap for a planner, to which a zone is one vertex. Lanes keep their numbers, and lead from hub to hub.
+    /// For the `hub` of each lift, the metres that its shortest ride counts as.
+    pub(in crate::movement) fn rides(&self, hub: impl Fn(u32) -> u32) -> SortedMap<u32, f64> {
+        let mut rides = SortedMap::new();
+        for ride in self
+            .0
+            .lanes
+            .iter()
+            .filter(|lane| lane.by_lift && hub(lane.from) == hub(lane.to))
+        {
+            let shortest = rides.entry(hub(ride.from)).or_insert(ride.length);
+            *shortest = ride.length.min(*shortest);
+        }
+        rides
+    }
+
+    /// The roadmap for a planner, to which a zone is one vertex. Lanes keep their numbers, and lead from hub to hub. One
+    /// that leads into a lift includes a ride.
     pub(in crate::movement) fn contracted(&self, hubs: &[u32]) -> Roadmap {
-        let lane = |lane: &Lane| Lane::driven(hubs[lane.from as usize], hubs[lane.to as usize], lane.length);
+        let rides = self.rides(|vertex| hubs[vertex as usize]);
+        let lane = |lane: &Lane| {
+            let [from, to] = [lane.from, lane.to].map(|vertex| hubs[vertex as usize]);
+            Lane::driven(from, to, lane.length + rides.get(&to).copied().unwrap_or(0.0))
+        };
         let lanes: Vec<Lane> = self.0.lanes.iter().map(lane).collect();
         let hub = |floor: Floor| match floor {
             Floor::Vertex(vertex) => Floor::Vertex(hubs[vertex as usize]),

@@ -15,6 +15,7 @@ use crate::ids::{NodeId, RobotId};
 use crate::movement::{Follower, Leader, Message, Pace};
 use crate::output::Event;
 use crate::sorted::{SortedMap, SortedSet};
+use crate::task::Priority;
 use crate::time::Time;
 
 /// A robot is refused when it has not answered so many questions, one for each of its heartbeats. Fewer could all be lost.
@@ -156,7 +157,15 @@ impl Parts<'_> {
             // Robots report to the witness that has answered last. That must be one that can store.
             let leads = coordinator.leads(cx.now.time) && coordinator.witness().has_quorum(cx.now.time);
             let me = leads.then_some(self.id);
-            leader.step(me, &mut self.extensions.store, cx);
+            let priority = |robot| {
+                let tasks = coordinator
+                    .member(robot)
+                    .into_iter()
+                    .flat_map(|member| &member.holds);
+                let priorities = tasks.filter_map(|task| Some(coordinator.record(*task)?.task.priority()));
+                priorities.max().unwrap_or(Priority::Low)
+            };
+            leader.step(me, &priority, &mut self.extensions.store, cx);
         }
     }
 }

@@ -1,0 +1,85 @@
+//! Where robots stand while they wait, or while another needs their dead end.
+
+use super::gates::Gates;
+use crate::movement::planner::{Aim, Mover};
+use crate::sorted::{SortedMap, SortedSet};
+
+/// A robot that must leave looks at so many vertices.
+const LOOK: usize = 256;
+/// It drives so many lanes more for a siding than for any other place.
+const FOR_A_SIDING: u32 = 8;
+
+/// The free places of one step.
+pub(super) struct Sidings<'a> {
+    gates: &'a Gates,
+    /// The gates that robots want, and their entrances.
+    wanted: SortedSet<u32>,
+    /// By gate: the robot that stands there for good, or goes there to wait. And how many robots are in it.
+    taken: SortedMap<u32, usize>,
+    present: SortedMap<u32, u32>,
+}
+
+impl<'a> Sidings<'a> {
+    pub(super) fn new(gates: &'a Gates, wanted: impl Iterator<Item = u32>, movers: &[Mover]) -> Self {
+        let mut sidings = Sidings {
+            gates,
+            wanted: wanted.flat_map(|gate| [gate, gates.entrance(gate)]).collect(),
+            taken: SortedMap::new(),
+            present: SortedMap::new(),
+        };
+        for (k, mover) in movers.iter().enumerate() {
+            *sidings.present.entry(gates.of(mover.vertex)).or_default() += 1;
+            if mover.aim == Aim::Stand {
+                sidings.taken.insert(gates.of(mover.vertex), k);
+            }
+        }
+        sidings
+    }
+
+    /// Whether a robot on `vertex` keeps others from a gate or a resource.
+    pub(super) fn is_in_the_way(&self, vertex: u32) -> bool {
+        self.wanted.contains(&self.gates.of(vertex)) || self.gates.is_in_zone(vertex)
+    }
+
+    /// Whether `robot` may go on to `vertex`, which it has chosen. If so, no other robot chooses it.
+    pub(super) fn keep(&mut self, robot: usize, vertex: u32) -> bool {
+        !self.is_in_the_way(vertex) && *self.taken.entry(self.gates.of(vertex)).or_insert(robot) == robot
+    }
+
+    /// The place to which `robot` on `here` should go, if any: a siding within `lanes`, or any place if it `must` leave.
+    /// It considers only vertices that `suit`.
+    pub(super) fn choose(
+        &mut self,
+        robot: usize,
+        here: u32,
+        (lanes, must): (u32, bool),
+        suit: impl Fn(u32) -> bool,
+    ) -> Option<u32> {
+        let gates = self.gates;
+        let is_free = |vertex: u32| {
+            let gate = gates.of(vertex);
+            let others = self
+                .present
+                .get(&gate)
+                .map_or(0, |count| count - u32::from(gate == gates.of(here)));
+            others == 0 && !self.taken.contains_key(&gate) && !self.is_in_the_way(vertex) && suit(vertex)
+        };
+        let near = gates
+            .around(here)
+            .take(LOOK)
+            .take_while(|(_, away)| must || *away <= lanes);
+        let (mut best, mut any) = (None, None);
+        for (vertex, away) in near.filter(|(vertex, _)| is_free(*vertex)) {
+            if any.is_some_and(|(_, nearest)| away > nearest + FOR_A_SIDING) {
+                break;
+            }
+            if gates.is_siding(vertex) {
+                best = Some(vertex);
+                break;
+            }
+            any = any.or(must.then_some((vertex, away)));
+        }
+        let vertex = best.or(any.map(|(vertex, _)| vertex))?;
+        self.keep(robot, vertex).then_some(vertex)
+    }
+}

@@ -1,0 +1,166 @@
+//! The floor around a stuck robot, with small numbers for its vertices, and what it takes to get past one other robot there.
+
+use alloc::collections::VecDeque;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::graph::Graph;
+use crate::movement::Floor;
+use crate::sorted::SortedMap;
+
+/// The most vertices of a region.
+pub(super) const LARGEST: usize = 512;
+/// No number of moves is enough.
+pub(super) const NEVER: u16 = u16::MAX;
+
+/// An open lane between two vertices of a region.
+pub(super) struct Edge {
+    pub(super) lane: u32,
+    pub(super) from: u16,
+    pub(super) to: u16,
+    /// Whether only a robot on its way to its goal may take it.
+    pub(super) is_trap: bool,
+    /// A bit for each vertex on which another robot is in the way.
+    near: [u64; LARGEST / 64],
+}
+
+impl Edge {
+    #[inline]
+    pub(super) const fn is_blocked_by(&self, vertex: u16) -> bool {
+        self.near[vertex as usize / 64] >> (vertex % 64) & 1 == 1
+    }
+}
+
+pub(super) struct Region {
+    /// The number here of each vertex of the roadmap. The nearer a vertex is to the centre, the lower is its number.
+    numbers: SortedMap<u32, u16>,
+    /// Whether no lane leads in or out, or passes close by.
+    pub(super) is_whole: bool,
+    pub(super) edges: Vec<Edge>,
+    /// By vertex: the places in `edges` of those that begin there, and of those that end there.
+    pub(super) out: Vec<Vec<usize>>,
+    into: Vec<Vec<usize>>,
+}
+
+impl Region {
+    /// Up to `size` vertices around `centre`, which gets the number 0, and the lanes between them that are open.
+    /// `is_open` also learns which vertices are in the region.
+    pub(super) fn around(
+        graph: &Graph,
+        centre: u32,
+        size: usize,
+        mut is_open: impl FnMut(u32, &dyn Fn(u32) -> bool) -> bool,
+    ) -> Self {
+        let (mut numbers, mut queue) = (SortedMap::from_iter([(centre, 0)]), VecDeque::from([centre]));
+        let mut is_whole = true;
+        while let Some(vertex) = queue.pop_front() {
+            // A lane that runs alongside belongs to the region, also if no lane leads to it from here.
+            let links = graph.out.of(vertex).iter().chain(graph.into.of(vertex));
+            for next in links.flat_map(|link| vertices_near(graph, link.lane)) {
+                if numbers.contains_key(&next) {
+                    continue;
+                }
+                is_whole &= numbers.len() < size.min(LARGEST);
+                if is_whole {
+                    numbers.insert(next, numbers.len() as u16);
+                    queue.push_back(next);
+                }
+            }
+        }
+        let (mut edges, mut out) = (Vec::new(), vec![Vec::new(); numbers.len()]);
+        let (mut into, is_inside) = (out.clone(), |vertex| numbers.contains_key(&vertex));
+        for (&vertex, &from) in &numbers {
+            for link in graph.out.of(vertex) {
+                let Some(&to) = numbers
+                    .get(&link.vertex)
+                    .filter(|_| is_open(link.lane, &is_inside))
+                else {
+                    continue;
+                };
+                let mut near = [0; LARGEST / 64];
+                for vertex in vertices_near(graph, link.lane).filter_map(|vertex| numbers.get(&vertex)) {
+                    near[usize::from(vertex / 64)] |= 1 << (vertex % 64);
+                }
+                out[usize::from(from)].push(edges.len());
+                into[usize::from(to)].push(edges.len());
+                edges.push(Edge {
+                    lane: link.lane,
+                    from,
+                    to,
+                    is_trap: graph.traps[link.lane as usize],
+                    near,
+                });
+            }
+        }
+        Region {
+            numbers,
+            is_whole,
+            edges,
+            out,
+            into,
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.numbers.len()
+    }
+
+    pub(super) fn number(&self, vertex: u32) -> Option<u16> {
+        self.numbers.get(&vertex).copied()
+    }
+
+    fn edges_into(&self, vertex: usize) -> impl Iterator<Item = &Edge> {
+        self.into[vertex].iter().map(|edge| &self.edges[*edge])
+    }
+
+    /// By vertex: the moves that bring a robot from there to `goal`, if it is alone.
+    pub(super) fn moves_alone(&self, goal: u16) -> Vec<u16> {
+        let (mut moves, mut queue) = (vec![NEVER; self.len()], VecDeque::from([usize::from(goal)]));
+        moves[usize::from(goal)] = 0;
+        while let Some(vertex) = queue.pop_front() {
+            for from in self.edges_into(vertex).map(|edge| usize::from(edge.from)) {
+                if moves[from] == NEVER {
+                    moves[from] = moves[vertex] + 1;
+                    queue.push_back(from);
+                }
+            }
+        }
+        moves
+    }
+
+    /// The same with one other robot, whose moves count too. The index is `vertex * len + vertex of the other`.
+    pub(super) fn moves_with_one(&self, goal: u16) -> Vec<u16> {
+        let (count, goal) = (self.len(), usize::from(goal));
+        let mut moves = vec![NEVER; count * count];
+        let mut queue: VecDeque<_> = (0..count).map(|other| (goal, other)).collect();
+        moves[goal * count..][..count].fill(0);
+        while let Some((own, other)) = queue.pop_front() {
+            let more = moves[own * count + other].saturating_add(1).min(NEVER - 1);
+            let own_moves = self
+                .edges_into(own)
+                .filter(|edge| !edge.is_blocked_by(other as u16));
+            let its_moves = self
+                .edges_into(other)
+                .filter(|edge| !edge.is_trap && !edge.is_blocked_by(own as u16));
+            let before = own_moves.map(|edge| (usize::from(edge.from), other));
+            for (own, other) in before.chain(its_moves.map(|edge| (own, usize::from(edge.from)))) {
+                if moves[own * count + other] == NEVER {
+                    moves[own * count + other] = more;
+                    queue.push_back((own, other));
+                }
+            }
+        }
+        moves
+    }
+}
+
+/// The vertices on which a robot keeps all others from `lane`.
+pub(super) fn vertices_near(graph: &Graph, lane: u32) -> impl Iterator<Item = u32> {
+    let conflicts = graph.roadmap.conflicts(Floor::Lane(lane)).iter();
+    let vertices = conflicts.map_while(|floor| match floor {
+        Floor::Vertex(vertex) => Some(*vertex),
+        Floor::Lane(_) => None,
+    });
+    let lane = graph.roadmap.lane(lane);
+    vertices.chain([lane.from, lane.to])
+}

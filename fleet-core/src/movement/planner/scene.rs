@@ -1,0 +1,16 @@
+//! What those who help stuck robots see of a step, and how long they wait.
+
+use super::fields::Fields;
+use super::graph::Graph;
+use super::moves::Mover;
+
+/// Help ends after so many steps in which none of its robots moves.
+pub(super) const PATIENCE: u32 = 12;
+/// It waits so many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
+pub(super) const HOLD_UP: u32 = 300;
+
+pub(super) struct Scene<'a> {
+    pub(super) graph: &'a Graph,
+    pub(super) fields: &'a Fields,
+    pub(super) robots: &'a [Mover],
+}
