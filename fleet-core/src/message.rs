@@ -3,6 +3,7 @@
 //! No node compares its monotonic clock with another node's. A message that is lost, repeated or late does no harm:
 //! nodes repeat what matters until the receiver has confirmed it.
 
+pub(crate) mod briefing;
 mod details;
 mod shortlist;
 
@@ -62,7 +63,7 @@ pub enum Forfeit {
     /// The robot's plan fell behind, so that it can no longer keep the task's deadline.
     #[error("its deadline can no longer be kept")]
     Deadline,
-    /// The robot has no way to the task any more. No robot sends this at present.
+    /// Under traffic control, the robot cannot get to a stop of the task any more, or cannot go on at all.
     #[error("no way there")]
     Unreachable,
     /// The robot has stopped claiming the task without a report, for example because it restarted.

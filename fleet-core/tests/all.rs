@@ -15,6 +15,7 @@ mod energy;
 mod exchange;
 mod formats;
 mod improve;
+mod inheritance;
 mod join;
 mod journal;
 mod ledger;

@@ -1,6 +1,9 @@
 //! Traffic control in whole fleets.
 
+mod access;
 mod bodies;
 mod floor;
+mod jams;
 mod nodes;
+mod queues;
 mod storms;

@@ -18,12 +18,15 @@ impl Features {
     pub(crate) const CONFIRMATIONS: Features = Features(1 << 3);
     /// A witness takes the news of a robot about its body.
     pub(crate) const BODY_NEWS: Features = Features(1 << 4);
+    /// A robot takes the briefings of the leader.
+    pub(crate) const BRIEFINGS: Features = Features(1 << 5);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
         .and(Self::REACH)
         .and(Self::CONFIRMATIONS)
-        .and(Self::BODY_NEWS);
+        .and(Self::BODY_NEWS)
+        .and(Self::BRIEFINGS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

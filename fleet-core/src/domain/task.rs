@@ -287,6 +287,15 @@ impl Task {
         self.stops().iter().any(|stop| stop.load != Load::ZERO)
     }
 
+    /// Returns whether a robot with this `capacity`, if it begins empty, has room for what it carries after each stop.
+    pub fn fits(&self, capacity: &Load) -> bool {
+        let mut aboard = Load::ZERO;
+        self.stops().iter().all(|stop| {
+            aboard = aboard + stop.load;
+            aboard.fits(capacity)
+        })
+    }
+
     /// Returns the earliest time at which the work at the first stop may begin. `None` means at once.
     pub const fn release(&self) -> Option<UtcTime> {
         self.0.release

@@ -8,8 +8,9 @@ use core::fmt;
 use uuid::Uuid;
 
 use crate::bid::Decline;
-use crate::condition::Condition;
+use crate::condition::{Blockage, Condition};
 use crate::ids::{NodeId, RobotId, TaskId};
+use crate::place::Place;
 use crate::record::Phase;
 use crate::time::UtcTime;
 
@@ -98,6 +99,17 @@ pub enum Waiting {
     },
     /// The robots that are able to do the task have enough other work for now. Each gets only its next few tasks.
     Queued,
+    /// Under [traffic control](crate::movement), no robot that is able to do the task can get to one of its stops now.
+    /// The task is offered again when one can.
+    #[non_exhaustive]
+    Unreachable {
+        /// The number of the stop, from 0.
+        stop: usize,
+        /// Its place.
+        place: Place,
+        /// What is in the way: a closure, a robot that will not move, or the lack of lanes.
+        cause: Blockage,
+    },
 }
 
 /// One reason why robots do not take a task, and the robots that it holds for.
@@ -165,6 +177,9 @@ pub enum Unfit {
     /// The robot drives to a charger.
     #[error("going to a charger")]
     GoingToCharger,
+    /// Under [traffic control](crate::movement), the robot does not move, or cannot finish the task that it has begun.
+    #[error("cannot go on")]
+    Stuck,
 }
 
 impl Decline {
@@ -183,6 +198,19 @@ impl Decline {
 
 fn only_for(robot: RobotId, name: &dyn Fn(Uuid) -> String) -> String {
     format!("the task is only for {}", name(robot.uuid()))
+}
+
+fn unreachable_stop(place: Place, cause: &Blockage, name: &dyn Fn(Uuid) -> String) -> String {
+    let stop = place.point().map_or_else(
+        || "one of its stops".to_string(),
+        |point| format!("its stop at ({:.1}, {:.1})", point.x(), point.y()),
+    );
+    let why = match cause {
+        Blockage::Closure(closure) => format!("it waits until people open {closure}"),
+        Blockage::Robot(robot) => format!("{} stands in the way", name(robot.uuid())),
+        _ => "no lanes lead there".to_string(),
+    };
+    format!("no robot can reach {stop}: {why}")
 }
 
 impl Waiting {
@@ -233,6 +261,7 @@ impl Waiting {
             Waiting::Planned { robot: owner, .. } => format!("its robot {} is on its way", robot(owner)),
             Waiting::Rests { until } => format!("its last start failed: it is offered again at {until}"),
             Waiting::Queued => "it waits for its turn: the robots have other tasks first".to_string(),
+            Waiting::Unreachable { place, cause, .. } => unreachable_stop(*place, cause, name),
             Waiting::Auction => "robots are being asked for their price".to_string(),
             Waiting::Offered(winner) => {
                 format!("it was offered to {}, which has yet to take it", robot(winner))

@@ -20,6 +20,7 @@
 //!
 //! **This is no safety function of a machine.** It knows nothing of people, and trusts the poses that bodies report.
 
+mod division;
 mod follower;
 mod leader;
 mod message;
@@ -32,8 +33,9 @@ mod table;
 mod view;
 mod zones;
 
+pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
-pub(crate) use leader::Leader;
+pub(crate) use leader::{Leader, Survey};
 pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;

@@ -10,6 +10,7 @@ use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
 use crate::sorted::Sort;
+use crate::task::Task;
 
 /// The roadmap of a fleet with traffic control, and how robots use it.
 ///
@@ -161,6 +162,14 @@ impl Rules {
     /// Returns the vertex at which a robot serves `stop`: the nearest within [reach](Self::with_reach).
     pub fn vertex_for(&self, stop: Point) -> Option<u32> {
         self.roadmap.vertices_near(stop, self.reach).first().copied()
+    }
+
+    /// Whether two robots cannot stand at the first stops of these tasks at once.
+    pub(crate) fn start_too_near(&self, tasks: [&Task; 2]) -> bool {
+        let [one, other] =
+            tasks.map(|task| self.vertex_for(task.stops()[0].place.point()?).map(Floor::Vertex));
+        one.zip(other)
+            .is_some_and(|(one, other)| self.roadmap.blocked_by(one).any(|floor| floor == other))
     }
 
     /// Whether a body at `point` is within the tolerance of `floor`.

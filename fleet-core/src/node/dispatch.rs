@@ -54,6 +54,7 @@ impl Node {
             ladder: &mut self.ladder,
             calendar: &mut self.calendar,
             hearing: &mut self.hearing,
+            is_introduced: self.gate.asks(),
             register: &self.gate.register,
             drops: &mut self.drops,
             extensions: &mut self.extensions,

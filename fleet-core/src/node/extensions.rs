@@ -104,6 +104,9 @@ impl Parts<'_> {
             Some(super::confirmation::KIND) => {
                 self.handle_confirmation(from, wire::decode_extension(frame, limit)?, cx)
             }
+            Some(crate::message::briefing::KIND) => {
+                self.handle_briefing(from, wire::decode_extension(frame, limit)?, cx)?
+            }
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -128,6 +131,7 @@ impl Parts<'_> {
         }
         self.step_store(cx);
         self.step_movement(cx);
+        self.send_briefings(cx);
         self.step_settings(cx);
         self.step_trial(self.extensions.updates.is_healthy(), cx);
         self.step_updates(cx);

@@ -12,6 +12,7 @@
 //! The other methods only return what the node knows.
 
 mod allocator;
+mod briefing;
 mod calendar;
 mod change;
 pub(crate) mod charge;
@@ -589,6 +590,8 @@ struct Parts<'a> {
     ladder: &'a mut Ladder,
     calendar: &'a mut Calendar,
     hearing: &'a mut Hearing,
+    /// Whether this node and the others of its fleet state their features.
+    is_introduced: bool,
     register: &'a register::Register,
     drops: &'a mut DropCounts,
     extensions: &'a mut extensions::Extensions,

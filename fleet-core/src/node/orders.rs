@@ -23,6 +23,9 @@ impl Node {
     /// If this node is no witness, or cannot take the task. Nothing has changed then.
     pub fn submit(&mut self, now: Time, task: Task, travel: &mut dyn Travel) -> Result<(), SubmitError> {
         self.note(|| Input::Submit(now, task.clone().into()));
+        if let Some(fellow) = self.crowding_fellow(&task) {
+            return Err(SubmitError::TeamTooNear(fellow));
+        }
         let timed = calendar::timed(&task);
         self.command(now, travel, |coordinator, cx| coordinator.submit(task, cx))?;
         self.with(now, travel, |parts, cx| parts.miss_calendar(timed, cx));

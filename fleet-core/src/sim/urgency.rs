@@ -9,7 +9,7 @@ use crate::ids::TaskId;
 use crate::place::Place;
 use crate::robot::Robot;
 use crate::schedule::Planned;
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::{Priority, Task};
 use crate::time::UtcTime;
 use crate::travel::{Euclidean, Travel};
@@ -43,9 +43,10 @@ impl Sim {
         };
         let (with, without) = (walk(None), walk(Some(first.id())));
         let class = |task: &TaskId| tasks.get(task).map_or(Priority::Low, |task| task.priority());
+        let first_class = inherited_class(first, tasks);
         let has_due = |task: &TaskId| tasks.get(task).is_some_and(|task| task.due().is_some());
         let waits = |(task, end): &(&TaskId, &UtcTime)| {
-            class(task) > first.priority()
+            class(task) > first_class
                 && !has_due(task)
                 && without
                     .get(*task)
@@ -53,6 +54,18 @@ impl Sim {
         };
         with.iter().find(waits).map(|(task, _)| *task)
     }
+}
+
+/// The highest class of `task` and of all that wait for it, directly or through others.
+fn inherited_class(task: &Task, tasks: &SortedMap<TaskId, Arc<Task>>) -> Priority {
+    let (mut class, mut open, mut seen) = (task.priority(), vec![task.id()], SortedSet::new());
+    while let Some(before) = open.pop() {
+        for follower in tasks.values().filter(|other| other.after().contains(&before)) {
+            class = class.max(follower.priority());
+            open.extend(seen.insert(follower.id()).then(|| follower.id()));
+        }
+    }
+    class
 }
 
 /// When each task of a plan ends, if the robot sets out now.

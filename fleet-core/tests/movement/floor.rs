@@ -122,7 +122,8 @@ fn an_idle_robot_in_the_corridor_makes_way() {
 
 #[test]
 fn a_dead_robot_keeps_its_floor_and_is_named_until_a_person_removes_it() {
-    let mut setup = setup(&[((0, 0), &[(8, 1)]), ((4, 1), &[])]);
+    // The robot has begun its task by then. Otherwise it would give it back.
+    let mut setup = setup(&[((0, 0), &[(0, 0), (8, 1)]), ((4, 1), &[])]);
     let (robot, at) = (id(1), Time::from_micros(1_500_000));
     setup.breakdowns.push(Breakdown {
         robot,
@@ -159,7 +160,8 @@ fn a_dead_robot_keeps_its_floor_and_is_named_until_a_person_removes_it() {
 
 #[test]
 fn a_closed_corridor_is_named_until_people_open_it() {
-    let mut sim = controlled(setup(&[((0, 0), &[(8, 1)])]), rules());
+    // The robot has begun its task by then. Otherwise it would give it back.
+    let mut sim = controlled(setup(&[((0, 0), &[(0, 0), (8, 1)])]), rules());
     let closure = Closure::new("spill", point((4, 1)), point((5, 1))).unwrap();
     wait(&mut sim, 1, &mut ());
     assert!(sim.order_floor(&FloorOrder::Close(closure), &mut ()));

@@ -18,8 +18,9 @@ use crate::node::witnesses::Hand;
 /// The first witness, and often the only one.
 pub(crate) const CHIEF: NodeId = NodeId::from_u128(1000);
 
-/// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, and confirmations.
-const EXTENSIONS: [u8; 5] = [65, 68, 74, 75, 76];
+/// The kinds of the frames that carry documents, commitments, changes of tasks, whom witnesses hear, confirmations,
+/// and briefings.
+const EXTENSIONS: [u8; 6] = [65, 68, 74, 75, 76, 77];
 
 /// A message on its way: from, to, what.
 pub(crate) type Lose = Box<dyn FnMut(NodeId, NodeId, &Message) -> bool>;

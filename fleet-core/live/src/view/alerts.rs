@@ -77,6 +77,10 @@ impl View<'_> {
             "No robot has what these tasks need",
             impossible,
         );
+        let is_cut_off =
+            |record: &&TaskRecord| !record.state.phase.is_owned() && node.is_cut_off(record.task.id());
+        let cut_off = tasks(active.iter().copied().filter(is_cut_off).collect());
+        add("unreachable", "WARN", "No robot can reach these tasks", cut_off);
         let late = tasks(active.iter().copied().filter(is_late).collect());
         add("overdue", "WARN", "Overdue tasks", late);
         (alerts, causes)
@@ -109,17 +113,23 @@ impl View<'_> {
         self.node.stranded_loads().iter().map(row).collect()
     }
 
-    /// Open tasks that need abilities which no living robot has.
+    /// Open tasks that need abilities or room for a load which no living robot has.
     fn impossible<'a>(&self, active: &[&'a TaskRecord]) -> Vec<&'a TaskRecord> {
         // Most tasks share their needs, so the robots are searched once for each set.
         let mut known = BTreeMap::<Vec<&Ability>, bool>::new();
+        let mut capacities = Vec::new();
+        for member in self.node.members().filter(|member| member.is_alive()) {
+            let capacity = member.robot().capacity();
+            capacities.extend((!capacities.contains(&capacity)).then_some(capacity));
+        }
         let is_impossible = |record: &&'a TaskRecord| {
             let needs = record.task.needs();
             let mut alive = self.node.members().filter(|member| member.is_alive());
             let all_lack = || alive.all(|member| member.robot().lacks(needs).is_some());
-            !needs.is_empty()
-                && !record.state.phase.is_owned()
-                && *known.entry(needs.iter().collect()).or_insert_with(all_lack)
+            let is_too_heavy = || !capacities.iter().any(|capacity| record.task.fits(capacity));
+            !record.state.phase.is_owned()
+                && ((!capacities.is_empty() && is_too_heavy())
+                    || (!needs.is_empty() && *known.entry(needs.iter().collect()).or_insert_with(all_lack)))
         };
         active.iter().copied().filter(is_impossible).collect()
     }

@@ -9,6 +9,7 @@ mod queues;
 mod robots;
 mod spots;
 mod stretch;
+mod survey;
 mod term;
 mod waits;
 mod ways;
@@ -22,6 +23,8 @@ use self::grants::Marks;
 use self::horizon::Horizon;
 use self::robots::{Robots, Tracked};
 use self::spots::Spots;
+pub(crate) use self::survey::Survey;
+use self::survey::Surveyor;
 use self::term::{ROUND, Term};
 use self::waits::{BLOCKED, Scene};
 use super::message::{BodyNews, Claim, Report};
@@ -31,7 +34,7 @@ use super::rules::Rules;
 use super::table::{Base, Table};
 use super::view::{FloorView, Holder};
 use super::zones::Zones;
-use crate::condition::Blockage;
+use crate::condition::{Blockage, Condition};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
@@ -55,6 +58,7 @@ pub(crate) struct Leader {
     rules: Rules,
     horizon: Horizon,
     marks: Marks,
+    surveyor: Surveyor,
     state: State,
     /// How often planned moves have waited for each other in a circle, and were dropped.
     pub(crate) circles: u64,
@@ -98,6 +102,7 @@ impl Leader {
         Ok(Leader {
             horizon: Horizon::new(&rules, zones)?,
             marks: Marks::new(&rules.roadmap),
+            surveyor: Surveyor::default(),
             rules,
             state: State::default(),
             circles: 0,
@@ -314,6 +319,23 @@ impl Leader {
         self.scene(now, config)?
             .wait(robot, BLOCKED)
             .map(|(_, cause)| cause)
+    }
+
+    pub(crate) const fn rules(&self) -> &Rules {
+        &self.rules
+    }
+
+    /// What allocation must know of the floor, if this witness leads and that is due.
+    pub(crate) fn survey(
+        &mut self,
+        condition: &dyn Fn(RobotId) -> Option<Condition>,
+        cx: &Context<'_>,
+    ) -> Option<Survey> {
+        let mut surveyor = core::mem::take(&mut self.surveyor);
+        let scene = self.scene(cx.now.time, cx.config);
+        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.horizon.zones, condition));
+        self.surveyor = surveyor;
+        survey
     }
 
     pub(crate) fn view(&self, store: &Store, refused: Vec<RobotId>, now: Time, config: &Config) -> FloorView {

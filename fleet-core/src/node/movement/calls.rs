@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use core::time::Duration;
 
 use crate::condition::{Condition, LoadMismatch};
-use crate::ids::RobotId;
+use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::membership::HaltState;
 use crate::movement::{BodyNews, FloorError, FloorOrder, FloorView, Leader, Posture, Rules, Way};
@@ -12,6 +12,7 @@ use crate::node::Node;
 use crate::node::recording::Input;
 use crate::node::turn::Turn;
 use crate::place::Place;
+use crate::task::Task;
 use crate::time::Time;
 use crate::travel::{self, Travel};
 
@@ -88,6 +89,25 @@ impl Node {
                 .or(holder.wait.take());
         }
         Some(view)
+    }
+
+    /// Returns whether closures, robots that will not move or the lanes keep all robots from a stop of `task` now.
+    /// Only the witness that leads knows. [`why_waiting`](Self::why_waiting) has the cause.
+    pub fn is_cut_off(&self, task: TaskId) -> bool {
+        let coordinator = self.coordinator.as_ref();
+        coordinator.is_some_and(|coordinator| coordinator.is_cut_off(task))
+    }
+
+    /// A known task of the team of a new `task`, whose robot would stand in the way of this one's.
+    pub(in crate::node) fn crowding_fellow(&self, task: &Task) -> Option<TaskId> {
+        let rules = self.extensions.movement.leader.as_ref()?.rules();
+        let ledger = self.coordinator.as_ref()?.witness().ledger();
+        let is_too_near = |fellow: &TaskId| {
+            let known = ledger.get(*fellow);
+            known.is_some_and(|known| rules.start_too_near([task, &known.record.task]))
+        };
+        let fellow = task.team().iter().copied().find(is_too_near);
+        fellow.filter(|_| ledger.state(task.id()).is_none())
     }
 
     /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.

@@ -153,7 +153,7 @@ impl Parts<'_> {
             movement.own_body.send(robot.boot(), witnesses, cx);
             movement.follower.step(robot.boot(), robot.speed(), cx);
         }
-        if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_ref()) {
+        if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_mut()) {
             // Robots report to the witness that has answered last. That must be one that can store.
             let leads = coordinator.leads(cx.now.time) && coordinator.witness().has_quorum(cx.now.time);
             let me = leads.then_some(self.id);
@@ -162,10 +162,19 @@ impl Parts<'_> {
                     .member(robot)
                     .into_iter()
                     .flat_map(|member| &member.holds);
-                let priorities = tasks.filter_map(|task| Some(coordinator.record(*task)?.task.priority()));
+                let priorities = tasks.filter_map(|task| coordinator.priority_of(*task));
                 priorities.max().unwrap_or(Priority::Low)
             };
             leader.step(me, &priority, &mut self.extensions.store, cx);
+            let (bodies, queue) = (&movement.bodies, self.extensions.resources.queue());
+            let condition = |robot| {
+                let obstacle = bodies.obstacle(robot, cx.now.time, cx.config);
+                obstacle.or_else(|| coordinator.condition(robot, queue, cx.now, cx.config))
+            };
+            let survey = leader.survey(&condition, cx);
+            if survey.is_some() || !leads {
+                coordinator.see_floor(survey, cx);
+            }
         }
     }
 }

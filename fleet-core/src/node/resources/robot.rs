@@ -143,7 +143,7 @@ impl Resources {
         if held.is_some() || claim.is_none_or(|claim| *claim.need() != need) {
             let priority = match task {
                 _ if is_inside => Priority::Critical,
-                Some(task) => task.priority(),
+                Some(task) => robot.priority_of(task),
                 None => robot.charging_priority(cx.config),
             };
             self.requests.ask(Purpose::Way, need, priority, robot.boot(), cx);

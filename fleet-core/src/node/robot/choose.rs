@@ -12,6 +12,7 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::TaskId;
+use crate::message::briefing::Briefing;
 use crate::message::{News, Refusal};
 use crate::output::StopReason;
 use crate::place::Place;
@@ -77,7 +78,11 @@ impl Robot for Chooser<'_> {
     }
 
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool {
-        self.work.commitments().forbid(task) || price::is_barred(task, self.work.robot(), cx)
+        self.work.commitments().forbid(task) || price::is_barred(task, self.work, cx)
+    }
+
+    fn briefing(&self) -> &Briefing {
+        self.work.briefing()
     }
 
     fn new_key(&mut self) -> u32 {

@@ -14,9 +14,11 @@
 //! | `motion`, `news` | what the body was told to do; what the witnesses were told of tasks |
 //! | `tasks` | the tasks that the robot claims or owns, with their leases |
 //! | `plan`, `charging`, `service` | the schedule; the battery; whether the robot may work |
+//! | `briefed` | what the leader last said of the floor and of inherited urgency |
 //! | `team`, `fences`, `report` | waiting for a team; epochs that are over; the reports of the robot's program |
 
 mod bidder;
+mod briefed;
 mod charging;
 mod choose;
 mod commitments;

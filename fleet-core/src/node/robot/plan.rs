@@ -14,6 +14,7 @@ use crate::place::Place;
 use crate::robot::{Battery, Robot};
 use crate::schedule::{Chargers, Job, Planned, Quote, SPARE, Schedule, Start};
 use crate::sorted::{Sort, SortedMap};
+use crate::standing::Standing;
 use crate::time::UtcTime;
 
 /// Rounds of search for a better order, for each task.
@@ -208,6 +209,26 @@ impl Plan {
         let first = self.schedule.keys().next()?;
         let is_in_the_way = self.schedule.first_is_in_the_way(cx.travel);
         is_in_the_way.then(|| self.schedule.remove(first, cx.travel))?
+    }
+
+    /// Takes out a task that has not begun and is less urgent than `standing`. Returns its job with that standing.
+    pub(super) fn take_out_to_raise(
+        &mut self,
+        task: TaskId,
+        standing: &Standing,
+        cx: &mut Context<'_>,
+    ) -> Option<Job> {
+        let key = self.key_of(task)?;
+        let is_lower = |job: &Job| job.key() == key && job.urgency() < standing.urgency;
+        self.schedule.jobs().iter().any(is_lower).then_some(())?;
+        let mut job = self.schedule.remove(key, cx.travel)?;
+        (job.urgency, job.weight, job.haste) = (
+            standing.urgency,
+            standing.weight().into(),
+            standing.haste().into(),
+        );
+        self.has_shrunk = true;
+        Some(job)
     }
 
     /// Plans a job anew that was taken out. Returns its task if it fits nowhere.

@@ -7,7 +7,6 @@ use crate::context::Context;
 use crate::message::Activity;
 use crate::planted::{self, Bug};
 use crate::resource;
-use crate::robot::Robot;
 use crate::schedule::{Job, Quote, Schedule};
 use crate::task::Task;
 
@@ -41,7 +40,7 @@ pub(super) fn of_task(
     if work.commitments().forbid(task) {
         return Err(Decline::Load);
     }
-    if is_barred(task, work.robot(), cx) {
+    if is_barred(task, work, cx) {
         return Err(Decline::Unreachable);
     }
     in_schedule(work.plan().schedule(), job.ok_or(Decline::Unreachable)?, work, cx)
@@ -67,15 +66,15 @@ pub(super) fn in_schedule(
 
 /// Why the robot takes no task at all, if so.
 pub(super) fn why_closed(work: &Work, service: &Service) -> Option<Decline> {
-    if service.takes_tasks() {
+    if service.takes_tasks() && !work.briefing().is_stuck {
         (work.charging().is_on() || work.charging().is_ordered()).then_some(Decline::Charging)
     } else {
         Some(Decline::NotTaking)
     }
 }
 
-/// Whether the ways of `task` lead through a resource that the robot may not use.
-pub(super) fn is_barred(task: &Task, robot: &Robot, cx: &mut Context<'_>) -> bool {
+/// Whether the ways of `task` lead through a resource that the robot may not use, or over floor that it will not get.
+pub(super) fn is_barred(task: &Task, work: &Work, cx: &mut Context<'_>) -> bool {
     let stops = task.stops().iter().map(|stop| stop.place);
-    resource::is_barred(&cx.config.resources, robot, stops, cx.travel)
+    work.briefing().bars(task) || resource::is_barred(&cx.config.resources, work.robot(), stops, cx.travel)
 }

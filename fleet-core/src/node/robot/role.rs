@@ -22,6 +22,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::commitment::CommitmentMessage;
 use crate::ledger::{Commitment, Entry};
+use crate::message::briefing::Briefing;
 use crate::message::{Forfeit, Halt, Heard, Message};
 use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
@@ -246,6 +247,17 @@ impl RobotRole {
     /// The coordinator's plan gives these tasks to this robot, in this order.
     pub(crate) fn take_advice(&mut self, tasks: &[TaskId], config: &Config) {
         self.bidder.keep_advice(tasks, config);
+    }
+
+    pub(crate) fn take_briefing(
+        &mut self,
+        from: NodeId,
+        stamp: (u32, Time),
+        briefing: Briefing,
+        cx: &mut Context<'_>,
+    ) {
+        self.work.take_briefing(from, stamp, briefing, cx);
+        self.steer_and_claim(cx);
     }
 
     pub(crate) fn has_begun_a_task(&self) -> bool {
@@ -491,6 +503,14 @@ impl RobotRole {
 impl RobotRole {
     pub(crate) fn task_in_hand(&self) -> Option<&Task> {
         Some(self.work.in_hand()?.task())
+    }
+
+    /// The priority of a task, or the one that it has inherited.
+    pub(crate) fn priority_of(&self, task: &Task) -> Priority {
+        let inherited = self.work.briefing().inherited.get(&task.id());
+        inherited.map_or(task.priority(), |inherited| {
+            inherited.priority.max(task.priority())
+        })
     }
 
     /// The stop that the robot drives to or works at, if `task` is the task in hand.

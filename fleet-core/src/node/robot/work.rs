@@ -3,6 +3,7 @@
 //! Each task that the robot claims is in its plan, and the body works only on a task that the robot may act on. Other
 //! parts can read all of this, but change it only through the methods here.
 
+mod briefing;
 mod reports;
 mod resume;
 
@@ -10,6 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::briefed::Briefed;
 use super::charging::{ChargeError, Charging, Want};
 use super::commitments::Commitments;
 use super::fences::Fences;
@@ -48,6 +50,7 @@ pub(super) struct Work {
     motion: Motion,
     charging: Charging,
     commitments: Commitments,
+    briefed: Briefed,
 }
 
 /// What has come of a report that fits the task in hand.
@@ -69,6 +72,7 @@ impl Work {
             plan: Plan::new(&robot, config),
             motion: Motion::default(),
             charging: Charging::default(),
+            briefed: Briefed::default(),
             robot,
         }
     }
@@ -352,6 +356,7 @@ impl Work {
     /// A heartbeat is about to be sent. Returns its number.
     pub(super) fn begin_heartbeat(&mut self, cx: &Context<'_>) -> u32 {
         self.fences.forget_old(cx);
+        self.briefed.forget_old(cx);
         self.news.forget_results(|task| self.tasks.get(task).is_some());
         self.tasks.ask(cx.now.time)
     }

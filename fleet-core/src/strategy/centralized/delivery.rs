@@ -153,7 +153,7 @@ impl Delivery {
             let Some(record) = facts.record(task) else {
                 continue;
             };
-            let (standing, planned) = (horizon.standing(record, cx), plan.robot_of(task));
+            let (standing, planned) = (horizon.standing(record, facts, cx), plan.robot_of(task));
             let needs_bids = planned.is_none() || market.needs_bids(task) || facts.is_bound(task);
             let orders = match needs_bids || has_bidders(facts, cx.config) {
                 true => &mut dispatch.lots,

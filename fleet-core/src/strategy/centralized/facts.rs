@@ -4,6 +4,8 @@
 
 use alloc::vec::Vec;
 
+use super::floor::Floor;
+use super::inheritance::Inheritance;
 use super::reach::{self, Reach};
 use super::services::Services;
 use super::tasks::{Row, Tasks};
@@ -14,9 +16,10 @@ use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Commitments, Phase, Statement, TaskRecord, Witness};
 use crate::membership::{Member, Members};
 use crate::message::{Activity, Digest};
+use crate::output::Event;
 use crate::regime::Strategy;
 use crate::sorted::{SortedMap, SortedSet};
-use crate::standing::Urgency;
+use crate::standing::{Standing, Urgency};
 use crate::task::Assurance;
 use crate::time::{Time, UtcTime};
 
@@ -32,6 +35,8 @@ pub(super) struct Facts {
     pub(super) reach: Reach,
     pub(super) services: Services,
     pub(super) commitments: Commitments,
+    pub(super) floor: Floor,
+    pub(super) inheritance: Inheritance,
     pub(super) strategy: Strategy,
     /// Whether this coordinator led when it last looked, and whether a majority of the witnesses was there.
     pub(super) leading: bool,
@@ -51,6 +56,8 @@ impl Facts {
             reach: Reach::default(),
             services: Services::default(),
             commitments: Commitments::default(),
+            floor: Floor::default(),
+            inheritance: Inheritance::default(),
             strategy,
             leading: false,
             has_quorum: false,
@@ -97,6 +104,43 @@ impl Facts {
             }
         }
         self.tasks.insert(task, row);
+        self.floor.judge(&record.task);
+    }
+
+    /// Sees anew whether any robot can get to a task.
+    pub(super) fn judge_access(&mut self, task: TaskId) {
+        if let Some(known) = self.witness.ledger().get(task) {
+            self.floor.judge(&known.record.task);
+        }
+    }
+
+    /// A task that no robot can get to is in no auction, so no auction tells the application.
+    pub(super) fn report_if_cut_off(&self, task: TaskId, cx: &mut Context<'_>) {
+        if self.floor.is_cut_off(task) {
+            let declined = self.unable(task, cx.now.time).collect();
+            cx.out.event(Event::Unsold { task, declined });
+        }
+    }
+
+    /// The task whose urgency `record` has: itself, or a more urgent one that waits for it.
+    pub(super) fn counted_as<'a>(&'a self, record: &'a TaskRecord) -> &'a TaskRecord {
+        let source = self.inheritance.source_of(record.task.id());
+        source.and_then(|source| self.record(source)).unwrap_or(record)
+    }
+
+    /// The standing of a task now, with the urgency that it has inherited.
+    pub(super) fn standing(&self, record: &TaskRecord, cx: &Context<'_>) -> Standing {
+        let of = |record: &TaskRecord| cx.scheme.standing(&record.task, record.submitted, cx.now.utc);
+        let (own, source) = (of(record), self.counted_as(record));
+        if source.task.id() == record.task.id() {
+            return own;
+        }
+        let source = of(source);
+        Standing::new(
+            source.urgency.max(own.urgency),
+            source.weight().max(own.weight()),
+            own.since,
+        )
     }
 
     fn is_done(&self, task: TaskId) -> bool {
@@ -106,9 +150,7 @@ impl Facts {
 
     /// How urgent a task is now.
     pub(super) fn urgency(&self, task: TaskId, cx: &Context<'_>) -> Option<Urgency> {
-        let record = self.record(task)?;
-        let standing = cx.scheme.standing(&record.task, record.submitted, cx.now.utc);
-        Some(standing.urgency)
+        Some(self.standing(self.record(task)?, cx).urgency)
     }
 
     /// Whether work on a task must not begin yet.
@@ -158,16 +200,17 @@ impl Facts {
         members.filter_map(|(robot, member)| self.takes_work(robot, member).then_some(member))
     }
 
-    /// The robots that are not asked for a task, and why: they lack an ability, are unfit, or failed at it a while ago.
+    /// The robots that are not asked for a task, and why: they lack an ability, are unfit, failed at it a while ago, or
+    /// cannot get there.
     pub(super) fn unable(&self, task: TaskId, now: Time) -> impl Iterator<Item = (RobotId, Decline)> + '_ {
-        let needs = self.record(task).map(|record| record.task.needs());
+        let content = self.record(task).map(|record| &record.task);
         let alive = self.members.iter().filter(|(_, member)| member.is_alive());
         alive.filter_map(move |(robot, member)| {
-            let decline = match member.robot().lacks(needs?) {
+            let decline = match member.robot().lacks(content?.needs()) {
                 Some(need) => Decline::Needs(need.clone()),
                 None if !member.is_fit() => Decline::NotTaking,
                 None if self.is_barred(task, robot, now) => Decline::Failed,
-                None => return None,
+                None => self.floor.objection(robot, content?)?,
             };
             Some((robot, decline))
         })
@@ -178,10 +221,19 @@ impl Facts {
         self.tasks.get(task).is_some_and(|row| row.bars(robot, now))
     }
 
-    /// All of these robots.
+    /// All of these robots, and those that the floor keeps from the task. One that has it gives it back itself.
     pub(super) fn barred(&self, task: TaskId, now: Time) -> SortedSet<RobotId> {
         let barred = self.tasks.get(task).map(|row| row.barred(now));
-        barred.into_iter().flatten().collect()
+        let mut apart = self
+            .record(task)
+            .map_or_else(Vec::new, |record| self.floor.barred(&record.task));
+        apart.retain(|robot| {
+            !self
+                .members
+                .get(*robot)
+                .is_some_and(|member| member.holds.contains(&task))
+        });
+        barred.into_iter().flatten().chain(apart).collect()
     }
 
     /// Whether somebody may do a task who does not own it, whatever its team.
@@ -198,6 +250,7 @@ impl Facts {
             || row.waiting_for > 0
             || row.apart.is_some()
             || row.changing.until.is_some()
+            || self.floor.is_cut_off(task)
             || self.is_committed(task)
             || self.witness.is_ruling(task);
         free && possible && !waits

@@ -105,6 +105,7 @@ impl Coordinator {
                 self.look_again(task, cx);
                 self.see_deadline(task, cx);
                 self.see_predecessors(task);
+                self.see_chain(task, cx);
                 self.see_called_off(task);
                 self.offer(task, cx);
             }
@@ -123,6 +124,10 @@ impl Coordinator {
         if before.is_none() {
             self.market.forget(task, &self.facts, cx);
             self.facts.know(task);
+            self.see_chain(task, cx);
+            if !self.facts.floor.is_plain() {
+                self.briefings.send_soon(cx);
+            }
             if let Some(record) = self.facts.record(task) {
                 self.horizon.see_arrival(record, cx);
             }
@@ -134,6 +139,7 @@ impl Coordinator {
         let accepted = before.is_some_and(TaskState::is_accepted);
         if !accepted && after.is_accepted() {
             cx.out.event(Event::Accepted(task));
+            self.facts.report_if_cut_off(task, cx);
             self.see_team(task, cx);
             self.rally(task, cx);
         }
@@ -144,6 +150,13 @@ impl Coordinator {
             Phase::Open => self.opened(task, after, cx),
             _ if after.settled => self.ended(task, after, cx),
             _ => self.withdraw(task, cx),
+        }
+    }
+
+    /// A task has come, changed or ended. If it waits, or others wait for it, urgency may pass in another way.
+    fn see_chain(&mut self, task: TaskId, cx: &Context<'_>) {
+        if self.facts.tasks.is_in_a_chain(task) {
+            self.facts.inheritance.update_soon(cx);
         }
     }
 
@@ -223,6 +236,7 @@ impl Coordinator {
             self.horizon.see_gone(task, &self.facts, cx);
         }
         tell(task, state, why, cx);
+        self.facts.report_if_cut_off(task, cx);
         self.see_called_off(task);
         self.see_deadline(task, cx);
         self.see_team(task, cx);
@@ -232,7 +246,9 @@ impl Coordinator {
 
     /// It has ended, and a majority knows.
     fn ended(&mut self, task: TaskId, state: &TaskState, cx: &mut Context<'_>) {
+        self.see_chain(task, cx);
         let facts = &mut self.facts;
+        facts.floor.forget(task);
         if let Some(row) = facts.tasks.get(task).filter(|_| facts.leading) {
             let done_by = |owner: &(RobotId, Epoch)| (state.robot.unwrap_or(owner.0), state.epoch);
             let owner = row.owner().filter(|owner| *owner != done_by(owner));
@@ -285,6 +301,7 @@ impl Coordinator {
         (changing.revision, changing.is_stored, changing.until) = (Some(revision), is_stored, None);
         cx.out.event(Event::TaskChanged(task));
         self.ranges.forget(task);
+        self.facts.judge_access(task);
         self.withdraw(task, cx);
         self.see_deadline(task, cx);
         self.see_predecessors(task);
@@ -294,6 +311,7 @@ impl Coordinator {
     fn ordered(&mut self, task: TaskId, cx: &mut Context<'_>) {
         self.posts.note(task);
         self.see_revision(task, cx);
+        self.see_chain(task, cx);
         let order = self
             .facts
             .record(task)

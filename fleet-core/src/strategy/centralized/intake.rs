@@ -63,6 +63,12 @@ pub enum SubmitError {
         "id: a task called {0} has ended, and its content is no longer known: if this one is new, take another id"
     )]
     Ended(TaskId),
+    /// Under [traffic control](crate::movement), no two robots can stand at the first stop of the task and at that of this
+    /// task of its team at once.
+    #[error(
+        "team: names {0}, whose first stop is too near for two robots: move the stops apart, and cancel that task"
+    )]
+    TeamTooNear(TaskId),
 }
 
 impl Coordinator {

@@ -18,20 +18,22 @@
 //! | `proposals`, in place of these two | what a custom allocator proposes | awards, and the lots of teams |
 //! | `market` | awards and lots, and the robots' answers | what was accepted, declined, unsold or unanswered |
 //! | `shortlists`, with `audience` | the advice | nothing: it tells the robots of a large fleet of the tasks near them |
+//! | `briefings` | the floor, and inherited urgency | what each robot must know of them |
 //! | `ranges` | unsold tasks | whether no charge allows them |
 //!
 //! # The other files
 //! | files | what they do |
 //! |---|---|
-//! | `facts`, `tasks`, `team`, `services`, `condition`, `reach`, `post` | what is known of tasks, teams and robots |
+//! | `facts`, `tasks`, `team`, `services`, `condition`, `reach`, `post`, `floor`, `inheritance` | what is known of tasks, teams and robots |
 //! | `pipeline` | passes on what one stage returns to the next |
-//! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall` | the inputs: what people, robots and other witnesses say |
+//! | `intake`, `changes`, `orders`, `claims`, `commitments`, `recall`, `surveys` | the inputs: what people, robots, other witnesses and traffic control say |
 //! | `follow`, `losses`, `endings` | what follows from changes of the ledger, and from the market's news |
 //! | `waiting` | why a task waits |
 //!
 //! This file takes the calls of the node and the timers.
 
 mod audience;
+mod briefings;
 mod changes;
 mod claims;
 mod commitments;
@@ -39,8 +41,10 @@ mod condition;
 mod delivery;
 mod endings;
 mod facts;
+mod floor;
 mod follow;
 mod horizon;
+mod inheritance;
 mod intake;
 mod losses;
 mod market;
@@ -53,6 +57,7 @@ pub(crate) mod reach;
 mod recall;
 mod services;
 mod shortlists;
+mod surveys;
 mod tasks;
 mod team;
 mod timers;
@@ -62,6 +67,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use briefings::Briefings;
 use delivery::Delivery;
 use facts::Facts;
 use horizon::Horizon;
@@ -82,11 +88,13 @@ use crate::context::{Context, Moment};
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{self, Phase, Said, TaskRecord, Witness};
 use crate::membership::{HaltState, Member};
+use crate::message::briefing::Briefing;
 use crate::message::{Between, Drain, Message, Posting};
 use crate::quorum::Quorum;
 use crate::regime::Strategy;
 use crate::resource;
 use crate::sorted::SortedSet;
+use crate::task::Priority;
 use crate::time::Time;
 use crate::transport::Class;
 
@@ -102,6 +110,7 @@ pub(crate) struct Coordinator {
     market: Market,
     shortlists: Shortlists,
     ranges: Ranges,
+    briefings: Briefings,
     /// What robots that choose for themselves are told of tasks.
     posts: Posts,
     timers: Timers<Timer>,
@@ -125,6 +134,7 @@ impl Coordinator {
             market: Market::new(boot, config.rule),
             shortlists: Shortlists::default(),
             ranges: Ranges::default(),
+            briefings: Briefings::default(),
             posts: Posts::default(),
             timers: Timers::new(),
             decisions: VecDeque::new(),
@@ -199,6 +209,17 @@ impl Coordinator {
 
     pub(crate) fn record(&self, task: TaskId) -> Option<&TaskRecord> {
         self.facts.record(task)
+    }
+
+    /// The priority of a task, or the one that it has inherited.
+    pub(crate) fn priority_of(&self, task: TaskId) -> Option<Priority> {
+        let record = self.record(task)?;
+        Some(
+            record
+                .task
+                .priority()
+                .max(self.facts.counted_as(record).task.priority()),
+        )
     }
 
     pub(crate) const fn witness(&self) -> &Witness {
@@ -307,6 +328,11 @@ impl Coordinator {
         self.posts.take(&self.facts)
     }
 
+    /// The briefings that are to be sent now.
+    pub(crate) fn take_briefings(&mut self) -> Vec<(RobotId, Briefing)> {
+        self.briefings.take()
+    }
+
     pub(crate) fn next_timeout(&self) -> Option<Time> {
         let times = [
             self.facts.witness.next_timeout(),
@@ -316,6 +342,8 @@ impl Coordinator {
             self.proposals.next_timeout(),
             self.market.next_timeout(),
             self.shortlists.next_timeout(),
+            self.facts.inheritance.next_timeout(),
+            self.briefings.next_timeout(),
         ];
         times.into_iter().flatten().min()
     }
@@ -330,6 +358,10 @@ impl Coordinator {
             self.catch_up(cx);
             if let Some(timer) = self.timers.pop(now) {
                 self.ring(timer, cx);
+            } else if is_due(self.facts.inheritance.next_timeout()) {
+                self.pass_on_urgency(cx);
+            } else if is_due(self.briefings.next_timeout()) {
+                self.briefings.draw_up(&self.horizon, &self.facts, cx);
             } else if is_due(self.market.next_timeout()) {
                 self.market.ring(&self.facts, cx);
             } else if is_due(self.horizon.next_timeout()) || is_due(self.delivery.next_timeout()) {

@@ -71,6 +71,20 @@ impl Coordinator {
         }
     }
 
+    /// Works out which tasks inherit urgency, for the plan and for the robots.
+    pub(super) fn pass_on_urgency(&mut self, cx: &Context<'_>) {
+        let facts = &mut self.facts;
+        if facts.inheritance.update(&facts.tasks, &facts.witness, cx) {
+            self.shortlists.note_change();
+            self.proposals.ask_soon(cx);
+            self.horizon.revise_soon(facts, cx);
+        }
+        // A new leader has known all this before, and has told nobody.
+        if !facts.inheritance.ready().is_empty() {
+            self.briefings.send_soon(cx);
+        }
+    }
+
     /// Revises and delivers the plan, as far as that is due.
     pub(super) fn plan_and_deliver(&mut self, cx: &mut Context<'_>) {
         let facts = &self.facts;

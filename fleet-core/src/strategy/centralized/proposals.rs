@@ -112,13 +112,17 @@ impl Proposals {
         let id = record.task.id();
         let refused = self.refused.get(&id).into_iter().flatten();
         let refused = refused.map(|(robot, (why, _))| (*robot, why.clone()));
-        let failed = facts.barred(id, cx.now.time).into_iter();
+        let why = |robot| {
+            facts
+                .floor
+                .objection(robot, &record.task)
+                .unwrap_or(Decline::Failed)
+        };
+        let barred = facts.barred(id, cx.now.time).into_iter();
         OpenTask {
             task: &record.task,
-            standing: cx.scheme.standing(&record.task, record.submitted, cx.now.utc),
-            barred: refused
-                .chain(failed.map(|robot| (robot, Decline::Failed)))
-                .collect(),
+            standing: facts.standing(record, cx),
+            barred: refused.chain(barred.map(|robot| (robot, why(robot)))).collect(),
         }
     }
 }

@@ -157,6 +157,16 @@ impl Tasks {
         self.followers.entry(before).or_default().push(task);
     }
 
+    /// All tasks that wait for others, each once for each of these. Some may have ended.
+    pub(super) fn followers(&self) -> impl Iterator<Item = TaskId> + '_ {
+        self.followers.values().flatten().copied()
+    }
+
+    /// Whether a task waits for others, or others for it.
+    pub(super) fn is_in_a_chain(&self, task: TaskId) -> bool {
+        self.followers.contains_key(&task) || self.get(task).is_some_and(|row| row.waiting_for > 0)
+    }
+
     /// The tasks that waited for this one.
     pub(super) fn take_followers(&mut self, task: TaskId) -> Vec<TaskId> {
         self.followers.remove(&task).unwrap_or_default()

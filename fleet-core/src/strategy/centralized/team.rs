@@ -84,6 +84,15 @@ impl Facts {
         if self.is_stranger(task, fellow) {
             return Some(format!("{fellow} does not name the same team"));
         }
+        // Two witnesses have each taken one of them, or they were taken before traffic control began.
+        if let (Some(division), Some(mine), Some(other)) =
+            (self.floor.division(), self.record(task), self.record(fellow))
+            && division.rules().start_too_near([&mine.task, &other.task])
+        {
+            return Some(format!(
+                "its first stop is too near to that of {fellow} for two robots"
+            ));
+        }
         let state = self.witness.ledger().state(fellow)?;
         state.settled.then(|| format!("{fellow} of its team is not done"))
     }

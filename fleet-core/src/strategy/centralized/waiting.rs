@@ -139,6 +139,13 @@ impl Coordinator {
             return Waiting::ActionsLost;
         }
         let (facts, id) = (&self.facts, task.id());
+        let is_able = |robot| {
+            let member = facts.members.get(robot);
+            member.is_some_and(|member| member.robot().lacks(task.needs()).is_none())
+        };
+        if let Some(why) = facts.floor.why_cut_off(task, is_able) {
+            return why;
+        }
         let nobody = || Waiting::NoRobot(self.why_nobody(task, queue, now, config));
         let is_unfit = |(robot, member)| self.unfit(robot, member, task, queue, now, config).is_some();
         let are_all_unfit = || facts.members.iter().all(is_unfit);
@@ -201,10 +208,14 @@ impl Coordinator {
             .into_iter()
             .flatten()
             .filter(|obstacle| match &obstacle.why {
+                Unfit::Declined(Decline::Load | Decline::Unreachable) => {
+                    found.iter().all(|known| known.why != obstacle.why)
+                }
                 Unfit::Declined(decline) => !outdated(decline),
                 _ => true,
             });
-        found.extend(said.cloned());
+        let said: Vec<Obstacle> = said.cloned().collect();
+        found.extend(said);
         found
     }
 
@@ -219,6 +230,8 @@ impl Coordinator {
     ) -> Option<Unfit> {
         if let Some(need) = member.robot().lacks(task.needs()) {
             Some(Unfit::Declined(Decline::Needs(need.clone())))
+        } else if !task.fits(&member.robot().capacity()) {
+            Some(Unfit::Declined(Decline::Load))
         } else if self.ranges.is_out_of_range(task.id())
             && member.is_alive()
             && member.robot().battery().is_some()
@@ -237,6 +250,10 @@ impl Coordinator {
         } else {
             match self.facts.condition(member, queue, now, config) {
                 Condition::Empty => Some(Unfit::Empty),
+                _ if self.facts.floor.is_stuck(robot) => Some(Unfit::Stuck),
+                _ if self.facts.floor.objection(robot, task).is_some() => {
+                    Some(Unfit::Declined(Decline::Unreachable))
+                }
                 Condition::WaitingForCharger(_) => Some(Unfit::WaitingForCharger),
                 Condition::Charging => Some(Unfit::Declined(Decline::Charging)),
                 // On its way to the charger it may wait for a door.

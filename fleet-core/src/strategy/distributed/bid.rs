@@ -14,6 +14,7 @@ use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::TaskId;
 use crate::message::Refusal;
+use crate::message::briefing::Briefing;
 use crate::output::{Awarded, Event};
 use crate::place::Place;
 use crate::schedule::{Job, Schedule};
@@ -40,8 +41,10 @@ pub(crate) trait Robot {
     /// Whether it is able to do the task, and has not done it already.
     fn may_do(&self, task: &Task) -> bool;
     /// Whether the robot cannot take the task for now: its commitments forbid that, or its way there crosses a resource
-    /// that it may not use.
+    /// that it may not use, or floor that it will not get.
     fn is_barred_from(&self, task: &Task, cx: &mut Context<'_>) -> bool;
+    /// What the leader has last said of the floor, and of inherited urgency.
+    fn briefing(&self) -> &Briefing;
     /// What the robot's health forbids.
     fn restriction(&self) -> &Restriction;
     /// A number for a task that may come into its plan.
@@ -86,6 +89,7 @@ impl Distributed {
             self.agenda.look_at_all(&self.board);
             self.agenda.stir(cx);
         }
+        self.see_briefing(robot.briefing(), cx);
         let Some(before) = self.bidding.see_claims(robot.claims()) else {
             return;
         };
@@ -103,6 +107,28 @@ impl Distributed {
             self.look_at_advised();
             self.agenda.stir(cx);
         }
+    }
+
+    /// Looks again at the tasks of which the leader says something new.
+    fn see_briefing(&mut self, briefing: &Briefing, cx: &mut Context<'_>) {
+        let Some(before) = self.bidding.brief(briefing) else {
+            return;
+        };
+        if (before.part, &before.access) != (briefing.part, &briefing.access)
+            || before.handed_on != briefing.handed_on
+        {
+            self.agenda.look_at_all(&self.board);
+        }
+        let named = before.inherited.keys().chain(briefing.inherited.keys());
+        let changed = named.filter(|task| before.inherited.get(task) != briefing.inherited.get(task));
+        let changed: Vec<TaskId> = changed.copied().collect();
+        if !changed.is_empty() {
+            changed.iter().for_each(|task| self.consensus.close(*task));
+            // A choice that outlasted this would keep the job with the former standing.
+            self.consensus.think(cx.now.time, cx.travel);
+            self.agenda.look_at(changed);
+        }
+        self.agenda.stir(cx);
     }
 
     /// Most witnesses have forgotten a task. So it ended long ago, and only nodes that were cut off meanwhile still tell of
@@ -207,7 +233,7 @@ impl Distributed {
                 let urgency = self.urgency_of_team(&content, cx);
                 let known = self.consensus.urgency(task);
                 if known.is_none() || urgency.is_some_and(|urgency| known != Some(urgency)) {
-                    let standing = cx.standing(&content, submitted);
+                    let standing = self.bidding.standing(&content, submitted, cx);
                     let job = Job::new(robot.new_key(), &content, &standing, cx.travel);
                     self.consensus
                         .open(task, urgency.unwrap_or(standing.urgency), job);
@@ -261,7 +287,7 @@ impl Distributed {
         let floor = self.bidding.floor(task);
         let epoch = post.epoch().max(floor).next(self.boot, self.me);
         self.bidding.raise_floor(task, epoch);
-        let standing = cx.standing(&content, submitted);
+        let standing = self.bidding.standing(&content, submitted, cx);
         let claimed = robot.claim(content, standing, epoch, cx);
         if claimed {
             let me = self.me.robot();

@@ -7,8 +7,11 @@ use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::health::Restriction;
 use crate::ids::TaskId;
+use crate::message::briefing::Briefing;
 use crate::sorted::{SortedMap, SortedSet};
-use crate::time::Time;
+use crate::standing::Standing;
+use crate::task::Task;
+use crate::time::{Time, UtcTime};
 
 /// So many times [`Config::commit`](crate::Config::commit) a task has to be open to be anybody's, whatever cell it is left
 /// to, and to be claimed by whose choice it is, however short a time it has been that.
@@ -37,6 +40,8 @@ pub(super) struct Bidding {
     only_now: bool,
     /// The restriction under which the robot last looked at the tasks.
     restriction: Restriction,
+    /// And the briefing.
+    briefing: Briefing,
     /// When its plan was last looked at; never if it is another since.
     planned: Option<Time>,
     /// Since when it has nothing to do, and what it may take therefore, whoever it was left to.
@@ -165,6 +170,17 @@ impl Bidding {
             self.restriction = restriction.clone();
         }
         has_changed
+    }
+
+    /// Takes the robot's briefing. If that is news, returns the one before.
+    pub(super) fn brief(&mut self, briefing: &Briefing) -> Option<Briefing> {
+        (*briefing != self.briefing).then(|| core::mem::replace(&mut self.briefing, briefing.clone()))
+    }
+
+    /// The standing of a task, or the one that it has inherited.
+    pub(super) fn standing(&self, task: &Task, submitted: UtcTime, cx: &Context<'_>) -> Standing {
+        let inherited = self.briefing.inherited.get(&task.id());
+        inherited.map_or_else(|| cx.standing(task, submitted), |inherited| inherited.standing)
     }
 
     pub(super) const fn only_now(&self) -> bool {

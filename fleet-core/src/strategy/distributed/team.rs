@@ -25,7 +25,7 @@ impl Distributed {
         let lead = task.lead().filter(|_| self.board.is_bound(task.id()))?;
         let team = task.team().iter().copied().chain([task.id()]);
         let contents = team.filter_map(|one| self.board.get(one)?.content());
-        let urgencies = contents.map(|(one, submitted)| cx.standing(one, *submitted).urgency);
+        let urgencies = contents.map(|(one, submitted)| self.bidding.standing(one, *submitted, cx).urgency);
         let most = urgencies.max()?.value();
         let share = lead.scrambled() as f64 / u64::MAX as f64;
         Some(Urgency::new(most + most.abs().max(1.0) * TRACE * share))

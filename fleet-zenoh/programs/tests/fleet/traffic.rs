@@ -24,6 +24,12 @@ fn errand(id: &str, robot: &str, site: &str, service: f64) -> Value {
     json!({ "id": id, "robot": robot, "stops": [{ "site": site, "service": service }] })
 }
 
+/// A task of several stops, for one robot.
+fn tour(id: &str, robot: &str, sites: &[&str]) -> Value {
+    let stops = Vec::from_iter(sites.iter().map(|site| json!({ "site": site })));
+    json!({ "id": id, "robot": robot, "stops": stops })
+}
+
 fn start_robots(hall: &mut Hall, count: usize) {
     for k in 1..=count {
         hall.start_robot(&format!("r{k}"), &format!("p{k}"), &[]);
@@ -95,8 +101,10 @@ fn a_dead_robot_keeps_its_corridor_until_a_person_removes_it() {
     let said = err(&hall.ctl("traffic remove r1"));
     assert!(said.contains("r1 may still move"), "{said}");
 
+    // A robot would give back a task that it has not begun.
+    hall.submit([tour("behind", "r2", &["p2", "store"])]);
+    hall.until_prints("list --phase running", "behind");
     hall.kill("r1");
-    hall.submit([errand("behind", "r2", "store", 0.0)]);
     until_ok("r2 waits for r1", || {
         let floor: Value = serde_json::from_str(&hall.prints("traffic --json")).unwrap();
         (floor["robots"][1]["behind"] == "r1").then_some(()).ok_or(floor)
@@ -125,7 +133,9 @@ fn a_dead_robot_keeps_its_corridor_until_a_person_removes_it() {
 fn nobody_drives_before_the_start_nor_into_a_closure() {
     let mut hall = Hall::open("traffic-closed", rooms, &format!("robot.speed = 4.0\n{TRAFFIC}"));
     start_robots(&mut hall, 1);
-    hall.submit([errand("there", "r1", "east", 0.0)]);
+    // A robot would give back a task that it has not begun, when the door is closed.
+    hall.submit([tour("there", "r1", &["p1", "east", "store"])]);
+    hall.until_prints("list --phase running", "there");
     until("the robot waits", || hall.floor().robots.first()?.waits.clone());
     hall.until_prints("traffic", "grants have not started");
     assert_eq!(hall.poses("r1").len(), 1);
@@ -139,8 +149,8 @@ fn nobody_drives_before_the_start_nor_into_a_closure() {
     );
     hall.prints("traffic start");
     assert!(hall.floor().started);
-    hall.until_done(1);
     hall.submit([errand("inside", "r1", "store", 0.0)]);
+    hall.until_prints("list --phase open", "it waits until people open");
     until("the robot waits for the door", || {
         (hall.floor().robots[0].closure.as_deref() == Some("door")).then_some(())
     });

@@ -90,7 +90,7 @@ impl Horizon {
             {
                 next = before + 1;
             }
-            let long = long_trip(task, &self.peers.standing(record, cx), rate, cx);
+            let long = long_trip(task, &self.peers.standing(record, facts, cx), rate, cx);
             let long = long.filter(|_| !work.held.contains_key(&task.id()));
             let mut is_long =
                 |long| way(cx.travel, from, task.stops()[0].place).is_some_and(|trip| trip > long);

@@ -118,7 +118,7 @@ impl Horizon {
         let (holder, planned) = (self.held.remove(&task), self.plan.robot_of(task));
         let is_called_back = holder.is_some() && planned.is_some() && holder != planned;
         if !is_called_back {
-            let is_urgent = |record: &TaskRecord| self.peers.standing(record, cx).haste() > 0.0;
+            let is_urgent = |record: &TaskRecord| self.peers.standing(record, facts, cx).haste() > 0.0;
             let earliest = match facts.record(task).is_some_and(is_urgent) {
                 true => self.rests_until.min(self.revised + cx.config.retry),
                 false => self.rests_until,
@@ -192,8 +192,8 @@ impl Horizon {
     }
 
     /// The standing with which a task is planned and sold.
-    pub(super) fn standing(&self, record: &TaskRecord, cx: &Context<'_>) -> Standing {
-        self.peers.standing(record, cx)
+    pub(super) fn standing(&self, record: &TaskRecord, facts: &Facts, cx: &Context<'_>) -> Standing {
+        self.peers.standing(record, facts, cx)
     }
 
     pub(super) const fn next_timeout(&self) -> Option<Time> {

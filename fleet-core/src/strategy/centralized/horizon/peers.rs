@@ -41,6 +41,7 @@ impl Peers {
         for record in held
             .chain(work.open.iter().copied())
             .filter(|record| !record.task.is_for_later(cx.now.utc))
+            .map(|record| facts.counted_as(record))
         {
             let urgency = cx.scheme.urgency(&record.task, record.submitted, cx.now.utc);
             all.entry((record.task.priority(), urgency)).or_insert(record);
@@ -77,10 +78,10 @@ impl Peers {
     }
 
     /// The standing with which a task is planned and sold.
-    pub(super) fn standing(&self, record: &TaskRecord, cx: &Context<'_>) -> Standing {
-        let mut standing = cx.scheme.standing(&record.task, record.submitted, cx.now.utc);
+    pub(super) fn standing(&self, record: &TaskRecord, facts: &Facts, cx: &Context<'_>) -> Standing {
+        let mut standing = facts.standing(record, cx);
         standing.urgency = self
-            .leader(record, standing.urgency, cx)
+            .leader(facts.counted_as(record), standing.urgency, cx)
             .unwrap_or(standing.urgency);
         standing
     }

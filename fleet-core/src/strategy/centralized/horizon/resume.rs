@@ -142,7 +142,7 @@ impl Horizon {
         let stays = holder.is_some() && market.needs_bids(task);
         TaskInPlan {
             task: record.task.clone(),
-            standing: self.peers.standing(record, cx),
+            standing: self.peers.standing(record, facts, cx),
             bound: !record.task.team().is_empty() && facts.is_bound(task),
             holder,
             barred: self.limits.barred(task, stays, work, facts, cx.now.time),

@@ -64,7 +64,7 @@ impl Bidders {
 }
 
 impl Facts {
-    /// The responsive robots that are able to do the task, and did not fail at it a while ago.
+    /// The responsive robots that are able to do the task, can get there, and did not fail at it a while ago.
     fn able<'a>(
         &'a self,
         task: &'a Task,
@@ -77,6 +77,7 @@ impl Facts {
                 && member.is_fit()
                 && member.robot().lacks(task.needs()).is_none()
                 && !row.is_some_and(|row| row.bars(*robot, now))
+                && self.floor.objection(*robot, task).is_none()
         })
     }
 }

@@ -1,0 +1,155 @@
+//! What the leader tells a robot for its choice of tasks: where it can get to, and which tasks have inherited urgency.
+//!
+//! A briefing grants nothing. The leader repeats it while there is anything to say, and a robot forgets one that is old.
+
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::ids::TaskId;
+use crate::place::Place;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::standing::Standing;
+use crate::task::{Priority, Stop, Task};
+use crate::time::Time;
+
+/// The kind of the frames.
+pub(crate) const KIND: u8 = 77;
+
+/// New variants come last, because the number of a variant is part of the wire format.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum BriefingMessage {
+    /// With the leader's restart count, and the time of its clock.
+    Briefing(u32, Time, Briefing),
+}
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Briefing {
+    /// Whether the robot cannot go on, so that any further task would wait.
+    pub(crate) is_stuck: bool,
+    /// The part of the floor that the robot is in. `None` if that keeps it from no task.
+    pub(crate) part: Option<u32>,
+    pub(crate) access: Access,
+    /// The tasks that the robot leaves to others, because it did not get on with them.
+    pub(crate) handed_on: SortedSet<TaskId>,
+    pub(crate) inherited: SortedMap<TaskId, Inherited>,
+}
+
+/// What a task counts as, because a more urgent one waits for it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Inherited {
+    pub(crate) standing: Standing,
+    pub(crate) priority: Priority,
+}
+
+/// Which stops can be reached from where. The floor is divided into *parts*, within which a way leads from each place to
+/// each other.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) struct Access {
+    /// The largest part.
+    pub(crate) main: u32,
+    /// The stops in other parts.
+    pub(crate) places: SortedMap<Place, u32>,
+    /// Parts in their order, each with a bit for each of them to which a way leads from it.
+    pub(crate) ways: Vec<(u32, u128)>,
+}
+
+impl Briefing {
+    /// The most places, and the most tasks.
+    pub(crate) const MOST: usize = 256;
+
+    pub(crate) fn is_valid(&self) -> bool {
+        let Access { places, ways, .. } = &self.access;
+        places.len().max(self.inherited.len()).max(self.handed_on.len()) <= Self::MOST
+            && ways.len() <= Access::PARTS
+            && ways.is_sorted_by(|one, next| one.0 < next.0)
+    }
+
+    /// Whether the robot is not to have `task`, even as its task in hand.
+    pub(crate) fn bars(&self, task: &Task) -> bool {
+        self.handed_on.contains(&task.id()) || !self.reaches(task.stops())
+    }
+
+    /// Whether the robot can get to all `stops`, one after the other.
+    fn reaches(&self, stops: &[Stop]) -> bool {
+        self.part
+            .is_none_or(|part| self.access.first_gap(part, stops).is_none())
+    }
+}
+
+impl Access {
+    /// The most parts whose ways are known.
+    pub(crate) const PARTS: usize = u128::BITS as usize;
+
+    /// The first of `stops` that a robot from the part `from` cannot get to, and the parts between which it lacks a way.
+    pub(crate) fn first_gap(&self, mut from: u32, stops: &[Stop]) -> Option<(usize, [u32; 2])> {
+        stops.iter().enumerate().find_map(|(k, stop)| {
+            let to = self.places.get(&stop.place).copied().unwrap_or(self.main);
+            let leg = [core::mem::replace(&mut from, to), to];
+            self.lacks_way(leg).then_some((k, leg))
+        })
+    }
+
+    /// A part whose ways are not known keeps no robot from a task. At worst the robot waits on its way, and says why.
+    fn lacks_way(&self, leg: [u32; 2]) -> bool {
+        let [from, to] = leg.map(|part| self.position(part));
+        from.zip(to)
+            .is_some_and(|(from, to)| self.ways[from].1 >> to & 1 == 0)
+    }
+
+    pub(crate) fn position(&self, part: u32) -> Option<usize> {
+        self.ways.binary_search_by_key(&part, |(part, _)| *part).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::standing::Urgency;
+    use crate::time::UtcTime;
+    use crate::wire;
+
+    /// A way leads from part 3 to the main one, and none back.
+    fn briefing() -> Briefing {
+        let inherited = Inherited {
+            standing: Standing::new(Urgency::new(2.0), 2.0, UtcTime::from_micros(1)),
+            priority: Priority::High,
+        };
+        Briefing {
+            is_stuck: false,
+            part: Some(3),
+            access: Access {
+                main: 1,
+                places: [(Place::at(2.0, 0.0), 3)].into_iter().collect(),
+                ways: alloc::vec![(1, 0b01), (3, 0b11)],
+            },
+            handed_on: SortedSet::new(),
+            inherited: [(TaskId::from_u128(9), inherited)].into_iter().collect(),
+        }
+    }
+
+    #[test]
+    fn the_first_format_is_written() {
+        let two = 2.0_f64.to_le_bytes();
+        let access = [&[1, 1, 0][..], &two, &[0; 8], &[3, 2, 1, 1, 3, 3]].concat();
+        let inherited = [&[0, 1, 16][..], &[0; 15], &[9], &two, &two, &[2, 2]].concat();
+        let expected = [&[1, 77, 0, 4, 5, 0, 1, 3][..], &access, &inherited].concat();
+        let message = BriefingMessage::Briefing(4, Time::from_micros(5), briefing());
+        assert_eq!(wire::encode_extension(KIND, &message), expected);
+    }
+
+    #[test]
+    fn the_order_of_the_stops_decides() {
+        let [inside, outside] = [2.0, 7.0].map(|x| Stop::at(Place::at(x, 0.0)));
+        assert!(briefing().reaches(&[inside, outside]));
+        assert!(!briefing().reaches(&[outside, inside]));
+    }
+
+    #[test]
+    fn more_parts_than_bits_are_not_valid() {
+        let mut briefing = briefing();
+        assert!(briefing.is_valid());
+        briefing.access.ways = (0..=Access::PARTS as u32).map(|part| (part, 0)).collect();
+        assert!(!briefing.is_valid());
+    }
+}

@@ -1,0 +1,160 @@
+//! The parts into which closures, robots that will not move and one-way lanes divide a roadmap.
+
+use alloc::collections::VecDeque;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::hash::{Hash, Hasher};
+
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
+
+use super::roadmap::Roadmap;
+use super::rules::Rules;
+use crate::condition::Blockage;
+use crate::place::Place;
+use crate::sorted::{Sort, SortedMap};
+
+/// Within a *part*, open lanes lead from each vertex to each other. Between parts, they lead only to lower numbers.
+#[derive(Debug)]
+pub(crate) struct Division {
+    /// Tells the divisions of one leader apart.
+    number: u64,
+    rules: Rules,
+    /// By vertex.
+    parts: Vec<u32>,
+    main: u32,
+    /// The pairs of parts with an open lane from the first to the second, in order.
+    links: Vec<[u32; 2]>,
+    /// By part: a barred lane on the way from the main part, and one on the way back.
+    bars: [Vec<Option<u32>>; 2],
+    barred: SortedMap<u32, Blockage>,
+}
+
+impl PartialEq for Division {
+    fn eq(&self, other: &Self) -> bool {
+        self.number == other.number
+    }
+}
+
+impl Eq for Division {}
+
+impl Hash for Division {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.number.hash(state);
+    }
+}
+
+impl Division {
+    /// Divides the roadmap without the `barred` lanes. It takes three searches of the roadmap.
+    pub(super) fn new(number: u64, rules: &Rules, barred: SortedMap<u32, Blockage>) -> Self {
+        let roadmap = &rules.roadmap;
+        let open = (0..roadmap.lane_count() as u32).filter(|lane| !barred.contains_key(lane));
+        let open = open.map(|lane| [roadmap.lane(lane).from, roadmap.lane(lane).to]);
+        let mut graph = DiGraph::<(), (), u32>::with_capacity(roadmap.vertex_count(), roadmap.lane_count());
+        for _ in 0..roadmap.vertex_count() {
+            graph.add_node(());
+        }
+        for [from, to] in open.clone() {
+            graph.add_edge(NodeIndex::from(from), NodeIndex::from(to), ());
+        }
+        let (groups, mut parts) = (kosaraju_scc(&graph), vec![0; roadmap.vertex_count()]);
+        for (group, part) in groups.iter().zip(0..) {
+            group.iter().for_each(|vertex| parts[vertex.index()] = part);
+        }
+        let main = (0..groups.len())
+            .max_by_key(|part| groups[*part].len())
+            .unwrap_or(0);
+        let links = open.map(|ends| ends.map(|end| parts[end as usize]));
+        let mut links: Vec<[u32; 2]> = links.filter(|[from, to]| from != to).collect();
+        links.order();
+        links.dedup();
+        let bars = [true, false].map(|is_outward| {
+            let bars = first_bars(roadmap, groups[main][0].index() as u32, is_outward, &barred);
+            groups.iter().map(|group| bars[group[0].index()]).collect()
+        });
+        Division {
+            number,
+            rules: rules.clone(),
+            parts,
+            main: main as u32,
+            links,
+            bars,
+            barred,
+        }
+    }
+
+    pub(crate) const fn rules(&self) -> &Rules {
+        &self.rules
+    }
+
+    /// The largest part.
+    pub(crate) const fn main(&self) -> u32 {
+        self.main
+    }
+
+    pub(super) fn part_of_vertex(&self, vertex: u32) -> u32 {
+        self.parts[vertex as usize]
+    }
+
+    /// The part from which a stop is served, unless that is the main one, or the stop has no vertex.
+    pub(crate) fn side_part(&self, stop: Place) -> Option<u32> {
+        let point = stop.point().filter(|_| self.bars[0].len() > 1)?;
+        Some(self.part_of_vertex(self.rules.vertex_for(point)?)).filter(|part| *part != self.main)
+    }
+
+    /// Each of up to 128 `parts`, with a bit for each of them to which a way leads from it.
+    pub(crate) fn ways(&self, parts: &[u32]) -> Vec<(u32, u128)> {
+        let mut reached = vec![0_u128; self.bars[0].len()];
+        for (k, part) in parts.iter().enumerate() {
+            reached[*part as usize] = 1 << k;
+        }
+        // A link leads to a lower number, so what that part reaches is complete by then.
+        for [from, to] in &self.links {
+            reached[*from as usize] |= reached[*to as usize];
+        }
+        parts
+            .iter()
+            .map(|part| (*part, reached[*part as usize]))
+            .collect()
+    }
+
+    /// Why no way leads from one part to another.
+    pub(crate) fn cause(&self, [from, to]: [u32; 2]) -> Blockage {
+        let lane = self.bars[0][to as usize].or(self.bars[1][from as usize]);
+        lane.map_or(Blockage::NoWay, |lane| self.barred[&lane].clone())
+    }
+}
+
+/// For each vertex, the barred lane that is nearest to `start` on a way from there, or on one back. A way takes such a lane
+/// only where no open one is left.
+fn first_bars(
+    roadmap: &Roadmap,
+    start: u32,
+    is_outward: bool,
+    barred: &SortedMap<u32, Blockage>,
+) -> Vec<Option<u32>> {
+    let (mut bars, mut is_seen) = (
+        vec![None; roadmap.vertex_count()],
+        vec![false; roadmap.vertex_count()],
+    );
+    let mut queue = VecDeque::from([(start, None)]);
+    while let Some((vertex, bar)) = queue.pop_front() {
+        if core::mem::replace(&mut is_seen[vertex as usize], true) {
+            continue;
+        }
+        bars[vertex as usize] = bar;
+        let lanes = match is_outward {
+            true => roadmap.lanes_from(vertex),
+            false => roadmap.lanes_to(vertex),
+        };
+        for &lane in lanes {
+            let ends = roadmap.lane(lane);
+            let next = if is_outward { ends.to } else { ends.from };
+            match barred.contains_key(&lane) {
+                true => queue.push_back((next, bar.or(Some(lane)))),
+                false => queue.push_front((next, bar)),
+            }
+        }
+    }
+    bars
+}

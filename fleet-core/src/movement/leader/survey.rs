@@ -1,0 +1,144 @@
+//! What allocation must know of the floor: which robots will not move, and in which part each of the others is.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::robots::Tracked;
+use super::waits::{BLOCKED, Scene};
+use crate::condition::{Blockage, Condition};
+use crate::ids::RobotId;
+use crate::movement::division::Division;
+use crate::movement::message::Intent;
+use crate::movement::order::Closure;
+use crate::movement::roadmap::Floor;
+use crate::movement::table::Base;
+use crate::movement::zones::Zones;
+use crate::sorted::SortedMap;
+use crate::time::Time;
+
+/// The floor at one moment.
+#[derive(Debug)]
+pub(crate) struct Survey {
+    pub(crate) division: Arc<Division>,
+    /// The part of each robot that is heard. `None` for one that will not move.
+    pub(crate) robots: SortedMap<RobotId, Option<u32>>,
+}
+
+#[derive(Clone, Default, Debug)]
+pub(super) struct Surveyor {
+    /// When the next survey is due, and how many robots held floor at the last.
+    next: Time,
+    holders: usize,
+    /// The robots that should have finished a step: its number, and since when.
+    overdue: SortedMap<RobotId, (u32, Time)>,
+    /// The latest division, what it was made from, and how many there were.
+    division: Option<Arc<Division>>,
+    closures: Vec<Closure>,
+    fixed: Vec<(RobotId, Base)>,
+    divisions: u64,
+}
+
+impl Surveyor {
+    /// Surveys the floor once in a heartbeat, and at once after a change of the closures or a new robot.
+    pub(super) fn survey(
+        &mut self,
+        scene: &Scene<'_>,
+        zones: &Zones,
+        condition: &dyn Fn(RobotId) -> Option<Condition>,
+    ) -> Option<Survey> {
+        let (table, now) = (scene.table, scene.now);
+        if now < self.next && self.closures == table.closures && self.holders == table.bases.len() {
+            return None;
+        }
+        let holders = || {
+            let tracked = |(robot, base)| Some((robot, base, scene.robots.get(&robot)?));
+            table.holders().filter_map(tracked)
+        };
+        // A new leader cannot tell yet whether such a robot is dead. Meanwhile the others go by their last briefing.
+        if holders().any(|(robot, _, tracked)| tracked.report.is_none() && scene.hears(robot)) {
+            return None;
+        }
+        (self.next, self.holders) = (now + scene.config.heartbeat, table.bases.len());
+        let (before, mut fixed) = (core::mem::take(&mut self.overdue), Vec::new());
+        for (robot, base, tracked) in holders() {
+            let mut is_stalled = false;
+            if is_overdue(base, tracked, scene) && !matches!(condition(robot), Some(Condition::Waiting(_))) {
+                let known = before.get(&robot).filter(|(step, _)| *step == base.first);
+                let since = known.map_or(now, |(_, since)| *since);
+                self.overdue.insert(robot, (base.first, since));
+                is_stalled = now.since(since) >= BLOCKED;
+            }
+            // A gap in the radio is no reason to move tasks. A robot that is silent for longer has lost its own.
+            let is_lost = tracked.report.is_none() || now.since(tracked.heard) > scene.config.lease.guard();
+            let stands = match condition(robot) {
+                Some(Condition::Blocked(_)) => true,
+                None | Some(Condition::Silent { .. }) => false,
+                Some(condition) => condition.is_stuck() && tracked.intent() == Intent::Stand,
+            };
+            if is_lost || is_stalled || stands {
+                fixed.push((robot, base.clone()));
+            }
+        }
+        if (&self.closures, &self.fixed) != (&table.closures, &fixed) {
+            (self.closures, self.fixed, self.division) = (table.closures.clone(), fixed, None);
+        }
+        if self.division.is_none() {
+            self.divisions += 1;
+            let division = Division::new(self.divisions, scene.rules, self.barred_lanes(scene, zones));
+            self.division = Some(Arc::new(division));
+        }
+        let division = self.division.clone()?;
+        let place = |(robot, base, _): (RobotId, &Base, &Tracked)| {
+            let is_fixed = self
+                .fixed
+                .binary_search_by_key(&robot, |(fixed, _)| *fixed)
+                .is_ok();
+            let end = base.end(&scene.rules.roadmap);
+            let part = end.map_or(division.main(), |end| division.part_of_vertex(end));
+            (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
+        };
+        let robots = holders().filter_map(place).collect();
+        Some(Survey { division, robots })
+    }
+
+    /// The lanes that no robot will get, each with the cause.
+    fn barred_lanes(&self, scene: &Scene<'_>, zones: &Zones) -> SortedMap<u32, Blockage> {
+        let roadmap = &scene.rules.roadmap;
+        let (lanes, mut barred) = (0..roadmap.lane_count() as u32, SortedMap::new());
+        let mut bar = |lane: u32, cause: &Blockage| {
+            // The planner lets no robot into a zone that it might not get across.
+            let planned = zones.planned.lane(lane);
+            let entrances = zones.planned.lanes_to(planned.to).iter();
+            for lane in entrances.filter(|_| planned.from == planned.to).chain([&lane]) {
+                barred.entry(*lane).or_insert_with(|| cause.clone());
+            }
+        };
+        for closure in &self.closures {
+            let cause = Blockage::Closure(closure.name.clone());
+            let closed = lanes.clone().filter(|lane| closure.bars(roadmap, *lane));
+            closed.for_each(|lane| bar(lane, &cause));
+        }
+        for (robot, base) in &self.fixed {
+            let cause = Blockage::Robot(*robot);
+            let near = base.floor().flat_map(|floor| roadmap.blocked_by(floor));
+            near.filter_map(Floor::lane).for_each(|lane| bar(lane, &cause));
+            if let Some(line) = base.line_beside(roadmap) {
+                let touched = lanes
+                    .clone()
+                    .filter(|lane| roadmap.touches(line, Floor::Lane(*lane)));
+                touched.for_each(|lane| bar(lane, &cause));
+            }
+        }
+        barred
+    }
+}
+
+/// Whether a robot that may drive is late with its step, or has not got onto the roadmap. A lift takes its own time.
+fn is_overdue(base: &Base, tracked: &Tracked, scene: &Scene<'_>) -> bool {
+    let rides = base
+        .lanes
+        .first()
+        .is_some_and(|lane| scene.rules.roadmap.lane(*lane).by_lift);
+    let is_late = base.vertex.is_none() || !tracked.delay(base, scene.rules, scene.now).is_zero();
+    is_late && !rides && tracked.intent() != Intent::Stand && scene.table.waits_for.is_none()
+}

@@ -1,0 +1,86 @@
+//! Draws up each robot's [`Briefing`], while the floor keeps robots from tasks or tasks inherit urgency.
+
+use alloc::vec::Vec;
+
+use super::facts::Facts;
+use super::horizon::Horizon;
+use crate::context::Context;
+use crate::ids::{RobotId, TaskId};
+use crate::message::briefing::{Briefing, Inherited};
+use crate::sorted::SortedMap;
+use crate::time::Time;
+
+/// A robot is told so often that there is nothing to say any more. If all that is lost, its last briefing expires.
+const REPEATS: u8 = 3;
+/// Robots that choose for themselves hear of so many open tasks that have inherited urgency.
+const OPEN_TASKS: usize = 32;
+/// The places of a briefing, and its tasks, take at most half of a frame if each has so many bytes of it.
+const BYTES: usize = 128;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Briefings {
+    due: Option<Time>,
+    rests_until: Time,
+    /// The robots that may know of something, and how often each is still to be told if that is over.
+    told: SortedMap<RobotId, u8>,
+    /// What the node has yet to send.
+    unsent: Vec<(RobotId, Briefing)>,
+}
+
+impl Briefings {
+    /// There is news. Robots hear it before they claim a task that has come with it.
+    pub(super) fn send_soon(&mut self, cx: &Context<'_>) {
+        let soon = self.rests_until.max(cx.now.time + cx.config.gather / 2);
+        self.due = Some(self.due.map_or(soon, |due| due.min(soon)));
+    }
+
+    pub(super) const fn next_timeout(&self) -> Option<Time> {
+        self.due
+    }
+
+    pub(super) fn take(&mut self) -> Vec<(RobotId, Briefing)> {
+        core::mem::take(&mut self.unsent)
+    }
+
+    pub(super) fn draw_up(&mut self, horizon: &Horizon, facts: &Facts, cx: &Context<'_>) {
+        let (now, before) = (cx.now.time, core::mem::take(&mut self.told));
+        let most = Briefing::MOST.min(cx.config.limits.frame / BYTES);
+        let inherited = |task: &TaskId| {
+            let source = facts.record(facts.inheritance.source_of(*task)?)?;
+            let inherited = Inherited {
+                standing: horizon.standing(facts.record(*task)?, facts, cx),
+                priority: source.task.priority(),
+            };
+            Some((*task, inherited))
+        };
+        // A coordinator that sells a task sends the standing with it.
+        let ready = facts.inheritance.ready();
+        let open = ready
+            .iter()
+            .filter(|task| !facts.sells() && facts.is_free(**task));
+        let open: Vec<_> = open.take(OPEN_TASKS).filter_map(inherited).collect();
+        self.unsent.clear();
+        for (robot, member) in facts.members.iter() {
+            if !(facts.leading && member.is_alive()) {
+                continue;
+            }
+            let holds = member
+                .holds
+                .iter()
+                .filter_map(|task| Some(&*facts.record(*task)?.task));
+            let mut briefing = facts.floor.briefing(robot, holds, most);
+            let own = member.holds.iter().filter_map(inherited);
+            briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
+            let left = match briefing == Briefing::default() {
+                true => before.get(&robot).map(|left| left - 1),
+                false => Some(REPEATS),
+            };
+            self.told
+                .extend(left.filter(|left| *left > 0).map(|left| (robot, left)));
+            self.unsent.extend(left.map(|_| (robot, briefing)));
+        }
+        let goes_on = !(self.told.is_empty() && facts.floor.is_plain() && ready.is_empty());
+        self.due = goes_on.then(|| now + cx.config.heartbeat);
+        self.rests_until = now + cx.config.retry / 2;
+    }
+}

@@ -1,0 +1,266 @@
+//! Which robots can get to which tasks now, by the latest survey of traffic control.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crate::bid::Decline;
+use crate::ids::{RobotId, TaskId};
+use crate::message::briefing::{Access, Briefing};
+use crate::movement::Division;
+use crate::sorted::{SortedMap, SortedSet};
+use crate::task::{Stop, Task};
+use crate::time::Time;
+use crate::waiting::Waiting;
+
+/// A robot that did not get on with a task leaves it to others for so long. Once it has turned away, nothing shows whether
+/// its way is free, and as the nearest robot it would get the task back at once.
+const LEFT_TO_OTHERS: Duration = Duration::from_secs(120);
+/// After so many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
+const HAND_ONS: u32 = 3;
+
+/// Empty without traffic control, and at a witness that does not lead.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Floor {
+    division: Option<Arc<Division>>,
+    /// It has the stops of all tasks, and of some that have ended.
+    access: Access,
+    /// How many places it had when it was made.
+    made_with: usize,
+    /// The part of each robot that can drive, and the robots of each part.
+    parts: SortedMap<RobotId, u32>,
+    robots: SortedMap<u32, Vec<RobotId>>,
+    /// The robots that cannot go on.
+    stuck: SortedSet<RobotId>,
+    /// The tasks that each robot leaves to others, and until when.
+    handed_on: SortedMap<RobotId, SortedMap<TaskId, Time>>,
+    /// How often each task was left to others.
+    hand_ons: SortedMap<TaskId, u32>,
+    /// The tasks that no robot can get to. They are not offered.
+    cut_off: SortedSet<TaskId>,
+}
+
+impl Floor {
+    pub(super) const fn division(&self) -> Option<&Arc<Division>> {
+        self.division.as_ref()
+    }
+
+    /// Whether it keeps no robot from any task.
+    pub(super) fn is_plain(&self) -> bool {
+        self.is_undivided() && self.stuck.is_empty() && self.handed_on.is_empty()
+    }
+
+    fn is_undivided(&self) -> bool {
+        self.access.places.is_empty() && self.robots.keys().all(|part| *part == self.access.main)
+    }
+
+    /// Takes a division, and the `parts` of the robots. Returns whether that is news.
+    pub(super) fn divide<'a>(
+        &mut self,
+        division: Option<Arc<Division>>,
+        parts: SortedMap<RobotId, u32>,
+        tasks: impl Iterator<Item = &'a Task>,
+    ) -> bool {
+        let is_news = (&division, &parts) != (&self.division, &self.parts);
+        // Without this, the stops of tasks that have ended would pile up.
+        let has_grown = self.access.places.len() > 2 * self.made_with + Briefing::MOST / 4;
+        if division != self.division || has_grown {
+            self.access = Access {
+                main: division.as_ref().map_or(0, |division| division.main()),
+                ..Access::default()
+            };
+            self.division = division;
+            for task in tasks {
+                self.add_places(task);
+            }
+            self.made_with = self.access.places.len();
+        }
+        if is_news || has_grown {
+            self.robots.clear();
+            for (robot, part) in &parts {
+                self.robots.entry(*part).or_default().push(*robot);
+            }
+            self.parts = parts;
+            self.find_ways();
+        }
+        is_news
+    }
+
+    /// Returns whether that is news.
+    pub(super) fn set_stuck(&mut self, stuck: SortedSet<RobotId>) -> bool {
+        core::mem::replace(&mut self.stuck, stuck) != self.stuck
+    }
+
+    /// These robots are to leave these `tasks` to others. Returns whether that, or the end of such a time, is news.
+    pub(super) fn hand_on(&mut self, tasks: &[(RobotId, TaskId)], now: Time) -> bool {
+        let (mut is_news, leads) = (false, self.division.is_some());
+        self.handed_on.retain(|_, tasks| {
+            let before = tasks.len();
+            tasks.retain(|_, until| leads && now < *until);
+            is_news |= tasks.len() < before;
+            !tasks.is_empty()
+        });
+        for (robot, task) in tasks {
+            let count = self.hand_ons.entry(*task).or_default();
+            let is_new = !self
+                .handed_on
+                .get(robot)
+                .is_some_and(|own| own.contains_key(task));
+            if !is_new || *count < HAND_ONS {
+                self.handed_on
+                    .entry(*robot)
+                    .or_default()
+                    .insert(*task, now + LEFT_TO_OTHERS);
+                (*count, is_news) = (*count + u32::from(is_new), is_news || is_new);
+            }
+        }
+        is_news
+    }
+
+    /// A task is new, was changed, or the floor was.
+    pub(super) fn judge(&mut self, task: &Task) {
+        if self.add_places(task) && self.access.ways.len() < Access::PARTS {
+            self.find_ways();
+        }
+        let lacks_way = |part: &u32| self.access.first_gap(*part, task.stops()).is_some();
+        let is_cut_off = match task.robot() {
+            Some(robot) => self.parts.get(&robot).is_some_and(lacks_way),
+            None => !self.robots.is_empty() && self.robots.keys().all(lacks_way),
+        };
+        match is_cut_off {
+            true => self.cut_off.insert(task.id()),
+            false => self.cut_off.remove(&task.id()),
+        };
+    }
+
+    pub(super) fn forget(&mut self, task: TaskId) {
+        self.cut_off.remove(&task);
+        self.hand_ons.remove(&task);
+    }
+
+    /// Returns whether a stop is in a part whose ways are not known.
+    fn add_places(&mut self, task: &Task) -> bool {
+        let mut is_unknown = false;
+        for stop in task.stops() {
+            if let Some(part) = self
+                .division
+                .as_ref()
+                .and_then(|division| division.side_part(stop.place))
+            {
+                self.access.places.insert(stop.place, part);
+                is_unknown |= self.access.position(part).is_none();
+            }
+        }
+        is_unknown
+    }
+
+    fn find_ways(&mut self) {
+        let Some(division) = &self.division else { return };
+        let mut parts = SortedSet::from([self.access.main]);
+        for part in self.robots.keys().chain(self.access.places.values()) {
+            if parts.len() < Access::PARTS {
+                parts.insert(*part);
+            }
+        }
+        self.access.ways = division.ways(&parts.into_iter().collect::<Vec<_>>());
+    }
+
+    pub(super) fn is_cut_off(&self, task: TaskId) -> bool {
+        self.cut_off.contains(&task)
+    }
+
+    /// Whether `robot` can drive, and nothing here keeps it from `task`.
+    pub(super) fn suits(&self, robot: RobotId, task: &Task) -> bool {
+        self.parts.contains_key(&robot) && self.objection(robot, task).is_none()
+    }
+
+    pub(super) fn is_stuck(&self, robot: RobotId) -> bool {
+        self.stuck.contains(&robot)
+    }
+
+    /// Whether `robot` can drive, and cannot get to one of `stops`.
+    pub(super) fn lacks_way(&self, robot: RobotId, stops: &[Stop]) -> bool {
+        let part = self.parts.get(&robot);
+        part.is_some_and(|part| self.access.first_gap(*part, stops).is_some())
+    }
+
+    /// Why `robot` is not to get `task` now, if so.
+    pub(super) fn objection(&self, robot: RobotId, task: &Task) -> Option<Decline> {
+        let is_handed_on = self
+            .handed_on
+            .get(&robot)
+            .is_some_and(|tasks| tasks.contains_key(&task.id()));
+        match is_handed_on || self.lacks_way(robot, task.stops()) {
+            true => Some(Decline::Unreachable),
+            false => self.is_stuck(robot).then_some(Decline::NotTaking),
+        }
+    }
+
+    /// All robots against which there is such an objection.
+    pub(super) fn barred(&self, task: &Task) -> Vec<RobotId> {
+        let parts = self.robots.iter();
+        let apart = parts.filter(|(part, _)| self.access.first_gap(**part, task.stops()).is_some());
+        let apart = apart.flat_map(|(_, robots)| robots);
+        let former = self
+            .handed_on
+            .iter()
+            .filter(|(_, tasks)| tasks.contains_key(&task.id()));
+        apart
+            .chain(&self.stuck)
+            .chain(former.map(|(robot, _)| robot))
+            .copied()
+            .collect()
+    }
+
+    /// If none of the `able` robots can get to all stops of `task`: what stops the one that would get furthest.
+    pub(super) fn why_cut_off(&self, task: &Task, able: impl Fn(RobotId) -> bool) -> Option<Waiting> {
+        let division = self.division.as_ref().filter(|_| !self.is_undivided())?;
+        let mut furthest = None;
+        for (part, robots) in &self.robots {
+            if robots.iter().any(|robot| able(*robot)) {
+                furthest = furthest.max(Some(self.access.first_gap(*part, task.stops())?));
+            }
+        }
+        let (stop, leg) = furthest?;
+        Some(Waiting::Unreachable {
+            stop,
+            place: task.stops()[stop].place,
+            cause: division.cause(leg),
+        })
+    }
+
+    /// What `robot` must know of the floor. Of the `most` places, those of the tasks that it `holds` come first.
+    pub(super) fn briefing<'a>(
+        &self,
+        robot: RobotId,
+        holds: impl Iterator<Item = &'a Task>,
+        most: usize,
+    ) -> Briefing {
+        let part = self.parts.get(&robot).copied().filter(|_| !self.is_undivided());
+        let handed_on = self.handed_on.get(&robot).into_iter().flat_map(SortedMap::keys);
+        let mut briefing = Briefing {
+            is_stuck: self.is_stuck(robot),
+            part,
+            handed_on: handed_on.copied().take(most).collect(),
+            ..Briefing::default()
+        };
+        if part.is_some() {
+            let Access { main, places, ways } = &self.access;
+            let own = holds.flat_map(Task::stops);
+            let own: Vec<_> = own
+                .map(|stop| (stop.place, *places.get(&stop.place).unwrap_or(main)))
+                .collect();
+            let is_whole = own.len() + places.len() <= most;
+            let all = own
+                .into_iter()
+                .chain(places.iter().map(|(place, part)| (*place, *part)));
+            briefing.access = Access {
+                // A place that is left out must not count as one in the main part. No part has this number.
+                main: if is_whole { *main } else { u32::MAX },
+                places: all.take(most).collect(),
+                ways: ways.clone(),
+            };
+        }
+        briefing
+    }
+}
