@@ -183,6 +183,11 @@ fn robots_arrive_if_any_moves_get_them_there_and_else_stand_and_say_so() {
 }
 
 #[test]
+fn a_robot_arrives_that_pushes_an_idle_one_back_into_its_dead_end() {
+    assert_eq!(judge(169), (None, true));
+}
+
+#[test]
 #[ignore = "runs in `.ci/release jams`"]
 fn the_same_holds_on_a_thousand_more_floors() {
     judge_all(100..1100);

@@ -311,6 +311,8 @@ impl Step<'_> {
             if may_enter && !is_overtaken {
                 // Until it is inside, the next one could overtake it.
                 admitted = if depth(k) > 0 { wish } else { 0 };
+                // These steps count too, or a robot that pushes another back in each time would never run out of patience.
+                trip.held += 1;
                 self.let_in(k);
                 continue;
             }

@@ -15,7 +15,7 @@ pub(super) struct Trip {
     pub(super) is_admitted: bool,
     /// How often it was too far away when its turn came.
     pub(super) overtaken: u32,
-    /// The steps for which it has been the next, and has waited for robots that move.
+    /// The steps for which it has been admitted, or has been the next and has waited for robots that move.
     pub(super) held: u32,
     /// The vertex before the gate that it drives towards while it waits, and whether it is near enough.
     pub(super) front: Option<u32>,
