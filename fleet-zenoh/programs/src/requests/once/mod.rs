@@ -65,9 +65,13 @@ impl Once {
 
     /// Keeps the receipts up to date, so that a halt need not ask the node for them.
     pub(super) fn follow(&self, event: &Event, node: &Node) {
-        if matches!(event, Event::Document { name, .. } if name == DOCUMENT)
-            && let Some(document) = node.document(DOCUMENT)
-        {
+        if matches!(event, Event::Document { name, .. } if name == DOCUMENT) {
+            self.read(node);
+        }
+    }
+
+    fn read(&self, node: &Node) {
+        if let Some(document) = node.document(DOCUMENT) {
             *lock(&self.receipts) = Receipts::decode(document.value()).map(Arc::new);
         }
     }
@@ -86,6 +90,11 @@ impl Once {
         // An order leaves the pending ones only after it has its receipt, so this looks at those first.
         if self.joins(order, query)? {
             return Ok(());
+        }
+        // Just after a start, no event has brought the journal's receipts yet. A repeated `resume` would undo a later halt.
+        if order.acts_at_once && !order.stops {
+            let once = self.clone();
+            context.ask_first(move |turn| once.read(turn.node))?;
         }
         let Some(receipts) = lock(&self.receipts).clone() else {
             return act(Try::First).map(answer_at_once);
