@@ -135,17 +135,19 @@ fn a_robot_that_speaks_as_another_is_not_heard() {
     let put = |key: &str, text: &str| robot.put(format!("fleet/blue/{key}"), text).wait().unwrap();
     let mut transport = world.transport.lock().unwrap();
     while transport.recv().is_some() {}
-    // Until the link works nothing leaves; then the second of the two comes.
-    until("it is heard as itself", || {
-        put(&format!("node/{CHIEF}/control/{B}/*"), "forged");
-        put(&format!("near/state/{B}/*"), "forged");
-        put(&format!("node/{CHIEF}/control/{A}/*"), "own");
-        let incoming = transport.recv_timeout(Duration::from_millis(20));
-        incoming.is_some_and(|incoming| {
-            assert_eq!((incoming.from, &incoming.frame[..]), (A, &b"own"[..]));
-            true
-        })
-    });
+    // Until the link works nothing leaves, and it may begin to work between two puts. So only the second round counts.
+    for _ in 0..2 {
+        until("it is heard as itself", || {
+            put(&format!("node/{CHIEF}/control/{B}/*"), "forged");
+            put(&format!("near/state/{B}/*"), "forged");
+            put(&format!("node/{CHIEF}/control/{A}/*"), "own");
+            let incoming = transport.recv_timeout(Duration::from_millis(20));
+            incoming.is_some_and(|incoming| {
+                assert_eq!((incoming.from, &incoming.frame[..]), (A, &b"own"[..]));
+                true
+            })
+        });
+    }
     let who = format!("robot.{A}.");
     world.line(&who, "put", &format!("fleet/blue/node/{CHIEF}/control/{B}"));
     world.line(&who, "put", &format!("fleet/blue/near/state/{B}"));
