@@ -50,6 +50,9 @@ pub(crate) struct Lane {
     pub(crate) from: usize,
     pub(crate) to: usize,
     pub(crate) metres: f64,
+    /// The speed limit, in metres a second. The hash does not depend on it.
+    #[serde(skip)]
+    pub(crate) limit: Option<f64>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -67,6 +70,10 @@ pub(crate) enum Mark {
 }
 
 pub(crate) type Marks = BTreeSet<(Mark, Spot)>;
+
+pub(crate) fn is_speed(limit: &f64) -> bool {
+    (1e-3..=1e3).contains(limit)
+}
 
 /// A layout that is being read.
 #[derive(Default)]
@@ -112,10 +119,26 @@ impl Draft {
 
     /// Adds a lane of this length, or as long as the straight line.
     pub(crate) fn lane(&mut self, from: usize, to: usize, metres: Option<f64>) -> Result<(), String> {
+        self.limited_lane(from, to, metres, None)
+    }
+
+    /// The same with a speed limit. One that is not from 0.001 to 1,000 m/s is none: files write 0 for that.
+    pub(crate) fn limited_lane(
+        &mut self,
+        from: usize,
+        to: usize,
+        metres: Option<f64>,
+        limit: Option<f64>,
+    ) -> Result<(), String> {
         let Layout { vertices, lanes, .. } = &mut self.layout;
         let metres = metres.unwrap_or_else(|| vertices[from].point.distance(vertices[to].point));
         if from != to {
-            lanes.push(Lane { from, to, metres });
+            lanes.push(Lane {
+                from,
+                to,
+                metres,
+                limit: limit.filter(is_speed),
+            });
         }
         at_most("lanes", lanes.len(), ITEMS)
     }
@@ -195,8 +218,14 @@ impl Draft {
             *more = "...".to_owned();
         }
         if !keys.is_empty() {
+            let has_limits = self.layout.lanes.iter().any(|lane| lane.limit.is_some());
+            let exception = if has_limits {
+                " (but traffic control prices speed limits)"
+            } else {
+                ""
+            };
             self.remark(format!(
-                "ways are planned without regard to these keys: {}",
+                "ways are planned without regard to these keys: {}{exception}",
                 keys.join(", ")
             ));
         }

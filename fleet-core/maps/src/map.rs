@@ -148,8 +148,14 @@ impl SiteMap {
 
     /// Returns the whole map as compressed bytes, for another node.
     pub fn pack(&self) -> Vec<u8> {
-        let mut packed = Vec::new();
-        ZlibEncoder::new(&encode(&self.network().layout)[..], Compression::default())
+        let (layout, mut packed) = (&self.network().layout, Vec::new());
+        let mut bytes = encode(layout);
+        // The speed limits follow the layout, where builds that do not know them stop reading.
+        let limits: Vec<Option<f64>> = layout.lanes.iter().map(|lane| lane.limit).collect();
+        if limits.iter().any(Option::is_some) {
+            bytes.extend(postcard::to_allocvec(&limits).expect("numbers can be written"));
+        }
+        ZlibEncoder::new(&bytes[..], Compression::default())
             .read_to_end(&mut packed)
             .expect("memory can be read");
         packed
@@ -163,7 +169,14 @@ impl SiteMap {
         let mut bytes = Vec::new();
         let read = ZlibDecoder::new(packed).take(UNPACKED).read_to_end(&mut bytes);
         read.map_err(|error| format!("is damaged: {error}"))?;
-        let layout = postcard::from_bytes(&bytes).map_err(|error| format!("is damaged: {error}"))?;
+        let damaged = |error: postcard::Error| format!("is damaged: {error}");
+        let (mut layout, rest): (Layout, _) = postcard::take_from_bytes(&bytes).map_err(damaged)?;
+        if !rest.is_empty() {
+            let limits: Vec<Option<f64>> = postcard::from_bytes(rest).map_err(damaged)?;
+            for (lane, limit) in layout.lanes.iter_mut().zip(limits) {
+                lane.limit = limit.filter(crate::layout::is_speed);
+            }
+        }
         Self::new(layout, Format::Packed, Vec::new(), Track::default(), Marks::new())
     }
 

@@ -109,9 +109,10 @@ fn level(
                 .or_insert_with(|| draft.vertex(level, points[k]))
         });
         draft.pass_over(lane.at(2).other_keys(&LANE_KEYS));
-        draft.lane(from, to, None)?;
+        let limit = lane.at(2).get("speed_limit").at(1).number().ok();
+        draft.limited_lane(from, to, None, limit)?;
         if lane.at(2).get("bidirectional").at(1).flag()? {
-            draft.lane(to, from, None)?;
+            draft.limited_lane(to, from, None, limit)?;
         }
     }
     let mut aside = BTreeSet::new();

@@ -190,6 +190,9 @@ impl Reader<'_> {
             curve: Vec::new(),
             types: lif_rules::read(&used),
         };
+        // One type of vehicle without a limit is enough to use the edge at full speed.
+        let limits: Option<Vec<f64>> = named.types.iter().map(|rules| rules.max_speed).collect();
+        let limit = limits.and_then(|limits| limits.into_iter().reduce(f64::max));
         let trajectory = properties.get("trajectory");
         if trajectory.get("controlPoints").at(2).is_there() {
             let mut points = nurbs::points(&trajectory).unwrap_or_else(|| {
@@ -205,13 +208,13 @@ impl Reader<'_> {
             }
             for point in points {
                 let next = draft.vertex(start.level, point);
-                draft.lane(from, next, None)?;
+                draft.limited_lane(from, next, None, limit)?;
                 named.curve.push(draft.layout.vertices[next].point);
                 from = next;
             }
         }
         draft.track.edges.push(named);
-        draft.lane(from, to, None)
+        draft.limited_lane(from, to, None, limit)
     }
 
     /// A station names the first node from which the vehicle can serve it.

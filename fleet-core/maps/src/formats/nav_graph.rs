@@ -42,9 +42,10 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 "demo_mock_floor_name",
                 "demo_mock_lift_name",
             ]));
-            draft.lane(from, to, None)?;
+            let limit = lane.at(2).get("speed_limit").number().ok();
+            draft.limited_lane(from, to, None, limit)?;
             if lane.at(2).get("is_bidirectional").flag()? {
-                draft.lane(to, from, None)?;
+                draft.limited_lane(to, from, None, limit)?;
             }
         }
     }

@@ -177,7 +177,7 @@ impl Reader {
         let reversed = Some(std::f64::consts::PI);
         for (ends, speed, orientation) in [([from, to], speed, None), ([to, from], reverse_speed, reversed)] {
             if speed > 0.0 {
-                draft.lane(ends[0], ends[1], metres)?;
+                draft.limited_lane(ends[0], ends[1], metres, Some(speed / 1e3))?;
                 draft.track.edges.push(TrackEdge {
                     id: name.clone(),
                     ends,
@@ -191,7 +191,7 @@ impl Reader {
             }
         }
         draft.remark(
-            "`maxVelocity` and `maxReverseVelocity` open or close a direction: robots keep their own speed",
+            "`maxVelocity` and `maxReverseVelocity` open or close a direction, and traffic control prices them: only VDA 5050 vehicles are told to slow down",
         );
         draft.pass_over(path.other_keys(&[
             "name",

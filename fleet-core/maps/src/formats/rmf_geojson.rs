@@ -72,14 +72,15 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     for (number, line, properties) in &lanes {
         let level = draft.level(&format!("level_{number}"))?;
         let both_ways = properties.get("bidirectional").flag()?;
+        let limit = properties.get("speed_limit").number().ok();
         for pair in line.windows(2) {
             let [from, to] = [pair[0], pair[1]].map(|point| {
                 let vertex = vertices.entry(key(*number, point));
                 *vertex.or_insert_with(|| draft.vertex(level, frame.apply(point)))
             });
-            draft.lane(from, to, None)?;
+            draft.limited_lane(from, to, None, limit)?;
             if both_ways {
-                draft.lane(to, from, None)?;
+                draft.limited_lane(to, from, None, limit)?;
             }
         }
         draft.pass_over(properties.other_keys(&[&OWN_KEYS[..], &building::LANE_KEYS].concat()));

@@ -19,8 +19,8 @@ enum Owner {
 /// The place of each anchor, by its id.
 type Anchors<'a> = BTreeMap<&'a str, (Owner, Point)>;
 
-/// A lane that is used: the ids of its anchors, and whether it leads both ways.
-type Lane<'a> = ([&'a str; 2], bool);
+/// A lane that is used: the ids of its anchors, whether it leads both ways, and the speed limit of each.
+type Lane<'a> = ([&'a str; 2], bool, [Option<f64>; 2]);
 
 pub(super) fn is_one(root: &Node<'_>) -> bool {
     let levels = root.get("levels").entries().unwrap_or_default();
@@ -70,8 +70,14 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 .collect(),
             _ => return Err(lane.get("anchors").must_be("on a level or in a lift")),
         };
+        let limit = |motion: Node<'_>| motion.get("speed_limit").number().ok();
+        let back = match reverse.get("Different") {
+            different if different.is_there() => different,
+            _ => lane.get("forward"),
+        };
+        let limits = [limit(lane.get("forward")), limit(back)];
         on.into_iter()
-            .for_each(|level| lanes[level].push(([from, to], both_ways)));
+            .for_each(|level| lanes[level].push(([from, to], both_ways, limits)));
         at_most("lanes", lanes.iter().map(Vec::len).sum(), 500_000)?;
         draft.pass_over(lane.other_keys(&["anchors", "graphs", "forward", "reverse"]));
         draft.pass_over(lane.get("forward").other_keys(&[]));
@@ -81,14 +87,14 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     let mut vertices = BTreeMap::<&str, BTreeMap<&str, usize>>::new();
     for ((id, content), lanes) in levels.iter().zip(lanes).filter(|(_, lanes)| !lanes.is_empty()) {
         let level = level(content, &anchors, draft)?;
-        for (ends, both_ways) in lanes {
+        for (ends, both_ways, limits) in lanes {
             let [from, to] = ends.map(|end| {
                 let vertex = vertices.entry(end).or_default().entry(id);
                 *vertex.or_insert_with(|| draft.vertex(level, anchors[end].1))
             });
-            draft.lane(from, to, None)?;
+            draft.limited_lane(from, to, None, limits[0])?;
             if both_ways {
-                draft.lane(to, from, None)?;
+                draft.limited_lane(to, from, None, limits[1])?;
             }
         }
     }

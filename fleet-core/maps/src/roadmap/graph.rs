@@ -42,8 +42,8 @@ pub(super) fn add_cells(
 /// The levels that consist of lanes.
 #[derive(Default)]
 pub(super) struct Lanes {
-    /// The metres from each spot to the next ones.
-    next: BTreeMap<Spot, BTreeMap<Spot, f64>>,
+    /// The metres from each spot to the next ones, and the seconds that they take at the speed limit.
+    next: BTreeMap<Spot, BTreeMap<Spot, (f64, f64)>>,
     /// The spot of the graph at which each place and each stop of a lift is.
     stops: BTreeMap<Spot, Spot>,
 }
@@ -66,8 +66,8 @@ impl Lanes {
             }
             let metres = stop.point.distance(access.spot.point);
             if metres > ON_LANE {
-                lanes.join(stop, access.spot, metres);
-                lanes.join(access.spot, stop, metres);
+                lanes.join(stop, access.spot, metres, None);
+                lanes.join(access.spot, stop, metres, None);
             }
             lanes
                 .stops
@@ -80,7 +80,7 @@ impl Lanes {
                 ends.sort_by(|a, b| a.0.total_cmp(&b.0));
                 let mut last = (0.0, from);
                 for end in ends.into_iter().chain([(1.0, to)]) {
-                    lanes.join(last.1, end.1, lane.metres * (end.0 - last.0));
+                    lanes.join(last.1, end.1, lane.metres * (end.0 - last.0), lane.limit);
                     last = end;
                 }
             }
@@ -91,11 +91,14 @@ impl Lanes {
         lanes
     }
 
-    fn join(&mut self, from: Spot, to: Spot, metres: f64) {
+    fn join(&mut self, from: Spot, to: Spot, metres: f64, limit: Option<f64>) {
         if from != to {
             self.next.entry(to).or_default();
-            let known = self.next.entry(from).or_default().entry(to).or_insert(metres);
-            *known = known.min(metres);
+            let new = (metres, limit.map_or(0.0, |limit| metres / limit));
+            let known = self.next.entry(from).or_default().entry(to).or_insert(new);
+            if new < *known {
+                *known = new;
+            }
         }
     }
 
@@ -147,15 +150,16 @@ impl Lanes {
             if bends.remove(&start).is_some() {
                 numbers.insert(start, builder.vertex(network.plane.point(start))?);
             }
-            for (&first, &length) in &self.next[&start] {
-                let (mut before, mut at, mut metres, mut way) = (start, first, length, Vec::new());
+            for (&first, &(mut metres, mut seconds)) in &self.next[&start] {
+                let (mut before, mut at, mut way) = (start, first, Vec::new());
                 while let Some(&[a, b]) = bends.get(&at) {
                     passed.insert(at);
                     way.push(network.plane.point(at));
                     (before, at) = (at, if a == before { b } else { a });
-                    metres += self.next[&before][&at];
+                    let next = self.next[&before][&at];
+                    (metres, seconds) = (metres + next.0, seconds + next.1);
                 }
-                builder.road(numbers[&start], numbers[&at], &way, metres)?;
+                builder.limited_road(numbers[&start], numbers[&at], &way, metres, seconds)?;
             }
         }
         Ok(self

@@ -319,6 +319,55 @@ fn the_points_of_a_curve_become_bends() {
 }
 
 #[test]
+fn lanes_have_the_speed_limits_of_their_files_also_in_a_packed_map() {
+    let limits = |map: &SiteMap| {
+        let site = map.roadmap(Some(0.25)).unwrap();
+        let lanes = (0..site.roadmap().lane_count() as u32).map(|lane| site.roadmap().lane(lane));
+        let limited = lanes.filter(|lane| lane.least_time > 0.0);
+        BTreeSet::from_iter(limited.map(|lane| (1000.0 * lane.length / lane.least_time).round() as u32))
+    };
+    let with = |name: &str, old: &str, new: &str| crate::text(name).replace(old, new);
+    for (file, millimetres_a_second) in [
+        (crate::text("plant.xml"), &[500, 900, 1000][..]),
+        (crate::text("yard.geojson"), &[500]),
+        (crate::text("tower.site.json"), &[500]),
+        (
+            with("tower.graph.yaml", "&plain {}", "&plain {speed_limit: 0.3}"),
+            &[300],
+        ),
+        (
+            with(
+                "tower.building.yaml",
+                "graph_idx",
+                "speed_limit: [3, 0.4], graph_idx",
+            ),
+            &[400],
+        ),
+        (
+            with(
+                "tower.building.yaml",
+                "graph_idx",
+                "speed_limit: [3, 0], graph_idx",
+            ),
+            &[],
+        ),
+        (
+            with(
+                "curve.lif.json",
+                "\"trajectory\"",
+                "\"maxSpeed\": 0.2, \"trajectory\"",
+            ),
+            &[200],
+        ),
+    ] {
+        let map = parse(&file);
+        assert_eq!(Vec::from_iter(limits(&map)), millimetres_a_second, "{file}");
+        let unpacked = SiteMap::unpack(&map.pack()).unwrap();
+        assert_eq!((limits(&unpacked), unpacked.hash()), (limits(&map), map.hash()));
+    }
+}
+
+#[test]
 fn every_sample_has_a_roadmap() {
     for name in [
         "hall.yaml",

@@ -42,8 +42,8 @@ impl Corners {
 
     /// A step is the time for a lane of `usual_lane` metres.
     pub(super) fn note(&mut self, robot: RobotId, driven: &Driven, roadmap: &Roadmap, usual_lane: f64) {
-        let lost =
-            (driven.taken.as_secs_f64() * driven.speed - roadmap.lane(driven.lane).length) / usual_lane;
+        let metres = roadmap.lane(driven.lane).length_at(driven.speed);
+        let lost = (driven.taken.as_secs_f64() * driven.speed - metres) / usual_lane;
         if let Some((_, before)) = self
             .turning
             .remove(&robot)

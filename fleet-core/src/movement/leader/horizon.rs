@@ -41,7 +41,7 @@ const TOLL: u32 = 4;
 pub(super) struct Horizon {
     planner: Planner,
     pub(super) zones: Zones,
-    queues: Queues,
+    pub(super) queues: Queues,
     pub(super) corners: Corners,
     /// For each vertex, how many vertices a robot on it can still drive around on.
     room: Vec<u32>,
@@ -93,6 +93,11 @@ pub(super) fn drop_all(robots: &mut Robots) {
     robots.values_mut().for_each(|robot| robot.horizon.clear());
 }
 
+/// The speed of the fastest robot.
+fn fastest(robots: &Robots) -> f64 {
+    robots.values().map(Tracked::speed).fold(0.01, f64::max)
+}
+
 impl Horizon {
     pub(super) fn new(rules: &Rules, zones: Zones) -> Result<Self, Invalid> {
         let spacing = match planted::is(Bug::RingOfMoves) {
@@ -126,9 +131,8 @@ impl Horizon {
 
     /// The time until the planner's next step.
     pub(super) fn period(robots: &Robots, rules: &Rules) -> Duration {
-        let fastest = robots.values().map(Tracked::speed).fold(0.01, f64::max);
         // Faster steps would only cost time, and slower ones would delay robots that get a new goal.
-        Duration::from_secs_f64((LEAD * rules.usual_lane / fastest).clamp(0.1, 2.0))
+        Duration::from_secs_f64((LEAD * rules.usual_lane / fastest(robots)).clamp(0.1, 2.0))
     }
 
     /// The lanes that people have closed, in order.
@@ -147,6 +151,7 @@ impl Horizon {
         cx: &Context<'_>,
     ) -> bool {
         let (roadmap, now, period) = (&rules.roadmap, cx.now.time, Self::period(robots, rules));
+        self.planner.set_speed(fastest(robots), rules.usual_lane);
         let see = |(robot, tracked): (&RobotId, _)| {
             let (base, tracked): (_, &mut Tracked) = (table.bases.get(robot)?, tracked);
             let is_fixed = base.vertex.is_none() || tracked.is_fixed(base, rules, now, cx.config);

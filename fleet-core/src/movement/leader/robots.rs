@@ -166,7 +166,10 @@ impl Tracked {
     /// By how much the present step has taken more than twice its time.
     pub(super) fn delay(&self, base: &Base, rules: &Rules, now: Time) -> Duration {
         let entry = base.line_beside(&rules.roadmap).filter(|_| base.vertex.is_some());
-        let lane = base.lanes.first().map(|lane| rules.roadmap.lane(*lane).length);
+        let lane = base
+            .lanes
+            .first()
+            .map(|lane| rules.roadmap.lane(*lane).length_at(self.speed()));
         let metres = entry.map(|[from, to]| from.distance(to)).or(lane);
         let due = metres.and_then(|metres| Duration::try_from_secs_f64(2.0 * metres / self.speed()).ok());
         due.map_or(Duration::ZERO, |due| now.since(self.set_out + due))

@@ -7,6 +7,7 @@ mod graph;
 mod guidance;
 mod jams;
 mod joint;
+mod limits;
 mod moves;
 mod progress;
 mod region;
@@ -27,6 +28,7 @@ use self::fields::{Field, Fields};
 pub(super) use self::graph::{DEAREST, STEP, heading, is_in_the_open};
 use self::graph::{Graph, Link, NONE};
 use self::jams::Jams;
+use self::limits::SpeedLimits;
 pub use self::moves::{Aim, Heading, Move, Mover};
 use self::moves::{LONGEST, Path};
 use self::progress::Progress;
@@ -76,6 +78,7 @@ pub struct Planner {
     /// For each robot, the steps for which it has stood.
     stood: Vec<u32>,
     jams: Jams,
+    limits: SpeedLimits,
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
     kept: Vec<bool>,
@@ -107,6 +110,7 @@ impl Planner {
             windows: Windows::default(),
             progress: Vec::new(),
             stood: Vec::new(),
+            limits: SpeedLimits::default(),
             jams: Jams::default(),
             escort: None,
             kept: vec![false; graph.vertices()],
@@ -159,6 +163,13 @@ impl Planner {
     pub(super) fn set_turn_price(&mut self, price: u32) {
         if price != self.graph.turn_price {
             self.graph.set_turn_price(price.min(DEAREST));
+            self.fields.forget();
+        }
+    }
+
+    /// Prices the speed limits for robots of this `speed`. A step is the time for `usual_lane` metres.
+    pub(super) fn set_speed(&mut self, speed: f64, usual_lane: f64) {
+        if self.limits.apply(&mut self.graph, speed, usual_lane) {
             self.fields.forget();
         }
     }

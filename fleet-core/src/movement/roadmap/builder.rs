@@ -25,8 +25,8 @@ const SKIPPED: usize = 5;
 pub struct RoadmapBuilder {
     radius: f64,
     points: Vec<Point>,
-    /// The length of each road, forwards and backwards.
-    roads: SortedMap<Course, [Option<f64>; 2]>,
+    /// The length and the least time of each road, forwards and backwards.
+    roads: SortedMap<Course, [Option<(f64, f64)>; 2]>,
     rides: SortedMap<(u32, u32), f64>,
 }
 
@@ -78,7 +78,23 @@ impl RoadmapBuilder {
     /// # Errors
     /// If an end is no vertex, a number is out of range, or there are too many roads.
     pub fn road(&mut self, from: u32, to: u32, bends: &[Point], length: f64) -> Result<(), Invalid> {
+        self.limited_road(from, to, bends, length, 0.0)
+    }
+
+    /// Adds a [road](Self::road) with speed limits, at which it takes `least_time` seconds.
+    ///
+    /// # Errors
+    /// As for a road, or if the time is negative or not finite.
+    pub fn limited_road(
+        &mut self,
+        from: u32,
+        to: u32,
+        bends: &[Point],
+        length: f64,
+        least_time: f64,
+    ) -> Result<(), Invalid> {
         self.check(from, to, length)?;
+        in_range("least_time", least_time, 0.0, f64::MAX)?;
         for bend in bends {
             Place::Point(*bend)
                 .check()
@@ -88,7 +104,9 @@ impl RoadmapBuilder {
         let back = (to, from, bends.iter().rev().copied().collect());
         let direction = usize::from(back < there);
         let known = &mut self.roads.entry(there.min(back)).or_default()[direction];
-        *known = Some(known.map_or(length, |known| known.min(length)));
+        *known = known
+            .filter(|known| *known <= (length, least_time))
+            .or(Some((length, least_time)));
         Ok(())
     }
 
@@ -133,12 +151,16 @@ impl RoadmapBuilder {
             for pair in ends.windows(2).filter(|pair| pair[0].0 != pair[1].0) {
                 let ((a, start, first), (b, end, last)) = (pair[0], pair[1]);
                 let bends = bends[first..last].iter().copied();
-                if let Some(length) = there {
-                    lanes.push(Lane::driven(a, b, length * (end - start)));
+                let piece = |from, to, (length, least_time): (f64, f64)| Lane {
+                    least_time: least_time * (end - start),
+                    ..Lane::driven(from, to, length * (end - start))
+                };
+                if let Some(road) = there {
+                    lanes.push(piece(a, b, *road));
                     all_bends.push(bends.clone());
                 }
-                if let Some(length) = back {
-                    lanes.push(Lane::driven(b, a, length * (end - start)));
+                if let Some(road) = back {
+                    lanes.push(piece(b, a, *road));
                     all_bends.push(bends.rev());
                 }
             }

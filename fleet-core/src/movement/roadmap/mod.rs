@@ -59,6 +59,8 @@ pub struct Lane {
     pub length: f64,
     /// Whether the lane is a ride in a lift, which takes up floor only at its ends.
     pub by_lift: bool,
+    /// The seconds that the lane takes at its speed limit. It is 0 without a limit.
+    pub least_time: f64,
 }
 
 impl Lane {
@@ -68,7 +70,13 @@ impl Lane {
             to,
             length,
             by_lift: false,
+            least_time: 0.0,
         }
+    }
+
+    /// The metres that a robot of this `speed` drives elsewhere in the time that it needs here.
+    pub(super) fn length_at(&self, speed: f64) -> f64 {
+        self.length.max(self.least_time * speed)
     }
 }
 

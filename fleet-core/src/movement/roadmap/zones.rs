@@ -88,7 +88,10 @@ impl Roadmap {
         let rides = self.rides(|vertex| hubs[vertex as usize]);
         let lane = |lane: &Lane| {
             let [from, to] = [lane.from, lane.to].map(|vertex| hubs[vertex as usize]);
-            Lane::driven(from, to, lane.length + rides.get(&to).copied().unwrap_or(0.0))
+            Lane {
+                least_time: lane.least_time,
+                ..Lane::driven(from, to, lane.length + rides.get(&to).copied().unwrap_or(0.0))
+            }
         };
         let lanes: Vec<Lane> = self.0.lanes.iter().map(lane).collect();
         let hub = |floor: Floor| match floor {
