@@ -151,8 +151,8 @@ pub use domain::bundle;
 pub use domain::{ability, ids, limits, precedence};
 use domain::{action, details, features, random, sorted, stop_result};
 use domain::{
-    bid, condition, epoch, invalid, load, objective, place, quorum, record, regime, robot, standing, task,
-    time, waiting,
+    bid, condition, epoch, holdup, invalid, load, objective, place, quorum, record, regime, robot, standing,
+    task, time, waiting,
 };
 
 pub use ability::{Abilities, Ability};
@@ -164,6 +164,7 @@ pub use config::{Config, Limits, Scheduling};
 pub use drive::StartError;
 pub use drive::{Body, Driver, Pilot, Progress};
 pub use epoch::Epoch;
+pub use holdup::Holdup;
 pub use ids::{NodeId, RobotId, TaskId};
 pub use invalid::{Invalid, Problem};
 #[cfg(feature = "std")]

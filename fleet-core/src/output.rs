@@ -13,6 +13,7 @@ pub use crate::agreement::Difference;
 use crate::allocate::PlanRequest;
 use crate::bid::{Bid, Decline};
 use crate::epoch::Epoch;
+use crate::holdup::Holdup;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::{Entry, Phase};
@@ -275,6 +276,13 @@ pub enum Event {
     /// This witness ignores a robot, because it does not know the resources in the [settings of the fleet](crate::settings).
     /// It runs an earlier build, or the settings do not reach it. It is heard again as soon as it knows them.
     RobotOutdated(RobotId),
+    /// The bids of these robots included detours or queues. It follows [`Awarded`](Self::Awarded) at the coordinator.
+    Holdups {
+        /// The awarded task.
+        task: TaskId,
+        /// What the floor has added for each robot.
+        robots: Vec<(RobotId, Holdup)>,
+    },
 }
 
 /// Why a node is kept out of the fleet.

@@ -3,6 +3,7 @@
 mod access;
 mod bodies;
 mod floor;
+mod holdups;
 mod jams;
 mod nodes;
 mod queues;

@@ -124,8 +124,8 @@ pub enum Blockage {
     Stalled,
     /// The body has stopped at an obstacle. The robot tries again and again.
     Obstacle(BlockedDrive),
-    /// This robot is in the way, and the floor has no room for the two to pass, however all robots move.
-    NoRoom(RobotId),
+    /// This robot is in the way at this point, and the floor has no room for the two to pass, however all robots move.
+    NoRoom(RobotId, Point),
 }
 
 impl Blockage {
@@ -137,10 +137,12 @@ impl Blockage {
             Blockage::TooNear(robot) => {
                 format!("stands too near to {}: move one of the two", name(robot.uuid()))
             }
-            Blockage::NoRoom(robot) => {
+            Blockage::NoRoom(robot, at) => {
                 format!(
-                    "has no room to get past {}: move one of the two, or add a bay",
-                    name(robot.uuid())
+                    "has no room to get past {} at ({:.1}, {:.1}): move one of the two, or add a bay",
+                    name(robot.uuid()),
+                    at.x(),
+                    at.y()
                 )
             }
             Blockage::Closure(closure) => format!("waits until people open {closure}"),

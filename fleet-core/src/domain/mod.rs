@@ -12,6 +12,7 @@ pub(crate) mod condition;
 pub(crate) mod details;
 pub(crate) mod epoch;
 pub(crate) mod features;
+pub(crate) mod holdup;
 pub mod ids;
 pub(crate) mod invalid;
 pub mod limits;

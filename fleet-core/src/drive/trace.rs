@@ -173,6 +173,9 @@ impl<'a> Line<'a> {
                 let line = Line::debug("the robot gets the task");
                 line.task(awarded.task).robot(awarded.robot)
             }
+            Event::Holdups { task, robots } => Line::debug("the bids included detours or queues")
+                .task(*task)
+                .detail(robots),
             Event::Unsold { task, declined } => {
                 let line = Line::debug("no robot can take the task now");
                 line.task(*task).detail(declined)

@@ -1,4 +1,5 @@
-//! What the leader tells a robot for its choice of tasks: where it can get to, and which tasks have inherited urgency.
+//! What the leader tells a robot for its choice of tasks: where it can get to, what holds it up, and which tasks have
+//! inherited urgency.
 //!
 //! A briefing grants nothing. The leader repeats it while there is anything to say, and a robot forgets one that is old.
 
@@ -6,6 +7,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use crate::holdup::Holdups;
 use crate::ids::TaskId;
 use crate::place::Place;
 use crate::sorted::{SortedMap, SortedSet};
@@ -33,6 +35,7 @@ pub(crate) struct Briefing {
     /// The tasks that the robot leaves to others, because it did not get on with them.
     pub(crate) handed_on: SortedSet<TaskId>,
     pub(crate) inherited: SortedMap<TaskId, Inherited>,
+    pub(crate) holdups: Holdups,
 }
 
 /// What a task counts as, because a more urgent one waits for it.
@@ -61,6 +64,7 @@ impl Briefing {
     pub(crate) fn is_valid(&self) -> bool {
         let Access { places, ways, .. } = &self.access;
         places.len().max(self.inherited.len()).max(self.handed_on.len()) <= Self::MOST
+            && self.holdups.len() <= Holdups::MOST
             && ways.len() <= Access::PARTS
             && ways.is_sorted_by(|one, next| one.0 < next.0)
     }
@@ -125,6 +129,10 @@ mod tests {
             },
             handed_on: SortedSet::new(),
             inherited: [(TaskId::from_u128(9), inherited)].into_iter().collect(),
+            holdups: Holdups {
+                queues: [(Place::at(2.0, 0.0), 30)].into_iter().collect(),
+                ..Holdups::default()
+            },
         }
     }
 
@@ -133,7 +141,8 @@ mod tests {
         let two = 2.0_f64.to_le_bytes();
         let access = [&[1, 1, 0][..], &two, &[0; 8], &[3, 2, 1, 1, 3, 3]].concat();
         let inherited = [&[0, 1, 16][..], &[0; 15], &[9], &two, &two, &[2, 2]].concat();
-        let expected = [&[1, 77, 0, 4, 5, 0, 1, 3][..], &access, &inherited].concat();
+        let holdups = [&[0, 0, 1, 0][..], &two, &[0; 8], &[30]].concat();
+        let expected = [&[1, 77, 0, 4, 5, 0, 1, 3][..], &access, &inherited, &holdups].concat();
         let message = BriefingMessage::Briefing(4, Time::from_micros(5), briefing());
         assert_eq!(wire::encode_extension(KIND, &message), expected);
     }

@@ -24,6 +24,7 @@
 mod delay;
 mod detour;
 mod first;
+mod holdups;
 mod insertion;
 pub(crate) mod job;
 mod reach;
@@ -50,6 +51,7 @@ pub(crate) use recharge::Chargers;
 pub use room::Quote;
 use visit::Visit;
 
+use crate::holdup::Holdups;
 use crate::load::Load;
 use crate::objective::{Objective, Terms};
 use crate::place::Place;
@@ -133,6 +135,7 @@ pub struct Schedule {
     chargers: Option<Arc<Chargers>>,
     /// The chargers of which the robot must reach one after its last task.
     docks: Option<Arc<[Place]>>,
+    holdups: Option<Arc<Holdups>>,
     objective: Objective,
     start: Start,
     visits: Vec<Visit>,
@@ -154,6 +157,7 @@ impl Schedule {
             battery: robot.battery().copied(),
             chargers: None,
             docks: None,
+            holdups: None,
             objective,
             start,
             visits: Vec::new(),

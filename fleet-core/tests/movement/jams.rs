@@ -153,7 +153,7 @@ fn judge(seed: u64) -> (Option<String>, bool) {
     let driven = metres(&sim);
     sim.run(Time::from_secs(560), &mut ());
     let holders = sim.floor().unwrap().holders;
-    let says_so = |k: &usize| matches!(holders[*k].wait, Some((_, Blockage::NoRoom(_))));
+    let says_so = |k: &usize| matches!(holders[*k].wait, Some((_, Blockage::NoRoom(..))));
     let fault = if sim.overlaps().unwrap().count > 0 {
         Some("robots overlap")
     } else if !possible.iter().all(|k| is_done(&sim, *k)) {

@@ -47,7 +47,7 @@ impl View<'_> {
             robot: names.robot(holder.robot),
             seconds: time.as_secs(),
             other: match blockage {
-                Blockage::Robot(other) | Blockage::TooNear(other) | Blockage::NoRoom(other) => {
+                Blockage::Robot(other) | Blockage::TooNear(other) | Blockage::NoRoom(other, _) => {
                     Some(names.robot(*other))
                 }
                 _ => None,

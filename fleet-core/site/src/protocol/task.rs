@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Cost, Decline, Epoch, Phase, RobotId, Waiting};
+use fleet_core::{Cost, Decline, Epoch, Holdup, Phase, RobotId, Waiting};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
@@ -166,6 +166,7 @@ impl Award {
                 robot: names::robot(*robot),
                 cost: bid.cost(),
                 terms: terms.map(|(name, value)| (name.to_owned(), value)).collect(),
+                ..Bid::default()
             }
         };
         Award {
@@ -178,6 +179,22 @@ impl Award {
             declined: award.declined.iter().map(Declined::of).collect(),
             silent: award.silent.iter().copied().map(names::robot).collect(),
         }
+    }
+
+    /// Adds what [`Event::Holdups`](fleet_core::Event::Holdups) says of the bids.
+    #[must_use]
+    pub fn with_holdups(mut self, holdups: &[(RobotId, Holdup)]) -> Self {
+        let by_name: BTreeMap<_, _> = holdups
+            .iter()
+            .map(|(robot, it)| (names::robot(*robot), it))
+            .collect();
+        for bid in &mut self.bids {
+            if let Some(holdup) = by_name.get(&bid.robot) {
+                [bid.detour, bid.queue] =
+                    [holdup.detour, holdup.queue].map(|it| (it > 0).then_some(f64::from(it)));
+            }
+        }
+        self
     }
 }
 
@@ -193,6 +210,12 @@ pub struct Bid {
     pub cost: f64,
     /// The terms that are not zero.
     pub terms: BTreeMap<String, f64>,
+    /// The extra metres around closures and stuck robots that the terms include.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub detour: Option<f64>,
+    /// The seconds in queues at the stops that the terms include.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<f64>,
 }
 
 /// A robot that did not bid.

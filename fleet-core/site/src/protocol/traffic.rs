@@ -147,7 +147,7 @@ impl FloorHolder {
             described.seconds = Some(time.as_secs_f64());
             described.waits = Some(blockage.describe(&|id| names::name(id.as_u128())));
             match blockage {
-                Blockage::Robot(robot) | Blockage::TooNear(robot) | Blockage::NoRoom(robot) => {
+                Blockage::Robot(robot) | Blockage::TooNear(robot) | Blockage::NoRoom(robot, _) => {
                     described.behind = Some(names::robot(*robot))
                 }
                 Blockage::Closure(name) => described.closure = Some(name.clone()),

@@ -333,7 +333,7 @@ impl Leader {
     ) -> Option<Survey> {
         let mut surveyor = core::mem::take(&mut self.surveyor);
         let scene = self.scene(cx.now.time, cx.config);
-        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.horizon.zones, condition));
+        let survey = scene.and_then(|scene| surveyor.survey(&scene, &self.horizon, condition));
         self.surveyor = surveyor;
         survey
     }

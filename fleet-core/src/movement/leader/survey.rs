@@ -1,8 +1,10 @@
-//! What allocation must know of the floor: which robots will not move, and in which part each of the others is.
+//! What allocation must know of the floor: which robots will not move, in which part each of the others is, and
+//! where robots queue.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::horizon::Horizon;
 use super::robots::Tracked;
 use super::waits::{BLOCKED, Scene};
 use crate::condition::{Blockage, Condition};
@@ -16,12 +18,17 @@ use crate::movement::zones::Zones;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
+/// The wait at a queue counts in steps of so many seconds, since each change makes robots choose anew.
+const QUEUE_STEP: u64 = 5;
+
 /// The floor at one moment.
 #[derive(Debug)]
 pub(crate) struct Survey {
     pub(crate) division: Arc<Division>,
     /// The part of each robot that is heard. `None` for one that will not move.
     pub(crate) robots: SortedMap<RobotId, Option<u32>>,
+    /// For each vertex with a queue, the seconds that a robot must expect to wait there.
+    pub(crate) queues: SortedMap<u32, u16>,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -31,6 +38,8 @@ pub(super) struct Surveyor {
     holders: usize,
     /// The robots that should have finished a step: its number, and since when.
     overdue: SortedMap<RobotId, (u32, Time)>,
+    /// Since when each robot waits in the queue at a vertex.
+    queued: SortedMap<(RobotId, u32), Time>,
     /// The latest division, what it was made from, and how many there were.
     division: Option<Arc<Division>>,
     closures: Vec<Closure>,
@@ -43,7 +52,7 @@ impl Surveyor {
     pub(super) fn survey(
         &mut self,
         scene: &Scene<'_>,
-        zones: &Zones,
+        horizon: &Horizon,
         condition: &dyn Fn(RobotId) -> Option<Condition>,
     ) -> Option<Survey> {
         let (table, now) = (scene.table, scene.now);
@@ -84,7 +93,11 @@ impl Surveyor {
         }
         if self.division.is_none() {
             self.divisions += 1;
-            let division = Division::new(self.divisions, scene.rules, self.barred_lanes(scene, zones));
+            let division = Division::new(
+                self.divisions,
+                scene.rules,
+                self.barred_lanes(scene, &horizon.zones),
+            );
             self.division = Some(Arc::new(division));
         }
         let division = self.division.clone()?;
@@ -98,7 +111,31 @@ impl Surveyor {
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
         let robots = holders().filter_map(place).collect();
-        Some(Survey { division, robots })
+        let queues = self.measure_queues(scene, horizon);
+        Some(Survey {
+            division,
+            robots,
+            queues,
+        })
+    }
+
+    /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
+    /// estimation based on delay history").
+    fn measure_queues(&mut self, scene: &Scene<'_>, horizon: &Horizon) -> SortedMap<u32, u16> {
+        // The queues keep their last state while no robot has a goal.
+        let has_goal =
+            |(robot, _): &(RobotId, u32)| scene.robots.get(robot).is_some_and(|it| it.goal.is_some());
+        let since = |waiter| (waiter, self.queued.get(&waiter).copied().unwrap_or(scene.now));
+        self.queued = horizon.queues.waiting().filter(has_goal).map(since).collect();
+        let mut queues = SortedMap::<u32, u16>::new();
+        for ((_, vertex), since) in &self.queued {
+            let seconds = scene.now.since(*since).as_secs() / QUEUE_STEP * QUEUE_STEP;
+            if seconds > 0 {
+                let longest = queues.entry(*vertex).or_default();
+                *longest = u16::try_from(seconds).unwrap_or(u16::MAX).max(*longest);
+            }
+        }
+        queues
     }
 
     /// The lanes that no robot will get, each with the cause.

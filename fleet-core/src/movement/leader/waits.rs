@@ -93,14 +93,13 @@ impl Scene<'_> {
                 if self.stays(other) {
                     return Some(Blockage::Robot(other));
                 }
-                first.get_or_insert(other);
+                first.get_or_insert((other, roadmap.point(roadmap.lane(lane).to)));
             }
         }
         let lacks_room = self.robots.get(&robot).is_some_and(|tracked| tracked.lacks_room);
-        first.map(if lacks_room {
-            Blockage::NoRoom
-        } else {
-            Blockage::Robot
+        first.map(|(other, at)| match lacks_room {
+            true => Blockage::NoRoom(other, at),
+            false => Blockage::Robot(other),
         })
     }
 

@@ -8,6 +8,7 @@ use crate::allocate::Cluster;
 use crate::allocate::search::Rounds;
 use crate::config::Config;
 use crate::context::Context;
+use crate::holdup::Holdups;
 use crate::ids::TaskId;
 use crate::load::Load;
 use crate::place::Place;
@@ -150,6 +151,10 @@ impl Plan {
 
     pub(super) fn set_battery(&mut self, battery: Option<Battery>) {
         self.schedule.set_battery(battery);
+    }
+
+    pub(super) fn set_holdups(&mut self, holdups: &Holdups) {
+        self.schedule.set_holdups(holdups);
     }
 
     pub(super) fn set_speed(&mut self, speed: f64) {

@@ -198,6 +198,7 @@ impl Work {
             .and_then(|(task, begun)| self.plan.start_of_work(task, begun, cx.now.utc))
             .unwrap_or_else(|| (self.robot.pose().place, self.motion.departure(cx.now)));
         self.plan.restart(place, at, self.commitments.aboard(), cx);
+        self.plan.set_holdups(&self.briefed.get().holdups);
         let docks = cx.config.docks_of(&self.robot);
         self.plan
             .set_chargers(&docks, self.charging.expected(&self.robot, cx));

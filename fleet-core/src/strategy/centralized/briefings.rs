@@ -1,4 +1,4 @@
-//! Draws up each robot's [`Briefing`], while the floor keeps robots from tasks or tasks inherit urgency.
+//! Draws up each robot's [`Briefing`], while the floor holds robots up or keeps them from tasks, or tasks inherit urgency.
 
 use alloc::vec::Vec;
 
@@ -28,6 +28,12 @@ pub(super) struct Briefings {
 }
 
 impl Briefings {
+    /// A task has become open. Robots hear what holds them up on its way before they bid for it.
+    pub(super) fn send_before_bids(&mut self, cx: &Context<'_>) {
+        self.rests_until = cx.now.time;
+        self.send_soon(cx);
+    }
+
     /// There is news. Robots hear it before they claim a task that has come with it.
     pub(super) fn send_soon(&mut self, cx: &Context<'_>) {
         let soon = self.rests_until.max(cx.now.time + cx.config.gather / 2);
@@ -71,6 +77,7 @@ impl Briefings {
             let mut briefing = facts.floor.briefing(robot, holds, most);
             let own = member.holds.iter().filter_map(inherited);
             briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
+            briefing.holdups = facts.holdups(robot);
             let left = match briefing == Briefing::default() {
                 true => before.get(&robot).map(|left| left - 1),
                 false => Some(REPEATS),
@@ -79,7 +86,8 @@ impl Briefings {
                 .extend(left.filter(|left| *left > 0).map(|left| (robot, left)));
             self.unsent.extend(left.map(|_| (robot, briefing)));
         }
-        let goes_on = !(self.told.is_empty() && facts.floor.is_plain() && ready.is_empty());
+        let goes_on =
+            !(self.told.is_empty() && facts.floor.is_plain() && facts.trouble.is_none() && ready.is_empty());
         self.due = goes_on.then(|| now + cx.config.heartbeat);
         self.rests_until = now + cx.config.retry / 2;
     }

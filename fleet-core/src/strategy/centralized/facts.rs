@@ -9,6 +9,7 @@ use super::inheritance::Inheritance;
 use super::reach::{self, Reach};
 use super::services::Services;
 use super::tasks::{Row, Tasks};
+use super::trouble::Trouble;
 use crate::bid::Decline;
 use crate::config::Config;
 use crate::context::Context;
@@ -36,6 +37,7 @@ pub(super) struct Facts {
     pub(super) services: Services,
     pub(super) commitments: Commitments,
     pub(super) floor: Floor,
+    pub(super) trouble: Trouble,
     pub(super) inheritance: Inheritance,
     pub(super) strategy: Strategy,
     /// Whether this coordinator led when it last looked, and whether a majority of the witnesses was there.
@@ -57,6 +59,7 @@ impl Facts {
             services: Services::default(),
             commitments: Commitments::default(),
             floor: Floor::default(),
+            trouble: Trouble::default(),
             inheritance: Inheritance::default(),
             strategy,
             leading: false,

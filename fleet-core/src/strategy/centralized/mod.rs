@@ -61,6 +61,7 @@ mod surveys;
 mod tasks;
 mod team;
 mod timers;
+mod trouble;
 mod waiting;
 
 use alloc::collections::VecDeque;
@@ -361,6 +362,7 @@ impl Coordinator {
             } else if is_due(self.facts.inheritance.next_timeout()) {
                 self.pass_on_urgency(cx);
             } else if is_due(self.briefings.next_timeout()) {
+                self.facts.measure_trouble(cx.config);
                 self.briefings.draw_up(&self.horizon, &self.facts, cx);
             } else if is_due(self.market.next_timeout()) {
                 self.market.ring(&self.facts, cx);

@@ -4,6 +4,7 @@ use super::Coordinator;
 use super::delivery::Dispatch;
 use super::tasks::Row;
 use super::timers::Timer;
+use super::trouble::Around;
 use crate::context::Context;
 use crate::ids::TaskId;
 use crate::message::Message;
@@ -15,6 +16,9 @@ impl Coordinator {
     /// A task may have become open.
     pub(super) fn offer(&mut self, task: TaskId, cx: &Context<'_>) {
         self.shortlists.note_change();
+        if !self.facts.trouble.is_none() {
+            self.briefings.send_before_bids(cx);
+        }
         if self.facts.sells() {
             self.market.offer(task, &self.facts);
         } else if self.facts.tasks.get(task).is_some_and(|row| !row.is_owned()) {
@@ -87,15 +91,32 @@ impl Coordinator {
 
     /// Revises and delivers the plan, as far as that is due.
     pub(super) fn plan_and_deliver(&mut self, cx: &mut Context<'_>) {
+        let is_revised = self.revise_plan(cx);
         let facts = &self.facts;
-        if self.horizon.step(facts, &self.market, cx)
-            && let Some(plan) = self.horizon.plan()
-        {
+        if let Some(plan) = self.horizon.plan().filter(|_| is_revised) {
             self.delivery.begin(plan, facts, &self.market, cx);
             self.shortlists.note_change();
         }
         let dispatch = self.delivery.step(&self.horizon, facts, &self.market, cx);
         self.sell(dispatch, cx);
+    }
+
+    /// Revises the plan if that is due, with the ways around what bars the floor. Returns whether there is a new one.
+    fn revise_plan(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_due = self.horizon.next_timeout().is_some_and(|due| due <= cx.now.time);
+        if !(is_due && self.facts.trouble.has_bars()) {
+            return self.horizon.step(&self.facts, &self.market, cx);
+        }
+        self.facts.measure_trouble(cx.config);
+        let mut cx = Context {
+            travel: &mut Around {
+                travel: &mut *cx.travel,
+                trouble: &self.facts.trouble,
+            },
+            out: &mut *cx.out,
+            ..*cx
+        };
+        self.horizon.step(&self.facts, &self.market, &mut cx)
     }
 
     pub(super) fn ask_allocator(&mut self, cx: &mut Context<'_>) {

@@ -174,6 +174,9 @@ impl Bidding {
 
     /// Takes the robot's briefing. If that is news, returns the one before.
     pub(super) fn brief(&mut self, briefing: &Briefing) -> Option<Briefing> {
+        if briefing.holdups != self.briefing.holdups {
+            self.planned = None;
+        }
         (*briefing != self.briefing).then(|| core::mem::replace(&mut self.briefing, briefing.clone()))
     }
 

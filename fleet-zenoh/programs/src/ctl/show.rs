@@ -305,11 +305,13 @@ pub(super) fn explain(answer: &Explanation) {
         };
         outln!("{} got it for {}; {rival}\n", award.robot, points(award.cost));
         let row = |bid: &Bid| {
-            let terms: Vec<String> = bid
+            let mut terms: Vec<String> = bid
                 .terms
                 .iter()
                 .map(|(name, value)| format!("{name} {}", plain(value)))
                 .collect();
+            terms.extend(bid.detour.map(|metres| format!("with a detour of {metres} m")));
+            terms.extend(bid.queue.map(|seconds| format!("with a queue of {seconds} s")));
             vec![bid.robot.clone(), points(bid.cost), terms.join(", ")]
         };
         let mut bids: Vec<&Bid> = award.bids.iter().collect();

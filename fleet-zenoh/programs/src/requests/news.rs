@@ -30,6 +30,7 @@ pub(super) fn is_news(event: &Event) -> bool {
             | Event::RobotJoined(_)
             | Event::RobotLost(_)
             | Event::Awarded(_)
+            | Event::Holdups { .. }
             | Event::Unsold { .. }
             | Event::Task { .. }
     )

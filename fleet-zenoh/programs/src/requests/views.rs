@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Condition, Decline, Event, RobotId, TaskId, Waiting};
+use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, Waiting};
 use fleet_site::protocol::{
     Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
     TaskPage, TaskState,
@@ -27,6 +27,7 @@ pub(super) struct Auctions(BTreeMap<TaskId, Auction>);
 #[derive(Default)]
 struct Auction {
     award: Option<Awarded>,
+    holdups: Vec<(RobotId, Holdup)>,
     declined: Vec<(RobotId, Decline)>,
 }
 
@@ -36,9 +37,10 @@ impl Auctions {
             Event::Awarded(award) => {
                 *self.entry(award.task) = Auction {
                     award: Some((**award).clone()),
-                    declined: Vec::new(),
+                    ..Auction::default()
                 };
             }
+            Event::Holdups { task, robots } => self.entry(*task).holdups.clone_from(robots),
             Event::Unsold { task, declined, .. } => self.entry(*task).declined.clone_from(declined),
             _ => {}
         }
@@ -132,8 +134,13 @@ pub(super) fn explain(
     };
     let mut answer = Explanation::default();
     (answer.state, answer.leads) = (described(context, &found, &stranded(context)?, health), leads);
-    if let Some(Auction { award, declined }) = auctions.0.get(&task) {
-        answer.award = award.as_ref().map(Award::of);
+    if let Some(Auction {
+        award,
+        holdups,
+        declined,
+    }) = auctions.0.get(&task)
+    {
+        answer.award = award.as_ref().map(|award| Award::of(award).with_holdups(holdups));
         answer.unsold = (!declined.is_empty()).then(|| declined.iter().map(Declined::of).collect());
     }
     Ok(answer)

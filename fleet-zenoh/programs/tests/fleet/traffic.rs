@@ -130,6 +130,20 @@ fn a_dead_robot_keeps_its_corridor_until_a_person_removes_it() {
 }
 
 #[test]
+fn a_bid_includes_the_way_around_a_closure_and_explain_shows_it() {
+    let settings = format!("robot.speed = 4.0\nevents.record = true\n{TRAFFIC}robots = 1\n");
+    let mut hall = Hall::open("traffic-detour", rooms, &settings);
+    start_robots(&mut hall, 1);
+    until("grants have started", || hall.floor().started.then_some(()));
+    // The way from `p1` to `p3` then leads through the northern corridor.
+    hall.prints("traffic close spill 5,-1 7,2");
+    hall.submit([errand("around", "r1", "p3", 0.0)]);
+    hall.until_done(1);
+    hall.until_prints("explain around", "with a detour of 8 m");
+    hall.until_prints("explain around --json", "\"detour\"");
+}
+
+#[test]
 fn nobody_drives_before_the_start_nor_into_a_closure() {
     let mut hall = Hall::open("traffic-closed", rooms, &format!("robot.speed = 4.0\n{TRAFFIC}"));
     start_robots(&mut hall, 1);

@@ -185,6 +185,15 @@ impl Queues {
         }
     }
 
+    /// The robots that wait in the queue at their goal, each with that goal.
+    pub(super) fn waiting(&self) -> impl Iterator<Item = (RobotId, u32)> + '_ {
+        self.robots.iter().zip(&self.trips).filter_map(|(robot, trip)| {
+            let waits =
+                trip.ticket.is_some() && !trip.is_admitted && !trip.is_hindered && trip.lift.is_none();
+            Some((*robot, trip.goal.filter(|_| waits)?))
+        })
+    }
+
     /// Whether the planner has another aim for robot `k` than its own.
     pub(super) fn is_diverted(&self, k: usize) -> bool {
         self.trips[k].is_diverted

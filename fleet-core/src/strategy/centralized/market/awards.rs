@@ -12,6 +12,7 @@ use crate::allocate::Award as Winner;
 use crate::bid::Decline;
 use crate::context::Context;
 use crate::epoch::Epoch;
+use crate::holdup::Holdup;
 use crate::ids::{RobotId, TaskId};
 use crate::message::{Answer, Award, Lot, Message};
 use crate::objective::Cost;
@@ -69,7 +70,9 @@ impl Market {
         sale.stage = Stage::Awarded(offer);
         let epoch = sale.floor;
         if let Some(sale) = self.lots.get_mut(lot) {
-            sale.explanation = Some(Box::new(explain(sale, epoch, offer, facts, cx.now.time)));
+            let explanation = explain(sale, epoch, offer, facts, cx.now.time);
+            sale.holdups = holdups(&explanation, facts);
+            sale.explanation = Some(Box::new(explanation));
         }
         self.lots.offered(robot);
         self.send_award(task, facts, cx);
@@ -170,9 +173,14 @@ impl Market {
         cx: &mut Context<'_>,
     ) {
         if let Some(offer) = self.take_offer(from, task, epoch) {
-            let sale = self.lots.get_mut(offer.lot);
-            if let Some(awarded) = sale.and_then(|sale| sale.explanation.take()) {
+            if let Some(sale) = self.lots.get_mut(offer.lot)
+                && let Some(awarded) = sale.explanation.take()
+            {
                 cx.out.event(Event::Awarded(awarded));
+                let robots = core::mem::take(&mut sale.holdups);
+                if !robots.is_empty() {
+                    cx.out.event(Event::Holdups { task, robots });
+                }
             }
             self.withdraw(offer.lot);
             let (robot, at) = (from, cx.now.time);
@@ -349,4 +357,17 @@ fn explain(sale: &Bidding, epoch: Epoch, offer: Offer, facts: &Facts, now: Time)
         declined: declined(sale, facts, now),
         silent: sale.waiting.iter().copied().collect(),
     }
+}
+
+/// The bidders that the floor holds up.
+fn holdups(award: &Awarded, facts: &Facts) -> Vec<(RobotId, Holdup)> {
+    let Some(record) = facts.record(award.task).filter(|_| facts.trouble.holds_up()) else {
+        return Vec::new();
+    };
+    let stops = || record.task.stops().iter().map(|stop| stop.place);
+    let all = award
+        .bids
+        .iter()
+        .map(|(robot, _)| (*robot, facts.holdups(*robot).of(stops())));
+    all.filter(|(_, holdup)| *holdup != Holdup::default()).collect()
 }

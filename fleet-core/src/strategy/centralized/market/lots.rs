@@ -4,6 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use crate::allocate::{Auction, Award, Rule};
+use crate::holdup::Holdup;
 use crate::ids::{RobotId, TaskId};
 use crate::message::Answer;
 use crate::objective::Cost;
@@ -39,6 +40,8 @@ pub(super) struct Bidding {
     pub(super) answers: SortedMap<RobotId, (usize, Answer)>,
     /// Why the robot that is offered the lot won it. Other robots go on bidding until that robot has accepted.
     pub(super) explanation: Option<Box<Awarded>>,
+    /// What the floor had added to the bids by then.
+    pub(super) holdups: Vec<(RobotId, Holdup)>,
     /// Its place in the auction, once the waiting is over and until it is awarded.
     slot: Option<usize>,
     closed: bool,
@@ -136,6 +139,7 @@ impl Lots {
             invited,
             answers: SortedMap::new(),
             explanation: None,
+            holdups: Vec::new(),
             slot: None,
             closed: false,
             extended: false,
