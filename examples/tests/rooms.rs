@@ -36,7 +36,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "domain/action domain/details",
             "domain/task domain/robot domain/objective domain/standing domain/epoch domain/precedence",
             "domain/record domain/stop_result domain/regime domain/quorum planted",
-            "domain/bid domain/bundle domain/condition domain/waiting",
+            "domain/bid domain/bundle domain/condition domain/holdup domain/waiting",
             "message wire transport journal",
             "schedule urgency travel health bandwidth",
             "resource",

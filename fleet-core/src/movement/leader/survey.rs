@@ -122,11 +122,17 @@ impl Surveyor {
     /// A newcomer must expect to wait as long as the robot that has waited longest (Ibrahim and Whitt 2009, "Real-time delay
     /// estimation based on delay history").
     fn measure_queues(&mut self, scene: &Scene<'_>, horizon: &Horizon) -> SortedMap<u32, u16> {
-        // The queues keep their last state while no robot has a goal.
-        let has_goal =
-            |(robot, _): &(RobotId, u32)| scene.robots.get(robot).is_some_and(|it| it.goal.is_some());
+        // A robot keeps its place in a queue while it is silent or must stand, but no other waits for it.
+        let wants_to_go = |(robot, _): &(RobotId, u32)| {
+            scene.hears(*robot)
+                && scene.robots.get(robot).is_some_and(|it| it.goal.is_some())
+                && self
+                    .fixed
+                    .binary_search_by_key(robot, |(fixed, _)| *fixed)
+                    .is_err()
+        };
         let since = |waiter| (waiter, self.queued.get(&waiter).copied().unwrap_or(scene.now));
-        self.queued = horizon.queues.waiting().filter(has_goal).map(since).collect();
+        self.queued = horizon.queues.waiting().filter(wants_to_go).map(since).collect();
         let mut queues = SortedMap::<u32, u16>::new();
         for ((_, vertex), since) in &self.queued {
             let seconds = scene.now.since(*since).as_secs() / QUEUE_STEP * QUEUE_STEP;

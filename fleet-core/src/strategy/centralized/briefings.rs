@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::facts::Facts;
 use super::horizon::Horizon;
 use crate::context::Context;
+use crate::holdup::Holdups;
 use crate::ids::{RobotId, TaskId};
 use crate::message::briefing::{Briefing, Inherited};
 use crate::sorted::SortedMap;
@@ -21,6 +22,9 @@ const BYTES: usize = 128;
 pub(super) struct Briefings {
     due: Option<Time>,
     rests_until: Time,
+    /// When robots with new holdups are told before that, and the last holdups of each.
+    early: Option<Time>,
+    holdups: SortedMap<RobotId, Holdups>,
     /// The robots that may know of something, and how often each is still to be told if that is over.
     told: SortedMap<RobotId, u8>,
     /// What the node has yet to send.
@@ -30,8 +34,7 @@ pub(super) struct Briefings {
 impl Briefings {
     /// A task has become open. Robots hear what holds them up on its way before they bid for it.
     pub(super) fn send_before_bids(&mut self, cx: &Context<'_>) {
-        self.rests_until = cx.now.time;
-        self.send_soon(cx);
+        self.early.get_or_insert(cx.now.time + cx.config.gather / 2);
     }
 
     /// There is news. Robots hear it before they claim a task that has come with it.
@@ -40,8 +43,8 @@ impl Briefings {
         self.due = Some(self.due.map_or(soon, |due| due.min(soon)));
     }
 
-    pub(super) const fn next_timeout(&self) -> Option<Time> {
-        self.due
+    pub(super) fn next_timeout(&self) -> Option<Time> {
+        self.due.into_iter().chain(self.early).min()
     }
 
     pub(super) fn take(&mut self) -> Vec<(RobotId, Briefing)> {
@@ -50,6 +53,8 @@ impl Briefings {
 
     pub(super) fn draw_up(&mut self, horizon: &Horizon, facts: &Facts, cx: &Context<'_>) {
         let (now, before) = (cx.now.time, core::mem::take(&mut self.told));
+        let is_early = self.early.take().is_some() && self.due.is_some_and(|due| now < due);
+        let known = core::mem::take(&mut self.holdups);
         let most = Briefing::MOST.min(cx.config.limits.frame / BYTES);
         let inherited = |task: &TaskId| {
             let source = facts.record(facts.inheritance.source_of(*task)?)?;
@@ -70,6 +75,14 @@ impl Briefings {
             if !(facts.leading && member.is_alive()) {
                 continue;
             }
+            let holdups = facts.holdups(robot);
+            let is_news = !holdups.is_empty() && known.get(&robot) != Some(&holdups);
+            self.holdups
+                .extend((!holdups.is_empty()).then(|| (robot, holdups.clone())));
+            if is_early && !is_news {
+                self.told.extend(before.get(&robot).map(|left| (robot, *left)));
+                continue;
+            }
             let holds = member
                 .holds
                 .iter()
@@ -77,7 +90,7 @@ impl Briefings {
             let mut briefing = facts.floor.briefing(robot, holds, most);
             let own = member.holds.iter().filter_map(inherited);
             briefing.inherited = own.chain(open.iter().copied()).take(most).collect();
-            briefing.holdups = facts.holdups(robot);
+            briefing.holdups = holdups;
             let left = match briefing == Briefing::default() {
                 true => before.get(&robot).map(|left| left - 1),
                 false => Some(REPEATS),
@@ -85,6 +98,9 @@ impl Briefings {
             self.told
                 .extend(left.filter(|left| *left > 0).map(|left| (robot, left)));
             self.unsent.extend(left.map(|_| (robot, briefing)));
+        }
+        if is_early {
+            return;
         }
         let goes_on =
             !(self.told.is_empty() && facts.floor.is_plain() && facts.trouble.is_none() && ready.is_empty());

@@ -43,6 +43,7 @@ mod endings;
 mod facts;
 mod floor;
 mod follow;
+mod holdups;
 mod horizon;
 mod inheritance;
 mod intake;

@@ -109,10 +109,7 @@ impl Coordinator {
         }
         self.facts.measure_trouble(cx.config);
         let mut cx = Context {
-            travel: &mut Around {
-                travel: &mut *cx.travel,
-                trouble: &self.facts.trouble,
-            },
+            travel: &mut Around::new(&mut *cx.travel, &self.facts.trouble),
             out: &mut *cx.out,
             ..*cx
         };

@@ -10,8 +10,6 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::travel::{PlaceError, Travel};
 
-/// One call looks at so many tasks.
-pub(super) const TASKS: usize = 256;
 /// One call finds the detours from so many vertices, and to one stop at least. So the leader does not fall silent.
 const VERTICES: usize = 50_000;
 
@@ -66,10 +64,11 @@ impl Trouble {
         let mut shared = Holdups::default();
         for stops in open.iter().map(|task| task.stops()) {
             for leg in stops.windows(2).map(|pair| (pair[0].place, pair[1].place)) {
-                if shared.legs.len() < most {
-                    shared
-                        .legs
-                        .extend(self.detour(leg.0, leg.1).map(|metres| (leg, metres)));
+                if shared.legs.len() < most && self.has_detours(leg.1) && !shared.legs.contains_key(&leg) {
+                    shared.legs.extend(
+                        self.detour(self.vertex_near(leg.0), leg.1)
+                            .map(|metres| (leg, metres)),
+                    );
                 }
             }
             for stop in stops.iter().filter(|_| !self.queues.is_empty()) {
@@ -110,10 +109,13 @@ impl Trouble {
     }
 
     /// The metres that the way to `stop` is longer than on an empty floor, if it is known to be.
-    fn detour(&self, from: Place, stop: Place) -> Option<u16> {
+    fn detour(&self, from: Option<u32>, stop: Place) -> Option<u16> {
         let detours = self.detours.get(&stop).filter(|detours| !detours.is_empty())?;
-        let vertex = self.division.as_ref()?.vertex_near(from)?;
-        Some(detours[vertex as usize]).filter(|metres| *metres > 0)
+        Some(detours[from? as usize]).filter(|metres| *metres > 0)
+    }
+
+    fn vertex_near(&self, place: Place) -> Option<u32> {
+        self.division.as_ref()?.vertex_near(place)
     }
 
     /// Whether any open task is held up for any robot.
@@ -123,6 +125,7 @@ impl Trouble {
 
     /// What holds up a robot that sets out `from` there.
     pub(super) fn holdups(&self, from: Place) -> Holdups {
+        let from = self.vertex_near(from);
         let approach = |stop: &Place| Some((*stop, self.detour(from, *stop)?));
         Holdups {
             approaches: self.firsts.iter().filter_map(approach).collect(),
@@ -137,13 +140,33 @@ fn vertex_for(division: &Division, stop: Place) -> Option<u32> {
 
 /// Distances with the detours. Queues are left out: the plan would take a task from the robot whose turn is next.
 pub(super) struct Around<'a> {
-    pub(super) travel: &'a mut dyn Travel,
-    pub(super) trouble: &'a Trouble,
+    travel: &'a mut dyn Travel,
+    trouble: &'a Trouble,
+    /// The search asks for the same few places again and again.
+    vertices: SortedMap<Place, Option<u32>>,
+}
+
+impl<'a> Around<'a> {
+    pub(super) fn new(travel: &'a mut dyn Travel, trouble: &'a Trouble) -> Self {
+        Around {
+            travel,
+            trouble,
+            vertices: SortedMap::new(),
+        }
+    }
 }
 
 impl Travel for Around<'_> {
     fn distance(&mut self, from: Place, to: Place) -> Option<f64> {
-        Some(self.travel.distance(from, to)? + self.trouble.detour(from, to).map_or(0.0, f64::from))
+        let metres = self.travel.distance(from, to)?;
+        if !self.trouble.has_detours(to) {
+            return Some(metres);
+        }
+        let vertex = self
+            .vertices
+            .entry(from)
+            .or_insert_with(|| self.trouble.vertex_near(from));
+        Some(metres + self.trouble.detour(*vertex, to).map_or(0.0, f64::from))
     }
 
     fn check(&self, place: Place) -> Result<(), PlaceError> {
