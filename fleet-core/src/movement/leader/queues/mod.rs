@@ -239,6 +239,8 @@ impl Step<'_> {
     fn let_in(&mut self, k: usize) {
         let trip = &mut self.trips[k];
         (trip.is_admitted, trip.siding, trip.has_stopped) = (trip.ticket.is_some(), None, false);
+        // These steps count too, or a robot that pushes another back in each time would never run out of patience.
+        trip.held += u32::from(trip.is_admitted);
     }
 
     /// Decides for the `members` of a gate, who want it or are in it.
@@ -320,8 +322,6 @@ impl Step<'_> {
             if may_enter && !is_overtaken {
                 // Until it is inside, the next one could overtake it.
                 admitted = if depth(k) > 0 { wish } else { 0 };
-                // These steps count too, or a robot that pushes another back in each time would never run out of patience.
-                trip.held += 1;
                 self.let_in(k);
                 continue;
             }
