@@ -1,4 +1,4 @@
-use fleet_core::{Abilities, Ability, Load, Task};
+use fleet_core::{Abilities, Ability, Load, Place, Task};
 
 use super::{NamedRobot, Regions, Wrong};
 
@@ -35,31 +35,45 @@ pub(crate) fn check_tasks<'t>(
     tasks: impl Iterator<Item = &'t Task>,
 ) -> Result<(), (usize, Wrong)> {
     let all = classes(regions, robots);
+    let start = |named: &NamedRobot| named.robot.pose().place;
     for (k, task) in tasks.enumerate() {
         let pin = task.needs().iter().find_map(Ability::robot);
         let checked = match pin.and_then(|id| robots.iter().find(|named| named.robot.id() == id)) {
-            Some(named) => {
-                check_task(regions, &classes(regions, std::slice::from_ref(named)), task).map_err(|wrong| {
-                    Wrong::new(
-                        "robot",
-                        format_args!("{} cannot do this task: see its `{}`", named.name, wrong.field),
-                    )
-                })
-            }
-            None => check_task(regions, &all, task),
+            Some(named) => check_task(
+                regions,
+                (&classes(regions, std::slice::from_ref(named)), start(named)),
+                task,
+            )
+            .map_err(|wrong| {
+                Wrong::new(
+                    "robot",
+                    format_args!("{} cannot do this task: see its `{}`", named.name, wrong.field),
+                )
+            }),
+            None => check_task(
+                regions,
+                (&all, robots.first().map_or(task.stops()[0].place, start)),
+                task,
+            ),
         };
         checked.map_err(|wrong| (k, wrong))?;
     }
     Ok(())
 }
 
-fn check_task(regions: &Regions<'_>, classes: &[Class<'_>], task: &Task) -> Result<(), Wrong> {
+/// `start` is where one of the robots starts.
+fn check_task(
+    regions: &Regions<'_>,
+    (classes, start): (&[Class<'_>], Place),
+    task: &Task,
+) -> Result<(), Wrong> {
     let region = common_region(regions, task)?;
     let near = || classes.iter().filter(|class| class.region == Some(region));
     if near().next().is_none() {
+        let gap = regions.gap(start, task.stops()[0].place);
         return Err(Wrong::new(
             "stops",
-            "cannot be reached by any robot: obstacles are between",
+            format_args!("cannot be reached by any robot: {gap}"),
         ));
     }
     check_needs(classes, task)?;
@@ -89,7 +103,10 @@ fn common_region(regions: &Regions<'_>, task: &Task) -> Result<usize, Wrong> {
         if *common.get_or_insert(region) != region {
             return Err(Wrong::new(
                 key(),
-                "cannot be reached from stops[0]: obstacles are between",
+                format_args!(
+                    "cannot be reached from stops[0]: {}",
+                    regions.gap(task.stops()[0].place, stop.place)
+                ),
             ));
         }
     }

@@ -37,6 +37,14 @@ impl<'f> Regions<'f> {
         }
     }
 
+    /// Why a robot cannot drive to and fro between two places that are in different regions.
+    pub(crate) fn gap(&self, from: Place, to: Place) -> String {
+        match (self.site, from.point().zip(to.point())) {
+            (Some(site), Some(ends)) => site.gap(ends.into()),
+            _ => "obstacles are between".to_owned(),
+        }
+    }
+
     /// The region with the most cells.
     pub(crate) fn largest(&self) -> usize {
         self.parts.as_ref().and_then(Components::largest).unwrap_or(0)

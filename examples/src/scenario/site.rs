@@ -3,7 +3,7 @@
 use fleet_core::resource::Resource;
 use fleet_core::travel::PlaceError;
 use fleet_core::{Place, Point, Travel};
-use fleet_maps::{LevelFacts, SiteMap, Survey};
+use fleet_maps::{LevelFacts, Location, SiteMap, Survey};
 use fleet_site::resources::chargers_of_map;
 
 use super::Floor;
@@ -80,6 +80,41 @@ impl Site {
     pub(crate) fn own_chargers(&self, chargers: &[Point], resources: &[Resource]) -> Vec<Point> {
         let marked = chargers_of_map(&self.map, chargers, resources).into_iter();
         marked.map(|point| on_floor(self.corner, point)).collect()
+    }
+
+    /// The level and the position on the map of a point of the scenario.
+    pub(crate) fn locate(&self, point: Point) -> Location<'_> {
+        self.map.locate(Point::new(
+            point.x() + self.corner.x(),
+            point.y() + self.corner.y(),
+        ))
+    }
+
+    /// Words for a point of the scenario, as the map has it: `dock (3.0, 1.5) on level L2`.
+    pub(crate) fn describe(&self, point: Point) -> String {
+        let Location { level, point: at, .. } = self.locate(point);
+        // The shift to the scenario and back can change the last bits.
+        let is_here = |(_, place): &(&str, Point)| on_floor(self.corner, *place) == point;
+        let name = self
+            .map
+            .places()
+            .find(is_here)
+            .map(|(name, _)| format!("{name} "))
+            .unwrap_or_default();
+        let level = level
+            .map(|level| format!(" on level {level}"))
+            .unwrap_or_default();
+        format!("{name}({:.1}, {:.1}){level}", at.x(), at.y())
+    }
+
+    /// Why two points are in different [parts](Self::part).
+    pub(crate) fn gap(&self, [from, to]: [Point; 2]) -> String {
+        let leads_there = self.travel(None).distance(from.into(), to.into()).is_some();
+        let [from, to] = [from, to].map(|point| self.describe(point));
+        match leads_there {
+            true => format!("no way leads back from {to} to {from}"),
+            false => format!("no way leads from {from} to {to}"),
+        }
     }
 
     pub(crate) fn part(&self, place: Place) -> Result<usize, PlaceError> {

@@ -196,7 +196,12 @@ impl Run {
     }
 
     fn traffic(&self, input: &Input) -> TrafficSummary {
-        TrafficSummary::new(&input.scenario, &self.sim, input.control.is_on())
+        TrafficSummary::new(
+            &input.scenario,
+            input.site.as_ref(),
+            &self.sim,
+            input.control.is_on(),
+        )
     }
 
     pub(super) fn json(&self, input: &Input, summary: &Summary) -> serde_json::Result<String> {

@@ -303,3 +303,42 @@ fn a_scenario_has_bodies_that_brake_and_pallets_that_stop_them() {
     let ended = simulate(&folder, "hall.toml --no-report");
     assert!(format!("{ended:?}").contains("pallet[0].radius"), "{ended:?}");
 }
+
+#[test]
+fn work_that_the_lanes_make_impossible_names_the_place_as_the_map_has_it() {
+    let folder = folder("traffic-impossible");
+    let roads = json!({
+        "vertices": [{ "x": 100, "y": 50 }, { "x": 104, "y": 50 }, { "x": 104, "y": 56 }],
+        "edges": [{ "from": 0, "to": 1 }, { "from": 1, "to": 2, "one_way": true }],
+    });
+    fs::write(folder.join("roads.json"), roads.to_string()).unwrap();
+    let said = |keys: &str| {
+        fs::write(
+            folder.join("hall.toml"),
+            format!("map = 'roads.json'\nduration = 120\n{keys}"),
+        )
+        .unwrap();
+        let ended = simulate(&folder, "hall.toml --traffic --no-report");
+        ended.out + &ended.err
+    };
+    for (stops, words) in [
+        ("'2', '0'", "no way leads from 2 (104.0, 56.0) to 0 (100.0, 50.0)"),
+        (
+            "'0', '2'",
+            "no way leads back from 2 (104.0, 56.0) to 0 (100.0, 50.0)",
+        ),
+    ] {
+        let said = said(&format!(
+            "robots = [{{ at = ['0'] }}]\ntask = [{{ stops = [{stops}] }}]"
+        ));
+        assert!(said.contains(words), "{said}");
+    }
+    let said = said(
+        "robots = [{ name = 'west', at = ['0'] }, { name = 'east', at = ['1'] }]
+        task = [{ stops = ['1'], robot = 'west' }, { stops = ['0'], robot = 'east' }]",
+    );
+    assert!(
+        said.contains("no room to get past east at (10") && said.contains(", 50.0): move"),
+        "{said}"
+    );
+}

@@ -104,7 +104,7 @@ impl Control {
             None => (roadmap::of_grid(grid, radius + tolerance), Vec::new()),
         };
         let roadmap = roadmap.map_err(refusal)?;
-        starts::spread(scenario, &roadmap).map_err(refusal)?;
+        starts::spread(scenario, site, &roadmap).map_err(refusal)?;
         scenario
             .notes
             .extend(roadmap::doubt(&roadmap, scenario.robots.len()));

@@ -7,7 +7,7 @@ use fleet_core::movement::{Floor, Roadmap};
 use fleet_core::{Place, Pose};
 
 use super::roadmap::nearest;
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, Site};
 
 /// A note names so many pairs of robots, and counts the others.
 const NAMED: usize = 3;
@@ -16,7 +16,7 @@ const NAMED: usize = 3;
 ///
 /// # Errors
 /// If the roadmap is full. The text continues the words "traffic control".
-pub(super) fn spread(scenario: &mut Scenario, roadmap: &Roadmap) -> Result<(), String> {
+pub(super) fn spread(scenario: &mut Scenario, site: Option<&Site>, roadmap: &Roadmap) -> Result<(), String> {
     let robots = &mut scenario.robots;
     let (count, points) = (
         robots.len(),
@@ -39,8 +39,10 @@ pub(super) fn spread(scenario: &mut Scenario, roadmap: &Roadmap) -> Result<(), S
     for &(robot, other) in &pushed {
         let is_free = |vertex| !taken.contains_key(&vertex) && roadmap.is_connected(vertex);
         let vertex = nearest(roadmap, points[robot], is_free).ok_or_else(|| {
+            let place = site.map(|site| format!(" around {}", site.describe(points[robot])));
+            let place = place.unwrap_or_default();
             format!(
-                "needs a vertex for each of {count} robots, but {} starts where {} does, and none is free: \
+                "needs a vertex for each of {count} robots, but {} starts where {} does, and none is free{place}: \
                  take fewer robots",
                 robots[robot].name, robots[other].name
             )

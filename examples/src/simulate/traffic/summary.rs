@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::sim::Sim;
-use fleet_core::{Node, Point, TaskId};
+use fleet_core::{Blockage, BlockedDrive, Condition, Node, Place, Point, TaskId, Waiting};
 use serde::Serialize;
 use uuid::Uuid;
 
 use crate::report::{Fact, Report, SummaryGroup, TaskOutcome};
 use crate::run::clock;
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, Site};
 
 /// The text names so many unfinished tasks. The JSON and the report have all.
 const LISTED: usize = 10;
@@ -47,14 +47,14 @@ struct Unfinished {
 }
 
 impl TrafficSummary {
-    pub(crate) fn new(scenario: &Scenario, sim: &Sim, has_control: bool) -> Self {
+    pub(crate) fn new(scenario: &Scenario, site: Option<&Site>, sim: &Sim, has_control: bool) -> Self {
         let controlled = || {
             let places = sim.floor().map(|floor| floor.lost);
             let sum =
                 |places: &Vec<(Point, Duration)>| places.iter().map(|(_, time)| *time).sum::<Duration>();
             Controlled {
                 time_lost: places.as_ref().map(|places| sum(places).as_secs_f64()),
-                unfinished: unfinished(scenario, sim),
+                unfinished: unfinished(scenario, site, sim),
                 places: places.unwrap_or_default(),
                 all_time: sim.now().as_secs_f64() * scenario.robots.len() as f64,
             }
@@ -120,7 +120,7 @@ impl TrafficSummary {
 }
 
 /// The tasks that have not ended, each with the cause that the leading witness gives.
-fn unfinished(scenario: &Scenario, sim: &Sim) -> Vec<Unfinished> {
+fn unfinished(scenario: &Scenario, site: Option<&Site>, sim: &Sim) -> Vec<Unfinished> {
     let witnesses = sim
         .nodes()
         .filter(|node| node.config().witnesses.contains(&node.id()));
@@ -134,15 +134,24 @@ fn unfinished(scenario: &Scenario, sim: &Sim) -> Vec<Unfinished> {
     let one = |record: &TaskRecord| Unfinished {
         id: record.task.id(),
         task: names.task(record.task.id().uuid()),
-        why: cause(leader, sim, record, &names),
+        why: cause(leader, sim, record, &names, site),
     };
     open.map(one).collect()
 }
 
-fn cause(leader: &Node, sim: &Sim, record: &TaskRecord, names: &Names) -> String {
+fn cause(leader: &Node, sim: &Sim, record: &TaskRecord, names: &Names, site: Option<&Site>) -> String {
     let now = sim.clock_of(leader.id());
-    if let Some(why) = leader.why_waiting(now, record.task.id()) {
-        return why.describe_with(&|id| names.node(id), &|id| names.task(id));
+    if let Some(mut why) = leader.why_waiting(now, record.task.id()) {
+        let level = site.zip(point_in(&mut why)).and_then(|(site, point)| {
+            let location = site.locate(*point);
+            *point = location.point;
+            location.level
+        });
+        let words = why.describe_with(&|id| names.node(id), &|id| names.task(id));
+        return words
+            + &level
+                .map(|level| format!(" (on level {level})"))
+                .unwrap_or_default();
     }
     // Nothing keeps such a task: the run has ended while its robot was at it.
     let Some(robot) = record.state.robot else {
@@ -155,6 +164,22 @@ fn cause(leader: &Node, sim: &Sim, record: &TaskRecord, names: &Names) -> String
             None => format!("its robot {name} is {}", condition.name()),
         },
         None => format!("its robot {name} has not reported"),
+    }
+}
+
+/// The position that the words of a cause name. People know it only in the coordinates of their map.
+const fn point_in(why: &mut Waiting) -> Option<&mut Point> {
+    match why {
+        Waiting::Unreachable {
+            place: Place::Point(at),
+            ..
+        }
+        | Waiting::RobotHindered {
+            condition:
+                Condition::Blocked(Blockage::NoRoom(_, at) | Blockage::Obstacle(BlockedDrive { at, .. })),
+            ..
+        } => Some(at),
+        _ => None,
     }
 }
 
