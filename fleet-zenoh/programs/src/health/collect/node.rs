@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use fleet_core::Node;
 use fleet_core::health::{Level, Status};
-use fleet_core::output::Outside;
+use fleet_core::output::{Difference, Outside};
 use fleet_zenoh::audit::Audit;
 use fleet_zenoh::link::LinkReport;
 
@@ -70,7 +70,13 @@ fn read(node: &Node, state: &State, mut network: Status) -> Vec<Status> {
         };
         network.message = names::readable(&format!("does not hear {}", silent.join(", ")));
     }
-    let membership = match node.kept_out() {
+    // Each robot without a map of its own is kept out until it has fetched one.
+    let only_lacks_map = |why: &&Outside| {
+        let lacks_map = |difference: &Difference| difference.key == "map" && difference.here == "none";
+        node.body().is_some()
+            && matches!(why, Outside::Settings { differences, .. } if differences.iter().all(lacks_map))
+    };
+    let membership = match node.kept_out().filter(|why| !only_lacks_map(why)) {
         Some(why) => Status::new(
             "node",
             Level::Error,
