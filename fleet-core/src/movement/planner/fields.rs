@@ -118,6 +118,11 @@ impl Fields {
         self.strips.clear();
     }
 
+    /// Finds all fields again, as the work of the next steps allows.
+    pub(super) const fn renew(&mut self) {
+        self.revision += 1;
+    }
+
     /// The lanes that no robot may take, in order.
     pub(super) fn barred(&self) -> &[u32] {
         &self.barred

@@ -64,6 +64,8 @@ pub(super) struct Graph {
     /// By lane: the price of the time that it takes, and that price with the tolls.
     pub(super) times: Vec<u32>,
     pub(super) prices: Vec<u32>,
+    /// By vertex: what it costs more to drive there, because robots have lately been stuck on it.
+    pub(super) crowding: Vec<u32>,
     /// By lane: whether it leads to a smaller part of the roadmap, with no way back.
     pub(super) traps: Vec<bool>,
     /// By vertex: where its dead end hangs from the core, or `NONE`.
@@ -120,6 +122,7 @@ impl Graph {
             }),
             times: lanes().map(time).collect(),
             prices: lanes().map(time).collect(),
+            crowding: alloc::vec![0; vertices],
             traps: lanes()
                 .map(|lane| room[lane.to as usize] < room[lane.from as usize])
                 .collect(),
@@ -141,6 +144,12 @@ impl Graph {
                 0
             };
         }
+    }
+
+    /// What a way pays for `lane`, which leads `to` this vertex.
+    #[inline]
+    pub(super) fn price_on_way(&self, lane: u32, to: u32) -> u32 {
+        DEAREST.min(self.prices[lane as usize] + self.crowding[to as usize])
     }
 
     pub(super) fn vertices(&self) -> usize {

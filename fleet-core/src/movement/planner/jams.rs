@@ -148,6 +148,8 @@ impl Jams {
         // Without a core the escort could do no better than the largest search.
         let is_final = region.is_whole || (size == LARGEST && !graph.has_core);
         let is_long_stuck = all[k].is_long_stuck(graph);
+        // A way out stops all robots near it. In a crowd that costs more than it gains, until pushing has failed for long.
+        let is_crowd = others.len() >= HELPERS;
         let outcome = if others.iter().any(|(hindrance, ..)| *hindrance == u32::MAX) {
             or_not_yet(if is_final {
                 Outcome::Unsolvable
@@ -156,7 +158,7 @@ impl Jams {
             })
         } else if !is_long_stuck
             && !all[k].lacks_room()
-            && (others.is_empty() || others[..in_the_way.max(1)].iter().any(gets_on))
+            && (others.is_empty() || is_crowd || others[..in_the_way.max(1)].iter().any(gets_on))
         {
             Outcome::NotYet
         } else {

@@ -1,5 +1,6 @@
 //! Plans the moves of all robots on a roadmap, one step at a time.
 
+mod crowds;
 mod distances;
 mod escort;
 mod fields;
@@ -23,6 +24,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use self::crowds::Crowds;
 use self::escort::Escort;
 use self::fields::{Field, Fields};
 pub(super) use self::graph::{DEAREST, STEP, heading, is_in_the_open};
@@ -78,6 +80,7 @@ pub struct Planner {
     /// For each robot, the steps for which it has stood.
     stood: Vec<u32>,
     jams: Jams,
+    crowds: Crowds,
     limits: SpeedLimits,
     escort: Option<Escort>,
     /// By vertex: whether it is on the escort's way. All `false` between steps.
@@ -112,6 +115,7 @@ impl Planner {
             stood: Vec::new(),
             limits: SpeedLimits::default(),
             jams: Jams::default(),
+            crowds: Crowds::default(),
             escort: None,
             kept: vec![false; graph.vertices()],
             graph,
@@ -267,6 +271,9 @@ impl Planner {
             if *stood > LONG_STAND {
                 obstacles.push(robot.vertex);
             }
+        }
+        if self.graph.is_for_grants && self.crowds.note(&mut self.graph, robots, &self.progress) {
+            self.fields.renew();
         }
         self.fields.avoid(&self.graph, obstacles);
         self.fields.serve(&self.graph, robots);

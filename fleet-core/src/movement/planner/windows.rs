@@ -175,7 +175,7 @@ impl Windows {
                         graph.turn_price * quarters(heading, link.heading),
                     );
                     let time = i64::from(graph.times[lane] + turn);
-                    let toll = i64::from(graph.prices[lane] - graph.times[lane]);
+                    let toll = i64::from(graph.price_on_way(link.lane, link.vertex) - graph.times[lane]);
                     // Of equal windows the one that moves earlier is better: else a robot could put it off for ever.
                     let mut cost = step as i64
                         + if busy {
