@@ -1,6 +1,6 @@
 //! The price of detours and queues.
 //!
-//! They change from second to second, so they change only prices. No task misses a deadline in the plan because of them.
+//! They change from second to second, so they change only prices. A robot declines no deadline because of them.
 
 use alloc::sync::Arc;
 

@@ -7,10 +7,10 @@ use crate::movement::planner::{STEP, heading};
 use crate::movement::roadmap::Roadmap;
 use crate::sorted::SortedMap;
 
-/// The mean is over about so many corners, and counts from the fourth on.
+/// The leader averages over about this many corners. It uses the mean once it has measured `FEWEST`.
 const SAMPLES: u32 = 32;
 const FEWEST: u32 = 4;
-/// A corner costs at most so many steps. A robot that takes longer has met something else.
+/// A corner costs at most this many steps. A robot that takes longer has met something else.
 const DEAREST: f64 = 4.0;
 
 #[derive(Clone, Default, Debug)]

@@ -9,7 +9,7 @@ use crate::sorted::SortedSet;
 /// A robot often gets its next task at once. So it sets out for a parking place only after this time.
 const LINGER: Duration = Duration::from_secs(5);
 
-/// Idle robots keep so many usual lanes from robots that people have put into one zone, so that those can come out.
+/// Idle robots stay this many median lane lengths away from robots that people have put into one zone, so that those can come out.
 const FROM_A_CROWD: f64 = 3.0;
 
 /// What the choice of a place depends on, beside the rules.

@@ -18,7 +18,7 @@ use crate::movement::zones::Zones;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
-/// The wait at a queue counts in steps of so many seconds, since each change makes robots choose anew.
+/// The wait at a queue counts in steps of this many seconds, since each change makes robots choose anew.
 const QUEUE_STEP: u64 = 5;
 
 /// The floor at one moment.

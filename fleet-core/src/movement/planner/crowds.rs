@@ -9,13 +9,13 @@ use super::moves::{Aim, Mover};
 use super::progress::Progress;
 use crate::sorted::SortedMap;
 
-/// A robot counts when it has come no nearer for so many steps.
+/// A robot counts when it has come no nearer for this many steps.
 const STUCK: u32 = 6;
-/// The prices change after so many steps, since the planner must then find all ways anew.
+/// The prices change after this many steps, since the planner must then find all ways anew.
 const PERIOD: u32 = 16;
 /// With each change, the past counts less by this share.
 const FADING: u32 = 4;
-/// A vertex on which a robot is stuck all the time costs so many steps more. From 10 to 20, throughput hardly differs.
+/// A vertex on which a robot is stuck all the time costs this many steps more. From 10 to 20, throughput hardly differs.
 const TOLL: u32 = 14;
 /// What one step adds to a count. With 1, rounding would end the fading early.
 const UNIT: u32 = 16;

@@ -16,7 +16,7 @@ use crate::sorted::{Sort, SortedMap, SortedSet};
 /// The vertices and the states of a small search, and of a large one. The large one has all states of 4 robots on 25 vertices.
 const SMALL: (usize, usize) = (64, 2_000);
 const LARGE: (usize, usize) = (LARGEST, 60_000);
-/// On average, searches visit at most so many states in a step.
+/// On average, searches visit at most this many states in a step.
 const STATES_A_STEP: usize = 4_000;
 
 #[derive(Clone, Default, Debug)]

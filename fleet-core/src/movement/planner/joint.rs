@@ -14,7 +14,7 @@ use crate::sorted::SortedSet;
 
 /// The most robots that move beside the stuck one.
 pub(super) const HELPERS: usize = 7;
-/// An estimated move counts as so many made ones.
+/// An estimated move counts as this many made ones.
 const WEIGHT: u32 = 3;
 
 /// The vertex of the stuck robot, then those of the others, in order.

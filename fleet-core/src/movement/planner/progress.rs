@@ -3,13 +3,13 @@
 use super::graph::{Graph, NONE};
 use super::moves::Aim;
 
-/// A robot is long stuck when it has come no nearer for so many steps. In a crowd earlier help costs errands.
+/// A robot is long stuck when it has come no nearer for this many steps. In a crowd earlier help costs errands.
 const LONG: u32 = 80;
 /// The same for bodies on grants, which jam on single lanes. From 12 to 30, throughput hardly differs.
 const LONG_ON_GRANTS: u32 = 30;
 /// The steps between two searches for one robot. On grants, also those before the first.
 const PAUSE: u32 = 4;
-/// A robot without room is searched for after so many steps, also if nothing seems to have changed.
+/// A robot without room is searched for after this many steps, also if nothing seems to have changed.
 const LONG_PAUSE: u32 = 256;
 
 #[derive(Clone, Copy, Debug)]

@@ -4,9 +4,9 @@ use super::fields::Fields;
 use super::graph::Graph;
 use super::moves::Mover;
 
-/// Help ends after so many steps in which none of its robots moves.
+/// Help ends after this many steps in which none of its robots moves.
 pub(super) const PATIENCE: u32 = 12;
-/// It waits so many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
+/// The planner waits this many steps for a robot that is held up: half a minute at least, which is enough for a door or a lift.
 pub(super) const HOLD_UP: u32 = 300;
 
 pub(super) struct Scene<'a> {

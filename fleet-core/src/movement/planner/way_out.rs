@@ -9,7 +9,7 @@ use super::table::Table;
 use crate::movement::Floor;
 use crate::sorted::{Sort, SortedSet};
 
-/// A way out waits so many times as long if one of its robots is late or held up.
+/// A way out waits this many times as long if one of its robots is late or held up.
 const EXCUSED: u32 = 8;
 
 #[derive(Clone, Debug)]

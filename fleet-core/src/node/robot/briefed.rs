@@ -5,7 +5,7 @@ use crate::ids::NodeId;
 use crate::message::briefing::Briefing;
 use crate::time::Time;
 
-/// A briefing holds for so many leases. That outlasts a change of the leader.
+/// A briefing holds for this many leases. That outlasts a change of the leader.
 const LEASES: u32 = 3;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

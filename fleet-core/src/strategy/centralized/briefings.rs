@@ -11,11 +11,11 @@ use crate::message::briefing::{Briefing, Inherited};
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
-/// A robot is told so often that there is nothing to say any more. If all that is lost, its last briefing expires.
+/// The leader sends this many empty briefings after the last full one. If all are lost, that one expires.
 const REPEATS: u8 = 3;
-/// Robots that choose for themselves hear of so many open tasks that have inherited urgency.
+/// Robots that choose for themselves hear of this many open tasks that have inherited urgency.
 const OPEN_TASKS: usize = 32;
-/// The places of a briefing, and its tasks, take at most half of a frame if each has so many bytes of it.
+/// The places of a briefing, and its tasks, take at most half of a frame if each has this many bytes of it.
 const BYTES: usize = 128;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

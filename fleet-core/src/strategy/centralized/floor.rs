@@ -13,10 +13,10 @@ use crate::task::{Stop, Task};
 use crate::time::Time;
 use crate::waiting::Waiting;
 
-/// A robot that did not get on with a task leaves it to others for so long. Once it has turned away, nothing shows whether
+/// A robot that did not get on with a task leaves it to others for this long. Once it has turned away, nothing shows whether
 /// its way is free, and as the nearest robot it would get the task back at once.
 const LEFT_TO_OTHERS: Duration = Duration::from_secs(120);
-/// After so many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
+/// After this many robots, the next keeps the task. Otherwise one that no robot gets on with would never fail.
 const HAND_ONS: u32 = 3;
 
 /// Empty without traffic control, and at a witness that does not lead.

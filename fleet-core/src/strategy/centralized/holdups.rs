@@ -9,9 +9,9 @@ use crate::ids::RobotId;
 use crate::ledger::Phase;
 use crate::task::Task;
 
-/// One measurement looks at so many open tasks, and as many held ones.
+/// One measurement looks at this many open tasks, and as many held ones.
 const TASKS: usize = 256;
-/// Holdups take less than a quarter of a frame if there is one of each kind for so many bytes of it.
+/// Holdups take less than a quarter of a frame if there is one of each kind for this many bytes of it.
 const HOLDUP_BYTES: usize = 512;
 
 impl Facts {

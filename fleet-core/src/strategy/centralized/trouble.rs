@@ -10,7 +10,7 @@ use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Task;
 use crate::travel::{PlaceError, Travel};
 
-/// One call finds the detours from so many vertices, and to one stop at least. So the leader does not fall silent.
+/// One call finds the detours from this many vertices, and to one stop at least. So the leader does not fall silent.
 const VERTICES: usize = 50_000;
 
 /// Empty without traffic control, and at a witness that does not lead.

@@ -9,7 +9,7 @@ use crate::movement::roadmap::{Floor, Roadmap};
 use crate::movement::zones::Zones;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 
-/// The distances to a gate are known for so many vertices.
+/// The leader finds the distance to a gate for this many of the nearest vertices.
 const APPROACH: usize = 2048;
 
 /// All vertices are those of the planner's roadmap.

@@ -7,7 +7,7 @@ use super::trip::{Trip, Visitor, travels};
 use crate::movement::planner::{Aim, Mover, Planner, STEP};
 use crate::sorted::SortedMap;
 
-/// A robot chooses its lift when that is so many lanes ahead.
+/// A robot chooses its lift when that is this many lanes ahead.
 const AHEAD: usize = 32;
 /// The most lanes of the way after a lift that are looked at.
 const FURTHER: usize = 1024;

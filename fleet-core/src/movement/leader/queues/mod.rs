@@ -23,17 +23,17 @@ use crate::movement::rules::Rules;
 use crate::movement::zones::Zones;
 use crate::sorted::{Sort, SortedMap, SortedSet};
 
-/// The first robot of a queue waits so many lanes from the entrance, and each other one more. With wider gaps, the next ones
+/// The first robot of a queue waits this many lanes from the entrance, and each later one a lane further. With wider gaps, the next ones
 /// are still in the crowd when their turn comes.
 const GAP: u32 = 2;
-/// A robot that waits on a single lane goes to a siding within so many lanes.
+/// A robot that waits on a single lane goes to a siding within this many lanes.
 const TO_A_SIDING: u32 = 6;
-/// The first robot of a queue waits so many steps for others that move, and four more for each lane to its goal in the gate.
+/// The first robot of a queue waits this many steps for others that move, and four more for each lane to its goal in the gate.
 /// Then it is admitted in any case, and the planner must sort them out.
 const PATIENCE: u32 = 60;
-/// A robot that only makes way gives up its siding after so many steps.
+/// A robot that only makes way gives up its siding after this many steps.
 const LONGEST_EXIT: u32 = 240;
-/// So often a robot that is ready goes before one that is still on its way. The gate would stand empty otherwise.
+/// At most this many ready robots overtake one that is still on its way. The gate would stand empty otherwise.
 const OVERTAKEN: u32 = 2;
 
 #[derive(Clone, Debug)]

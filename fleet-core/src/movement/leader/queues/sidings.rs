@@ -4,9 +4,9 @@ use super::gates::Gates;
 use crate::movement::planner::{Aim, Mover};
 use crate::sorted::{SortedMap, SortedSet};
 
-/// A robot that must leave looks at so many vertices.
+/// The leader searches this many vertices for a place where a robot can wait.
 const LOOK: usize = 256;
-/// It drives so many lanes more for a siding than for any other place.
+/// The leader prefers a siding to another free vertex if it is at most this many lanes further.
 const FOR_A_SIDING: u32 = 8;
 
 /// The free places of one step.
