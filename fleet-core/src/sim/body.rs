@@ -54,6 +54,9 @@ pub(super) struct Body {
     is_empty: bool,
     /// Whether its route is of lines that it was told to follow.
     is_led: bool,
+    /// Whether each `drive` is a ride in a lift, as under traffic control, and where the present ride has begun.
+    pub(super) drives_are_rides: bool,
+    boarded: Option<Place>,
     /// Counts its commands.
     pub(super) commands: u64,
     pub(super) stalls: Option<Stalls>,
@@ -111,6 +114,8 @@ impl Body {
             safety: Safety::default(),
             is_empty: false,
             is_led: false,
+            drives_are_rides: false,
+            boarded: None,
             commands: 0,
             stalls: None,
             physics: None,
@@ -409,7 +414,7 @@ impl Body {
             Command::NoWay => return true,
             Command::Drive(to) => match words {
                 Some(words) => next = Command::Blocked(words),
-                None => self.place = to,
+                None => (self.place, self.boarded) = (to, None),
             },
             Command::Brake(Some(to)) => next = Command::SetOut(to),
             Command::Work(task) => {
@@ -446,6 +451,8 @@ impl Body {
     }
 
     fn obey(&mut self, command: Command, lasts: Duration) {
+        // A body whose ride ends early is still in the lift. The floor between the levels of the plane does not exist.
+        self.place = self.boarded.take().unwrap_or(self.place);
         self.route.clear();
         self.physics.iter_mut().for_each(|physics| physics.forget());
         (self.is_led, self.commands) = (false, self.commands + 1);
@@ -459,7 +466,10 @@ impl drive::Body for Body {
         self.safety.is_violated |= self.safety.fails;
         match &mut self.command {
             Command::Brake(next) => *next = Some(to),
-            _ => self.obey(Command::SetOut(to), Duration::MAX),
+            _ => {
+                self.obey(Command::SetOut(to), Duration::MAX);
+                self.boarded = self.drives_are_rides.then_some(self.place);
+            }
         }
     }
 
@@ -497,7 +507,7 @@ impl drive::Body for Body {
         let (now, is_braking) = (self.settled, self.is_braking());
         let rolls = is_braking || self.physics.as_mut().is_some_and(|physics| physics.brake(now));
         match &self.physics {
-            Some(physics) if rolls => {
+            Some(physics) if rolls && self.boarded.is_none() => {
                 (self.route, self.until) = (physics.route(), physics.end().map_or(now, |(at, _)| at));
                 (self.command, self.is_led, self.commands) = (Command::Brake(None), false, self.commands + 1);
             }

@@ -56,6 +56,7 @@ impl Piloted {
 
     pub(super) const fn put_under_control(&mut self) {
         (self.asks_for_way, self.is_under_control) = (true, true);
+        self.executor.body_mut().drives_are_rides = true;
     }
 
     /// A new process takes over the body, which is in order again.

@@ -83,6 +83,17 @@ fn work_goes_on_when_two_of_three_witnesses_have_run_flat_and_get_new_batteries(
 }
 
 #[test]
+fn a_robot_that_is_halted_in_a_ride_keeps_the_lift_when_the_table_is_lost() {
+    let scale = Scale {
+        robots: 3,
+        tasks: 5,
+        strategy: Strategy::Distributed,
+        ..SMALL
+    };
+    assert_eq!(FloorStorm::draw(8439, scale).run(&mut ()).violation, None);
+}
+
+#[test]
 fn the_same_seed_gives_the_same_run() {
     let run = |seed| {
         let mut fingerprint = Fingerprint::new();
