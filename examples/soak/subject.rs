@@ -13,6 +13,8 @@ pub(crate) enum Subject {
     Updates,
     /// Traffic control, on drawn maps.
     Traffic,
+    /// Traffic control on open floor, with robots of three sizes that steer by themselves.
+    Halls,
     /// VDA 5050 vehicles, their gateways and their broker.
     Vehicles,
 }
@@ -26,6 +28,7 @@ impl Subject {
     pub(crate) const fn covered(self) -> &'static [&'static str] {
         match self {
             Subject::Traffic => sim::movement::COVERED,
+            Subject::Halls => sim::movement::COVERED_IN_HALLS,
             Subject::Vehicles => fleet_vda5050::sim::COVERED,
             Subject::Settings | Subject::Updates => &[],
         }
@@ -33,7 +36,8 @@ impl Subject {
 
     /// Whether its storms use this option of the fleet.
     pub(crate) fn takes(self, option: &str) -> bool {
-        self == Subject::Traffic || self == Subject::Vehicles && option != "among_robots"
+        matches!(self, Subject::Traffic | Subject::Halls)
+            || self == Subject::Vehicles && option != "among_robots"
     }
 
     pub(crate) fn draw(self, seed: u64, scale: Scale) -> Box<dyn Case> {
@@ -41,6 +45,7 @@ impl Subject {
             Subject::Settings => Box::new(sim::settings::SettingsStorm::draw(seed)),
             Subject::Updates => Box::new(sim::updates::UpdateStorm::draw(seed)),
             Subject::Traffic => Box::new(sim::movement::FloorStorm::draw(seed, scale)),
+            Subject::Halls => Box::new(sim::movement::FloorStorm::draw_in_hall(seed, scale)),
             Subject::Vehicles => Box::new(fleet_vda5050::sim::VehicleStorm::draw(seed, scale)),
         }
     }

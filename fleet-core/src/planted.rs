@@ -94,6 +94,12 @@ pub enum Bug {
     RingOfMoves,
     /// No escort helps a robot that the planner fails.
     NoEscort,
+    /// An entry of the table's log drops the bases that only the entry before it in its document had.
+    ForgetEntry,
+    /// The table takes all robots for the usual size.
+    OneSize,
+    /// The table grants leeway without regard to other robots.
+    FreeLeeway,
     /// The base of a vehicle's order goes one node beyond the granted way.
     BaseBeyondGrant,
     /// The broker retains the orders for a vehicle.
@@ -151,7 +157,7 @@ impl Bug {
     pub const OF_LOADS: [Bug; 2] = [Bug::ForgetLoad, Bug::ActBeforeCommit];
 
     /// The known bugs that storms with traffic control find.
-    pub const OF_MOVEMENT: [Bug; 7] = [
+    pub const OF_MOVEMENT: [Bug; 10] = [
         Bug::GrantBeforeStoring,
         Bug::ExpiringGrants,
         Bug::ForgetTable,
@@ -159,6 +165,9 @@ impl Bug {
         Bug::ObeyOldGrant,
         Bug::RingOfMoves,
         Bug::NoEscort,
+        Bug::ForgetEntry,
+        Bug::OneSize,
+        Bug::FreeLeeway,
     ];
 
     /// The known bugs that storms of VDA 5050 vehicles find, beside [`Bug::ActBeforeCommit`].
@@ -224,6 +233,9 @@ impl Bug {
             Bug::ObeyOldGrant => "obey-old-grant",
             Bug::RingOfMoves => "ring-of-moves",
             Bug::NoEscort => "no-escort",
+            Bug::ForgetEntry => "forget-entry",
+            Bug::OneSize => "one-size",
+            Bug::FreeLeeway => "free-leeway",
             Bug::BaseBeyondGrant => "base-beyond-grant",
             Bug::RetainedOrder => "retained-order",
             Bug::NoBarrier => "no-barrier",

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::Point;
+use fleet_core::movement::Footprint;
 use fleet_site::traffic::SiteRules;
 
 /// The table `[traffic]`. The default is that of a file without it.
@@ -22,6 +23,8 @@ pub(crate) struct Traffic {
     pub(crate) stations: Vec<Point>,
     /// After which time a person takes a broken robot off the floor.
     pub(crate) remove_after: Option<Duration>,
+    /// By robot. Empty if the file has no such keys.
+    pub(crate) footprints: Vec<Footprint>,
     /// The rules of the orchestrators, if the table is from the settings of a site.
     pub(crate) of_site: Option<SiteRules>,
 }

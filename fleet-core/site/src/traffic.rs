@@ -19,7 +19,7 @@ const NAMED: usize = 5;
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct TrafficTable {
-    /// The radius of the disc around the largest robot and its load. By default it is that of the map.
+    /// The radius of the disc around the usual robot and its load. A robot can state another. By default it is that of the map.
     pub radius: Option<f64>,
     /// How far a robot may be from its line.
     pub tolerance: Option<f64>,
@@ -84,7 +84,10 @@ impl TrafficTable {
     pub fn rules(&self, map: &SiteMap) -> Result<SiteRules, Wrong> {
         let (roadmap, tolerance) = (self.roadmap(map)?, self.tolerance.unwrap_or(TOLERANCE));
         let wrong = |invalid| Wrong::from(invalid).within("traffic");
-        let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance).map_err(wrong)?;
+        let walls = map.walls().map_err(|error| Wrong::new("map", error))?;
+        let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance)
+            .map_err(wrong)?
+            .with_walls(walls);
         if let Some(robots) = self.robots {
             rules = rules.with_robots(robots);
         }

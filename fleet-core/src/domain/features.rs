@@ -20,13 +20,16 @@ impl Features {
     pub(crate) const BODY_NEWS: Features = Features(1 << 4);
     /// A robot takes the briefings of the leader.
     pub(crate) const BRIEFINGS: Features = Features(1 << 5);
+    /// A witness takes the size that a robot states with its reports.
+    pub(crate) const SIZES: Features = Features(1 << 6);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
         .and(Self::REACH)
         .and(Self::CONFIRMATIONS)
         .and(Self::BODY_NEWS)
-        .and(Self::BRIEFINGS);
+        .and(Self::BRIEFINGS)
+        .and(Self::SIZES);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

@@ -9,6 +9,7 @@ use crate::epoch::Epoch;
 use crate::health::Status;
 use crate::ids::TaskId;
 use crate::ledger::Outcome;
+use crate::movement::Footprint;
 use crate::output::StopReason;
 use crate::place::{Place, Point, Pose};
 use crate::resource::Grant;
@@ -28,7 +29,8 @@ pub trait Body {
     fn drive(&mut self, to: Place);
 
     /// Starts to drive in a straight line to `to`. Under [traffic control](crate::movement) this takes the place of
-    /// [`drive`](Self::drive), and the body must keep within the fleet's tolerance of the line, also at its end.
+    /// [`drive`](Self::drive), and the body must keep within its [leeway](Self::set_leeway) of the line.
+    /// It must end within the fleet's tolerance of `to`.
     /// A ride in a lift still comes as a `drive`. Until its end, keep telling the pose at its start.
     fn follow(&mut self, to: Point) {
         self.drive(to.into());
@@ -41,6 +43,20 @@ pub trait Body {
     fn extend(&mut self, _to: Point) -> bool {
         false
     }
+
+    /// Returns the body's size, and how it steers. Under [traffic control](crate::movement) its room follows from that. By
+    /// default it has the size of the fleet's rules, and keeps to its lines.
+    ///
+    /// Each step asks. After a change of radius or pose error the body is halted, and its robot claims its place anew.
+    fn footprint(&self) -> Footprint {
+        Footprint::new()
+    }
+
+    /// The body may be this many `metres` from the line of the next [`follow`](Self::follow) or [`extend`](Self::extend).
+    /// That is its leeway as far as the floor is free, and at least the fleet's tolerance.
+    ///
+    /// It is halted before it would leave that room, and then goes on from where it stands.
+    fn set_leeway(&mut self, _metres: f64) {}
 
     /// Starts the work at `task.stops()[stop]`, with [`task.action(stop)`](Task::action) if there is one. The body is
     /// there already. After a halt the same work can start again.
@@ -217,6 +233,14 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn extend(&mut self, to: Point) -> bool {
         (**self).extend(to)
+    }
+
+    fn footprint(&self) -> Footprint {
+        (**self).footprint()
+    }
+
+    fn set_leeway(&mut self, metres: f64) {
+        (**self).set_leeway(metres);
     }
 
     fn work(&mut self, task: &Task, stop: usize) {

@@ -33,7 +33,8 @@ const LOOK: Duration = Duration::from_millis(50);
 const SHORTEST_LOOK: Duration = Duration::from_millis(1);
 /// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
-const NO_VERTEX: &str = "the stop is not at a vertex of the roadmap";
+const NO_VERTEX: &str =
+    "the stop is not at a vertex of the roadmap, nor on open floor with room for the robot";
 const FORGOTTEN: &str = "the body does not know how its halted work has ended";
 const FALLS_SHORT: &str =
     "the body stops further from its points than the tolerance of traffic control allows";
@@ -393,6 +394,8 @@ impl<B: Body> Executor<B> {
             },
             is_still: self.motion.is_still(),
             stops_by_itself: self.body.stops_by_itself(),
+            footprint: self.body.footprint(),
+            has_charger: matches!(self.goal, Goal::Charger(_)),
             drive: match self.stage {
                 Stage::Drive { to, .. } => Some(to),
                 _ => None,

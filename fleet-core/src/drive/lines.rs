@@ -57,6 +57,10 @@ impl Lines {
         let is_straight = |end: &usize| is_on(points[end - 1], [path.from, points[*end]], STRAIGHT);
         let run = (1..points.len()).take_while(is_straight).last();
         let last = run.filter(|_| self.stops_at_corners).unwrap_or(0);
+        let leeway = path.leeways.iter().take(last + 1).min();
+        leeway
+            .into_iter()
+            .for_each(|leeway| body.set_leeway(f64::from(*leeway) / 1e3));
         match points.get(last) {
             Some(to) if path.by_lift => body.drive((*to).into()),
             Some(to) => body.follow(*to),
@@ -74,11 +78,9 @@ impl Lines {
         if self.rides || path.by_lift {
             return;
         }
-        for point in path
-            .points
-            .iter()
-            .skip(self.given.1.wrapping_sub(path.passed) as usize)
-        {
+        let lines = path.points.iter().zip(&path.leeways);
+        for (point, leeway) in lines.skip(self.given.1.wrapping_sub(path.passed) as usize) {
+            body.set_leeway(f64::from(*leeway) / 1e3);
             self.stops_at_corners = !body.extend(*point);
             if self.stops_at_corners {
                 return;

@@ -7,7 +7,7 @@ use core::time::Duration;
 use super::body::Body;
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
-use crate::movement::{BodyNews, Intent, Posture, Way};
+use crate::movement::{BodyNews, Footprint, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::place::{Place, Pose};
 use crate::resource::{Grant, Purpose};
@@ -113,6 +113,9 @@ pub(super) struct Query {
     pub(super) intent: Intent,
     pub(super) is_still: bool,
     pub(super) stops_by_itself: bool,
+    pub(super) footprint: Footprint,
+    /// Whether the body charges, or is on its way to that.
+    pub(super) has_charger: bool,
     /// Where the body drives to, and how often the resources had changed at the last reply.
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
@@ -169,6 +172,9 @@ impl Query {
             intent: reply.doubt.map_or(self.intent, |_| Intent::Stand),
             here: self.pose.place.point().filter(|_| has_pose),
             is_still: self.is_still,
+            footprint: self
+                .footprint
+                .at_present(reply.carries.1, [self.task.is_some(), self.has_charger]),
         };
         reply.way = turn.node.way(turn.now, posture, turn.travel);
         reply.is_goal_taken = turn.node.is_goal_taken();

@@ -32,7 +32,7 @@ pub(crate) struct Briefing {
     /// The part of the floor that the robot is in. `None` if that keeps it from no task.
     pub(crate) part: Option<u32>,
     pub(crate) access: Access,
-    /// The tasks that the robot leaves to others, because it did not get on with them.
+    /// The tasks that the robot leaves to others, because it did not get on with them, or does not fit their way.
     pub(crate) handed_on: SortedSet<TaskId>,
     pub(crate) inherited: SortedMap<TaskId, Inherited>,
     pub(crate) holdups: Holdups,

@@ -1,6 +1,7 @@
 //! The parts into which closures, robots that will not move and one-way lanes divide a roadmap.
 
 use alloc::collections::{BinaryHeap, VecDeque};
+use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -9,18 +10,24 @@ use core::hash::{Hash, Hasher};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
+use super::kinds::Kinds;
 use super::roadmap::Roadmap;
 use super::rules::Rules;
 use crate::condition::Blockage;
+use crate::ids::RobotId;
 use crate::place::Place;
 use crate::sorted::{Sort, SortedMap};
+
+/// For each robot that may not take all lanes: its kind, and the vertex that stands for its part of that kind's lanes.
+pub(super) type Fits = SortedMap<RobotId, (u8, u32)>;
 
 /// Within a *part*, open lanes lead from each vertex to each other. Between parts, they lead only to lower numbers.
 #[derive(Debug)]
 pub(crate) struct Division {
     /// Tells the divisions of one leader apart.
     number: u64,
-    rules: Rules,
+    kinds: Arc<Kinds>,
+    fits: Fits,
     /// By vertex.
     parts: Vec<u32>,
     main: u32,
@@ -47,8 +54,8 @@ impl Hash for Division {
 
 impl Division {
     /// Divides the roadmap without the `barred` lanes. It takes three searches of the roadmap.
-    pub(super) fn new(number: u64, rules: &Rules, barred: SortedMap<u32, Blockage>) -> Self {
-        let roadmap = &rules.roadmap;
+    pub(super) fn new(number: u64, kinds: Arc<Kinds>, fits: Fits, barred: SortedMap<u32, Blockage>) -> Self {
+        let roadmap = &kinds.rules.roadmap;
         let open = (0..roadmap.lane_count() as u32).filter(|lane| !barred.contains_key(lane));
         let open = open.map(|lane| [roadmap.lane(lane).from, roadmap.lane(lane).to]);
         let mut graph = DiGraph::<(), (), u32>::with_capacity(roadmap.vertex_count(), roadmap.lane_count());
@@ -75,7 +82,8 @@ impl Division {
         });
         Division {
             number,
-            rules: rules.clone(),
+            kinds,
+            fits,
             parts,
             main: main as u32,
             links,
@@ -84,8 +92,37 @@ impl Division {
         }
     }
 
-    pub(crate) const fn rules(&self) -> &Rules {
-        &self.rules
+    pub(crate) fn rules(&self) -> &Rules {
+        &self.kinds.rules
+    }
+
+    pub(super) fn is_for(&self, kinds: &Arc<Kinds>) -> bool {
+        Arc::ptr_eq(&self.kinds, kinds)
+    }
+
+    /// Whether all robots may take all lanes.
+    pub(crate) fn fits_all(&self) -> bool {
+        self.fits.is_empty()
+    }
+
+    /// The robots that are too large for the way to one of `stops`, or may not enter a zone on it. Each has the number of the
+    /// first such stop.
+    pub(crate) fn misfits(&self, stops: impl Iterator<Item = Place> + Clone) -> SortedMap<RobotId, usize> {
+        let mut known = SortedMap::new();
+        let misfit = |(robot, &(kind, part)): (&RobotId, &(u8, u32))| {
+            let lacks_way = |stop: Place| {
+                let served = |kind| self.kinds.position_for(kind, stop.point()?)?.vertex;
+                served(kind).map_or_else(
+                    || served(0).is_some(),
+                    |goal| self.kinds.separates(kind, [part, goal]),
+                )
+            };
+            let first = known
+                .entry((kind, part))
+                .or_insert_with(|| stops.clone().position(lacks_way));
+            Some((*robot, (*first)?))
+        };
+        self.fits.iter().filter_map(misfit).collect()
     }
 
     /// The largest part.
@@ -100,7 +137,7 @@ impl Division {
     /// The part from which a stop is served, unless that is the main one, or the stop has no vertex.
     pub(crate) fn side_part(&self, stop: Place) -> Option<u32> {
         let point = stop.point().filter(|_| self.bars[0].len() > 1)?;
-        Some(self.part_of_vertex(self.rules.vertex_for(point)?)).filter(|part| *part != self.main)
+        Some(self.part_of_vertex(self.rules().vertex_for(point)?)).filter(|part| *part != self.main)
     }
 
     /// Each of up to 128 `parts`, with a bit for each of them to which a way leads from it.
@@ -131,16 +168,16 @@ impl Division {
     /// The vertex at which the way of a robot at `place` begins. A robot that drives is between two of them.
     pub(crate) fn vertex_near(&self, place: Place) -> Option<u32> {
         let near = self
-            .rules
+            .rules()
             .roadmap
-            .vertices_near(place.point()?, 2.0 * self.rules.usual_lane);
+            .vertices_near(place.point()?, 2.0 * self.rules().usual_lane);
         near.first().copied()
     }
 
     /// For each vertex, the metres that the barred lanes add to its way to `goal`; 0 if it has no way. It takes two searches
     /// of the roadmap.
     pub(crate) fn detours_to(&self, goal: u32) -> Vec<u16> {
-        let roadmap = &self.rules.roadmap;
+        let roadmap = &self.rules().roadmap;
         let around = centimetres_to(roadmap, goal, &self.barred);
         let direct = centimetres_to(roadmap, goal, &SortedMap::new());
         let detour = |(around, direct): (Option<u64>, Option<u64>)| {

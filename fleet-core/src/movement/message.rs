@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
+use super::footprint::Size;
 use crate::condition::LoadMismatch;
 use crate::context::Context;
 use crate::ids::NodeId;
@@ -28,6 +29,10 @@ pub(crate) enum Message {
     Answer(Answer),
     /// With the robot's restart count, and the time of its clock. It is sent also without traffic control.
     Body(u32, Time, BodyNews),
+    /// The report of a robot whose body states its size.
+    SizedReport(Report, Size),
+    /// An answer with the leeway of each step. Only a robot that wants leeway gets it.
+    WideAnswer(Answer, Vec<u16>),
 }
 
 /// What is unusual about a robot's body. It grants nothing, so a witness forgets it unless the robot repeats it.
@@ -104,6 +109,9 @@ pub(crate) struct Report {
     pub(super) speed: OrderedFloat<f64>,
     pub(super) intent: Intent,
     pub(super) claim: Option<Claim>,
+    /// It travels beside the report, which earlier builds must still read.
+    #[serde(skip)]
+    pub(super) size: Size,
 }
 
 /// What the stored table has for a robot.
@@ -123,7 +131,7 @@ pub(crate) struct Answer {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Target {
     pub(super) goal: Point,
-    /// The vertex from which the goal is served, if there is one.
+    /// Where the robot stands to serve the goal, if there is such a place.
     pub(super) vertex: Option<Point>,
     /// Whether another robot stands there, and cannot make way.
     pub(super) is_taken: bool,
@@ -144,9 +152,46 @@ pub(crate) struct Step {
     /// The bends and the end.
     pub(super) points: Vec<Point>,
     pub(super) by_lift: bool,
+    /// In millimetres. It travels beside the answer, which earlier builds must still read.
+    #[serde(skip)]
+    pub(super) leeway: u16,
 }
 
 impl Message {
+    pub(super) fn of_report(report: Report) -> Self {
+        match report.size == Size::default() {
+            true => Message::Report(report),
+            false => Message::SizedReport(report, report.size),
+        }
+    }
+
+    pub(super) fn of_answer(answer: Answer) -> Self {
+        let leeways = || {
+            answer
+                .steps
+                .iter()
+                .flat_map(|steps| &steps.further)
+                .map(|step| step.leeway)
+        };
+        match leeways().any(|leeway| leeway > 0).then(|| leeways().collect()) {
+            Some(leeways) => Message::WideAnswer(answer, leeways),
+            None => Message::Answer(answer),
+        }
+    }
+
+    /// The message with what has travelled beside a report or an answer put into that.
+    pub(crate) fn unpacked(self) -> Self {
+        match self {
+            Message::SizedReport(report, size) => Message::Report(Report { size, ..report }),
+            Message::WideAnswer(mut answer, leeways) => {
+                let steps = answer.steps.iter_mut().flat_map(|steps| &mut steps.further);
+                steps.zip(leeways).for_each(|(step, leeway)| step.leeway = leeway);
+                Message::Answer(answer)
+            }
+            other => other,
+        }
+    }
+
     pub(crate) fn send(&self, to: NodeId, cx: &mut Context<'_>) {
         cx.out
             .send_extension(Destination::Node(to), Class::Control, KIND, self);

@@ -6,14 +6,17 @@
 //! In a running fleet, who should go where is not who may. Give each witness the same [`Rules`], with
 //! [`Node::control_movement`](crate::Node::control_movement):
 //!
-//! - The leader keeps a *table* with the floor that each robot holds, its *base*. It grants a planned move only if no
-//!   other robot holds conflicting floor, so a mistake of the planner costs only time.
+//! - The leader keeps a *table* with the room that each robot holds, its *base*: lines with a width. It grants a move only
+//!   if that overlaps the room of no other robot, so a mistake of the planner costs only time.
 //! - A majority of the witnesses stores each grant before the robot hears of it. A new leader goes on with that table.
 //! - Grants never expire. Floor is free again when its robot reports that it has left, or a person
 //!   [removes](FloorOrder::Remove) the robot.
 //!
-//! A lift, and the floor of a [resource](crate::resource), is granted to one robot at a time. That robot asks for the
-//! resource's lease when it is about to enter. So no holder of a lease ever waits behind a robot that wants it.
+//! The table knows no roadmap. So robots can have their own [`Footprint`], and cross the open floor between the [`Walls`] in
+//! straight lines. A new roadmap leaves all grants valid.
+//!
+//! The floor of a [resource](crate::resource) is granted to as many robots as its capacity, and a lift to one. A robot asks
+//! for the resource's lease when it is about to enter. So no holder of a lease ever waits behind a robot that wants it.
 //!
 //! Robots need neither rules nor roadmap. They get their way as points, and an [`Executor`](crate::drive::Executor)
 //! [leads the body](crate::Body::follow) along it.
@@ -22,6 +25,8 @@
 
 mod division;
 mod follower;
+mod footprint;
+mod kinds;
 mod leader;
 mod message;
 mod order;
@@ -31,11 +36,13 @@ mod roadmap;
 mod rules;
 mod table;
 mod view;
+mod walls;
 mod zones;
 
 pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
-pub(crate) use leader::{Leader, Survey};
+pub use footprint::Footprint;
+pub(crate) use leader::{Leader, Roster, Survey};
 pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;
@@ -48,6 +55,7 @@ pub(crate) use roadmap::{is_on, reaches};
 pub(crate) use rules::Defect;
 pub use rules::Rules;
 pub use view::{FloorView, Holder};
+pub use walls::{Ground, Walls};
 
 #[cfg(test)]
 mod model;

@@ -81,18 +81,23 @@ impl Closure {
         })
     }
 
-    /// Whether `lane` would bring a robot into the area.
-    pub(super) fn bars(&self, roadmap: &Roadmap, lane: u32) -> bool {
-        let touches = |floor| {
-            roadmap
-                .lines(floor)
-                .any(|line| self.is_touched(line, roadmap.radius()))
-        };
+    /// Whether `lane` would bring a disc of `radius` into the area.
+    pub(super) fn bars(&self, roadmap: &Roadmap, lane: u32, radius: f64) -> bool {
+        let touches = |floor| roadmap.lines(floor).any(|line| self.is_touched(line, radius));
         touches(Floor::Lane(lane)) && !touches(Floor::Vertex(roadmap.lane(lane).from))
     }
 
+    /// The same for a straight `line`.
+    pub(super) fn bars_line(&self, line: Line, radius: f64) -> bool {
+        self.is_touched(line, radius) && !self.is_touched([line[0]; 2], radius)
+    }
+
+    pub(super) fn region(&self) -> Region {
+        Region::between(self.corners[0], self.corners[1])
+    }
+
     /// Whether a disc of `radius` on `line` can reach into the area.
-    pub(super) fn is_touched(&self, line: Line, radius: f64) -> bool {
-        reaches(line, Region::between(self.corners[0], self.corners[1]), radius)
+    fn is_touched(&self, line: Line, radius: f64) -> bool {
+        reaches(line, self.region(), radius)
     }
 }

@@ -5,12 +5,18 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::roadmap::{Floor, Roadmap, is_on};
+use super::footprint::{Size, metres};
+use super::roadmap::{Floor, Line, Roadmap, along, is_on};
+use super::walls::Walls;
+use crate::ability::{Abilities, Ability};
 use crate::invalid::{Invalid, Problem, in_range};
 use crate::ledger::fingerprint;
 use crate::place::{Place, Point};
 use crate::sorted::Sort;
 use crate::task::Task;
+
+/// A robot beside the roadmap drives straight to a vertex within this many of the usual lanes. The nearest may be taken.
+const AROUND: f64 = 3.0;
 
 /// The roadmap of a fleet with traffic control, and how robots use it.
 ///
@@ -32,6 +38,7 @@ use crate::task::Task;
 #[derive(Clone, Debug)]
 pub struct Rules {
     pub(super) roadmap: Roadmap,
+    pub(super) walls: Walls,
     pub(super) tolerance: f64,
     pub(super) robots: Option<usize>,
     pub(super) ahead: f64,
@@ -39,9 +46,15 @@ pub struct Rules {
     /// Vertices, in order.
     pub(super) parking: Arc<[u32]>,
     pub(super) stations: Arc<[u32]>,
+    /// The lanes of each type of robot, in order.
+    pub(super) typed_lanes: Vec<(Ability, Arc<[u32]>)>,
+    /// Lanes with the radius of the largest body that fits them.
+    pub(super) narrow_lanes: Vec<(f64, Arc<[u32]>)>,
     /// The median length of the lanes, in metres.
     pub(super) usual_lane: f64,
-    /// Tells roadmaps apart on which the numbers of a table would mean other floor.
+    /// The metres that robots drive on the longest lane.
+    longest_lane: f64,
+    /// Tells roadmaps apart. A table of format 1 has the same hash.
     pub(super) hash: u64,
     pub(crate) defect: Option<Defect>,
 }
@@ -58,7 +71,7 @@ pub(crate) enum Defect {
 
 impl Rules {
     /// Creates the rules for bodies whose centre keeps within `tolerance` metres of the line that they follow. The radius
-    /// of `roadmap` is that of the largest body plus `tolerance`.
+    /// of `roadmap` is that of the usual body plus `tolerance`. A body can [state](super::Footprint) another.
     ///
     /// # Errors
     /// If the tolerance is below 0.01 or not below the roadmap's radius, or the roadmap has no lanes.
@@ -83,7 +96,15 @@ impl Rules {
             fingerprint(&(lane.from, lane.to, lane.by_lift, bends))
         });
         let sizes = fingerprint(&(roadmap.radius().to_bits(), tolerance.to_bits()));
+        let driven = |lane| {
+            roadmap
+                .lines(Floor::Lane(lane))
+                .map(|[from, to]| from.distance(to))
+                .sum()
+        };
         Ok(Rules {
+            longest_lane: (0..roadmap.lane_count() as u32).map(driven).fold(0.0, f64::max),
+            walls: Walls::new(),
             hash: points
                 .chain(lanes)
                 .fold(sizes, |sum, part| fingerprint(&(sum, part))),
@@ -95,8 +116,18 @@ impl Rules {
             reach: Place::ARRIVED,
             parking: Arc::from([]),
             stations: Arc::from([]),
+            typed_lanes: Vec::new(),
+            narrow_lanes: Vec::new(),
             defect: None,
         })
+    }
+
+    /// Sets the walls, and with them the open floor. Without walls, robots keep to the lanes, and each fits all of them.
+    /// Call this before [`with_parking`](Self::with_parking) and [`with_stations`](Self::with_stations).
+    #[must_use]
+    pub fn with_walls(mut self, walls: Walls) -> Self {
+        self.walls = walls;
+        self
     }
 
     /// Sets the number of robots on the floor. A new table grants nothing until so many have reported where they stand.
@@ -117,8 +148,9 @@ impl Rules {
         Ok(self)
     }
 
-    /// Sets how far a stop may be from the vertex at which a robot serves it, 0.5 m in new rules. A task fails at a stop
-    /// without such a vertex. Call this before [`with_parking`](Self::with_parking) and
+    /// Sets how far a stop may be from the vertex at which a robot serves it, 0.5 m in new rules. That holds where
+    /// the robot cannot drive to the stop itself, over [open floor](Self::with_walls). A task fails at a stop without either.
+    /// Call this before [`with_parking`](Self::with_parking) and
     /// [`with_stations`](Self::with_stations).
     ///
     /// # Errors
@@ -149,19 +181,131 @@ impl Rules {
         self
     }
 
+    /// Keeps the robots with `ability` to these `lanes`, as a vehicle type of a layout does. A robot with several such
+    /// abilities may take the lanes of each. One with none may take all.
+    ///
+    /// # Errors
+    /// If the roadmap lacks a lane.
+    pub fn with_lanes_for(mut self, ability: Ability, lanes: &[u32]) -> Result<Self, Invalid> {
+        self.typed_lanes.push((ability, self.checked(lanes)?));
+        Ok(self)
+    }
+
+    /// Keeps robots off these `lanes` that are larger than the usual robot, and whose body has a radius of over `metres`.
+    ///
+    /// # Errors
+    /// If the roadmap lacks a lane, or `metres` is not from 0 to 1,000.
+    pub fn with_narrow_lanes(mut self, metres: f64, lanes: &[u32]) -> Result<Self, Invalid> {
+        let metres = in_range("radius", metres, 0.0, 1e3)?;
+        self.narrow_lanes.push((metres, self.checked(lanes)?));
+        Ok(self)
+    }
+
+    fn checked(&self, lanes: &[u32]) -> Result<Arc<[u32]>, Invalid> {
+        let mut lanes = lanes.to_vec();
+        lanes.order();
+        match lanes
+            .last()
+            .is_some_and(|last| *last as usize >= self.roadmap.lane_count())
+        {
+            true => Err(Invalid::new(
+                "lanes",
+                Problem::Other("has one that the roadmap lacks"),
+            )),
+            false => Ok(lanes.into()),
+        }
+    }
+
+    /// The numbers of the types that a robot with these `abilities` is of.
+    pub(super) fn types_of(&self, abilities: &Abilities) -> Vec<usize> {
+        let types = self.typed_lanes.iter().enumerate();
+        types
+            .filter(|(_, (ability, _))| abilities.contains(ability))
+            .map(|(k, _)| k)
+            .collect()
+    }
+
+    /// Whether a robot of these `types` may take `lane`.
+    pub(super) fn is_for(&self, lane: u32, types: &[usize]) -> bool {
+        types.is_empty()
+            || types
+                .iter()
+                .any(|k| self.typed_lanes[*k].1.binary_search(&lane).is_ok())
+    }
+
+    /// Whether a robot that holds this `radius` around its line is too large for `lane`.
+    pub(super) fn is_too_narrow(&self, lane: u32, radius: f64) -> bool {
+        let is_marked = |(most, lanes): &(f64, Arc<[u32]>)| {
+            radius - self.tolerance > most + 1e-6 && lanes.binary_search(&lane).is_ok()
+        };
+        self.narrow_lanes.iter().any(is_marked)
+            || !self
+                .roadmap
+                .lines(Floor::Lane(lane))
+                .all(|line| self.walls.has_room(line, radius))
+    }
+
     /// Returns the roadmap.
     pub const fn roadmap(&self) -> &Roadmap {
         &self.roadmap
     }
 
-    /// Returns the radius of the largest body, in metres.
+    /// Returns the walls.
+    pub const fn walls(&self) -> &Walls {
+        &self.walls
+    }
+
+    /// Returns the radius of a body that states none, in metres.
     pub fn body_radius(&self) -> f64 {
         self.roadmap.radius() - self.tolerance
     }
 
-    /// Returns the vertex at which a robot serves `stop`: the nearest within [reach](Self::with_reach).
+    /// Returns the vertex from which a robot of the usual size serves `stop`: the nearest from which it can drive straight
+    /// there over open floor, or else the nearest within [reach](Self::with_reach).
     pub fn vertex_for(&self, stop: Point) -> Option<u32> {
+        let leads_there = |vertex: &u32| {
+            self.walls
+                .is_open([stop, self.roadmap.point(*vertex)], self.roadmap.radius())
+        };
+        let around = self.is_open_at(stop).then(|| self.vertices_around(stop));
+        let anchor = around.into_iter().flatten().find(leads_there);
+        anchor.or_else(|| self.vertex_within_reach(stop))
+    }
+
+    pub(super) fn vertex_within_reach(&self, stop: Point) -> Option<u32> {
         self.roadmap.vertices_near(stop, self.reach).first().copied()
+    }
+
+    /// Whether a robot of the usual size has room at `point`, on open floor.
+    pub(super) fn is_open_at(&self, point: Point) -> bool {
+        self.walls.is_open([point; 2], self.roadmap.radius())
+    }
+
+    /// The vertices to which a robot at `point` may drive straight if nothing is between, the nearest first.
+    pub(super) fn vertices_around(&self, point: Point) -> Vec<u32> {
+        self.roadmap.vertices_near(point, AROUND * self.usual_lane)
+    }
+
+    /// All lanes that come within this many `metres` of `line`, and some more.
+    pub(super) fn lanes_around(&self, line: Line, metres: f64) -> Vec<u32> {
+        let reach = metres + line[0].distance(line[1]) / 2.0 + self.longest_lane / 2.0;
+        let ends = self.roadmap.vertices_near(along(line, 0.5), reach);
+        let lanes = ends
+            .iter()
+            .flat_map(|end| [self.roadmap.lanes_from(*end), self.roadmap.lanes_to(*end)]);
+        let mut lanes: Vec<u32> = lanes.flatten().copied().collect();
+        lanes.order();
+        lanes.dedup();
+        lanes
+    }
+
+    /// The micrometres that a robot of this `size` holds around its line. They are rounded down, so that robots which only
+    /// touch for the planner do the same in the table.
+    pub(super) fn radius_for(&self, size: Size) -> u32 {
+        let beyond = size
+            .radius
+            .map_or(0.0, |radius| metres(radius) - self.body_radius());
+        ((self.roadmap.radius() + beyond + metres(size.pose_error)) * 1e6 + 1e-3) as u32
     }
 
     /// Whether two robots cannot stand at the first stops of these tasks at once.
@@ -179,10 +323,10 @@ impl Rules {
             .any(|line| is_on(point, line, self.tolerance))
     }
 
-    /// What witnesses must agree on, for people to read.
+    /// What witnesses must agree on, for people to read. The format of the table keeps out those that cannot read it.
     pub(crate) fn summary(&self) -> String {
         let (radius, tolerance, hash) = (self.body_radius(), self.tolerance, self.hash);
-        format!("radius {radius:.3} m, tolerance {tolerance:.3} m, roadmap {hash:016x}")
+        format!("radius {radius:.3} m, tolerance {tolerance:.3} m, roadmap {hash:016x}, table 2")
     }
 
     fn vertices_for(&self, places: &[Point]) -> Arc<[u32]> {

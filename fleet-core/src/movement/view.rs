@@ -35,6 +35,11 @@ pub struct Holder {
     pub robot: RobotId,
     /// The line that the robot holds, from its last vertex on. A single point if it stands.
     pub way: Vec<Point>,
+    /// The radius of its body, with the error of its pose, in metres.
+    pub radius: f64,
+    /// For each point of `way`, the metres that the robot holds around the line that ends there: its radius, the tolerance
+    /// and its leeway. Between two levels it holds only the ends.
+    pub room: Vec<f64>,
     /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
     pub is_silent: bool,
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s

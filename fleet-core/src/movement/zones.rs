@@ -1,69 +1,168 @@
-//! Lifts and resources as floor for one robot at a time, and as single vertices for the planner.
+//! Lifts and resources as floor for a number of robots. A zone for one robot is a single vertex for the planner.
 
 use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::roadmap::{Floor, Roadmap, reaches};
+use super::roadmap::{Floor, Line, Roadmap, distance_to, reaches};
 use super::rules::Rules;
-use crate::invalid::{Invalid, Problem};
-use crate::resource::{Region, Resource};
+use crate::invalid::Invalid;
+use crate::resource::{Kind, Region, Resource};
 use crate::sorted::{Sort, SortedMap};
+
+/// A line is in a lift if it comes within this many metres of a stop. Two places can be a micrometre apart.
+const AT_LIFT: f64 = 1e-7;
 
 #[derive(Clone, Debug)]
 pub(super) struct Zones {
-    /// The roadmap on which each zone is one vertex, its hub.
+    pub(super) all: Vec<Zone>,
+    /// The roadmap without zones, and the one on which each zone for one robot is one vertex, its hub.
+    plain: Roadmap,
     pub(super) planned: Roadmap,
-    /// By vertex. Empty without zones.
+    /// By vertex. Empty without such zones.
     hubs: Vec<u32>,
-    /// The vertices in zones, in order.
+    /// The vertices in such zones, in order.
     inside: Vec<u32>,
 }
 
-impl Zones {
-    /// Finds the zones, and lets the roadmap of `rules` keep robots apart in them. Idle robots leave them.
-    pub(super) fn apply(rules: &mut Rules, resources: &[Resource]) -> Result<Self, Invalid> {
-        if let Some(k) = resources.iter().position(|resource| !resource.users.is_empty()) {
-            let problem = Problem::Other(
-                "must admit all robots under traffic control: any robot may have to make way there",
-            );
-            return Err(Invalid::new(alloc::format!("resources[{k}]"), problem));
-        }
-        let roadmap = rules.roadmap.clone();
-        let floor_of = |areas: Vec<Region>| {
-            let is_reached = |line| areas.iter().any(|area| reaches(line, *area, rules.tolerance));
-            roadmap
-                .floors()
-                .filter(|floor| roadmap.lines(*floor).any(is_reached))
-                .collect()
+#[derive(Clone, Debug)]
+pub(super) struct Zone {
+    areas: Vec<Region>,
+    /// A robot is in the zone if its line comes within this many metres.
+    margin: f64,
+    pub(super) capacity: usize,
+    /// The resource, if it does not admit all robots.
+    pub(super) restricted: Option<Resource>,
+    /// Its floor on the roadmap, in order. That of a zone for several robots includes the doors at its edge: a robot must
+    /// not wait in one.
+    floor: Vec<Floor>,
+    /// The lanes of that floor that begin outside.
+    pub(super) entrances: Vec<u32>,
+}
+
+impl Zone {
+    fn new(areas: Vec<Region>, margin: f64, capacity: u32, roadmap: &Roadmap) -> Self {
+        let mut zone = Zone {
+            areas,
+            margin,
+            capacity: capacity as usize,
+            restricted: None,
+            floor: Vec::new(),
+            entrances: Vec::new(),
         };
-        let mut zones = roadmap.lifts();
-        zones.extend(resources.iter().flat_map(areas).map(floor_of));
-        if zones.is_empty() {
-            return Ok(Zones {
-                planned: roadmap,
-                hubs: Vec::new(),
-                inside: Vec::new(),
-            });
-        }
-        let vertex = |floor: &Floor| {
-            if let Floor::Vertex(vertex) = floor {
-                Some(*vertex)
-            } else {
-                None
-            }
+        let is_in = |floor: &Floor| roadmap.lines(*floor).any(|line| zone.is_touched(line));
+        zone.floor = roadmap.floors().filter(is_in).collect();
+        zone
+    }
+
+    pub(super) fn is_touched(&self, line: Line) -> bool {
+        let bounds = Region::between(line[0], line[1]).grown(self.margin);
+        let is_near = |Region { min, max }: &&Region| {
+            min.x() <= bounds.max.x()
+                && max.x() >= bounds.min.x()
+                && min.y() <= bounds.max.y()
+                && max.y() >= bounds.min.y()
         };
-        let mut inside: Vec<u32> = zones.iter().flatten().filter_map(vertex).collect();
-        inside.order();
-        let mut stations = [&rules.stations, &inside[..]].concat();
-        stations.order();
-        (rules.roadmap, rules.stations) = (roadmap.with_zones(&zones)?, stations.into());
-        let hubs = roadmap.hubs(&zones);
-        Ok(Zones {
-            planned: rules.roadmap.contracted(&hubs),
-            hubs,
-            inside,
+        self.areas
+            .iter()
+            .filter(is_near)
+            .any(|area| reaches(line, *area, self.margin))
+    }
+
+    /// How far a robot may steer from `line`. It has a lease only if the line itself leads in.
+    pub(super) fn leeway(&self, line: Line) -> f64 {
+        let distances = self.areas.iter().map(|area| distance_to(line, *area));
+        let least = distances.fold(f64::INFINITY, f64::min);
+        if least > 0.0 {
+            least - self.margin
+        } else {
+            f64::INFINITY
+        }
+    }
+
+    pub(super) fn has(&self, floor: Floor) -> bool {
+        self.floor.binary_search(&floor).is_ok()
+    }
+
+    pub(super) const fn is_shared(&self) -> bool {
+        self.capacity > 1
+    }
+
+    fn vertices(&self) -> impl Iterator<Item = u32> {
+        self.floor.iter().map_while(|floor| match floor {
+            Floor::Vertex(vertex) => Some(*vertex),
+            Floor::Lane(_) => None,
         })
+    }
+
+    pub(super) fn lanes(&self) -> impl Iterator<Item = u32> {
+        self.floor.iter().filter_map(|floor| floor.lane())
+    }
+}
+
+impl Zones {
+    /// Finds the zones, and lets the roadmap of `rules` keep robots apart in those for one. Idle robots leave all of them.
+    pub(super) fn apply(rules: &mut Rules, resources: &[Resource]) -> Result<Self, Invalid> {
+        let (plain, mut all) = (rules.roadmap.clone(), Vec::new());
+        for stops in plain.lifts() {
+            let areas = stops
+                .iter()
+                .map(|stop| Region::between(plain.point(*stop), plain.point(*stop)));
+            all.push(Zone::new(areas.collect(), AT_LIFT, 1, &plain));
+        }
+        for resource in resources {
+            all.extend(zones_of(resource, rules));
+        }
+        let mut zones = Zones {
+            all,
+            planned: plain.clone(),
+            plain,
+            hubs: Vec::new(),
+            inside: Vec::new(),
+        };
+        let single = zones.floors_for_one();
+        for zone in &mut zones.all {
+            let doors = single
+                .iter()
+                .filter(|door| zone.is_shared() && door.iter().any(|floor| zone.has(*floor)));
+            let doors: Vec<Floor> = doors.flatten().copied().collect();
+            zone.floor.extend(doors);
+            zone.floor.order();
+            zone.floor.dedup();
+            let begins_outside = |lane: &u32| !zone.has(Floor::Vertex(zones.plain.lane(*lane).from));
+            zone.entrances = zone.lanes().filter(begins_outside).collect();
+        }
+        let mut stations: Vec<u32> = zones.all.iter().flat_map(Zone::vertices).collect();
+        stations.extend(rules.stations.iter());
+        stations.order();
+        rules.stations = stations.into();
+        if !single.is_empty() {
+            let for_one = zones.all.iter().filter(|zone| !zone.is_shared());
+            zones.inside = for_one.flat_map(Zone::vertices).collect();
+            zones.inside.order();
+            (rules.roadmap, zones.hubs) = (zones.plain.with_zones(&single)?, zones.plain.hubs(&single));
+            zones.planned = rules.roadmap.contracted(&zones.hubs);
+        }
+        Ok(zones)
+    }
+
+    fn floors_for_one(&self) -> Vec<Vec<Floor>> {
+        let for_one = self.all.iter().filter(|zone| !zone.is_shared());
+        for_one.map(|zone| zone.floor.clone()).collect()
+    }
+
+    /// The planner's roadmap with the conflicts of discs of another `radius`.
+    pub(super) fn planned_for(&self, radius: f64) -> Result<Roadmap, Invalid> {
+        let plain = self.plain.with_radius(radius)?;
+        match self.hubs.is_empty() {
+            true => Ok(plain),
+            false => Ok(plain.with_zones(&self.floors_for_one())?.contracted(&self.hubs)),
+        }
+    }
+
+    /// Whether a robot on `line` is in any zone.
+    pub(super) fn are_touched(&self, line: Line) -> bool {
+        self.all.iter().any(|zone| zone.is_touched(line))
     }
 
     /// The vertex that the planner has in place of `vertex`.
@@ -71,6 +170,7 @@ impl Zones {
         self.hubs.get(vertex as usize).copied().unwrap_or(vertex)
     }
 
+    /// Whether `vertex` is in a zone for one robot.
     pub(super) fn contain(&self, vertex: u32) -> bool {
         self.inside.binary_search(&vertex).is_ok()
     }
@@ -81,16 +181,25 @@ impl Zones {
             .inside
             .iter()
             .flat_map(|vertex| self.planned.lanes_to(*vertex));
-        lanes.copied().collect()
+        let shared = self.all.iter().filter(|zone| zone.is_shared());
+        lanes
+            .chain(shared.flat_map(|zone| &zone.entrances))
+            .copied()
+            .collect()
     }
 
-    /// The lanes from one vertex to another of the same hub, without leaving it. `None` if each way has a `barred` lane.
-    pub(super) fn across(&self, roadmap: &Roadmap, [from, to]: [u32; 2], barred: &[u32]) -> Option<Vec<u32>> {
+    /// The lanes from one vertex to another of the same hub, without leaving it. `None` if each way has a barred lane.
+    pub(super) fn across(
+        &self,
+        roadmap: &Roadmap,
+        [from, to]: [u32; 2],
+        is_barred: &dyn Fn(u32) -> bool,
+    ) -> Option<Vec<u32>> {
         let (mut next, mut queue) = (SortedMap::new(), VecDeque::from([to]));
         while let Some(vertex) = queue.pop_front().filter(|vertex| *vertex != from) {
             for &lane in roadmap.lanes_to(vertex) {
                 let before = roadmap.lane(lane).from;
-                let is_open = self.hub(before) == self.hub(to) && barred.binary_search(&lane).is_err();
+                let is_open = self.hub(before) == self.hub(to) && !is_barred(lane);
                 if is_open && before != to && !next.contains_key(&before) {
                     next.insert(before, lane);
                     queue.push_back(before);
@@ -103,10 +212,20 @@ impl Zones {
     }
 }
 
-/// The areas of each zone of a resource. If it has a slot for each of its stops, these are zones of their own.
-fn areas(resource: &Resource) -> Vec<Vec<Region>> {
-    match resource.regions.is_empty() && resource.capacity as usize >= resource.stops.len() {
+/// The zones of a resource. If it has a slot for each of its stops, these are zones of their own.
+fn zones_of(resource: &Resource, rules: &Rules) -> impl Iterator<Item = Zone> {
+    let has_own_slots = resource.regions.is_empty() && resource.capacity as usize >= resource.stops.len();
+    let areas: Vec<Vec<Region>> = match has_own_slots {
         true => resource.areas().map(|area| vec![area]).collect(),
         false => vec![resource.areas().collect()],
-    }
+    };
+    let capacity = if has_own_slots || resource.kind == Kind::Lift {
+        1
+    } else {
+        resource.capacity
+    };
+    areas.into_iter().map(move |areas| Zone {
+        restricted: (!resource.users.is_empty()).then(|| resource.clone()),
+        ..Zone::new(areas, rules.tolerance, capacity, &rules.roadmap)
+    })
 }

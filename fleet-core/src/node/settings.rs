@@ -96,7 +96,6 @@ impl Node {
     /// If the change is not valid, is for another version, or this node cannot write now. Nothing has changed then.
     ///
     /// A resource cannot be removed or changed while it is held for a watched robot, or a robot stands in it without a lease.
-    /// Under [traffic control](crate::movement) none can be added or changed.
     pub fn change_settings(
         &mut self,
         now: Time,

@@ -11,6 +11,7 @@ use crate::drive::{self, Progress};
 use crate::health::{Level, Status};
 use crate::ids::TaskId;
 use crate::load::Load;
+use crate::movement::Footprint;
 use crate::place::{Place, Point, Pose};
 use crate::robot::{Battery, Robot};
 use crate::settings::Parameters;
@@ -60,6 +61,10 @@ pub(super) struct Body {
     /// Counts its commands.
     pub(super) commands: u64,
     pub(super) stalls: Option<Stalls>,
+    pub(super) footprint: Footprint,
+    /// How far it may be from its next line, and from the last one that it has.
+    leeway: f64,
+    pub(super) last_leeway: f64,
     /// `None` for an ideal body.
     pub(super) physics: Option<Box<Physics>>,
     /// Where hardware was last seen, and the metres that it had driven by then.
@@ -118,6 +123,9 @@ impl Body {
             boarded: None,
             commands: 0,
             stalls: None,
+            footprint: Footprint::new(),
+            leeway: 0.0,
+            last_leeway: 0.0,
             physics: None,
             mirrored: None,
         }
@@ -157,6 +165,20 @@ impl Body {
 
     pub(super) const fn is_driving(&self) -> bool {
         matches!(self.command, Command::Drive(_))
+    }
+
+    /// Its radius with what it carries, unless it has the usual one.
+    pub(super) fn radius(&self) -> Option<f64> {
+        let loaded = self.footprint.loaded_radius().filter(|_| !self.cargo.is_empty());
+        loaded.or(self.footprint.radius())
+    }
+
+    /// The end of its drive.
+    pub(super) const fn destination(&self) -> Option<Point> {
+        match self.command {
+            Command::Drive(Place::Point(end)) => Some(end),
+            _ => None,
+        }
     }
 
     pub(super) const fn is_braking(&self) -> bool {
@@ -435,6 +457,12 @@ impl Body {
     fn add_line(&mut self, to: Point) {
         self.safety.is_violated |= self.safety.fails;
         (self.command, self.is_led, self.commands) = (Command::Drive(to.into()), true, self.commands + 1);
+        self.last_leeway = self.leeway;
+        if let Some((physics, here)) = self.physics.as_mut().zip(self.place.point()) {
+            physics
+                .room
+                .add(here, to, self.leeway.min(self.footprint.leeway()));
+        }
         if self.plan(&[to]) {
             return;
         }
@@ -454,6 +482,7 @@ impl Body {
         // A body whose ride ends early is still in the lift. The floor between the levels of the plane does not exist.
         self.place = self.boarded.take().unwrap_or(self.place);
         self.route.clear();
+        self.last_leeway = 0.0;
         self.physics.iter_mut().for_each(|physics| physics.forget());
         (self.is_led, self.commands) = (false, self.commands + 1);
         (self.command, self.until) = (command, self.settled + lasts);
@@ -484,6 +513,14 @@ impl drive::Body for Body {
             self.add_line(to);
         }
         extends
+    }
+
+    fn footprint(&self) -> Footprint {
+        self.footprint
+    }
+
+    fn set_leeway(&mut self, metres: f64) {
+        self.leeway = metres;
     }
 
     fn work(&mut self, task: &Task, stop: usize) {

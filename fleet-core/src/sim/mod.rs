@@ -47,6 +47,7 @@ pub mod settings;
 mod setup;
 mod slot;
 mod stalls;
+mod steering;
 mod step;
 mod storm;
 mod submissions;

@@ -5,8 +5,11 @@ use std::time::Duration;
 
 use super::happening::Observer;
 use super::physics::{BodyModel, Disc, Physics, between};
+use super::piloted::Piloted;
 use super::world::{Sim, SimEvent};
+use crate::ids::RobotId;
 use crate::invalid::{Invalid, in_range};
+use crate::movement::Footprint;
 use crate::place::{Place, Point};
 use crate::time::Time;
 use crate::travel::Dynamics;
@@ -105,10 +108,22 @@ impl Sim {
         }
     }
 
+    /// Gives the body of `robot` this `footprint`. Call this before the first step. With leeway, a body that has a
+    /// [model](Self::set_bodies) steers around pallets and people.
+    pub fn set_footprint(&mut self, robot: RobotId, footprint: Footprint) {
+        let Some(&slot) = self.index.get(&robot.node()) else {
+            return;
+        };
+        if let Some(body) = &mut self.slots[slot].body {
+            body.footprint = footprint;
+            self.floor.see(slot, self.now, body);
+        }
+    }
+
     /// Puts a pallet or a person on the floor. Call this before the first step.
     ///
     /// A body stops before it, waits for three seconds, and then ends its drive as [blocked](crate::Progress::Blocked). Its
-    /// radius is that of the [count of overlaps](Self::count_overlaps), or else 0.25 m.
+    /// radius is that of its [footprint](Self::set_footprint), or of the [count of overlaps](Self::count_overlaps), or else 0.25 m.
     pub fn add_blocker(&mut self, blocker: Blocker) {
         let mut bodies = self.slots.iter().filter_map(|slot| slot.body.as_ref());
         if bodies.any(|body| body.physics.is_none()) {
@@ -123,14 +138,21 @@ impl Sim {
     pub(super) fn move_blockers(&mut self, observer: &mut dyn Observer) {
         let (now, blockers) = (self.now, &self.floor.blockers);
         let radius = self.floor.body_radius().unwrap_or(RADIUS);
-        let discs: Arc<[Disc]> = blockers.iter().filter_map(|one| one.disc(now, radius)).collect();
+        let blockers = blockers.clone();
+        let discs_for =
+            |radius| -> Arc<[Disc]> { blockers.iter().filter_map(|one| one.disc(now, radius)).collect() };
+        let usual = discs_for(radius);
         let next = blockers.iter().map(|one| one.next_change(now)).min();
         if let Some(next) = next.filter(|next| *next < Time::NEVER) {
             self.agenda.enter(next, SimEvent::Blockers);
         }
         for slot in self.robots.clone() {
             let body = self.slots[slot].body.as_mut();
-            if body.is_some_and(|body| body.see(now, discs.clone())) {
+            let sees = |body: &mut Piloted| {
+                let discs = body.radius().map_or_else(|| usual.clone(), discs_for);
+                body.see(now, discs)
+            };
+            if body.is_some_and(sees) {
                 self.show(slot, observer);
             }
         }

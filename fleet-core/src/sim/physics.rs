@@ -4,6 +4,7 @@ use std::f64::consts::TAU;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::steering::Room;
 use crate::invalid::{Invalid, in_range};
 use crate::place::Point;
 use crate::random::Random;
@@ -17,11 +18,18 @@ const SAMPLE: f64 = 0.5;
 /// The error of a pose is drawn anew after this many microseconds.
 const READING: u64 = 100_000;
 
+/// The seconds of one sway to the left and to the right.
+const STRIDE: f64 = 1.1;
+/// The pose jumps in one second of this many.
+const JUMPS: u64 = 8;
+
 /// How a simulated body moves. [`Sim::set_bodies`](super::Sim::set_bodies) takes it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct BodyModel {
     dynamics: Dynamics,
     noise: f64,
+    sway: f64,
+    jump: f64,
     pub(super) extends: bool,
 }
 
@@ -31,6 +39,8 @@ impl BodyModel {
         BodyModel {
             dynamics,
             noise: 0.0,
+            sway: 0.0,
+            jump: 0.0,
             extends: true,
         }
     }
@@ -41,6 +51,24 @@ impl BodyModel {
     /// If `metres` is not from 0 to 1.
     pub fn with_pose_noise(mut self, metres: f64) -> Result<Self, Invalid> {
         self.noise = in_range("pose_noise", metres, 0.0, 1.0)?;
+        Ok(self)
+    }
+
+    /// Lets the body sway by up to this many `metres` to each side while it moves, as one that walks does.
+    ///
+    /// # Errors
+    /// If `metres` is not from 0 to 1.
+    pub fn with_sway(mut self, metres: f64) -> Result<Self, Invalid> {
+        self.sway = in_range("sway", metres, 0.0, 1.0)?;
+        Ok(self)
+    }
+
+    /// Lets the pose that the body tells jump by this many `metres`, for about one second in eight. The body does not follow.
+    ///
+    /// # Errors
+    /// If `metres` is not from 0 to 2.
+    pub fn with_pose_jumps(mut self, metres: f64) -> Result<Self, Invalid> {
+        self.jump = in_range("pose_jumps", metres, 0.0, 2.0)?;
         Ok(self)
     }
 
@@ -78,6 +106,7 @@ pub(super) struct Physics {
     /// The time in which a halted body stands.
     stopping: Duration,
     pub(super) obstacles: Arc<[Disc]>,
+    pub(super) room: Room,
     /// The points that it was told to drive through, from the start of `knots` on.
     way: Vec<Point>,
     /// Its motion. Between two knots, everything changes evenly.
@@ -105,6 +134,7 @@ impl Physics {
             seed,
             stopping,
             obstacles: Arc::from([]),
+            room: Room::default(),
             way: Vec::new(),
             knots: Vec::new(),
             cut: None,
@@ -112,16 +142,22 @@ impl Physics {
     }
 
     /// What the body takes `point` for at `now`.
-    pub(super) fn reading(&self, point: Point, now: Time) -> Point {
-        if self.model.noise == 0.0 {
-            return point;
+    pub(super) fn reading(&self, mut point: Point, now: Time) -> Point {
+        if self.model.noise > 0.0 {
+            let mut random = Random::new(self.seed ^ (now.as_micros() / READING));
+            point = moved(
+                point,
+                self.model.noise * libm::sqrt(random.unit()),
+                TAU * random.unit(),
+            );
         }
-        let mut random = Random::new(self.seed ^ (now.as_micros() / READING));
-        let (metres, angle) = (self.model.noise * libm::sqrt(random.unit()), TAU * random.unit());
-        Point::new(
-            point.x() + metres * libm::cos(angle),
-            point.y() + metres * libm::sin(angle),
-        )
+        if self.model.jump > 0.0 {
+            let mut random = Random::new(!self.seed ^ (now.as_micros() / 1_000_000));
+            if random.below(JUMPS as usize) == 0 {
+                point = moved(point, self.model.jump, TAU * random.unit());
+            }
+        }
+        point
     }
 
     /// The state at `now`. `None` if the body has no motion.
@@ -145,7 +181,14 @@ impl Physics {
     }
 
     pub(super) fn route(&self) -> Vec<(Time, Point)> {
-        self.knots.iter().map(|knot| (knot.at, knot.point)).collect()
+        let swayed = |knot: &Knot| {
+            if self.model.sway == 0.0 || knot.speed == 0.0 {
+                return knot.point;
+            }
+            let left = self.model.sway * libm::sin(TAU * knot.at.as_secs_f64() / STRIDE);
+            moved(knot.point, left, knot.heading + TAU / 4.0)
+        };
+        self.knots.iter().map(|knot| (knot.at, swayed(knot))).collect()
     }
 
     /// When the drive ends, and the body's words if it ends before an obstacle.
@@ -157,6 +200,7 @@ impl Physics {
     /// The body stands, and has no way.
     pub(super) fn forget(&mut self) {
         self.way.clear();
+        self.room.clear();
         self.knots.clear();
         self.cut = None;
     }
@@ -174,6 +218,7 @@ impl Physics {
         let state = self.catch_up(standing.at).unwrap_or(standing);
         let has_waited = self.knots.last().is_some_and(|last| last.at <= state.at);
         self.way.extend(more);
+        self.steer(state.point);
         let (clear, words) = self.clear_way(state.point);
         self.knots = knots(self.model.dynamics, state, &clear, top_speed, is_led);
         let last = self.knots[self.knots.len() - 1];
@@ -187,6 +232,26 @@ impl Physics {
                 waits_on.map_or(last.at + PATIENCE, |(.., at)| at),
             )
         });
+    }
+
+    /// Leads the way from `here` around the first obstacle on it, if that makes it clear.
+    fn steer(&mut self, here: Point) {
+        let (clear, words) = self.clear_way(here);
+        let touched = |end: &Point| {
+            self.obstacles
+                .iter()
+                .find(|disc| disc.centre.distance(*end) <= disc.radius + 1e-6)
+        };
+        let Some(disc) = words.and(clear.last()).and_then(touched) else {
+            return;
+        };
+        let mut ways = self
+            .room
+            .ways_around(here, &self.way, disc.centre, disc.radius)
+            .into_iter();
+        if let Some(way) = ways.find(|way| clear_way(here, way, &self.obstacles).1.is_none()) {
+            self.way = way;
+        }
     }
 
     /// Whether the obstacles end the way elsewhere than when it was planned.
@@ -314,6 +379,13 @@ fn knots(dynamics: Dynamics, start: Knot, way: &[Point], top_speed: f64, is_led:
         ..last
     });
     knots
+}
+
+fn moved(point: Point, metres: f64, angle: f64) -> Point {
+    Point::new(
+        point.x() + metres * libm::cos(angle),
+        point.y() + metres * libm::sin(angle),
+    )
 }
 
 pub(super) fn between(from: Point, to: Point, share: f64) -> Point {

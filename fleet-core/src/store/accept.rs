@@ -40,7 +40,11 @@ impl Store {
     }
 
     pub(super) fn announce(&self, name: &str, cx: &mut Context<'_>) {
-        if let Some(version) = self.get(name).map(Document::version).filter(|_| name != FLOOR) {
+        if let Some(version) = self
+            .get(name)
+            .map(Document::version)
+            .filter(|_| !FLOOR.contains(&name))
+        {
             cx.out.event(Event::Document {
                 name: name.into(),
                 version,

@@ -40,8 +40,18 @@ pub const MAX_NAME: usize = 64;
 /// Longest value of a document, in bytes. It must also fit into [a frame](crate::Limits::frame).
 pub const MAX_VALUE: usize = 60_000;
 
-/// The document with the grants of floor. It changes many times a second, so no event tells of it.
-pub(crate) const FLOOR: &str = "fleet-core/floor";
+/// The documents with the grants of floor. They change many times a second, so no event tells of them. They do not count
+/// towards [`MAX_DOCUMENTS`].
+pub(crate) const FLOOR: [&str; 8] = [
+    "fleet-core/floor",
+    "fleet-core/floor/1",
+    "fleet-core/floor/2",
+    "fleet-core/floor/3",
+    "fleet-core/floor/4",
+    "fleet-core/floor/5",
+    "fleet-core/floor/6",
+    "fleet-core/floor/7",
+];
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.

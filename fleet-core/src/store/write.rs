@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::send::{send, send_to_witnesses};
-use super::{Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage};
+use super::{FLOOR, Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -175,8 +175,10 @@ impl Store {
         if self.is_writing(name) {
             return Err(WriteError::Busy);
         }
-        let names: SortedSet<_> = self.registers.keys().chain(self.writes.running.keys()).collect();
-        if names.len() >= MAX_DOCUMENTS && !self.registers.contains_key(name) {
+        let names = self.registers.keys().chain(self.writes.running.keys());
+        let counted = names.filter(|name| !FLOOR.contains(&name.as_str()));
+        let is_new = !self.registers.contains_key(name) && !FLOOR.contains(&name);
+        if is_new && counted.collect::<SortedSet<_>>().len() >= MAX_DOCUMENTS {
             return Err(WriteError::TooMany);
         }
         self.writes.count += 1;

@@ -99,6 +99,7 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     }
     let mut notes = plane.notes();
     let robots = fleet.robots(options.robots, &plane, &regions, area.clone(), seed)?;
+    let (robots, footprints): (Vec<_>, _) = robots.into_iter().unzip();
     let mut tasks = work.tasks(&plane, &regions, &robots)?;
     if let Some(count) = options.tasks.or(work.is_none().then_some(movingai::TASKS)) {
         notes.push(format!(
@@ -113,6 +114,10 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     let traffic = match (&settings.traffic, rules, &plane.site) {
         (Some(table), Some(rules), Some(site)) => traffic(table, rules, site),
         _ => Traffic::default(),
+    };
+    let traffic = Traffic {
+        footprints,
+        ..traffic
     };
     let config = plane.config(config);
     let scenario = Scenario {
@@ -150,6 +155,7 @@ fn traffic(table: &TrafficTable, rules: SiteRules, site: &Site) -> Traffic {
         stations: site.map().places().filter_map(|(name, _)| point(name)).collect(),
         remove_after: None,
         of_site: Some(rules),
+        footprints: Vec::new(),
     }
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use fleet_core::movement::Footprint;
 use fleet_core::{NodeId, Place, Point, RobotId};
 use fleet_maps::SiteMap;
 use fleet_site::settings::RobotTable;
@@ -99,7 +100,7 @@ impl Fleet {
         regions: &Regions<'_>,
         area: Area,
         seed: u64,
-    ) -> Result<Vec<NamedRobot>, ReadError> {
+    ) -> Result<Vec<(NamedRobot, Footprint)>, ReadError> {
         let count = count.or(self.count).unwrap_or(movingai::ROBOTS);
         let refused = |message: &str| Err(Origin::file("--robots").wrong(message));
         match count {
@@ -141,7 +142,10 @@ impl Fleet {
             let robot = table
                 .with_id(RobotId::from_u128(id))
                 .map_err(|error| wrong(error.to_string()))?;
-            robots.push(NamedRobot { name, robot });
+            let footprint = table
+                .footprint(Footprint::new())
+                .map_err(|error| wrong(error.to_string()))?;
+            robots.push((NamedRobot { name, robot }, footprint));
         }
         Ok(robots)
     }
@@ -162,6 +166,7 @@ impl Fleet {
 fn check(file: &File, map: Option<&SiteMap>, taken: &mut BTreeSet<NodeId>) -> Result<Option<Point>, Wrong> {
     let table = &file.settings.robot;
     table.with_id(RobotId::from_u128(0))?;
+    table.footprint(Footprint::new())?;
     if let Some(name) = &table.id
         && !taken.insert(file.settings.as_robot()?.id().node())
     {

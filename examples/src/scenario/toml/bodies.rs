@@ -20,6 +20,8 @@ pub(super) struct BodiesKeys {
     acceleration: Option<f64>,
     turning_rate: Option<f64>,
     pose_noise: Option<f64>,
+    pose_jumps: Option<f64>,
+    sway: Option<f64>,
     growing_drives: Option<bool>,
 }
 
@@ -44,6 +46,9 @@ pub(super) struct PersonKeys {
 pub(super) fn model(keys: &BodiesKeys) -> Result<BodyModel, Wrong> {
     let dynamics = Dynamics::new(keys.acceleration.unwrap_or(0.5), keys.turning_rate.unwrap_or(1.5))?;
     let model = BodyModel::new(dynamics).with_pose_noise(keys.pose_noise.unwrap_or(0.0))?;
+    let model = model
+        .with_pose_jumps(keys.pose_jumps.unwrap_or(0.0))?
+        .with_sway(keys.sway.unwrap_or(0.0))?;
     Ok(model.with_growing_drives(keys.growing_drives.unwrap_or(true)))
 }
 

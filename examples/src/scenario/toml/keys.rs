@@ -92,6 +92,12 @@ pub(super) struct RobotsKeys {
     #[serde(default)]
     pub(super) capacity: Vec<f64>,
     pub(super) battery: Option<BatteryKeys>,
+    pub(super) radius: Option<f64>,
+    pub(super) loaded_radius: Option<f64>,
+    pub(super) dock: Option<f64>,
+    pub(super) pose_error: Option<f64>,
+    pub(super) leeway: Option<f64>,
+    pub(super) braking: Option<f64>,
 }
 
 #[derive(Deserialize)]

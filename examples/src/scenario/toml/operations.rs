@@ -9,7 +9,7 @@ use super::document::Document;
 use super::keys::File;
 use super::names::Names;
 use super::vehicles::Vehicles;
-use super::{bodies, rollout, traffic, values};
+use super::{bodies, robots, rollout, traffic, values};
 use crate::readers::settings::Tables;
 use crate::readers::{Origin, ReadError};
 use crate::scenario::{Regions, Scenario, Site, Traffic, Wrong};
@@ -84,7 +84,10 @@ impl Operations {
             changes,
             rollout,
             rescue,
-            traffic: traffic.unwrap_or_default(),
+            traffic: Traffic {
+                footprints: robots::footprints(&file.robots).map_err(|wrong| document.wrong(wrong))?,
+                ..traffic.unwrap_or_default()
+            },
         })
     }
 
@@ -98,6 +101,9 @@ impl Operations {
     pub(crate) fn start(self, scenario: &Scenario, sim: &mut Sim) -> Result<Option<Updates>, ReadError> {
         if let Some(vehicles) = &self.vehicles {
             vehicles.start(scenario, sim)?;
+        }
+        for (named, footprint) in scenario.robots.iter().zip(&self.traffic.footprints) {
+            sim.set_footprint(named.robot.id(), *footprint);
         }
         self.bodies.into_iter().for_each(|model| sim.set_bodies(model));
         self.blockers

@@ -1,6 +1,8 @@
 use std::collections::BTreeSet;
 
+use fleet_core::movement::Footprint;
 use fleet_core::{Ability, BatterySpec, Place, Point, Robot, RobotId, RobotSpec, limits};
+use fleet_site::settings::RobotTable;
 use rand::rngs::Xoshiro256PlusPlus;
 
 use super::floor::{Zones, place};
@@ -33,6 +35,27 @@ pub(super) fn read(groups: &[RobotsKeys], zones: &Zones<'_>, seed: u64) -> Resul
         ));
     }
     Ok(robots)
+}
+
+/// The footprint of each robot of groups that were [read].
+pub(super) fn footprints(groups: &[RobotsKeys]) -> Result<Vec<Footprint>, Wrong> {
+    let mut all = Vec::new();
+    for (k, group) in groups.iter().enumerate() {
+        let mut keys = RobotTable::default();
+        (keys.radius, keys.loaded_radius, keys.dock) = (group.radius, group.loaded_radius, group.dock);
+        (keys.pose_error, keys.leeway, keys.braking) = (group.pose_error, group.leeway, group.braking);
+        let wrong = |wrong: Wrong| {
+            Wrong::new(
+                wrong.field.replacen("robot", &format!("robots[{k}]"), 1),
+                wrong.message,
+            )
+        };
+        all.extend(std::iter::repeat_n(
+            keys.footprint(Footprint::new()).map_err(wrong)?,
+            size(group)?,
+        ));
+    }
+    Ok(all)
 }
 
 fn read_group(

@@ -37,6 +37,6 @@ pub(super) fn read(keys: &TrafficKeys, regions: &Regions<'_>) -> Result<Traffic,
         parking: places("parking", &keys.parking)?,
         stations: places("stations", &keys.stations)?,
         remove_after: remove_after.transpose()?,
-        of_site: None,
+        ..Traffic::default()
     })
 }

@@ -6,7 +6,7 @@ mod summary;
 
 use std::time::Duration;
 
-use fleet_core::movement::{Roadmap, Rules};
+use fleet_core::movement::{Footprint, Roadmap, Rules, Walls};
 use fleet_core::sim::{SetupError, Sim};
 use fleet_core::{Invalid, Point};
 use fleet_site::traffic::{TrafficTable, describe};
@@ -93,22 +93,31 @@ impl Control {
         }
         let tolerance = table.tolerance.unwrap_or(tolerance.max(0.01));
         let mut parking = table.parking.clone();
-        let (roadmap, remarks) = match site {
+        let (roadmap, walls, remarks) = match site {
             Some(site) => {
                 let rules = roadmap::rules_of(site, table, radius, tolerance).map_err(refusal)?;
                 if parking.is_empty() {
                     parking.extend(rules.parking().iter().filter_map(|name| site.place(name).ok()));
                 }
-                (roadmap::of_site(site, &rules), rules.remarks())
+                let walls = rules.rules().walls().clone().counting_from(site.corner());
+                (roadmap::of_site(site, &rules), walls, rules.remarks())
             }
-            None => (roadmap::of_grid(grid, radius + tolerance), Vec::new()),
+            None => (
+                roadmap::of_grid(grid, radius + tolerance),
+                Walls::of_grid(grid),
+                Vec::new(),
+            ),
         };
         let roadmap = roadmap.map_err(refusal)?;
-        starts::spread(scenario, site, &roadmap).map_err(refusal)?;
+        let room = |it: &Footprint| it.radius().unwrap_or(radius) + it.pose_error() + tolerance;
+        let rooms: Vec<f64> = table.footprints.iter().map(room).collect();
+        starts::spread(scenario, site, (&roadmap, &walls), &rooms).map_err(refusal)?;
         scenario
             .notes
             .extend(roadmap::doubt(&roadmap, scenario.robots.len()));
-        let reach = table.reach.unwrap_or_else(|| reach(scenario, table, &roadmap));
+        let reach = table
+            .reach
+            .unwrap_or_else(|| reach(scenario, table, &roadmap, &walls));
         if table.reach.is_none() && reach > REACH {
             scenario.notes.push(format!(
                 "robots serve places from the nearest vertex of the roadmap, up to {reach:.1} m away"
@@ -116,7 +125,9 @@ impl Control {
         }
         let stations = [&scenario.chargers[..], &table.stations].concat();
         let rules = || -> Result<Rules, Invalid> {
-            let mut rules = Rules::new(roadmap, tolerance)?.with_reach(reach)?;
+            let mut rules = Rules::new(roadmap, tolerance)?
+                .with_walls(walls)
+                .with_reach(reach)?;
             if let Some(ahead) = table.ahead {
                 rules = rules.with_ahead(ahead)?;
             }
@@ -164,14 +175,15 @@ fn refusal(why: impl std::fmt::Display) -> String {
     format!("traffic control {why}, or run without it")
 }
 
-/// How far the places of the scenario are from their vertices, at most. Places that are drawn at random know no roadmap.
-fn reach(scenario: &Scenario, table: &Traffic, roadmap: &Roadmap) -> f64 {
+/// How far the places of the scenario are from their vertices, at most, unless robots can stop there. Places that are drawn at random know no roadmap.
+fn reach(scenario: &Scenario, table: &Traffic, roadmap: &Roadmap, walls: &Walls) -> f64 {
     let stops = scenario.tasks.iter().flat_map(|timed| timed.task.stops());
     let others = [&scenario.chargers, &table.parking, &table.stations];
     let mut places: Vec<Point> = stops.filter_map(|stop| stop.place.point()).collect();
     places.extend(others.into_iter().flatten());
     places.sort_unstable();
     places.dedup();
+    places.retain(|place| !walls.is_open([*place; 2], roadmap.radius()));
     let away = |place: Point| Some(roadmap.point(nearest(roadmap, place, |_| true)?).distance(place));
     let most = places.into_iter().filter_map(away).fold(0.0, f64::max);
     ((most * 10.0 + 1e-3).ceil() / 10.0).clamp(REACH, MOST_REACH)

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use fleet_core::movement::{Floor, Roadmap};
+use fleet_core::movement::{Floor, Roadmap, Walls};
 use fleet_core::{Place, Pose};
 
 use super::roadmap::nearest;
@@ -11,12 +11,20 @@ use crate::scenario::{Scenario, Site};
 
 /// A note names so many pairs of robots, and counts the others.
 const NAMED: usize = 3;
+/// Discs that overlap by fewer metres only touch.
+const TOUCH: f64 = 1e-6;
 
-/// Moves each robot to its nearest vertex or, if an earlier robot is in the way there, to the nearest free one.
+/// Moves each robot to its nearest vertex or, if an earlier robot is in the way there, to the nearest free one. `rooms` has the
+/// radius that each robot holds, if the scenario says so.
 ///
 /// # Errors
 /// If the roadmap is full. The text continues the words "traffic control".
-pub(super) fn spread(scenario: &mut Scenario, site: Option<&Site>, roadmap: &Roadmap) -> Result<(), String> {
+pub(super) fn spread(
+    scenario: &mut Scenario,
+    site: Option<&Site>,
+    (roadmap, walls): (&Roadmap, &Walls),
+    rooms: &[f64],
+) -> Result<(), String> {
     let robots = &mut scenario.robots;
     let (count, points) = (
         robots.len(),
@@ -26,10 +34,34 @@ pub(super) fn spread(scenario: &mut Scenario, site: Option<&Site>, roadmap: &Roa
     // By vertex: the robot that leaves no room there.
     let mut taken = BTreeMap::<u32, usize>::new();
     let (mut starts, mut pushed) = (Vec::new(), Vec::new());
+    let is_large = |robot: usize| {
+        rooms
+            .get(robot)
+            .is_some_and(|room| *room > roadmap.radius() + TOUCH)
+    };
+    let fits =
+        |robot: usize, vertex| !is_large(robot) || walls.has_room([roadmap.point(vertex); 2], rooms[robot]);
+    // The conflicts of the roadmap are only those of usual robots.
+    let has_large = (0..count).any(is_large);
+    let too_near = |robot: usize, vertex: u32, starts: &[(usize, u32)]| {
+        let is_near = |(other, its): &&(usize, u32)| {
+            roadmap.point(vertex).distance(roadmap.point(*its)) < rooms[robot] + rooms[*other] - TOUCH
+        };
+        starts
+            .iter()
+            .take_while(|_| has_large)
+            .find(is_near)
+            .map(|(other, _)| *other)
+    };
     for (robot, point) in points.iter().enumerate() {
-        let vertex = nearest(roadmap, *point, |_| true).ok_or("needs free floor: change the map")?;
-        match taken.get(&vertex) {
-            Some(other) => pushed.push((robot, *other)),
+        let vertex = nearest(roadmap, *point, |vertex| fits(robot, vertex))
+            .ok_or_else(|| format!("needs free floor for {}: change the map", robots[robot].name))?;
+        match taken
+            .get(&vertex)
+            .copied()
+            .or_else(|| too_near(robot, vertex, &starts))
+        {
+            Some(other) => pushed.push((robot, other)),
             None => {
                 take(&mut taken, roadmap, vertex, robot);
                 starts.push((robot, vertex));
@@ -37,7 +69,12 @@ pub(super) fn spread(scenario: &mut Scenario, site: Option<&Site>, roadmap: &Roa
         }
     }
     for &(robot, other) in &pushed {
-        let is_free = |vertex| !taken.contains_key(&vertex) && roadmap.is_connected(vertex);
+        let is_free = |vertex| {
+            !taken.contains_key(&vertex)
+                && roadmap.is_connected(vertex)
+                && fits(robot, vertex)
+                && too_near(robot, vertex, &starts).is_none()
+        };
         let vertex = nearest(roadmap, points[robot], is_free).ok_or_else(|| {
             let place = site.map(|site| format!(" around {}", site.describe(points[robot])));
             let place = place.unwrap_or_default();

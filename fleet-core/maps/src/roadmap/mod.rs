@@ -5,6 +5,7 @@ mod clearance;
 mod facts;
 mod graph;
 mod site;
+mod walls;
 
 pub use facts::RoadmapFacts;
 pub use site::SiteRoadmap;

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use fleet_core::movement::Footprint;
 use fleet_core::travel::Dynamics;
 use fleet_core::{Abilities, Ability, BatterySpec, Place, Point, Pose, Robot, RobotId, RobotSpec};
 use fleet_maps::SiteMap;
@@ -27,6 +28,18 @@ pub struct RobotTable {
     pub origin: Option<[f64; 3]>,
     /// How far from its goal a `socket` body may end a drive, in metres.
     pub goal_tolerance: Option<f64>,
+    /// The radius of the disc in which the robot can turn, in metres. By default that of `[traffic]`.
+    pub radius: Option<f64>,
+    /// That radius while the robot carries a load.
+    pub loaded_radius: Option<f64>,
+    /// How far the robot moves from a stop while it works or charges there, in metres.
+    pub dock: Option<f64>,
+    /// How far the robot can be from the pose that it reports, in metres.
+    pub pose_error: Option<f64>,
+    /// How far the robot wants to steer from its line, in metres. By default 1 for a body that navigates by itself.
+    pub leeway: Option<f64>,
+    /// How hard the robot brakes after a halt, in m/s².
+    pub braking: Option<f64>,
     /// The robot's speed for planning, in metres a second.
     pub speed: Option<f64>,
     /// Where the robot starts: x and y in metres.
@@ -74,6 +87,28 @@ impl RobotTable {
         spec.capacity.clone_from(&self.capacity);
         spec.battery = self.battery;
         Robot::new(spec).map_err(|invalid| Wrong::from(invalid).within("robot"))
+    }
+
+    /// Returns `stated` with what this table says of the robot's size and steering in place of its own values.
+    ///
+    /// # Errors
+    /// Names the field that is wrong.
+    pub fn footprint(&self, stated: Footprint) -> Result<Footprint, Wrong> {
+        type With = fn(Footprint, f64) -> Result<Footprint, fleet_core::Invalid>;
+        let keys: [(Option<f64>, With); 6] = [
+            (self.radius, Footprint::with_radius),
+            (self.loaded_radius, Footprint::with_loaded_radius),
+            (self.dock, Footprint::with_dock),
+            (self.pose_error, Footprint::with_pose_error),
+            (self.leeway, Footprint::with_leeway),
+            (self.braking, Footprint::with_braking),
+        ];
+        let set = |footprint, (value, with): (Option<f64>, With)| {
+            value.map_or(Ok(footprint), |value| with(footprint, value))
+        };
+        keys.into_iter()
+            .try_fold(stated, set)
+            .map_err(|invalid| Wrong::from(invalid).within("robot"))
     }
 
     /// Returns how the simulated body brakes and turns.

@@ -1,9 +1,15 @@
 //! A robot's part in traffic control: it claims the floor that it stands on, and reports how far it has come.
 
+mod drift;
 mod route;
 
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use self::drift::Drift;
 pub(crate) use self::route::Path;
 use self::route::Route;
+use super::footprint::{Footprint, Size};
 use super::message::{Answer, Claim, ClaimId, Intent, Message, Report, Stamp, Target};
 use crate::context::Context;
 use crate::ids::{NodeId, scramble};
@@ -20,6 +26,7 @@ pub(crate) struct Posture {
     pub(crate) here: Option<Point>,
     /// Whether the body neither follows a way nor brakes.
     pub(crate) is_still: bool,
+    pub(crate) footprint: Footprint,
 }
 
 /// What the body may do on the floor.
@@ -51,7 +58,10 @@ pub(crate) struct Follower {
     known: Option<ClaimId>,
     claims: u32,
     holding: Option<Holding>,
+    drift: Drift,
     has_strayed: bool,
+    /// The witnesses of an earlier build. They take all robots for one size, and would drop a report with another.
+    pub(crate) earlier: Vec<NodeId>,
     target: Option<Target>,
     /// A person may remove a robot that is silent. So the robot moves only for a lease after a report that was answered.
     lease_end: Time,
@@ -75,17 +85,22 @@ impl Follower {
         (self.is_on && self.posture.is_some()).then_some(self.next)
     }
 
-    /// Takes the news of the robot loop. Returns what the body may do, or `None` in a fleet without traffic control.
-    pub(crate) fn way(&mut self, posture: Posture, now: Time) -> Option<Way> {
+    /// Takes the news of the robot loop. Returns what the body may do, or `None` in a fleet without traffic control. A halted
+    /// body stands within `stopping`.
+    pub(crate) fn way(&mut self, posture: Posture, now: Time, stopping: Duration) -> Option<Way> {
+        let posture = self.keep_room(posture);
         self.posture = Some(posture);
         if !self.is_on {
             return None;
         }
+        let steers = posture.footprint.size.leeway > 0 && !posture.is_still;
+        let braking = self
+            .drift
+            .braking(posture.here.filter(|_| steers), now, posture.footprint, stopping);
         let route = self.holding.as_mut().and_then(|holding| holding.route.as_mut());
-        if route
-            .zip(posture.here)
-            .is_some_and(|(route, here)| !route.advance(here, posture.is_still))
-        {
+        if route.zip(posture.here).is_some_and(|(route, here)| {
+            !route.advance(here, posture.is_still) || route.is_about_to_leave(here, braking)
+        }) {
             (self.holding, self.has_strayed) = (None, true);
         }
         let holding = self.holding.as_ref();
@@ -93,9 +108,11 @@ impl Follower {
         else {
             return Some(if self.has_strayed { Way::Strayed } else { Way::Wait });
         };
+        let is_earlier = self.leader.is_some_and(|leader| self.earlier.contains(&leader));
+        let has_room = route.is_docked() || !posture.footprint.size.needs_dock() || is_earlier;
         let way = match (self.target().map(|target| target.vertex), route.end_reached()) {
             (Some(None), _) => Way::NoVertex,
-            (Some(vertex), Some(end)) if vertex == Some(end) => Way::Arrived,
+            (Some(vertex), Some(end)) if vertex == Some(end) && has_room => Way::Arrived,
             _ if posture.intent == Intent::Stand => Way::Wait,
             (_, Some(_)) => Way::End,
             (_, None) if now < self.lease_end => Way::Drive(route.path(id.ticket)),
@@ -106,6 +123,34 @@ impl Follower {
             posture.is_still = false;
         }
         Some(way)
+    }
+
+    /// Gives the floor back if it no longer suits the body in this `posture`. Returns the posture that counts.
+    fn keep_room(&mut self, mut posture: Posture) -> Posture {
+        let route = self.holding.as_ref().and_then(|holding| holding.route.as_ref());
+        let Some(before) = self.posture else {
+            return posture;
+        };
+        let (old, is_docked) = (before.footprint.size, route.is_some_and(Route::is_docked));
+        let stays = posture.intent == Intent::Stand;
+        // The dock has room for the load, and a new claim would give the dock back in the middle of the work.
+        if is_docked
+            && stays
+            && old.loaded_radius.is_some()
+            && old.loaded_radius == posture.footprint.size.radius
+        {
+            posture.footprint = before.footprint;
+        }
+        let new = posture.footprint.size;
+        let is_for_dock = |target: Target| {
+            posture.intent == Intent::Goal(target.goal) && target.vertex == route.and_then(Route::end_reached)
+        };
+        // A body can be anywhere in its dock, so it goes on with a new claim.
+        let leaves = is_docked && (old != new || !(stays || self.target.is_some_and(is_for_dock)));
+        if leaves || (old.radius, old.pose_error) != (new.radius, new.pose_error) {
+            self.holding = None;
+        }
+        posture
     }
 
     /// The body stands `here`, and cannot drive on. The robot gives back the floor ahead, by a new claim. Returns the
@@ -184,8 +229,9 @@ impl Follower {
             at: holding.at,
             reached: holding.route.as_ref().map_or(0, |route| route.reached),
         });
-        let content = |report: Report| (report.stamp.boot, report.intent, report.claim);
-        let is_new = self.sent.map(content) != Some((boot, posture.intent, claim));
+        let content = |report: Report| (report.stamp.boot, report.intent, report.claim, report.size);
+        let size = posture.footprint.size;
+        let is_new = self.sent.map(content) != Some((boot, posture.intent, claim, size));
         // The answer that grants the next step may be lost, and a robot that waits for it loses time.
         let route = self.holding.as_ref().and_then(|holding| holding.route.as_ref());
         let waits = route
@@ -210,14 +256,15 @@ impl Follower {
             speed: speed.into(),
             intent: posture.intent,
             claim,
+            size,
         };
         let is_repeat = !is_new && !self.is_answered;
         (self.sent, self.is_answered, self.next) = (Some(report), false, now + cx.config.retry);
         match self.leader.filter(|_| !is_repeat) {
-            Some(leader) => Message::Report(report).send(leader, cx),
+            Some(leader) => self.repeat(leader, cx),
             None => {
                 for witness in cx.config.quorum().all() {
-                    Message::Report(report).send(*witness, cx);
+                    self.repeat(*witness, cx);
                 }
             }
         }
@@ -258,7 +305,8 @@ impl Follower {
     fn claim(&mut self, here: Point, intent: Intent, boot: u32) {
         // A robot between two vertices keeps step 1, the rest of its lane, under any claim.
         let has_spare = |route: &Route| {
-            intent == Intent::Stand && route.last > route.reached.max(1) && !route.is_in_a_ride(here)
+            let is_needed = route.is_in_a_ride(here) || route.is_docked();
+            intent == Intent::Stand && route.last > route.reached.max(1) && !is_needed
         };
         let holds = |holding: &Holding| !holding.route.as_ref().is_some_and(has_spare);
         let Some(known) = self.known.filter(|_| !self.holding.as_ref().is_some_and(holds)) else {
@@ -279,8 +327,10 @@ impl Follower {
     }
 
     fn repeat(&self, to: NodeId, cx: &mut Context<'_>) {
-        self.sent
-            .into_iter()
-            .for_each(|report| Message::Report(report).send(to, cx));
+        let Some(mut report) = self.sent else { return };
+        if self.earlier.contains(&to) {
+            report.size = Size::default();
+        }
+        Message::of_report(report).send(to, cx);
     }
 }

@@ -5,8 +5,9 @@ use alloc::vec::Vec;
 
 use ordered_float::OrderedFloat;
 
+use crate::movement::footprint::metres;
 use crate::movement::message::Steps;
-use crate::movement::roadmap::is_on;
+use crate::movement::roadmap::{Line, along, is_on, share_of};
 use crate::place::Point;
 
 /// The cosine of 120°. After a sharper turn, a way runs close beside itself.
@@ -32,6 +33,8 @@ struct Waypoint {
     point: Point,
     ends_step: bool,
     by_lift: bool,
+    /// Of the line that ends here, in millimetres.
+    leeway: u16,
 }
 
 /// Points that the body may drive to in one go.
@@ -42,6 +45,8 @@ pub(crate) struct Path {
     pub(crate) passed: u32,
     pub(crate) from: Point,
     pub(crate) points: Vec<Point>,
+    /// For each point, how many millimetres the body may be from the line that ends there.
+    pub(crate) leeways: Vec<u16>,
     /// Whether this is a ride in a lift, to the only point.
     pub(crate) by_lift: bool,
 }
@@ -73,6 +78,7 @@ impl Route {
                     point: *point,
                     ends_step: count == step.points.len(),
                     by_lift: step.by_lift,
+                    leeway: step.leeway,
                 }));
             self.last = self.last.saturating_add(1);
         }
@@ -82,13 +88,19 @@ impl Route {
     /// Drops the points that a body at `here` has surely passed. Returns `false` if the body is not on the route.
     pub(super) fn advance(&mut self, here: Point, is_still: bool) -> bool {
         let tolerance = self.tolerance.0;
+        if let Some(dock) = self.ahead.front().filter(|_| self.is_docked()) {
+            return here.distance(dock.point) <= self.width(dock);
+        }
+        while self.has_gone_by_next(here) {
+            self.pass(1);
+        }
         let is_at = |point: Point| point.distance(here) <= tolerance;
         let starts = [self.from]
             .into_iter()
             .chain(self.ahead.iter().map(|to| to.point));
         let is_under = |(from, to): (Point, &Waypoint)| match to.by_lift {
             true => is_at(from) || is_at(to.point),
-            false => is_on(here, [from, to.point], tolerance),
+            false => is_on(here, [from, to.point], self.width(to)),
         };
         // A route can pass a point twice. Only the first time is sure.
         let Some(behind) = starts.zip(&self.ahead).position(is_under) else {
@@ -104,11 +116,67 @@ impl Route {
             .skip(behind)
             .take_while(|to| to.point.distance(here) <= near)
             .count();
-        for passed in self.ahead.drain(..behind + at) {
+        // A body keeps the leeway at the end of its route until it stands.
+        let keeps_last = !is_still && self.ahead.back().is_some_and(|last| last.leeway > 0);
+        self.pass((behind + at).min(self.ahead.len() - usize::from(keeps_last)));
+        true
+    }
+
+    fn pass(&mut self, points: usize) {
+        for passed in self.ahead.drain(..points) {
             (self.from, self.passed) = (passed.point, self.passed.wrapping_add(1));
             self.reached = self.reached.saturating_add(passed.ends_step.into());
         }
-        true
+    }
+
+    /// How far the body may steer from the line that ends at `to`. The room is wider by the tolerance, which is left for a halt.
+    fn width(&self, to: &Waypoint) -> f64 {
+        self.tolerance.0.max(metres(to.leeway))
+    }
+
+    fn lines(&self) -> impl Iterator<Item = (Line, &Waypoint)> {
+        let starts = [self.from]
+            .into_iter()
+            .chain(self.ahead.iter().map(|to| to.point));
+        starts.zip(&self.ahead).map(|(from, to)| ([from, to.point], to))
+    }
+
+    /// Whether a body with leeway has gone by the next point at some distance, and is on the line after it.
+    fn has_gone_by_next(&self, here: Point) -> bool {
+        let mut lines = self.lines();
+        lines
+            .next()
+            .zip(lines.next())
+            .is_some_and(|((line, end), (next, further))| {
+                end.leeway > 0
+                    && !further.by_lift
+                    && share_of(line, here) >= 1.0
+                    && is_on(here, line, self.width(end))
+                    && is_on(here, next, self.width(further))
+            })
+    }
+
+    /// Whether a body at `here` would be outside its room after `braking` by these metres in x and y.
+    ///
+    /// A body near its line is trusted to follow that, and any body to stop at the end of its route.
+    pub(super) fn is_about_to_leave(&self, here: Point, [x, y]: [f64; 2]) -> bool {
+        let (tolerance, Some(last)) = (self.tolerance.0, self.ahead.back().filter(|_| [x, y] != [0.0; 2]))
+        else {
+            return false;
+        };
+        let free = Point::new(here.x() + x, here.y() + y);
+        let stands = along(
+            [here, free],
+            (here.distance(last.point) / here.distance(free)).min(1.0),
+        );
+        !self.lines().any(|(line, to)| {
+            let edge = tolerance + metres(to.leeway);
+            let is_beside = along(line, share_of(line, stands)).distance(stands) <= edge;
+            to.by_lift
+                || is_on(here, line, tolerance / 2.0)
+                || is_on(stands, line, edge)
+                || (is_on(here, line, tolerance) && is_beside)
+        })
     }
 
     /// A line before the one `under` the pose, on which the body may be as well, because the route comes back there.
@@ -137,11 +205,14 @@ impl Route {
     pub(super) fn path(&self, ticket: u32) -> Path {
         let by_lift = self.ahead.front().is_some_and(|to| to.by_lift);
         let (mut points, mut from) = (Vec::<Point>::new(), self.from);
+        let tolerance = libm::floor(self.tolerance.0 * 1e3 + 1e-6) as u16;
         for to in &self.ahead {
             if let Some(&over) = points.last() {
                 let (x, y) = (over.x() - from.x(), over.y() - from.y());
-                let along = x * (to.point.x() - over.x()) + y * (to.point.y() - over.y());
-                if by_lift || to.by_lift || along < TURNS_BACK * from.distance(over) * over.distance(to.point)
+                let onward = x * (to.point.x() - over.x()) + y * (to.point.y() - over.y());
+                if by_lift
+                    || to.by_lift
+                    || onward < TURNS_BACK * from.distance(over) * over.distance(to.point)
                 {
                     break;
                 }
@@ -153,6 +224,12 @@ impl Route {
             ticket,
             passed: self.passed,
             from: self.from,
+            leeways: self
+                .ahead
+                .iter()
+                .take(points.len())
+                .map(|to| to.leeway.max(tolerance))
+                .collect(),
             points,
             by_lift,
         }
@@ -165,12 +242,22 @@ impl Route {
 
     /// The point to which the body drives next, unless it rides there.
     pub(super) fn next_point(&self) -> Option<Point> {
-        self.ahead.front().filter(|to| !to.by_lift).map(|to| to.point)
+        self.ahead
+            .front()
+            .filter(|to| !to.by_lift && !self.is_docked())
+            .map(|to| to.point)
     }
 
     /// Where the body stands, if it has come to the end.
     pub(super) fn end_reached(&self) -> Option<Point> {
-        self.ahead.is_empty().then_some(self.from)
+        (self.ahead.is_empty() || self.is_docked()).then_some(self.from)
+    }
+
+    /// Whether the next step leads nowhere, and only widens the room at a stop. The robot never finishes it.
+    pub(super) fn is_docked(&self) -> bool {
+        self.ahead
+            .front()
+            .is_some_and(|to| to.point == self.from && to.ends_step && to.leeway > 0)
     }
 }
 
@@ -184,6 +271,7 @@ mod tests {
         let step = |(x, y)| Step {
             points: alloc::vec![Point::new(x, y)],
             by_lift: false,
+            leeway: 0,
         };
         let mut route = Route::new(&Steps {
             tolerance: 0.05.into(),

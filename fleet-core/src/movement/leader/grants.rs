@@ -1,110 +1,320 @@
-//! Turns planned moves into grants. It checks each of them against the table, and trusts no planner.
+//! Adds steps to the bases. It checks the shape of each against the table, and trusts no planner.
 
-use alloc::vec;
 use alloc::vec::Vec;
 
-use super::robots::Robots;
-use crate::movement::roadmap::{Floor, Line, Roadmap};
-use crate::movement::table::Table;
+use super::robots::{Robots, Tracked};
+use super::squares::{Capsule, Mark, Squares, Use};
+use crate::ids::RobotId;
+use crate::movement::footprint::metres;
+use crate::movement::kinds::Kinds;
+use crate::movement::order::Closure;
+use crate::movement::roadmap::{Floor, Line, distance, distance_to, share_of};
+use crate::movement::table::{Base, Position, Step, Table};
+use crate::place::Point;
 use crate::planted::{self, Bug};
+use crate::sorted::SortedSet;
 
-const NOBODY: u32 = u32::MAX;
-const SEVERAL: u32 = u32::MAX - 1;
-
-/// For each piece of floor: who holds it, and the lowest step number of the moves on it that wait for a grant. Blank
-/// between rounds.
-#[derive(Clone, Debug)]
-pub(super) struct Marks {
-    vertices: usize,
-    marks: Vec<(u32, u64)>,
-    used: Vec<usize>,
+/// Why a robot asks for a step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reason {
+    /// The planner has the move in the step with this number. Conflicting moves of earlier steps go first.
+    Planned(u64),
+    /// The robot may drive it at once.
+    Free,
+    /// As `Free`, but the step may also lead away from robots that stand too near.
+    Parting,
+    /// As `Parting`, and however many robots are in the zones on its way.
+    Leaving,
 }
 
-impl Marks {
-    const BLANK: (u32, u64) = (NOBODY, u64::MAX);
+/// A robot that asks for steps.
+#[derive(Clone, Copy)]
+pub(super) struct Applicant {
+    pub(super) robot: RobotId,
+    pub(super) kind: u8,
+    /// The metres that it wants beside its line.
+    leeway: f64,
+}
 
-    pub(super) fn new(roadmap: &Roadmap) -> Self {
-        Marks {
-            vertices: roadmap.vertex_count(),
-            marks: vec![Self::BLANK; roadmap.vertex_count() + roadmap.lane_count()],
-            used: Vec::new(),
-        }
-    }
+/// The floor during one round of grants.
+pub(super) struct Grants<'a> {
+    pub(super) kinds: &'a Kinds,
+    closures: Vec<Closure>,
+    squares: Squares,
+    /// The lines by which robots count as in a zone, now or in a step of the planner. Empty without zones.
+    counted: Vec<(RobotId, Line, Option<u64>)>,
+}
 
-    fn index(&self, floor: Floor) -> usize {
-        match floor {
-            Floor::Vertex(vertex) => vertex as usize,
-            Floor::Lane(lane) => self.vertices + lane as usize,
-        }
-    }
-
-    fn mark(&mut self, floor: Floor) -> &mut (u32, u64) {
-        let index = self.index(floor);
-        self.used.push(index);
-        &mut self.marks[index]
-    }
-
-    fn hold(&mut self, floor: Floor, robot: u32) {
-        let (holder, _) = self.mark(floor);
-        *holder = if [NOBODY, robot].contains(holder) {
-            robot
-        } else {
-            SEVERAL
-        };
-    }
-
-    /// Whether no other robot holds conflicting floor, and none is to use it in a step before `step`.
-    fn is_free(&self, roadmap: &Roadmap, lane: u32, robot: u32, step: u64) -> bool {
-        roadmap.blocked_by(Floor::Lane(lane)).all(|floor| {
-            let (holder, wanted) = self.marks[self.index(floor)];
-            let is_overlooked =
-                planted::is(Bug::MissingConflict) && matches!(floor, Floor::Lane(other) if other != lane);
-            ([NOBODY, robot].contains(&holder) || is_overlooked) && wanted >= step
+impl Applicant {
+    pub(super) fn new(robot: RobotId, tracked: &Tracked) -> Option<Self> {
+        Some(Applicant {
+            robot,
+            kind: tracked.kind?,
+            leeway: metres(tracked.size().leeway),
         })
     }
+}
 
-    /// Grants each robot the next lane of its horizon, if that is free. Returns whether any was.
-    ///
-    /// A body that stops at the end of each drive gets all free lanes at once, or it would set out with the first.
-    pub(super) fn grant(&mut self, table: &mut Table, robots: &mut Robots, roadmap: &Roadmap) -> bool {
-        if robots.values().all(|robot| robot.horizon.is_empty()) {
-            return false;
-        }
-        let mut beside = Vec::new();
-        for (base, k) in table.bases.values().zip(0..) {
-            base.floor().for_each(|floor| self.hold(floor, k));
-            beside.extend(base.line_beside(roadmap).map(|line| (k, line)));
-        }
-        for &(step, lane) in robots.values().flat_map(|robot| &robot.horizon) {
-            let (_, wanted) = self.mark(Floor::Lane(lane));
-            *wanted = step.min(*wanted);
-        }
-        let mut has_granted = false;
-        for ((robot, base), k) in table.bases.iter_mut().zip(0..) {
-            let Some(tracked) = robots.get_mut(robot) else {
-                continue;
+impl<'a> Grants<'a> {
+    pub(super) fn new(table: &Table, robots: &Robots, kinds: &'a Kinds) -> Self {
+        let (rules, has_zones) = (&kinds.rules, !kinds.zones.all.is_empty());
+        let mut grants = Grants {
+            kinds,
+            closures: table.head.closures.clone(),
+            squares: Squares::new(2.0 * rules.usual_lane, table.bases.len()),
+            counted: Vec::new(),
+        };
+        for (robot, base) in table.holders() {
+            let what = if base.steps.is_empty() {
+                Use::Stands
+            } else {
+                Use::Drives
             };
-            while let Some(&(step, lane)) = tracked.horizon.front() {
-                let is_touched =
-                    |&(other, line): &(u32, Line)| other != k && roadmap.touches(line, Floor::Lane(lane));
-                if base.end(roadmap) != Some(roadmap.lane(lane).from)
-                    || !self.is_free(roadmap, lane, k, step)
-                    || beside.iter().any(is_touched)
-                {
-                    break;
-                }
-                tracked.horizon.pop_front();
-                base.lanes.push(lane);
-                self.hold(Floor::Lane(lane), k);
-                has_granted = true;
-                if !tracked.stops_at_ends {
-                    break;
+            for (line, radius) in base.capsules() {
+                grants.squares.add(robot, Capsule { line, radius }, what);
+            }
+            let counted = base.counted_lines().take_while(|_| has_zones);
+            grants.counted.extend(counted.map(|line| (robot, line, None)));
+            let tracked = robots.get(&robot);
+            let radius = tracked.map_or(base.radius(), |tracked| tracked.planned_radius(base, kinds));
+            base.tip()
+                .into_iter()
+                .for_each(|tip| grants.rest(robot, tip, radius));
+            for &(step, lane) in tracked.into_iter().flat_map(|tracked| &tracked.horizon) {
+                for line in rules.roadmap.lines(Floor::Lane(lane)) {
+                    grants
+                        .squares
+                        .add(robot, Capsule { line, radius }, Use::Planned(step));
+                    grants
+                        .counted
+                        .extend(has_zones.then_some((robot, line, Some(step))));
                 }
             }
         }
-        self.used
-            .drain(..)
-            .for_each(|index| self.marks[index] = Self::BLANK);
-        has_granted
+        grants
+    }
+
+    /// Notes that `robot`, which is planned with this `radius`, will stand at `position`.
+    pub(super) fn rest(&mut self, robot: RobotId, position: Position, radius: f64) {
+        self.squares
+            .add(robot, self.resting(position, radius), Use::Rests);
+    }
+
+    fn resting(&self, position: Position, radius: f64) -> Capsule {
+        let line = position
+            .to_anchor(&self.kinds.rules.roadmap)
+            .unwrap_or([position.point; 2]);
+        Capsule { line, radius }
+    }
+
+    /// The marks of other robots that overlap `capsule`.
+    fn met(&self, robot: RobotId, capsule: Capsule) -> impl Iterator<Item = &Mark> {
+        let near = self.squares.near(capsule);
+        near.filter(move |mark| mark.robot != robot && mark.capsule.overlaps(&capsule))
+    }
+
+    /// Whether the planner has or will have another robot too near to `position`, by a use that `counts`.
+    pub(super) fn is_taken(&self, who: Applicant, position: Position, counts: impl Fn(Use) -> bool) -> bool {
+        let capsule = self.resting(position, self.kinds.radius(who.kind));
+        self.met(who.robot, capsule).any(|mark| counts(mark.what))
+    }
+
+    /// Whether a robot that stands is in the way on `line`.
+    pub(super) fn meets_standing(&self, who: Applicant, line: Line) -> bool {
+        let radius = self.kinds.radius(who.kind);
+        self.met(who.robot, Capsule { line, radius })
+            .any(|mark| mark.what == Use::Stands)
+    }
+
+    /// Whether another robot is in a zone for one, in which the robot at `point` is too.
+    pub(super) fn shares_a_zone(&self, robot: RobotId, point: Point) -> bool {
+        let mut zones = self.kinds.zones.all.iter();
+        zones.any(|zone| {
+            let is_other = |(other, line, step): &(RobotId, Line, Option<u64>)| {
+                *other != robot && step.is_none() && zone.is_touched(*line)
+            };
+            !zone.is_shared() && zone.is_touched([point; 2]) && self.counted.iter().any(is_other)
+        })
+    }
+
+    /// Whether `line` would bring a robot of this `kind` into an area that people have closed.
+    pub(super) fn is_closed(&self, line: Line, kind: u8) -> bool {
+        let radius = self.kinds.radius(kind);
+        self.closures
+            .iter()
+            .any(|closure| closure.bars_line(line, radius))
+    }
+
+    /// Whether the robot with this `base` may drive `step`, setting out `from` a point.
+    pub(super) fn allows(
+        &self,
+        who: Applicant,
+        base: &Base,
+        (from, step): (Point, &Step),
+        reason: Reason,
+    ) -> bool {
+        let radius = match planted::is(Bug::OneSize) {
+            true => self.kinds.radius(0),
+            false => base.radius(),
+        };
+        let is_free = |line: Line| {
+            let is_harmless = |mark: &Mark| {
+                let is_overlooked = planted::is(Bug::MissingConflict)
+                    && mark.what == Use::Drives
+                    && mark.capsule.line != line;
+                let may_part = matches!(reason, Reason::Parting | Reason::Leaving);
+                !mark.what.is_granted() || is_overlooked || (may_part && self.parts(line, radius, mark))
+            };
+            self.met(who.robot, Capsule { line, radius }).all(is_harmless)
+                && self.is_in_turn(line, who.kind, reason)
+        };
+        !step
+            .lane
+            .is_some_and(|lane| self.kinds.mix.is_shut(lane, who.kind))
+            && step.lines(from).all(is_free)
+            && (self.kinds.zones.all.is_empty()
+                || self.zones_admit(who, from, &counted_lines(base, from, step), reason))
+    }
+
+    /// Whether `line` leads away from a robot that stands. If the two bodies seem to overlap, a pose is wrong, and neither moves.
+    fn parts(&self, line: Line, radius: f64, other: &Mark) -> bool {
+        let (there, tolerance) = (other.capsule.line[0], self.kinds.rules.tolerance);
+        other.what == Use::Stands
+            && share_of(line, there) <= 0.0
+            && line[0].distance(there) >= radius + other.capsule.radius - 2.0 * tolerance
+    }
+
+    /// Whether no move of an earlier step of the planner still waits for floor that `line` would take.
+    pub(super) fn is_in_turn(&self, line: Line, kind: u8, reason: Reason) -> bool {
+        let Reason::Planned(own) = reason else { return true };
+        let capsule = Capsule {
+            line,
+            radius: self.kinds.radius(kind),
+        };
+        let is_earlier = |mark: &&Mark| matches!(mark.what, Use::Planned(step) if step < own);
+        !self
+            .squares
+            .near(capsule)
+            .filter(is_earlier)
+            .any(|mark| mark.capsule.overlaps(&capsule))
+    }
+
+    /// Whether the robot that sets out `from` a point may enter each zone on these `lines`, and that has room for it.
+    fn zones_admit(&self, who: Applicant, from: Point, lines: &[Line], reason: Reason) -> bool {
+        let zones = self.kinds.zones.all.iter().enumerate();
+        let mut touched = zones.filter(|(_, zone)| lines.iter().any(|line| zone.is_touched(*line)));
+        touched.all(|(k, zone)| {
+            let (mut holders, mut is_wanted_earlier) = (SortedSet::new(), false);
+            for (robot, _, step) in self.counted.iter().filter(|(_, line, _)| zone.is_touched(*line)) {
+                match (step, reason) {
+                    (None, _) => _ = holders.insert(*robot),
+                    (Some(step), Reason::Planned(own)) => is_wanted_earlier |= *step < own,
+                    _ => {}
+                }
+            }
+            let is_inside = holders.remove(&who.robot);
+            let has_room = match zone.is_shared() {
+                true => is_inside || holders.len() < zone.capacity,
+                false => holders.is_empty() && !is_wanted_earlier,
+            };
+            // People may have put a robot where it must not be. It must get out.
+            let may_enter = is_inside || zone.is_touched([from; 2]) || self.kinds.may_enter(who.kind, k);
+            may_enter && (has_room || reason == Reason::Leaving)
+        })
+    }
+
+    /// Appends `step` to `base` if that is allowed, with the leeway that is free. Returns whether it was.
+    pub(super) fn grant(&mut self, who: Applicant, base: &mut Base, mut step: Step, reason: Reason) -> bool {
+        let from = base.tip().map(|tip| tip.point);
+        let Some(from) = from.filter(|from| self.allows(who, base, (*from, &step), reason)) else {
+            return false;
+        };
+        // With leeway, a step that leads nowhere would be a dock.
+        if who.leeway > 0.0 && !step.by_lift && step.end.point != from {
+            let free = step.lines(from).map(|line| self.leeway(who, line, base.radius()));
+            // Whole centimetres are easier to read, and rounding down keeps the rooms apart.
+            step.leeway = 10 * (100.0 * free.fold(who.leeway, f64::min) + 1e-9) as u16;
+        }
+        self.hold(who.robot, base, from, &step);
+        base.steps.push(step);
+        true
+    }
+
+    /// Widens the room of a robot that stands by this many millimetres, if that is free. Returns whether it was.
+    pub(super) fn dock(&mut self, robot: RobotId, base: &mut Base, leeway: u16) -> bool {
+        let Some(stop) = base.start.filter(|_| base.steps.is_empty()) else {
+            return false;
+        };
+        let room = Capsule {
+            line: [stop.point; 2],
+            radius: base.radius() + metres(leeway),
+        };
+        let is_free =
+            !self.met(robot, room).any(|mark| mark.what.is_granted()) || planted::is(Bug::FreeLeeway);
+        if is_free {
+            self.squares.add(robot, room, Use::Drives);
+            base.steps.push(Step {
+                leeway,
+                ..Step::straight_to(stop)
+            });
+        }
+        is_free
+    }
+
+    /// Gives a robot that is adrift on `lane` all of that, if it is free. Returns whether it was.
+    pub(super) fn put_on(&mut self, who: Applicant, base: &mut Base, lane: u32) -> bool {
+        let roadmap = &self.kinds.rules.roadmap;
+        let (from, step) = (roadmap.point(roadmap.lane(lane).from), Step::along(lane, roadmap));
+        let is_free = base.last() == 0 && self.allows(who, base, (from, &step), Reason::Free);
+        if is_free {
+            self.hold(who.robot, base, from, &step);
+            base.put_on(lane, roadmap);
+        }
+        is_free
+    }
+
+    fn hold(&mut self, robot: RobotId, base: &Base, from: Point, step: &Step) {
+        let radius = base.radius() + metres(step.leeway);
+        for line in step.lines(from) {
+            self.squares.add(robot, Capsule { line, radius }, Use::Drives);
+        }
+        if !self.kinds.zones.all.is_empty() {
+            let lines = counted_lines(base, from, step);
+            self.counted
+                .extend(lines.into_iter().map(|line| (robot, line, None)));
+        }
+    }
+
+    /// The metres by which a disc of `radius` on `line` may grow. It leaves half of a gap to a robot that has yet to come there.
+    fn leeway(&self, who: Applicant, line: Line, radius: f64) -> f64 {
+        let reach = Capsule {
+            line,
+            radius: radius + 2.0 * who.leeway,
+        };
+        let others = self
+            .met(who.robot, reach)
+            .filter(|_| !planted::is(Bug::FreeLeeway));
+        let to_robots = others.map(|mark| {
+            let gap = distance(line, mark.capsule.line) - radius - mark.capsule.radius;
+            if mark.what.is_granted() { gap } else { gap / 2.0 }
+        });
+        let to_zones = self.kinds.zones.all.iter().map(|zone| zone.leeway(line));
+        let to_closures = self
+            .closures
+            .iter()
+            .map(|closure| distance_to(line, closure.region()) - radius);
+        to_robots
+            .chain(to_zones)
+            .chain(to_closures)
+            .fold(who.leeway, f64::min)
+            .max(0.0)
+    }
+}
+
+/// The lines by which `step` counts as in a zone, if it follows `base`. See [`Base::counted_lines`].
+fn counted_lines(base: &Base, from: Point, step: &Step) -> Vec<Line> {
+    match base.last() == 0 && step.lane.is_none() {
+        true => alloc::vec![[step.end.point; 2]],
+        false => step.lines(from).collect(),
     }
 }

@@ -4,28 +4,32 @@
 //! in the order of the planner's steps, so delays cannot make them wait in a circle (Hönig et al. 2019, "Persistent and
 //! robust execution of MAPF schedules in warehouses").
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::admission::{self, Admission};
+use super::bars::{self, ClosedLanes};
+use super::clearing::Clearing;
 use super::corners::Corners;
 use super::parking::{self, Places};
 use super::queues::{Queues, Visitor};
 use super::robots::{Robots, Tracked};
+use super::seen::{Seen, keep_apart};
 use super::stretch::{self, Need, Needs};
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::invalid::Invalid;
+use crate::movement::kinds::Kinds;
 use crate::movement::message::Intent;
-use crate::movement::order::Closure;
-use crate::movement::planner::{Aim, Mover, Planner, PlannerSettings, Spacing};
-use crate::movement::roadmap::{Floor, Line, Roadmap};
+use crate::movement::planner::{Aim, Bars, Mover, Planner, PlannerSettings, Spacing};
+use crate::movement::roadmap::{Floor, Roadmap};
 use crate::movement::rules::{Defect, Rules};
-use crate::movement::table::{Base, Table};
-use crate::movement::zones::Zones;
+use crate::movement::table::Table;
 use crate::planted::{self, Bug};
 use crate::random::Random;
 use crate::resource::HEAD_START;
-use crate::sorted::{Sort, SortedMap, SortedSet};
+use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Priority;
 use crate::time::Time;
 
@@ -39,53 +43,26 @@ const TOLL: u32 = 4;
 
 #[derive(Clone, Debug)]
 pub(super) struct Horizon {
-    planner: Planner,
-    pub(super) zones: Zones,
+    pub(super) kinds: Arc<Kinds>,
+    pub(super) planner: Planner,
     pub(super) queues: Queues,
+    admission: Admission,
     pub(super) corners: Corners,
     /// For each vertex, how many vertices a robot on it can still drive around on.
     room: Vec<u32>,
+    /// The steps that a robot should have ahead.
+    pub(super) ahead: usize,
     /// The steps that the planner has taken.
-    steps: u64,
-    /// The lanes that the horizons were planned around, in order.
-    closed: Vec<u32>,
+    pub(super) steps: u64,
+    /// The robots of the planner's step in its order, with their aims. Empty if it has paused.
+    pub(super) planned: Vec<(RobotId, Aim)>,
+    /// The lanes that the horizons were planned around.
+    closed: Bars,
     /// Those of them that closures and robots bar. A robot that is in a zone already may try the others.
-    barred: Vec<u32>,
-    /// The lanes that closures and robots beside the roadmap bar. To find them takes a look at all lanes.
-    closures: (Vec<Closure>, Vec<u32>),
-    beside: SortedMap<Line, Vec<u32>>,
+    barred: Bars,
+    closures: ClosedLanes,
     /// For each vertex, how long robots with a goal have waited there.
     pub(super) lost: SortedMap<u32, Duration>,
-}
-
-/// A robot as the planner sees it.
-struct Seen<'a> {
-    robot: RobotId,
-    base: &'a Base,
-    tracked: &'a mut Tracked,
-    is_fixed: bool,
-    /// Whether it is fixed only because its body takes too long for a step.
-    is_held_up: bool,
-}
-
-impl Seen<'_> {
-    fn end(&self, roadmap: &Roadmap) -> Option<u32> {
-        let planned = self
-            .tracked
-            .horizon
-            .back()
-            .map(|(_, lane)| roadmap.lane(*lane).to);
-        planned.or(self.base.end(roadmap))
-    }
-
-    fn steps_ahead(&self) -> usize {
-        self.base.steps_left() + self.tracked.horizon.len()
-    }
-
-    /// Whether it drives a stretch that is longer than the rules want it to have `ahead`.
-    fn is_on_stretch(&self, ahead: usize) -> bool {
-        self.tracked.stops_at_ends && !self.is_fixed && self.base.steps_left() > ahead
-    }
 }
 
 /// Bases never conflict, so "all stop at the end of their base" is always a plan to begin again from.
@@ -99,7 +76,9 @@ fn fastest(robots: &Robots) -> f64 {
 }
 
 impl Horizon {
-    pub(super) fn new(rules: &Rules, zones: Zones) -> Result<Self, Invalid> {
+    /// It takes over what a `former` one has learned on the same lanes.
+    pub(super) fn new(kinds: Kinds, former: Option<&Horizon>) -> Result<Self, Invalid> {
+        let (rules, zones) = (&kinds.rules, &kinds.zones);
         let spacing = match planted::is(Bug::RingOfMoves) {
             true => Spacing::Rings,
             false => Spacing::Following,
@@ -112,21 +91,30 @@ impl Horizon {
         settings.is_for_grants = spacing != Spacing::Rings;
         settings.usual_lane = Some(rules.usual_lane.into());
         settings.is_lame = rules.defect == Some(Defect::Lame);
-        let mut planner = Planner::new(&zones.planned, &settings)?;
+        let mut planner = Planner::guided_like(former.map(|it| &it.planner), &zones.planned, &settings)?;
         planner.raise_prices(&zones.entrances(), TOLL);
         Ok(Horizon {
             planner,
-            queues: Queues::new(rules, &zones),
-            corners: Corners::default(),
+            queues: Queues::new(rules, zones),
+            admission: Admission::default(),
+            corners: former.map(|it| it.corners.clone()).unwrap_or_default(),
             room: rules.roadmap.room_ahead(),
-            zones,
+            // With only one step ahead, a robot would stop at each vertex.
+            ahead: (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2),
             steps: 0,
-            closed: Vec::new(),
-            barred: Vec::new(),
-            closures: Default::default(),
-            beside: SortedMap::new(),
-            lost: SortedMap::new(),
+            planned: Vec::new(),
+            closed: Bars::default(),
+            barred: Bars::default(),
+            closures: ClosedLanes::default(),
+            lost: former.map(|it| it.lost.clone()).unwrap_or_default(),
+            kinds: Arc::new(kinds),
         })
+    }
+
+    /// The fleet has other kinds of robots now.
+    pub(super) fn set_kinds(&mut self, kinds: Kinds) {
+        self.planner.set_mix(&kinds.mix);
+        (self.kinds, self.closures) = (Arc::new(kinds), ClosedLanes::default());
     }
 
     /// The time until the planner's next step.
@@ -137,7 +125,7 @@ impl Horizon {
 
     /// The lanes that people have closed, in order.
     pub(super) fn closures(&self) -> &[u32] {
-        &self.closures.1
+        &self.closures.to_all
     }
 
     /// Adds one step to the horizons, around the `avoided` lanes. Returns whether any robot wants to go anywhere.
@@ -146,17 +134,18 @@ impl Horizon {
         table: &Table,
         avoided: &[u32],
         robots: &mut Robots,
-        rules: &Rules,
         priority: &dyn Fn(RobotId) -> Priority,
         cx: &Context<'_>,
     ) -> bool {
+        let (kinds, ahead) = (self.kinds.clone(), self.ahead);
+        let (rules, zones) = (&kinds.rules, &kinds.zones);
         let (roadmap, now, period) = (&rules.roadmap, cx.now.time, Self::period(robots, rules));
+        self.planned.clear();
         self.planner.set_speed(fastest(robots), rules.usual_lane);
         let see = |(robot, tracked): (&RobotId, _)| {
             let (base, tracked): (_, &mut Tracked) = (table.bases.get(robot)?, tracked);
-            let is_fixed = base.vertex.is_none() || tracked.is_fixed(base, rules, now, cx.config);
-            let is_held_up =
-                is_fixed && base.vertex.is_some() && tracked.wants_to_drive(base, now, cx.config);
+            let is_fixed = base.end().is_none() || tracked.is_fixed(base, rules, now, cx.config);
+            let is_held_up = is_fixed && base.end().is_some() && tracked.wants_to_drive(base, now, cx.config);
             base.holds_floor().then_some(Seen {
                 robot: *robot,
                 is_held_up,
@@ -166,10 +155,13 @@ impl Horizon {
             })
         };
         let mut all: Vec<Seen<'_>> = robots.iter_mut().filter_map(see).collect();
-        let apart = keep_apart(&mut all, roadmap, &self.zones);
-        let barred = self.barred_lanes(table, &all, &apart, roadmap);
+        let apart = keep_apart(&mut all, &kinds);
+        self.closures.follow(&table.head.closures, &kinds);
+        let barred = self.closures.and_near(&all, &apart, &kinds);
         let has_new_bars = core::mem::replace(&mut self.barred, barred) != self.barred;
-        let closed = self.closed_lanes(avoided, &all, roadmap);
+        let avoided = avoided.iter().map(|lane| (*lane, 0));
+        let avoided = avoided.chain(Clearing::avoided(&all, &kinds, now)).collect();
+        let closed = bars::for_planner(&self.barred, avoided, &all, &kinds);
         let is_spoilt = has_new_bars
             || all
                 .iter()
@@ -181,29 +173,24 @@ impl Horizon {
         }
         let crowded = all.iter().zip(&apart).filter(|(_, is_apart)| !**is_apart);
         let crowded =
-            crowded.filter_map(|(seen, _)| seen.base.vertex.filter(|vertex| self.zones.contain(*vertex)));
-        let crowded: Vec<u32> = crowded.collect();
+            crowded.filter_map(|(seen, _)| seen.base.vertex().filter(|vertex| zones.contain(*vertex)));
+        let (crowded, users): (Vec<u32>, _) = (crowded.collect(), admission::users(&all, zones));
         let mut apart = apart.into_iter();
         all.retain(|_| apart.next() == Some(true));
         for seen in all
             .iter()
-            .filter(|seen| !seen.is_fixed && seen.base.steps_left() == 0)
+            .filter(|seen| !seen.is_fixed && seen.base.steps.is_empty())
         {
-            if let Some(vertex) = seen
-                .base
-                .vertex
-                .filter(|vertex| seen.tracked.goal.is_some_and(|goal| goal != *vertex))
-            {
+            let is_short = |vertex: &u32| seen.tracked.goal.is_some_and(|goal| goal != *vertex);
+            if let Some(vertex) = seen.base.vertex().filter(is_short) {
                 *self.lost.entry(vertex).or_default() += period;
             }
         }
         let standing = all.iter().filter(|seen| seen.tracked.intent() == Intent::Stand);
-        let standing: SortedSet<u32> = standing.filter_map(|seen| seen.base.vertex).collect();
+        let standing: SortedSet<u32> = standing.filter_map(|seen| seen.base.vertex()).collect();
         for Seen { tracked, .. } in &mut all {
             tracked.is_goal_taken = tracked.goal.is_some_and(|goal| standing.contains(&goal));
         }
-        // With only one step ahead, a robot would stop at each vertex.
-        let ahead = (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2);
         // Each lane of a stretch leads nearer, although the planner sees the robot at its end.
         for seen in &mut all {
             seen.tracked.gains_by_stretch &= seen.is_on_stretch(ahead);
@@ -213,7 +200,7 @@ impl Horizon {
         }
         let mut movers = movers(
             &mut all,
-            rules,
+            &kinds,
             &Places {
                 room: &self.room,
                 crowded: &crowded,
@@ -221,7 +208,8 @@ impl Horizon {
             ahead,
             now,
         );
-        let has_goals = movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
+        let clearing = Clearing::new(&all, &kinds, now);
+        let has_goals = clearing.has_wishes() || movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
         let is_near = |seen: &Seen<'_>| match seen.is_on_stretch(ahead) {
             true => seen.tracked.horizon.len() < FURTHEST * ahead,
             false => seen.is_fixed || seen.steps_ahead() < FURTHEST * ahead,
@@ -232,21 +220,23 @@ impl Horizon {
                 Some(Defect::Nonsense(until)) if self.steps <= until => {
                     self.plan_nonsense(&mut all, &movers, roadmap)
                 }
-                _ => self.plan(&mut all, &mut movers, roadmap, priority, now),
+                _ => self.plan((&mut all, &mut movers), &clearing, &users, priority, now),
             }
         }
         has_goals
     }
 
+    /// `users` has the robots in each zone for several.
     fn plan(
         &mut self,
-        all: &mut [Seen<'_>],
-        movers: &mut [Mover],
-        roadmap: &Roadmap,
+        (all, movers): (&mut [Seen<'_>], &mut [Mover]),
+        clearing: &Clearing,
+        users: &[(usize, Vec<RobotId>)],
         priority: &dyn Fn(RobotId) -> Priority,
         now: Time,
     ) {
-        let (zones, real) = (&self.zones, movers.to_vec());
+        let (kinds, real) = (self.kinds.clone(), movers.to_vec());
+        let (roadmap, zones) = (&kinds.rules.roadmap, &*kinds.zones);
         for mover in movers.iter_mut() {
             mover.vertex = zones.hub(mover.vertex);
             if let Aim::Goal(goal) = mover.aim {
@@ -259,13 +249,7 @@ impl Horizon {
             }
         }
         let visitor = |seen: &Seen<'_>| {
-            let planned = seen.tracked.horizon.iter().map(|(_, lane)| lane);
-            let mut lanes = seen
-                .base
-                .lanes
-                .iter()
-                .chain(planned)
-                .map(|lane| roadmap.lane(*lane));
+            let mut lanes = seen.lanes().map(|lane| roadmap.lane(lane));
             Visitor {
                 robot: seen.robot,
                 has_goal: seen.tracked.goal.is_some(),
@@ -275,7 +259,17 @@ impl Horizon {
         let visitors: Vec<Visitor> = all.iter().map(visitor).collect();
         let ticket =
             |robot| i128::from(now.as_micros()) - (HEAD_START * priority(robot) as u32).as_micros() as i128;
+        let entrances = self
+            .admission
+            .admit((zones, users), (all, movers), &self.planner, &ticket, now);
         let has_moved_up = self.queues.admit(&visitors, movers, &self.planner, &ticket);
+        let asked: Vec<Aim> = movers.iter().map(|mover| mover.aim).collect();
+        clearing.send_away(all, movers, &kinds);
+        let kept = entrances
+            .into_iter()
+            .map(|lane| (lane, 0))
+            .chain(clearing.kept.iter().copied());
+        self.planner.keep_clear(Bars::new(kept.collect()));
         self.planner.set_turn_price(self.corners.price());
         let Ok(moves) = self.planner.step(movers) else {
             return all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
@@ -287,13 +281,14 @@ impl Horizon {
                 (None, _) => real.vertex,
             };
             // Others may count on a move out of the zone, so that stays in the plan.
-            let way = |barred| zones.across(roadmap, [real.vertex, to], barred);
-            let across = way(&self.barred).or_else(|| step.lane().and_then(|_| way(&[])));
+            let way = |is_barred| zones.across(roadmap, [real.vertex, to], is_barred);
+            let is_barred = |lane| self.barred.has(lane, kinds.mix.size(real.kind));
+            let across = way(&is_barred).or_else(|| step.lane().and_then(|_| way(&|_| false)));
             let lanes = across.into_iter().flatten().chain(step.lane());
             tracked.horizon.extend(lanes.map(|lane| (self.steps, lane)));
             tracked.heading = step.heading();
             self.queues.note(k, movers[k].aim, &step);
-            let has_own_aim = !self.queues.is_diverted(k);
+            let has_own_aim = !self.queues.is_diverted(k) && movers[k].aim == asked[k];
             if has_moved_up[k] && tracked.goal.is_some() {
                 tracked.since = now;
             }
@@ -303,21 +298,27 @@ impl Horizon {
             tracked.is_cut_off = step.is_cut_off();
             tracked.lacks_room = step.lacks_room() && has_own_aim;
         }
+        self.planned = all
+            .iter()
+            .zip(&*movers)
+            .map(|(seen, mover)| (seen.robot, mover.aim))
+            .collect();
         if all.iter().any(|seen| seen.tracked.stops_at_ends) {
-            self.stretch(all, movers, roadmap, now);
+            self.stretch(all, movers, now);
         }
     }
 
     /// Lets bodies that stop at the end of each drive go straight on, as far as that leads nearer and nobody else needs it.
-    fn stretch(&self, all: &mut [Seen<'_>], movers: &[Mover], roadmap: &Roadmap, now: Time) {
+    fn stretch(&self, all: &mut [Seen<'_>], movers: &[Mover], now: Time) {
+        let (kinds, roadmap, zones) = (&self.kinds, &self.kinds.rules.roadmap, &self.kinds.zones);
         let mut room = stretch::IN_ALL.saturating_sub(all.iter().map(Seen::steps_ahead).sum());
         let mut needs = Needs::default();
         for (k, (seen, mover)) in all.iter().zip(movers).enumerate() {
             let planned = seen.tracked.horizon.iter().map(|(_, lane)| Floor::Lane(*lane));
-            for floor in seen.base.floor().chain(planned) {
+            for floor in seen.base.floor(roadmap).chain(planned) {
                 needs.add(k, floor, Need::Firm);
             }
-            let next = |vertex: u32| self.planner.next_lane(k, mover.aim, self.zones.hub(vertex));
+            let next = |vertex: u32| self.planner.next_lane(k, mover.aim, zones.hub(vertex));
             let way = core::iter::successors(seen.end(roadmap).and_then(next), |lane| {
                 next(roadmap.lane(*lane).to)
             });
@@ -327,7 +328,8 @@ impl Horizon {
         }
         for (k, (seen, mover)) in all.iter_mut().zip(movers).enumerate() {
             let planned = seen.tracked.horizon.back().map(|(_, lane)| *lane);
-            let mut last = planned.or(seen.base.lanes.last().copied());
+            let mut last = planned.or(seen.base.steps.last().and_then(|step| step.lane));
+            let widest = kinds.mix.between(kinds.mix.size(mover.kind), kinds.mix.largest());
             while let Some(lane) = last
                 .filter(|_| seen.tracked.stops_at_ends && room > 0 && seen.steps_ahead() < stretch::LONGEST)
                 .and_then(|last| stretch::straight_on(roadmap, last))
@@ -335,9 +337,18 @@ impl Horizon {
                 let ends = [roadmap.lane(lane).from, roadmap.lane(lane).to];
                 let [before, after] = ends.map(|end| self.planner.to_go(k, mover.aim, end));
                 if before.zip(after).is_none_or(|(before, after)| after >= before)
-                    || ends.into_iter().any(|end| self.zones.contain(end))
-                    || self.closed.binary_search(&lane).is_ok()
-                    || needs.forbid(k, lane, roadmap)
+                    || ends.into_iter().any(|end| zones.contain(end))
+                    || zones
+                        .all
+                        .iter()
+                        .any(|zone| zone.is_shared() && zone.has(Floor::Lane(lane)))
+                    || self.planner.is_barred(lane, mover.kind)
+                    || needs.forbid(
+                        k,
+                        lane,
+                        if kinds.mix.largest() == 0 { roadmap } else { widest },
+                        zones,
+                    )
                     || !self.planner.allows(k, lane)
                     || !self.queues.allows(k, ends[1])
                 {
@@ -361,100 +372,10 @@ impl Horizon {
             seen.tracked.horizon.push_back((self.steps, lane.unwrap_or(any)));
         }
     }
-
-    /// The lanes that people have closed, and those near robots that the planner cannot take for standing on a vertex.
-    fn barred_lanes(
-        &mut self,
-        table: &Table,
-        all: &[Seen<'_>],
-        apart: &[bool],
-        roadmap: &Roadmap,
-    ) -> Vec<u32> {
-        let lanes = 0..roadmap.lane_count() as u32;
-        if self.closures.0 != table.closures {
-            let is_barred = |lane: &u32| table.closures.iter().any(|closure| closure.bars(roadmap, *lane));
-            self.closures = (table.closures.clone(), lanes.clone().filter(is_barred).collect());
-        }
-        let (mut closed, mut known) = (self.closures.1.clone(), core::mem::take(&mut self.beside));
-        for (seen, is_apart) in all.iter().zip(apart) {
-            if *is_apart && !(seen.is_fixed && seen.base.steps_left() > 0) {
-                continue;
-            }
-            let near = seen.base.floor().flat_map(|floor| roadmap.blocked_by(floor));
-            closed.extend(near.filter_map(Floor::lane));
-            if let Some(line) = seen.base.line_beside(roadmap) {
-                let touched = || {
-                    lanes
-                        .clone()
-                        .filter(|lane| roadmap.touches(line, Floor::Lane(*lane)))
-                        .collect()
-                };
-                let touched = known.remove(&line).unwrap_or_else(touched);
-                closed.extend(&touched);
-                self.beside.insert(line, touched);
-            }
-        }
-        closed.order();
-        closed.dedup();
-        closed
-    }
-
-    /// The lanes that the planner must not take.
-    fn closed_lanes(&self, avoided: &[u32], all: &[Seen<'_>], roadmap: &Roadmap) -> Vec<u32> {
-        let mut closed = [&self.barred, avoided].concat();
-        // The planner does not see the lanes within a zone. No robot may enter one that it might not get across.
-        let planned = &self.zones.planned;
-        let within = closed
-            .iter()
-            .map(|lane| planned.lane(*lane))
-            .filter(|lane| lane.from == lane.to);
-        let entrances: Vec<u32> = within
-            .flat_map(|lane| planned.lanes_to(lane.to))
-            .copied()
-            .collect();
-        closed.extend(entrances);
-        // Nor may one that is inside leave by a lane that it cannot get to.
-        let ends = all.iter().filter_map(|seen| seen.base.end(roadmap));
-        for end in ends.filter(|end| !self.barred.is_empty() && self.zones.contain(*end)) {
-            let way = |lane: u32| {
-                self.zones
-                    .across(roadmap, [end, roadmap.lane(lane).from], &self.barred)
-            };
-            let exits = planned.lanes_from(self.zones.hub(end)).iter();
-            closed.extend(exits.filter(|lane| way(**lane).is_none()));
-        }
-        closed.order();
-        closed.dedup();
-        closed
-    }
 }
 
-/// For each robot, whether its base ends on a vertex that is clear of the ends of those before it. The others are fixed.
-///
-/// Ends conflict only where people have put robots too near to each other.
-fn keep_apart(all: &mut [Seen<'_>], roadmap: &Roadmap, zones: &Zones) -> Vec<bool> {
-    let mut ends = SortedSet::new();
-    let is_apart = |seen: &mut Seen<'_>| {
-        let is_apart = seen
-            .base
-            .end(roadmap)
-            .map(|end| Floor::Vertex(zones.hub(end)))
-            .is_some_and(|end| {
-                let mut vertices = zones
-                    .planned
-                    .conflicts(end)
-                    .iter()
-                    .take_while(|floor| matches!(floor, Floor::Vertex(_)));
-                !vertices.any(|other| ends.contains(other)) && ends.insert(end)
-            });
-        seen.is_fixed |= !is_apart;
-        is_apart
-    };
-    all.iter_mut().map(is_apart).collect()
-}
-
-fn movers(all: &mut [Seen<'_>], rules: &Rules, places: &Places<'_>, ahead: usize, now: Time) -> Vec<Mover> {
-    let roadmap = &rules.roadmap;
+fn movers(all: &mut [Seen<'_>], kinds: &Kinds, places: &Places<'_>, ahead: usize, now: Time) -> Vec<Mover> {
+    let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
     let mut taken = SortedSet::new();
     if !rules.parking.is_empty() || !rules.stations.is_empty() {
         let stays = |seen: &&Seen<'_>| seen.is_fixed || seen.tracked.goal.is_none();
@@ -468,7 +389,7 @@ fn movers(all: &mut [Seen<'_>], rules: &Rules, places: &Places<'_>, ahead: usize
         taken.extend(all.iter().filter_map(|seen| seen.tracked.parking));
     }
     let mover = |seen: &mut Seen<'_>| {
-        let vertex = seen.end(roadmap)?;
+        let (vertex, kind) = (seen.end(roadmap)?, seen.kind());
         let aim = match seen.tracked.goal {
             _ if seen.is_fixed => Aim::Stand,
             // It will work there.
@@ -483,13 +404,14 @@ fn movers(all: &mut [Seen<'_>], rules: &Rules, places: &Places<'_>, ahead: usize
                     .take_if(|place| *place == vertex && !is_parking(place));
                 if tracked.parking.is_none() && tracked.intent() == Intent::Idle {
                     tracked.parking =
-                        parking::choose(rules, places, vertex, now.since(tracked.since), &taken);
+                        parking::choose((kinds, kind), places, vertex, now.since(tracked.since), &taken);
                     taken.extend(tracked.parking);
                 }
                 tracked.parking.map_or(Aim::Idle, Aim::Goal)
             }
         };
         let mut mover = Mover::new(vertex, seen.tracked.heading, aim);
+        mover.kind = kind;
         mover.is_late = seen.steps_ahead() >= ahead;
         mover.is_held_up = seen.is_held_up || seen.tracked.gains_by_stretch;
         Some(mover)

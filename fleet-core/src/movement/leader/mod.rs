@@ -1,37 +1,51 @@
 //! A witness's part in traffic control: while it leads, it plans, grants and stores.
 
+mod admission;
+mod bars;
+mod clearing;
 mod corners;
 mod entry;
 mod grants;
 mod horizon;
 mod parking;
+mod planning;
 mod queues;
 mod robots;
+mod rounds;
+mod seen;
+mod shortcuts;
+mod sight;
 mod spots;
+mod squares;
 mod stretch;
 mod survey;
 mod term;
 mod waits;
 mod ways;
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
+use core::iter;
 use core::time::Duration;
 
 use self::corners::Driven;
-use self::grants::Marks;
 use self::horizon::Horizon;
+use self::planning::Planning;
+pub(crate) use self::planning::Roster;
 use self::robots::{Robots, Tracked};
 use self::spots::Spots;
 pub(crate) use self::survey::Survey;
 use self::survey::Surveyor;
 use self::term::{ROUND, Term};
 use self::waits::{BLOCKED, Scene};
-use super::message::{BodyNews, Claim, Report};
+use super::footprint::metres;
+use super::kinds::Kinds;
+use super::message::{BodyNews, Claim, Intent, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
 use super::pace::Pace;
 use super::rules::Rules;
-use super::table::{Base, Table};
+use super::table::{Base, Log, Step, Table};
 use super::view::{FloorView, Holder};
 use super::zones::Zones;
 use crate::condition::{Blockage, Condition};
@@ -40,10 +54,8 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
 use crate::place::Place;
-use crate::planted::{self, Bug};
 use crate::resource::Resource;
 use crate::store::Store;
-use crate::task::Priority;
 use crate::time::Time;
 
 /// A view tells of waits from this length on.
@@ -55,9 +67,9 @@ const CUT_OFF: usize = 4;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
+    /// As the application gave them. Those of the horizon have the zones too.
     rules: Rules,
     horizon: Horizon,
-    marks: Marks,
     surveyor: Surveyor,
     state: State,
     /// How often planned moves have waited for each other in a circle, and were dropped.
@@ -97,16 +109,30 @@ impl Hash for Leader {
 }
 
 impl Leader {
-    pub(crate) fn new(mut rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
-        let zones = Zones::apply(&mut rules, resources)?;
+    pub(crate) fn new(rules: Rules, resources: &[Resource]) -> Result<Self, Invalid> {
         Ok(Leader {
-            horizon: Horizon::new(&rules, zones)?,
-            marks: Marks::new(&rules.roadmap),
+            horizon: Horizon::new(plain_kinds(&rules, resources)?, None)?,
             surveyor: Surveyor::default(),
             rules,
             state: State::default(),
             circles: 0,
         })
+    }
+
+    /// Checks that the planner can work with these `resources`.
+    pub(crate) fn check_resources(&self, resources: &[Resource]) -> Result<(), Invalid> {
+        plain_kinds(&self.rules, resources).map(drop)
+    }
+
+    /// Plans and grants with these `resources` from now on. What is granted stays.
+    pub(crate) fn set_resources(&mut self, resources: &[Resource]) -> Result<(), Invalid> {
+        self.horizon = Horizon::new(plain_kinds(&self.rules, resources)?, Some(&self.horizon))?;
+        for tracked in self.state.robots.values_mut() {
+            tracked.kind = Some(0);
+            tracked.horizon.clear();
+            tracked.find_stop(tracked.intent(), &self.horizon.kinds);
+        }
+        Ok(())
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
@@ -124,14 +150,15 @@ impl Leader {
         let has_room = state.robots.len() < cx.config.limits.robots || state.robots.contains_key(&robot);
         let is_valid = report
             .claim
-            .is_none_or(|claim| Place::Point(claim.at).check().is_ok());
+            .is_none_or(|claim| Place::Point(claim.at).check().is_ok())
+            && !matches!(report.intent, Intent::Goal(goal) if goal.x().is_nan() || goal.y().is_nan());
         if state.term.is_none() || !has_room || !is_valid {
             return;
         }
         // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
         state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
-            let driven = state.take_claim(robot, claim, self.horizon.closures(), rules, now);
+            let driven = state.take_claim((robot, rules.radius_for(report.size)), claim, &self.horizon, now);
             if let Some(driven) = driven {
                 self.horizon
                     .corners
@@ -141,11 +168,11 @@ impl Leader {
         let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get_mut(&robot)) else {
             return;
         };
-        let vertex = term.draft.bases.get(&robot).and_then(|base| base.vertex);
+        let vertex = term.draft.bases.get(&robot).and_then(Base::vertex);
         if let Some((taken, free)) = tracked.end_trip(vertex, rules, cx) {
             state.pace.note(taken, free);
         }
-        if tracked.hear(report, vertex, rules, cx) && core::mem::take(&mut state.rests) {
+        if tracked.hear(report, vertex, &self.horizon.kinds, cx) && core::mem::take(&mut state.rests) {
             state.next_plan = now;
         }
         term.answer(robot, tracked, state.pace.told, rules, cx);
@@ -153,7 +180,12 @@ impl Leader {
 
     /// Takes the news of a robot about its body.
     pub(crate) fn hear_body(&mut self, robot: RobotId, news: &BodyNews, now: Time) {
-        let (State { robots, spots, .. }, rules) = (&mut self.state, &self.rules);
+        let (
+            State {
+                robots, spots, term, ..
+            },
+            rules,
+        ) = (&mut self.state, &self.rules);
         let Some(tracked) = robots.get_mut(&robot) else {
             return;
         };
@@ -165,18 +197,19 @@ impl Leader {
             found.goal.and_then(|goal| rules.vertex_for(goal)),
         ));
         if known != Some(found.numbers[1]) {
-            spots.add(robot, found, rules, now);
+            let base = term.as_ref().and_then(|term| term.draft.bases.get(&robot));
+            spots.add(robot, found, base, rules, now);
         }
         if now.since(tracked.since) < ON_ITS_WAY {
             spots.renew(robot, found, now);
         }
     }
 
-    /// Does what is due. `me` is this node, if it leads. `priority` gives that of a robot's most urgent task.
+    /// Does what is due. `me` is this node, if it leads.
     pub(crate) fn step(
         &mut self,
         me: Option<NodeId>,
-        priority: &dyn Fn(RobotId) -> Priority,
+        roster: &Roster<'_>,
         store: &mut Store,
         cx: &mut Context<'_>,
     ) {
@@ -190,7 +223,7 @@ impl Leader {
         if !state
             .term
             .as_mut()
-            .is_some_and(|term| term.follow(store, &mut state.robots, rules, cx))
+            .is_some_and(|term| term.follow(store, &state.robots, rules, cx))
         {
             horizon::drop_all(&mut state.robots);
             state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
@@ -198,7 +231,7 @@ impl Leader {
             (state.next_plan, state.rests) = (now + cx.config.retry, false);
         }
         if now >= state.next_plan {
-            self.plan(priority, cx);
+            self.plan(roster, cx);
         }
         let state = &mut self.state;
         let Some(term) = state
@@ -210,9 +243,12 @@ impl Leader {
         };
         if state.may_grant || term.has_changes {
             state.next_round = now + ROUND;
-            state.may_grant = self
-                .marks
-                .grant(&mut term.draft, &mut state.robots, &self.rules.roadmap);
+            state.may_grant = rounds::grant_moves(
+                &mut term.draft,
+                &mut state.robots,
+                &self.horizon.kinds,
+                &state.spots,
+            );
             term.has_changes |= state.may_grant;
             if !state.may_grant && state.waits_in_a_circle() {
                 self.circles += 1;
@@ -222,53 +258,27 @@ impl Leader {
         }
     }
 
-    fn plan(&mut self, priority: &dyn Fn(RobotId) -> Priority, cx: &mut Context<'_>) {
+    fn plan(&mut self, roster: &Roster<'_>, cx: &mut Context<'_>) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         let Some(term) = &mut state.term else { return };
         state.next_plan = now + Horizon::period(&state.robots, rules);
         let table = &mut term.draft;
-        if table.waits_for.is_some() {
+        if !table.is_started() {
             if !table.is_complete(rules) {
                 return;
             }
-            (table.waits_for, term.has_changes) = (None, true);
+            (table.head.waits_for, term.has_changes) = (None, true);
         }
-        let mut has_entered = false;
-        for (robot, tracked) in &mut state.robots {
-            let Some(base) = table.bases.get_mut(robot) else {
-                continue;
-            };
-            if planted::is(Bug::ExpiringGrants) && now.since(tracked.heard) > cx.config.lease.guard() {
-                base.remove();
-            }
-            if base.steps_left() == 0 {
-                tracked.set_out = now;
-            }
-            has_entered |= match (base.vertex, base.beside) {
-                _ if base.steps_left() > 0 || tracked.is_fixed(base, rules, now, cx.config) => false,
-                (Some(vertex), _) => {
-                    entry::leave_crowd(table, *robot, vertex, &self.horizon.zones, &rules.roadmap)
-                }
-                (None, Some(here)) if entry::enter(table, *robot, here, rules, cx) => {
-                    // The lane that it was put on may be the one that it could not drive on.
-                    if let Some((base, (_, goal))) = table.bases.get_mut(robot).zip(tracked.obstruction) {
-                        state
-                            .spots
-                            .turn_back(base, here, goal, self.horizon.closures(), rules);
-                    }
-                    true
-                }
-                (None, _) => false,
-            };
-        }
-        if has_entered {
-            horizon::drop_all(&mut state.robots);
-        }
-        term.has_changes |= has_entered;
         state.spots.expire(now);
-        state.rests = !self
-            .horizon
-            .step(table, state.spots.lanes(), &mut state.robots, rules, priority, cx);
+        let mut planning = Planning {
+            table,
+            robots: &mut state.robots,
+            horizon: &mut self.horizon,
+            spots: &state.spots,
+            has_granted: false,
+        };
+        state.rests = !planning.step(roster, cx);
+        term.has_changes |= planning.has_granted;
         state.may_grant = state.robots.values().any(|robot| !robot.horizon.is_empty());
         state.let_through(self.horizon.closures(), rules, now);
     }
@@ -284,7 +294,7 @@ impl Leader {
         let term = term.as_mut().ok_or(FloorError::NotLeader)?;
         let table = &mut term.draft;
         match order {
-            FloorOrder::Start => table.waits_for = None,
+            FloorOrder::Start => table.head.waits_for = None,
             FloorOrder::Remove(robot) => {
                 let base = table.bases.get_mut(&robot).ok_or(FloorError::UnknownRobot)?;
                 let is_heard = |tracked: &Tracked| cx.now.time.since(tracked.heard) < cx.config.lease.guard();
@@ -295,18 +305,18 @@ impl Leader {
                 robots.remove(&robot);
             }
             FloorOrder::Close(closure) => {
-                table.closures.retain(|other| other.name != closure.name);
-                if table.closures.len() == MAX_CLOSURES {
+                table.head.closures.retain(|other| other.name != closure.name);
+                if table.head.closures.len() == MAX_CLOSURES {
                     return Err(FloorError::TooManyClosures);
                 }
-                table.closures.push(closure);
+                table.head.closures.push(closure);
             }
             FloorOrder::Open(name) => {
-                let is_known = |table: &Table| table.closures.iter().any(|closure| closure.name == name);
-                if !is_known(table) && !term.stored.as_ref().is_some_and(is_known) {
+                let is_known = |table: &Table| table.head.closures.iter().any(|closure| closure.name == name);
+                if !is_known(table) && !term.stored().is_some_and(is_known) {
                     return Err(FloorError::UnknownClosure(name));
                 }
-                table.closures.retain(|closure| closure.name != name);
+                term.draft.head.closures.retain(|closure| closure.name != name);
             }
         }
         term.has_changes = true;
@@ -340,11 +350,17 @@ impl Leader {
 
     pub(crate) fn view(&self, store: &Store, refused: Vec<RobotId>, now: Time, config: &Config) -> FloorView {
         let (rules, scene) = (&self.rules, self.scene(now, config));
-        let table = Table::read(store, 0, rules);
+        let (_, table) = Log::read(store, 0, rules);
         let holder = |(robot, base): (RobotId, &Base)| {
-            let steps = base.steps(rules)?;
+            let steps = base.told(rules)?;
+            let room =
+                |step: &Step| iter::repeat_n(base.radius() + metres(step.leeway), step.bends.len() + 1);
             Some(Holder {
                 robot,
+                radius: base.radius() - rules.tolerance,
+                room: iter::once(base.radius())
+                    .chain(base.steps.iter().flat_map(room))
+                    .collect(),
                 way: [steps.start]
                     .into_iter()
                     .chain(steps.further.into_iter().flat_map(|step| step.points))
@@ -355,14 +371,14 @@ impl Leader {
         };
         let lost = self.horizon.lost.iter();
         FloorView {
-            is_started: table.waits_for.is_none(),
+            is_started: table.is_started(),
             expected: table.expected(rules),
             holders: table.holders().filter_map(holder).collect(),
             refused,
             lost: lost
                 .map(|(vertex, span)| (rules.roadmap.point(*vertex), *span))
                 .collect(),
-            closures: table.closures,
+            closures: table.head.closures,
         }
     }
 
@@ -370,51 +386,64 @@ impl Leader {
         Some(Scene {
             table: &self.state.term.as_ref()?.draft,
             robots: &self.state.robots,
-            rules: &self.rules,
+            kinds: &self.horizon.kinds,
             config,
             now,
         })
     }
 }
 
+/// The kinds of a fleet whose robots are all alike, with the zones of these `resources`.
+fn plain_kinds(rules: &Rules, resources: &[Resource]) -> Result<Kinds, Invalid> {
+    let mut rules = rules.clone();
+    let zones = Zones::apply(&mut rules, resources)?;
+    Ok(Kinds::new(rules, Arc::new(zones)))
+}
+
 impl State {
-    /// Frees what the robot has left, or takes its new claim. People have `closed` these lanes. Returns the lane that the
-    /// robot has driven, if it reports just one.
+    /// Frees what the robot has left, or takes its new claim for room of this `radius`. Returns the lane that the robot has
+    /// driven, if it reports just one.
     fn take_claim(
         &mut self,
-        robot: RobotId,
+        (robot, radius): (RobotId, u32),
         claim: Claim,
-        closed: &[u32],
-        rules: &Rules,
+        horizon: &Horizon,
         now: Time,
     ) -> Option<Driven> {
+        let (rules, closed) = (&horizon.kinds.rules, horizon.closures());
         let (term, tracked) = self.term.as_mut().zip(self.robots.get_mut(&robot))?;
         let mut driven = None;
         let known = term.draft.claim_of(robot);
         term.note_loss(&claim);
         if term.has_gone_back(robot, &claim) {
-            term.start_anew(rules);
+            term.start_anew();
             horizon::drop_all(&mut self.robots);
             return None;
         }
         let is_next = claim.id.table == known.table && claim.id.number == known.number.wrapping_add(1);
         if is_next {
             let base = term.draft.bases.entry(robot).or_default();
-            *base = base.claimed(claim.id, claim.at, rules);
+            let keeps_to_lanes =
+                !rules.is_open_at(claim.at) || horizon.kinds.zones.are_touched([claim.at; 2]);
+            *base = Base {
+                radius,
+                ..base.claimed(claim.id, claim.at, keeps_to_lanes, rules)
+            };
+            tracked.course = None;
             if let Some((_, goal)) = tracked.obstruction {
                 self.spots.turn_back(base, claim.at, goal, closed, rules);
             }
         } else {
             let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known)?;
-            let (first, lane) = (base.first, base.lanes.first().copied());
+            let (first, lane) = (base.first, base.steps.first().and_then(|step| step.lane));
             let delay = tracked.delay(base, rules, now);
-            if !base.advance(claim.reached, &rules.roadmap) {
+            if !base.advance(claim.reached) {
                 return None;
             }
             tracked.learn_slack(delay);
             driven = lane.filter(|_| base.first == first + 1).map(|lane| Driven {
                 lane,
-                next: base.lanes.first().copied(),
+                next: base.steps.first().and_then(|step| step.lane),
                 taken: now.since(tracked.set_out),
                 speed: tracked.speed(),
             });
@@ -432,7 +461,7 @@ impl State {
             return;
         };
         let trip = |(robot, tracked): (&RobotId, &Tracked)| {
-            let start = term.draft.bases.get(robot)?.end(&rules.roadmap)?;
+            let start = term.draft.bases.get(robot)?.end()?;
             Some((*robot, [start, tracked.goal.filter(|_| tracked.is_cut_off)?]))
         };
         let trips: Vec<(RobotId, [u32; 2])> = self.robots.iter().filter_map(trip).collect();
@@ -445,7 +474,7 @@ impl State {
 
     /// After a round without a grant: whether moves are planned, and no robot drives that could free floor for them.
     fn waits_in_a_circle(&self) -> bool {
-        let stands = |term: &Term| term.draft.bases.values().all(|base| base.steps_left() == 0);
+        let stands = |term: &Term| term.draft.bases.values().all(|base| base.steps.is_empty());
         self.robots.values().any(|robot| !robot.horizon.is_empty()) && self.term.as_ref().is_some_and(stands)
     }
 }

@@ -3,7 +3,7 @@
 use alloc::collections::VecDeque;
 use core::time::Duration;
 
-use crate::movement::rules::Rules;
+use crate::movement::kinds::Kinds;
 use crate::sorted::SortedSet;
 
 /// A robot often gets its next task at once. So it sets out for a parking place only after this time.
@@ -20,15 +20,15 @@ pub(super) struct Places<'a> {
     pub(super) crowded: &'a [u32],
 }
 
-/// The vertex to which an idle robot on `here` should go, if any. `taken` has those that other robots stand on or go to.
+/// The vertex to which an idle robot of this `kind` on `here` should go, if any. `taken` has those that other robots stand on or go to.
 pub(super) fn choose(
-    rules: &Rules,
+    (kinds, kind): (&Kinds, u8),
     places: &Places<'_>,
     here: u32,
     idle: Duration,
     taken: &SortedSet<u32>,
 ) -> Option<u32> {
-    let roadmap = &rules.roadmap;
+    let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
     let is_by_crowd = |vertex: &u32| {
         let metres = |other: &u32| roadmap.point(*other).distance(roadmap.point(*vertex));
         places
@@ -47,7 +47,8 @@ pub(super) fn choose(
         .parking
         .iter()
         .copied()
-        .filter(|vertex| !taken.contains(vertex) && has_room(vertex) && !is_by_crowd(vertex));
+        .filter(|vertex| !taken.contains(vertex) && has_room(vertex) && !is_by_crowd(vertex))
+        .filter(|vertex| !kinds.separates(kind, [here, *vertex]));
     let nearest = free.min_by(|a, b| metres(a).total_cmp(&metres(b)));
     if nearest.is_some() || !is_station(&here) {
         return nearest;
@@ -60,6 +61,7 @@ pub(super) fn choose(
         let next = roadmap
             .lanes_from(vertex)
             .iter()
+            .filter(|lane| !kinds.mix.is_shut(**lane, kind))
             .map(|lane| roadmap.lane(*lane).to);
         queue.extend(next.filter(|next| has_room(next) && seen.insert(*next)));
     }

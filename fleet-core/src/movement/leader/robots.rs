@@ -6,10 +6,12 @@ use core::time::Duration;
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
+use crate::movement::footprint::Size;
+use crate::movement::kinds::Kinds;
 use crate::movement::message::{Intent, Report};
 use crate::movement::planner::{DEAREST, Heading};
 use crate::movement::rules::Rules;
-use crate::movement::table::Base;
+use crate::movement::table::{Base, Position};
 use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::travel;
@@ -28,8 +30,14 @@ pub(super) type Robots = SortedMap<RobotId, Tracked>;
 pub(super) struct Tracked {
     pub(super) report: Option<Report>,
     pub(super) heard: Time,
-    /// The vertex for the goal of the report.
+    /// Its number among the kinds of the fleet. `None` if the planner cannot move it.
+    pub(super) kind: Option<u8>,
+    /// Where it must stand for the goal of the report, and the vertex of that.
+    pub(super) stop: Option<Position>,
     pub(super) goal: Option<u32>,
+    pub(super) course: Option<Course>,
+    /// If it waits before a zone that is full: a robot in that.
+    pub(super) waits_for_zone: Option<RobotId>,
     /// Whether another robot stands there, and cannot make way.
     pub(super) is_goal_taken: bool,
     /// Since when it has that intent, or when it last came nearer to its goal.
@@ -58,12 +66,27 @@ pub(super) struct Tracked {
     pub(super) lacks_room: bool,
 }
 
+/// The straight line that a robot follows across open floor.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Course {
+    /// The goal of the planner's way that it cuts short.
+    pub(super) goal: u32,
+    pub(super) to: Position,
+    /// Whether the robot has got a piece of it, and for how many steps of the planner it has waited for the next.
+    pub(super) has_begun: bool,
+    pub(super) waited: u32,
+}
+
 impl Tracked {
     pub(super) const fn new(now: Time) -> Self {
         Tracked {
             report: None,
             heard: now,
+            kind: Some(0),
+            stop: None,
             goal: None,
+            course: None,
+            waits_for_zone: None,
             is_goal_taken: false,
             since: now,
             to_go: None,
@@ -86,7 +109,7 @@ impl Tracked {
         &mut self,
         report: Report,
         vertex: Option<u32>,
-        rules: &Rules,
+        kinds: &Kinds,
         cx: &Context<'_>,
     ) -> bool {
         let now = cx.now.time;
@@ -109,16 +132,46 @@ impl Tracked {
                 self.since = now;
             }
             (self.to_go, self.parking, self.is_goal_taken) = (None, None, false);
-            self.goal = match report.intent {
-                Intent::Goal(point) => rules.vertex_for(point),
-                _ => None,
-            };
+            self.find_stop(report.intent, kinds);
             let start = vertex
                 .filter(|vertex| self.report.is_some() && self.goal.is_some_and(|goal| goal != *vertex));
             self.trip = start.map(|start| (now, start));
         }
         (self.report, self.heard) = (Some(report), now);
         is_new
+    }
+
+    pub(super) fn find_stop(&mut self, intent: Intent, kinds: &Kinds) {
+        self.stop = match intent {
+            Intent::Goal(point) => kinds.position_for(self.kind.unwrap_or(0), point),
+            _ => None,
+        };
+        (self.goal, self.course) = (self.stop.and_then(|stop| stop.vertex), None);
+    }
+
+    pub(super) fn size(&self) -> Size {
+        self.report.map(|report| report.size).unwrap_or_default()
+    }
+
+    /// By how many millimetres its room must be wider at its stop, if at all.
+    pub(super) fn dock(&self, rules: &Rules) -> Option<u16> {
+        let size = Some(self.size()).filter(|size| size.needs_dock())?;
+        let loaded = Size {
+            radius: size.loaded_radius.or(size.radius),
+            ..size
+        };
+        let growth = rules
+            .radius_for(loaded)
+            .saturating_sub(rules.radius_for(size))
+            .div_ceil(1000);
+        Some(size.dock.saturating_add(growth as u16).max(1))
+    }
+
+    /// The radius that other robots' plans keep from its line.
+    pub(super) fn planned_radius(&self, base: &Base, kinds: &Kinds) -> f64 {
+        self.kind
+            .map_or(0.0, |kind| kinds.radius(kind))
+            .max(base.radius())
     }
 
     /// If the robot's trip ends at `vertex`: how long it has taken, and how long it would take on an empty floor.
@@ -148,7 +201,7 @@ impl Tracked {
 
     /// Whether the robot cannot be expected to drive what it is granted now.
     pub(super) fn is_fixed(&self, base: &Base, rules: &Rules, now: Time, config: &Config) -> bool {
-        !self.wants_to_drive(base, now, config) || self.is_stalled(base, rules, now)
+        !self.wants_to_drive(base, now, config) || base.is_docked() || self.is_stalled(base, rules, now)
     }
 
     /// Whether the robot is heard, knows its floor, and need not stand.
@@ -165,12 +218,13 @@ impl Tracked {
 
     /// By how much the present step has taken more than twice its time.
     pub(super) fn delay(&self, base: &Base, rules: &Rules, now: Time) -> Duration {
-        let entry = base.line_beside(&rules.roadmap).filter(|_| base.vertex.is_some());
-        let lane = base
-            .lanes
-            .first()
-            .map(|lane| rules.roadmap.lane(*lane).length_at(self.speed()));
-        let metres = entry.map(|[from, to]| from.distance(to)).or(lane);
+        let metres = base
+            .start
+            .zip(base.steps.first())
+            .map(|(start, step)| match step.lane {
+                Some(lane) => rules.roadmap.lane(lane).length_at(self.speed()),
+                None => start.point.distance(step.end.point),
+            });
         let due = metres.and_then(|metres| Duration::try_from_secs_f64(2.0 * metres / self.speed()).ok());
         due.map_or(Duration::ZERO, |due| now.since(self.set_out + due))
     }

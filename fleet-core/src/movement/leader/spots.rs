@@ -8,7 +8,7 @@ use crate::ids::RobotId;
 use crate::movement::message::Obstruction;
 use crate::movement::roadmap::{Floor, Line, Roadmap, is_on};
 use crate::movement::rules::Rules;
-use crate::movement::table::Base;
+use crate::movement::table::{Base, Step};
 use crate::place::Point;
 use crate::sorted::Sort;
 use crate::time::Time;
@@ -46,27 +46,43 @@ impl Spots {
         &self.lanes
     }
 
-    /// Adds the spot before a body that has stopped.
-    pub(super) fn add(&mut self, robot: RobotId, found: &Obstruction, rules: &Rules, now: Time) {
+    /// Whether a disc of `radius` on `line` would drive into a spot.
+    pub(super) fn are_on(&self, line: Line, radius: f64) -> bool {
+        self.spots
+            .iter()
+            .any(|spot| leads_into(line, spot.centre, radius))
+    }
+
+    /// Adds the spot before a body that has stopped on this `base`.
+    pub(super) fn add(
+        &mut self,
+        robot: RobotId,
+        found: &Obstruction,
+        base: Option<&Base>,
+        rules: &Rules,
+        now: Time,
+    ) {
         let (roadmap, at) = (&rules.roadmap, found.at);
+        let radius = base.map_or(0.0, Base::radius).max(roadmap.radius());
         let Some(towards) = found.towards.filter(|towards| *towards != at) else {
             return;
         };
         let lanes = 0..roadmap.lane_count() as u32;
         let is_driven = |line: &Line| line[1] == towards && is_on(at, *line, rules.tolerance);
         // Just before the end of a line, a noisy pose tells little of the direction.
-        let mut lines = lanes.clone().flat_map(|lane| roadmap.lines(Floor::Lane(lane)));
+        let of_lanes = lanes.clone().flat_map(|lane| roadmap.lines(Floor::Lane(lane)));
+        let mut lines = base.into_iter().flat_map(Base::lines).chain(of_lanes);
         let from = lines
             .find(|line| is_driven(line) && line[0] != towards)
             .map_or(at, |[from, _]| from);
-        let share = 2.0 * roadmap.radius() / from.distance(towards);
+        let share = (radius + roadmap.radius()) / from.distance(towards);
         let centre = Point::new(
             at.x() + (towards.x() - from.x()) * share,
             at.y() + (towards.y() - from.y()) * share,
         );
         let is_barred = |lane: &u32| {
             let mut lines = roadmap.lines(Floor::Lane(*lane));
-            lines.any(|line| is_driven(&line) || leads_into(line, centre, roadmap))
+            lines.any(|line| is_driven(&line) || leads_into(line, centre, roadmap.radius()))
         };
         if self.spots.len() == MOST {
             self.spots.remove(0);
@@ -119,7 +135,7 @@ impl Spots {
 
     /// Turns a robot back that stands `here` on a lane with a spot ahead, if a way to its `goal` leads around.
     ///
-    /// The opposite lane must have the same conflicts. Then the robot holds the same floor as before.
+    /// The opposite lane must have the same lines. Then the robot holds the same floor as before.
     pub(super) fn turn_back(
         &self,
         base: &mut Base,
@@ -129,27 +145,21 @@ impl Spots {
         rules: &Rules,
     ) {
         let roadmap = &rules.roadmap;
-        let &[lane] = &base.lanes[..] else { return };
+        let &[Step { lane: Some(lane), .. }] = &base.steps[..] else {
+            return;
+        };
         let meets_spot = |lane: u32| {
             let mut lines = roadmap.lines(Floor::Lane(lane));
             let under = lines.find(|line| is_on(here, *line, rules.tolerance));
             let mut ahead = under.map(|[_, end]| [here, end]).into_iter().chain(lines);
-            ahead.any(|line| {
-                self.spots
-                    .iter()
-                    .any(|spot| leads_into(line, spot.centre, roadmap))
-            })
+            ahead.any(|line| self.are_on(line, roadmap.radius()))
         };
         let own = roadmap.lane(lane);
         let is_opposite = |back: &u32| {
-            let conflicts = |lane: u32| {
-                let mut all = Vec::from_iter(roadmap.blocked_by(Floor::Lane(lane)));
-                all.order();
-                all
-            };
-            roadmap.lane(*back).to == own.from
-                && rules.is_under(Floor::Lane(*back), here)
-                && conflicts(*back) == conflicts(lane)
+            let it = roadmap.lane(*back);
+            it.to == own.from
+                && !it.by_lift
+                && roadmap.bends(*back).iter().eq(roadmap.bends(lane).iter().rev())
         };
         if !own.by_lift
             && self.lanes.binary_search(&lane).is_ok()
@@ -187,7 +197,7 @@ impl Spots {
 }
 
 /// Whether a robot on `line` comes nearer to an obstacle at `centre`, and too near.
-fn leads_into([from, to]: Line, centre: Point, roadmap: &Roadmap) -> bool {
+fn leads_into([from, to]: Line, centre: Point, radius: f64) -> bool {
     let along = (to.x() - from.x()) * (centre.x() - from.x()) + (to.y() - from.y()) * (centre.y() - from.y());
-    along > 0.0 && is_on(centre, [from, to], CLEARANCE * 2.0 * roadmap.radius())
+    along > 0.0 && is_on(centre, [from, to], CLEARANCE * 2.0 * radius)
 }

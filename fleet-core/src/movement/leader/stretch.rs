@@ -6,6 +6,7 @@
 use alloc::vec::Vec;
 
 use crate::movement::roadmap::{Floor, Roadmap, is_on};
+use crate::movement::zones::Zones;
 use crate::sorted::SortedMap;
 
 /// The most lanes ahead of a robot with a stretch, and of the way that is kept free for another robot.
@@ -33,12 +34,14 @@ impl Needs {
     }
 
     /// Whether another robot than `robot` needs floor that `lane` would take. One that will come along the same lane does
-    /// not count: it can follow.
-    pub(super) fn forbid(&self, robot: usize, lane: u32, roadmap: &Roadmap) -> bool {
+    /// not count: it can follow. `roadmap` has the conflicts, in which a hub may stand for its zone.
+    pub(super) fn forbid(&self, robot: usize, lane: u32, roadmap: &Roadmap, zones: &Zones) -> bool {
         let of = |floor: Floor| self.0.get(&floor).into_iter().flatten();
+        let is_hub = |floor: &Floor| matches!(*floor, Floor::Vertex(vertex) if zones.contain(vertex));
         let follows = |other: usize| of(Floor::Lane(lane)).any(|(one, _)| *one == other);
         let mut near = roadmap.blocked_by(Floor::Lane(lane)).flat_map(of);
-        near.any(|&(other, need)| other != robot && (need == Need::Firm || !follows(other)))
+        roadmap.conflicts(Floor::Lane(lane)).iter().any(is_hub)
+            || near.any(|&(other, need)| other != robot && (need == Need::Firm || !follows(other)))
     }
 }
 

@@ -9,12 +9,10 @@ use super::robots::Tracked;
 use super::waits::{BLOCKED, Scene};
 use crate::condition::{Blockage, Condition};
 use crate::ids::RobotId;
-use crate::movement::division::Division;
+use crate::movement::division::{Division, Fits};
 use crate::movement::message::Intent;
 use crate::movement::order::Closure;
-use crate::movement::roadmap::Floor;
 use crate::movement::table::Base;
-use crate::movement::zones::Zones;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 
@@ -44,6 +42,7 @@ pub(super) struct Surveyor {
     division: Option<Arc<Division>>,
     closures: Vec<Closure>,
     fixed: Vec<(RobotId, Base)>,
+    fits: Fits,
     divisions: u64,
 }
 
@@ -56,7 +55,7 @@ impl Surveyor {
         condition: &dyn Fn(RobotId) -> Option<Condition>,
     ) -> Option<Survey> {
         let (table, now) = (scene.table, scene.now);
-        if now < self.next && self.closures == table.closures && self.holders == table.bases.len() {
+        if now < self.next && self.closures == table.head.closures && self.holders == table.bases.len() {
             return None;
         }
         let holders = || {
@@ -88,16 +87,28 @@ impl Surveyor {
                 fixed.push((robot, base.clone()));
             }
         }
-        if (&self.closures, &self.fixed) != (&table.closures, &fixed) {
-            (self.closures, self.fixed, self.division) = (table.closures.clone(), fixed, None);
+        if (&self.closures, &self.fixed) != (&table.head.closures, &fixed) {
+            (self.closures, self.fixed, self.division) = (table.head.closures.clone(), fixed, None);
         }
-        if self.division.is_none() {
-            self.divisions += 1;
-            let division = Division::new(
-                self.divisions,
-                scene.rules,
-                self.barred_lanes(scene, &horizon.zones),
-            );
+        let fit = |(robot, base, tracked): (RobotId, &Base, &Tracked)| {
+            let kind = tracked.kind.filter(|kind| *kind > 0)?;
+            // A robot beside the roadmap will come back to the part that it was in.
+            let part = base.end().map(|end| scene.kinds.part(kind, end));
+            Some((
+                robot,
+                part.map(|part| (kind, part)).or(self
+                    .fits
+                    .get(&robot)
+                    .copied()
+                    .filter(|(its, _)| *its == kind))?,
+            ))
+        };
+        let fits: Fits = holders().filter_map(fit).collect();
+        let is_current = |division: &Arc<Division>| division.is_for(&horizon.kinds) && fits == self.fits;
+        if !self.division.as_ref().is_some_and(is_current) {
+            (self.divisions, self.fits) = (self.divisions + 1, fits);
+            let barred = self.barred_lanes(scene);
+            let division = Division::new(self.divisions, horizon.kinds.clone(), self.fits.clone(), barred);
             self.division = Some(Arc::new(division));
         }
         let division = self.division.clone()?;
@@ -106,7 +117,7 @@ impl Surveyor {
                 .fixed
                 .binary_search_by_key(&robot, |(fixed, _)| *fixed)
                 .is_ok();
-            let end = base.end(&scene.rules.roadmap);
+            let end = base.end();
             let part = end.map_or(division.main(), |end| division.part_of_vertex(end));
             (!is_fixed || scene.hears(robot)).then_some((robot, (!is_fixed).then_some(part)))
         };
@@ -145,8 +156,8 @@ impl Surveyor {
     }
 
     /// The lanes that no robot will get, each with the cause.
-    fn barred_lanes(&self, scene: &Scene<'_>, zones: &Zones) -> SortedMap<u32, Blockage> {
-        let roadmap = &scene.rules.roadmap;
+    fn barred_lanes(&self, scene: &Scene<'_>) -> SortedMap<u32, Blockage> {
+        let (roadmap, zones) = (&scene.kinds.rules.roadmap, &scene.kinds.zones);
         let (lanes, mut barred) = (0..roadmap.lane_count() as u32, SortedMap::new());
         let mut bar = |lane: u32, cause: &Blockage| {
             // The planner lets no robot into a zone that it might not get across.
@@ -158,19 +169,24 @@ impl Surveyor {
         };
         for closure in &self.closures {
             let cause = Blockage::Closure(closure.name.clone());
-            let closed = lanes.clone().filter(|lane| closure.bars(roadmap, *lane));
+            let closed = lanes
+                .clone()
+                .filter(|lane| closure.bars(roadmap, *lane, roadmap.radius()));
             closed.for_each(|lane| bar(lane, &cause));
         }
         for (robot, base) in &self.fixed {
             let cause = Blockage::Robot(*robot);
-            let near = base.floor().flat_map(|floor| roadmap.blocked_by(floor));
-            near.filter_map(Floor::lane).for_each(|lane| bar(lane, &cause));
-            if let Some(line) = base.line_beside(roadmap) {
-                let touched = lanes
-                    .clone()
-                    .filter(|lane| roadmap.touches(line, Floor::Lane(*lane)));
-                touched.for_each(|lane| bar(lane, &cause));
-            }
+            let anchor = base
+                .end()
+                .into_iter()
+                .flat_map(|anchor| roadmap.lanes_to(anchor).iter().map(|lane| (*lane, 0)));
+            let held = scene
+                .kinds
+                .lanes_held(base, base.radius())
+                .into_iter()
+                .chain(anchor);
+            held.filter(|(_, size)| *size == 0)
+                .for_each(|(lane, _)| bar(lane, &cause));
         }
         barred
     }
@@ -178,10 +194,7 @@ impl Surveyor {
 
 /// Whether a robot that may drive is late with its step, or has not got onto the roadmap. A lift takes its own time.
 fn is_overdue(base: &Base, tracked: &Tracked, scene: &Scene<'_>) -> bool {
-    let rides = base
-        .lanes
-        .first()
-        .is_some_and(|lane| scene.rules.roadmap.lane(*lane).by_lift);
-    let is_late = base.vertex.is_none() || !tracked.delay(base, scene.rules, scene.now).is_zero();
-    is_late && !rides && tracked.intent() != Intent::Stand && scene.table.waits_for.is_none()
+    let rides = base.steps.first().is_some_and(|step| step.by_lift);
+    let is_late = base.end().is_none() || !tracked.delay(base, &scene.kinds.rules, scene.now).is_zero();
+    is_late && !rides && tracked.intent() != Intent::Stand && scene.table.is_started()
 }

@@ -1,6 +1,7 @@
 //! The table in the hands of one leader: what a majority has stored, and the changes that wait for that.
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::robots::{Robots, Tracked};
@@ -8,24 +9,28 @@ use crate::context::Context;
 use crate::ids::{NodeId, RobotId, scramble};
 use crate::movement::message::{Answer, Claim, Intent, Message, Target};
 use crate::movement::rules::Rules;
-use crate::movement::table::{Base, Table};
+use crate::movement::table::{Base, Entry, Log, Table};
 use crate::output::Event;
 use crate::planted::{self, Bug};
 use crate::store::{self, Document, Outcome, Store, WriteError, WriteId};
 
 /// All changes of this time share one write.
 pub(super) const ROUND: Duration = Duration::from_millis(50);
+/// After this many writes in a row without room for all changes, the leader tells its application.
+const BEHIND: u32 = 200;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Term {
-    /// The version of the document that the draft builds on. A write fails if that is out of date.
-    version: u64,
-    /// That version. Robots hear of nothing else. `None` until the first write has succeeded.
-    pub(super) stored: Option<Table>,
+    /// What the draft builds on. A write fails if that is out of date.
+    log: Log,
+    /// Whether a write has succeeded. Robots hear only of the log's table, and of that only from then on.
+    is_confirmed: bool,
     pub(super) draft: Table,
     /// Whether the draft has changes that no write has.
     pub(super) has_changes: bool,
-    writing: Option<(WriteId, Table)>,
+    writing: Option<(WriteId, Entry)>,
+    /// How many writes in a row have left changes out.
+    behind: u32,
     /// Whether the store has refused the last write, and the application was told.
     has_failed: bool,
 }
@@ -39,9 +44,13 @@ impl Term {
         rules: &Rules,
         cx: &Context<'_>,
     ) -> Self {
-        let version = store.get(store::FLOOR).map_or(0, Document::version);
+        let version = store.get(store::FLOOR[0]).map_or(0, Document::version);
         let id = scramble(scramble(me.scrambled() ^ version) ^ cx.now.utc.as_micros() as u64);
-        let mut draft = Table::read(store, id, rules);
+        let (log, mut draft) = Log::read(store, id, rules);
+        if log.has_gap() {
+            draft = Table::after(&draft, id);
+            draft.head.follows_a_loss = true;
+        }
         if planted::is(Bug::ForgetTable) {
             draft.bases.clear();
         }
@@ -49,13 +58,19 @@ impl Term {
             robots.entry(robot).or_insert(Tracked::new(cx.now.time));
         }
         Term {
-            version,
-            stored: None,
+            log,
+            is_confirmed: false,
             draft,
             has_changes: true,
             writing: None,
+            behind: 0,
             has_failed: false,
         }
+    }
+
+    /// The table that robots may hear of.
+    pub(super) fn stored(&self) -> Option<&Table> {
+        self.log.table().filter(|_| self.is_confirmed)
     }
 
     /// Whether a robot knows of grants that the table lacks. Then people have restored the journals from a backup.
@@ -64,26 +79,26 @@ impl Term {
         let is_later = claim.id.table == known.table && claim.id.number > known.number.saturating_add(1);
         let is_further = claim.id == known && base.is_some_and(|base| claim.reached > base.last());
         // This check would also catch a robot that obeys an old grant.
-        self.stored.is_some() && (is_later || is_further) && !planted::is(Bug::ObeyOldGrant)
+        self.stored().is_some() && (is_later || is_further) && !planted::is(Bug::ObeyOldGrant)
     }
 
     /// Notes if a robot holds floor in another table, although this one has found none before it.
     pub(super) fn note_loss(&mut self, claim: &Claim) {
         let is_first = self
             .draft
+            .head
             .waits_for
             .as_ref()
             .is_some_and(|former| former.is_empty());
-        if is_first && claim.id.table != self.draft.id && !self.draft.follows_a_loss {
-            (self.draft.follows_a_loss, self.has_changes) = (true, true);
+        if is_first && claim.id.table != self.draft.head.id && !self.draft.head.follows_a_loss {
+            (self.draft.head.follows_a_loss, self.has_changes) = (true, true);
         }
     }
 
     /// Replaces the table by one that waits for a person.
-    pub(super) fn start_anew(&mut self, rules: &Rules) {
-        let former = core::mem::take(&mut self.draft);
-        (self.draft, self.has_changes) = (Table::new(scramble(former.id), rules, Some(former)), true);
-        self.draft.follows_a_loss = true;
+    pub(super) fn start_anew(&mut self) {
+        self.draft = Table::after(&self.draft, scramble(self.draft.head.id));
+        (self.draft.head.follows_a_loss, self.has_changes) = (true, true);
     }
 
     pub(super) const fn is_writing(&self) -> bool {
@@ -94,48 +109,70 @@ impl Term {
     pub(super) fn follow(
         &mut self,
         store: &Store,
-        robots: &mut Robots,
+        robots: &Robots,
         rules: &Rules,
         cx: &mut Context<'_>,
     ) -> bool {
         let Some((write, _)) = &self.writing else {
-            return store.get(store::FLOOR).map_or(0, Document::version) <= self.version;
+            return self.log.is_current(store);
         };
-        self.version = match store.outcome(*write) {
+        let version = match store.outcome(*write) {
             None => return true,
             Some(Outcome::Committed(version)) => version,
             Some(_) => return false,
         };
-        let before = core::mem::replace(&mut self.stored, self.writing.take().map(|(_, table)| table));
-        let Some(stored) = &self.stored else { return true };
-        for (robot, tracked) in robots {
-            let [old, new] = [before.as_ref(), Some(stored)].map(|table| table?.bases.get(robot));
-            let grant = |base: &Base| (base.number, base.last());
-            if before.is_none() || old.map(grant) != new.map(grant) {
-                self.answer(*robot, tracked, None, rules, cx);
-            }
+        let Some((_, entry)) = self.writing.take() else {
+            return true;
+        };
+        let news: Vec<RobotId> = match self.stored().filter(|_| !entry.begins_a_table()) {
+            Some(table) => entry.news(table),
+            None => robots.keys().copied().collect(),
+        };
+        self.log.commit(&entry, version);
+        self.is_confirmed = true;
+        for (robot, tracked) in news
+            .into_iter()
+            .filter_map(|robot| Some((robot, robots.get(&robot)?)))
+        {
+            self.answer(robot, tracked, None, rules, cx);
         }
         true
     }
 
-    /// Begins to store the draft, if it has changes.
+    /// Begins to store the changes of the draft, as many as fit into a document.
     pub(super) fn write(&mut self, store: &mut Store, cx: &mut Context<'_>) {
         if !self.has_changes || self.is_writing() {
             return;
         }
-        match store.write(store::FLOOR, self.version, self.draft.encode(), cx) {
+        let ((name, version), (entry, has_more)) = (
+            self.log.target(),
+            self.log.next(&self.draft, store::room(cx.config)),
+        );
+        let mut not_stored = |why: String, cx: &mut Context<'_>| {
+            if !core::mem::replace(&mut self.has_failed, true) {
+                let name = store::FLOOR[0].into();
+                cx.out.event(Event::NotStored { name, why });
+            }
+        };
+        match store.write(name, version, entry.encode(), cx) {
             Ok(write) => {
-                self.writing = Some((write, self.draft.clone()));
-                (self.has_changes, self.has_failed) = (false, false);
+                self.behind = if has_more {
+                    self.behind.saturating_add(1)
+                } else {
+                    0
+                };
+                match self.behind >= BEHIND {
+                    true => not_stored(
+                        "the grants change faster than the witnesses store them".into(),
+                        cx,
+                    ),
+                    false => self.has_failed = false,
+                }
+                (self.writing, self.has_changes) = (Some((write, entry)), has_more);
             }
             // A write of an earlier term has yet to end.
             Err(WriteError::Busy) => {}
-            Err(error) => {
-                if !core::mem::replace(&mut self.has_failed, true) {
-                    let (name, why) = (store::FLOOR.into(), error.to_string());
-                    cx.out.event(Event::NotStored { name, why });
-                }
-            }
+            Err(error) => not_stored(error.to_string(), cx),
         }
     }
 
@@ -150,8 +187,14 @@ impl Term {
         let hasty = planted::is(Bug::GrantBeforeStoring).then_some(&self.draft);
         // An answer lets the robot move for a lease. It must not do so under a claim that is being ended.
         let is_current = |table: &&Table| table.claim_of(robot) == self.draft.claim_of(robot);
-        let Some(table) = hasty.or(self.stored.as_ref()).filter(is_current) else {
+        let Some(table) = hasty.or(self.stored()).filter(is_current) else {
             return;
+        };
+        // Without steps, the robot claims its place anew, and then gets room of its present size.
+        let has_its_size = |base: &&Base| {
+            tracked
+                .report
+                .is_none_or(|report| rules.radius_for(report.size) == base.radius)
         };
         let answer = Answer {
             claim: table.claim_of(robot),
@@ -159,14 +202,18 @@ impl Term {
             target: match tracked.intent() {
                 Intent::Goal(goal) => Some(Target {
                     goal,
-                    vertex: tracked.goal.map(|vertex| rules.roadmap.point(vertex)),
+                    vertex: tracked.stop.map(|stop| stop.point),
                     is_taken: tracked.is_goal_taken,
                 }),
                 _ => None,
             },
-            steps: table.bases.get(&robot).and_then(|base| base.steps(rules)),
+            steps: table
+                .bases
+                .get(&robot)
+                .filter(has_its_size)
+                .and_then(|base| base.told(rules)),
             pace,
         };
-        Message::Answer(answer).send(robot.node(), cx);
+        Message::of_answer(answer).send(robot.node(), cx);
     }
 }

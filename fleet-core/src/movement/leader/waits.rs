@@ -3,15 +3,17 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::robots::Robots;
+use super::robots::{Robots, Tracked};
 use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::ids::RobotId;
-use crate::movement::roadmap::{Floor, discs_overlap};
-use crate::movement::rules::Rules;
+use crate::movement::footprint::metres;
+use crate::movement::kinds::Kinds;
+use crate::movement::order::Closure;
+use crate::movement::roadmap::{Line, discs_overlap};
 use crate::movement::table::{Base, Table};
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// A robot counts as blocked when it has come no nearer for so long.
@@ -21,7 +23,7 @@ pub(super) const BLOCKED: Duration = Duration::from_secs(30);
 pub(super) struct Scene<'a> {
     pub(super) table: &'a Table,
     pub(super) robots: &'a Robots,
-    pub(super) rules: &'a Rules,
+    pub(super) kinds: &'a Kinds,
     pub(super) config: &'a Config,
     pub(super) now: Time,
 }
@@ -33,11 +35,13 @@ impl Scene<'_> {
         let (span, base) = (self.now.since(tracked.since), self.table.bases.get(&robot));
         let goal = tracked.goal.filter(|_| span >= least && self.hears(robot))?;
         let cause = match base.filter(|base| base.holds_floor()) {
-            _ if self.table.waits_for.is_some() => Some(Blockage::NotStarted),
+            _ if !self.table.is_started() => Some(Blockage::NotStarted),
             None => Some(Blockage::OffRoadmap),
-            Some(base) => self.cause(robot, base, goal),
+            Some(base) => self.cause(robot, tracked, base, goal),
         };
-        let is_there = base.is_some_and(|base| base.vertex == Some(goal));
+        let is_there = base
+            .and_then(|base| base.start)
+            .is_some_and(|start| Some(start) == tracked.stop);
         Some((
             span,
             cause.or((span >= BLOCKED && !is_there).then_some(Blockage::Stalled))?,
@@ -49,62 +53,82 @@ impl Scene<'_> {
         tracked.is_some_and(|tracked| self.now.since(tracked.heard) <= self.config.suspicion)
     }
 
-    fn cause(&self, robot: RobotId, base: &Base, goal: u32) -> Option<Blockage> {
-        let roadmap = &self.rules.roadmap;
-        let near = |radius: f64| {
-            let touches = |its| base.lines(roadmap).any(|own| discs_overlap(own, its, radius));
-            let mut others = self.table.holders().filter(|(other, _)| *other != robot);
-            others
-                .find(|(_, base)| base.lines(roadmap).any(touches))
-                .map(|(other, _)| other)
+    fn cause(&self, robot: RobotId, tracked: &Tracked, base: &Base, goal: u32) -> Option<Blockage> {
+        let (kinds, kind) = (self.kinds, tracked.kind.unwrap_or(0));
+        let (rules, roadmap) = (&kinds.rules, &kinds.rules.roadmap);
+        let others = || self.table.holders().filter(|(other, _)| *other != robot);
+        let touches = |line: Line, other: &Base, radius: f64| {
+            other
+                .lines()
+                .any(|its| discs_overlap(line, its, (radius + other.radius()) / 2.0))
         };
-        if let Some(other) = near(roadmap.radius()) {
+        let near = |radius: f64| {
+            let is_near =
+                |(_, other): &(RobotId, &Base)| base.lines().any(|line| touches(line, other, radius));
+            others().find(is_near).map(|(other, _)| other)
+        };
+        if let Some(other) = near(base.radius()) {
             return Some(Blockage::TooNear(other));
         }
-        let Some(start) = base.end(roadmap) else {
+        let Some(start) = base.end() else {
             // A robot that stands less than a lane away may keep it from the roadmap.
-            let other = near(roadmap.radius() + self.rules.usual_lane / 2.0);
+            let other = near(base.radius() + rules.usual_lane);
             return Some(other.map_or(Blockage::OffRoadmap, Blockage::Robot));
         };
-        let Some(way) = fewest_lanes(roadmap, [start, goal], |_| true) else {
+        let way = fewest_lanes(roadmap, [start, goal], |lane| !kinds.mix.is_shut(lane, kind));
+        let Some(way) = way.filter(|_| tracked.kind.is_some()) else {
             return Some(Blockage::NoWay);
         };
-        let others = || self.table.holders().filter(|(other, _)| *other != robot);
-        let holders = others().flat_map(|(other, base)| base.floor().map(move |floor| (floor, other)));
-        let holders: SortedMap<Floor, RobotId> = holders.collect();
-        let beside: Vec<_> = others()
-            .filter_map(|(other, base)| Some((other, base.line_beside(roadmap)?)))
-            .collect();
+        let (size, radius, mut holders) = (
+            kinds.mix.size(kind),
+            kinds.radius(kind),
+            SortedMap::<u32, Vec<RobotId>>::new(),
+        );
+        let on_way: SortedSet<u32> = way.iter().copied().collect();
+        for (other, base) in others() {
+            let held = kinds.lanes_held(base, base.radius()).into_iter();
+            for (lane, _) in held.filter(|(lane, least)| *least <= size && on_way.contains(lane)) {
+                holders.entry(lane).or_default().push(other);
+            }
+        }
+        let closed = |bars: &dyn Fn(&Closure) -> bool| {
+            let closure = self.table.head.closures.iter().find(|closure| bars(closure));
+            closure.map(|closure| Blockage::Closure(closure.name.clone()))
+        };
         // What will not move by itself is the cause, also if other robots queue before it.
         let mut first = None;
         for lane in way {
-            if let Some(closure) = self
-                .table
-                .closures
-                .iter()
-                .find(|closure| closure.bars(roadmap, lane))
-            {
-                return Some(Blockage::Closure(closure.name.clone()));
+            if let Some(cause) = closed(&|closure| closure.bars(roadmap, lane, radius)) {
+                return Some(cause);
             }
-            let floor = Floor::Lane(lane);
-            let near = roadmap.blocked_by(floor).filter_map(|floor| holders.get(&floor));
-            let touched = beside.iter().filter(|(_, line)| roadmap.touches(*line, floor));
-            for &other in near.chain(touched.map(|(other, _)| other)) {
+            for &other in holders.get(&lane).into_iter().flatten() {
                 if self.stays(other) {
                     return Some(Blockage::Robot(other));
                 }
                 first.get_or_insert((other, roadmap.point(roadmap.lane(lane).to)));
             }
         }
-        let lacks_room = self.robots.get(&robot).is_some_and(|tracked| tracked.lacks_room);
-        first.map(|(other, at)| match lacks_room {
+        let on_lanes = first.map(|(other, at)| match tracked.lacks_room {
             true => Blockage::NoRoom(other, at),
             false => Blockage::Robot(other),
-        })
+        });
+        let at_stop = || {
+            let (stop, dock) = (tracked.stop?, tracked.dock(rules));
+            let [stop, anchor] = stop.to_anchor(roadmap).or(dock.map(|_| [stop.point; 2]))?;
+            let room = radius + metres(dock.unwrap_or(0));
+            let other = || others().find(|(_, other)| touches([anchor, stop], other, room));
+            closed(&|closure| closure.bars_line([anchor, stop], radius))
+                .or_else(|| Some(Blockage::Robot(other()?.0)))
+        };
+        tracked
+            .waits_for_zone
+            .map(Blockage::Robot)
+            .or(on_lanes)
+            .or_else(at_stop)
     }
 
     fn stays(&self, robot: RobotId) -> bool {
         let known = self.robots.get(&robot).zip(self.table.bases.get(&robot));
-        known.is_none_or(|(tracked, base)| tracked.is_fixed(base, self.rules, self.now, self.config))
+        known.is_none_or(|(tracked, base)| tracked.is_fixed(base, &self.kinds.rules, self.now, self.config))
     }
 }

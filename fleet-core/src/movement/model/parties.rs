@@ -6,7 +6,7 @@ use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::ids::NodeId;
 use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
-use crate::movement::{Follower, Leader, Posture, Roadmap, Rules, Way};
+use crate::movement::{Follower, Footprint, Leader, Posture, Roadmap, Roster, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
 use crate::sorted::SortedSet;
@@ -103,7 +103,7 @@ fn act(
             }
             continue;
         }
-        frames.insert(match decode(&sent.frame) {
+        frames.insert(match decode::<Message>(&sent.frame).unpacked() {
             Message::Report(report) => Frame::Report(node - ROBOTS, report),
             // Answers that grant the same count as one.
             Message::Answer(answer) => {
@@ -114,7 +114,7 @@ fn act(
                 };
                 Frame::Answer(usize::from(to != id(ROBOTS)), answer.into())
             }
-            Message::Ask | Message::Body(..) => unreachable!("only a whole node sends that"),
+            _ => unreachable!("only a whole node sends that"),
         });
     }
     mail
@@ -224,27 +224,23 @@ impl Witness {
             is_witness: true,
             votes: true,
         };
+        let roster = Roster {
+            priority: &|_| Priority::Normal,
+            robot: &|_| None,
+        };
         let mail = act(self.number, self.seconds, frames, |cx| {
             input(self, host, cx);
             loop {
-                self.leader.step(
-                    self.leads.then_some(me),
-                    &|_| Priority::Normal,
-                    &mut self.store,
-                    cx,
-                );
+                self.leader
+                    .step(self.leads.then_some(me), &roster, &mut self.store, cx);
                 self.store.step(host, cx);
                 let Some(frame) = cx.out.next_own_extension() else {
                     break;
                 };
                 self.store.handle(host, me, decode(&frame), cx);
             }
-            self.leader.step(
-                self.leads.then_some(me),
-                &|_| Priority::Normal,
-                &mut self.store,
-                cx,
-            );
+            self.leader
+                .step(self.leads.then_some(me), &roster, &mut self.store, cx);
         });
         self.mail.extend(mail);
     }
@@ -339,14 +335,15 @@ impl Robot {
             intent: self.intent,
             here: Some(self.here),
             is_still: true,
+            footprint: Footprint::new(),
         };
         act(ROBOTS + self.number, self.seconds, frames, |cx| {
             answer
                 .iter()
                 .for_each(|answer| self.follower.hear(id(0), answer, self.boot, cx));
-            self.follower.way(posture, cx.now.time);
+            self.follower.way(posture, cx.now.time, cx.config.stopping);
             self.follower.step(self.boot, 1.0, cx);
-            self.sent_to = match self.follower.way(posture, cx.now.time) {
+            self.sent_to = match self.follower.way(posture, cx.now.time, cx.config.stopping) {
                 Some(Way::Drive(path)) => path.points.first().copied(),
                 _ => None,
             };

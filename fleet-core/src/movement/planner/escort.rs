@@ -81,7 +81,10 @@ impl Escort {
         self.way
             .truncate(free.filter(|free| *free > 0).map_or(0, |free| free + 1));
         let is_cut = self.way.iter().any(|vertex| stands(scene, table, *vertex))
-            || self.way.windows(2).any(|pair| is_barred(scene, pair[0], pair[1]));
+            || self
+                .way
+                .windows(2)
+                .any(|pair| is_barred(scene, table, pair[0], pair[1]));
         if self.way.is_empty() || is_cut {
             let Some(way) = self.find_way(scene, table, robot) else {
                 return false;
@@ -141,10 +144,11 @@ impl Escort {
         let graph = scene.graph;
         let open = |link: &Link| {
             let closed = self.mouth != NONE && graph.mouths[link.vertex as usize] == self.mouth;
-            let is_barred = scene.fields.is_barred(link.lane) || graph.traps[link.lane as usize];
+            let start = graph.roadmap.lane(link.lane).from;
+            let is_barred = is_barred(scene, table, start, link.vertex) || graph.traps[link.lane as usize];
             link.vertex != from && !closed && !is_barred && !stands(scene, table, link.vertex)
         };
-        if stands(scene, table, to) || is_barred(scene, from, to) {
+        if stands(scene, table, to) || is_barred(scene, table, from, to) {
             return None;
         }
         let mut way = nearest(&graph.out, to, open, |vertex| table.standing_on(vertex).is_none())?;
@@ -183,7 +187,7 @@ impl Escort {
             let mut path = [pair[0]; LONGEST + 1];
             path[leaves + 1..].fill(pair[1]);
             table.lift(robot);
-            if !table.fits(graph, &path) {
+            if !table.fits(graph, robot, &path) {
                 // On tight maps a robot beside the way can block it, or following can be too close.
                 table.stop(graph, robot);
                 return;
@@ -200,9 +204,13 @@ fn stands(scene: &Scene<'_>, table: &Table, vertex: u32) -> bool {
         .is_some_and(|robot| scene.robots[robot as usize].aim == Aim::Stand)
 }
 
-fn is_barred(scene: &Scene<'_>, from: u32, to: u32) -> bool {
+/// Whether the robot on `from` may not move up.
+fn is_barred(scene: &Scene<'_>, table: &Table, from: u32, to: u32) -> bool {
+    let kind = table
+        .standing_on(from)
+        .map_or(0, |robot| scene.robots[robot as usize].kind);
     let link = scene.graph.link(from, to);
-    link.is_some_and(|link| scene.fields.is_barred(link.lane))
+    link.is_some_and(|link| scene.is_barred(link.lane, kind))
 }
 
 /// The next vertex on the robot's cheapest way.
@@ -212,7 +220,7 @@ fn next_vertex(scene: &Scene<'_>, field: &Field, robot: &Mover) -> Option<u32> {
         .out
         .of(robot.vertex)
         .iter()
-        .filter(|link| !scene.fields.closed[link.lane as usize]);
+        .filter(|link| !scene.fields.closed[usize::from(robot.kind)][link.lane as usize]);
     let costs = links.filter_map(|link| {
         let rest = field.at(graph, link.vertex)?[usize::from(link.heading)];
         let price =

@@ -4,6 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::bars::Bars;
 use super::distances::Distances;
 use super::graph::{Graph, Link, NONE};
 use super::moves::{Aim, Mover};
@@ -19,7 +20,8 @@ const SMALLEST_STRIP: usize = 256;
 /// The costs of the ways to one goal: on the whole map, or in a strip along one robot's way.
 #[derive(Clone, Debug)]
 pub(super) struct Field {
-    goal: u32,
+    /// The goal, and the kind of robot.
+    key: (u32, u8),
     /// Which closed lanes it knows.
     revision: u64,
     /// The vertices of a strip, in order; empty for the whole map.
@@ -71,16 +73,21 @@ impl Field {
 #[derive(Clone, Debug)]
 pub(super) struct Fields {
     bytes: usize,
-    /// By goal, while there is room for a whole field for each robot.
-    whole: SortedMap<u32, Field>,
+    /// By goal and kind, while there is room for a whole field for each robot.
+    whole: SortedMap<(u32, u8), Field>,
     /// By robot, otherwise.
     strips: Vec<Option<Field>>,
-    /// The vertices of robots that ways lead around, and the lanes that they close.
-    obstacles: Vec<u32>,
-    pub(super) closed: Vec<bool>,
-    /// The lanes that no robot may take, in order, and whether `closed` lacks a change of them.
-    barred: Vec<u32>,
+    /// By robot: its kind in the last step.
+    kinds: Vec<u8>,
+    /// The vertices and size classes of the robots that ways lead around.
+    obstacles: Vec<(u32, u8)>,
+    /// By kind and lane: whether no way leads over it.
+    pub(super) closed: Vec<Vec<bool>>,
+    /// The lanes that robots may not take, and whether `closed` lacks a change of them.
+    barred: Bars,
     is_stale: bool,
+    /// The lanes that robots may not take for the moment. Ways still lead over them.
+    pub(super) kept_clear: Bars,
     revision: u64,
     /// The robot that is served first in the next step.
     first: usize,
@@ -94,8 +101,10 @@ impl Fields {
             whole: SortedMap::new(),
             strips: Vec::new(),
             obstacles: Vec::new(),
-            closed: vec![false; graph.prices.len()],
-            barred: Vec::new(),
+            kinds: Vec::new(),
+            closed: vec![vec![false; graph.prices.len()]],
+            barred: Bars::default(),
+            kept_clear: Bars::default(),
             is_stale: false,
             revision: 0,
             first: 0,
@@ -106,14 +115,16 @@ impl Fields {
     /// The field of `robot`, if it has a goal and has been served.
     pub(super) fn of(&self, robot: usize, aim: Aim) -> Option<&Field> {
         let Aim::Goal(goal) = aim else { return None };
+        let key = (goal, self.kinds.get(robot).copied().unwrap_or(0));
         match self.strips.get(robot) {
-            Some(strip) => strip.as_ref().filter(|strip| strip.goal == goal),
-            None => self.whole.get(&goal),
+            Some(strip) => strip.as_ref().filter(|strip| strip.key == key),
+            None => self.whole.get(&key),
         }
     }
 
-    /// Forgets all fields, because the graph has other prices.
+    /// Forgets all fields, because the graph has other prices or kinds.
     pub(super) fn forget(&mut self) {
+        self.is_stale = true;
         self.whole.clear();
         self.strips.clear();
     }
@@ -123,45 +134,52 @@ impl Fields {
         self.revision += 1;
     }
 
-    /// The lanes that no robot may take, in order.
-    pub(super) fn barred(&self) -> &[u32] {
-        &self.barred
+    /// The lanes that some robots may not take now.
+    pub(super) fn barred(&self) -> impl Iterator<Item = u32> {
+        self.barred.lanes(u8::MAX).chain(self.kept_clear.lanes(u8::MAX))
     }
 
-    /// Bars these lanes, which are in order, and no others.
-    pub(super) fn close(&mut self, lanes: &[u32]) {
-        if lanes != self.barred {
-            (self.barred, self.is_stale) = (lanes.to_vec(), true);
+    /// Bars these lanes, and no others.
+    pub(super) fn close(&mut self, lanes: &Bars) {
+        if *lanes != self.barred {
+            (self.barred, self.is_stale) = (lanes.clone(), true);
         }
     }
 
     #[inline]
-    pub(super) fn is_barred(&self, lane: u32) -> bool {
-        !self.barred.is_empty() && self.barred.binary_search(&lane).is_ok()
+    pub(super) fn is_barred(&self, graph: &Graph, lane: u32, kind: u8) -> bool {
+        let size = graph.mix.size(kind);
+        self.barred.has(lane, size) || self.kept_clear.has(lane, size) || graph.mix.is_shut(lane, kind)
     }
 
-    /// Lets ways lead around these vertices, and no others. Old fields serve until they are found again.
-    pub(super) fn avoid(&mut self, graph: &Graph, obstacles: Vec<u32>) {
+    /// Lets ways lead around these robots, and no others. Old fields serve until they are found again.
+    pub(super) fn avoid(&mut self, graph: &Graph, obstacles: Vec<(u32, u8)>) {
         if !core::mem::take(&mut self.is_stale) && obstacles == self.obstacles {
             return;
         }
-        self.closed.fill(false);
-        for &lane in &self.barred {
-            self.closed[lane as usize] = true;
-        }
-        for &vertex in &obstacles {
-            for floor in graph.roadmap.conflicts(Floor::Vertex(vertex)) {
-                if let Floor::Lane(lane) = *floor {
-                    self.closed[lane as usize] = true;
-                }
+        let closed = |(&size, kind): (&u8, u8)| {
+            let lanes = 0..graph.prices.len() as u32;
+            let mut closed: Vec<bool> = lanes.map(|lane| graph.mix.is_shut(lane, kind)).collect();
+            let near = obstacles
+                .iter()
+                .flat_map(|(vertex, its)| graph.mix.between(size, *its).conflicts(Floor::Vertex(*vertex)));
+            for lane in self
+                .barred
+                .lanes(size)
+                .chain(near.filter_map(|floor| floor.lane()))
+            {
+                closed[lane as usize] = true;
             }
-        }
+            closed
+        };
+        self.closed = graph.mix.sizes.iter().zip(0..).map(closed).collect();
         self.obstacles = obstacles;
         self.revision += 1;
     }
 
     /// Finds the fields that are missing, then those that are out of date, as far as the work of a step allows.
     pub(super) fn serve(&mut self, graph: &Graph, robots: &[Mover]) {
+        self.kinds = robots.iter().map(|robot| robot.kind).collect();
         let states = (graph.vertices() * graph.headings).max(1);
         let room = self.bytes / (4 * states);
         if room >= robots.len() {
@@ -200,12 +218,12 @@ impl Fields {
         }
         let goal = |robot: &Mover| {
             if let Aim::Goal(goal) = robot.aim {
-                Some(goal)
+                Some((goal, robot.kind))
             } else {
                 None
             }
         };
-        let mut goals: Vec<u32> = robots.iter().filter_map(goal).collect();
+        let mut goals: Vec<(u32, u8)> = robots.iter().filter_map(goal).collect();
         goals.sort_unstable();
         goals.dedup();
         let missing = goals.iter().filter(|goal| !self.whole.contains_key(goal)).count();
@@ -218,16 +236,17 @@ impl Fields {
     }
 
     fn find(&mut self, graph: &Graph, robot: usize, vertex: u32, goal: u32) {
-        self.distances.find(graph, goal, &self.closed);
+        let key = (goal, self.kinds[robot]);
+        self.distances.find(graph, goal, &self.closed[usize::from(key.1)]);
         let mut field = Field {
-            goal,
+            key,
             revision: self.revision,
             vertices: Vec::new(),
             costs: Vec::new(),
         };
         if self.strips.is_empty() {
             field.costs = core::mem::take(&mut self.distances.costs);
-            self.whole.insert(goal, field);
+            self.whole.insert(key, field);
             return;
         }
         let size = self.bytes / self.strips.len() / (4 + 4 * graph.headings);

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::mix::{Mix, pair};
 use super::settings::{PlannerSettings, Spacing};
 use crate::movement::{Floor, Lane, Roadmap};
 
@@ -71,8 +72,11 @@ pub(super) struct Graph {
     /// By vertex: where its dead end hangs from the core, or `NONE`.
     pub(super) mouths: Vec<u32>,
     pub(super) has_core: bool,
-    /// For each vertex, then each lane: the moves in conflict with it that common ends do not reveal.
-    near: Lists<(u32, u32)>,
+    pub(super) mix: Mix,
+    /// By pair of size classes, for each vertex, then each lane: the moves in conflict with it that common ends do not reveal.
+    near: Vec<Lists<(u32, u32)>>,
+    /// Whether there are any. There are none on a grid with small robots.
+    pub(super) is_tight: bool,
 }
 
 impl Graph {
@@ -84,15 +88,7 @@ impl Graph {
             heading: if settings.turns { heading(roadmap, lane) } else { 0 },
         };
         let used = |lane: &&u32| is_used(roadmap, Floor::Lane(**lane));
-        let near = Lists::new(vertices + roadmap.lane_count(), |k| {
-            let floor = k
-                .checked_sub(vertices as u32)
-                .map_or(Floor::Vertex(k), Floor::Lane);
-            let others = roadmap.conflicts(floor).iter();
-            let others =
-                others.filter(move |other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
-            others.map(|other| ends(roadmap, *other))
-        });
+        let near = near_moves(roadmap);
         let has_gaps = |vertex| {
             settings.spacing == Spacing::Gaps || (settings.is_for_grants && is_in_the_open(roadmap, vertex))
         };
@@ -130,8 +126,23 @@ impl Graph {
                 .map(|vertex| roadmap.dead_end(vertex).unwrap_or(NONE))
                 .collect(),
             has_core: (0..vertices as u32).any(|vertex| roadmap.is_core(vertex)),
-            near,
+            mix: Mix::uniform(roadmap),
+            is_tight: !near.items.is_empty(),
+            near: alloc::vec![near],
         }
+    }
+
+    /// The first roadmap of `mix` must be the graph's own.
+    pub(super) fn set_mix(&mut self, mix: &Mix) {
+        let is_known = |(k, roadmap): &(usize, &Roadmap)| {
+            let known = self.mix.roadmaps.get(*k);
+            known.is_some_and(|known| known.radius() == roadmap.radius())
+        };
+        let known = mix.roadmaps.iter().enumerate().take_while(is_known).count();
+        self.near.truncate(known);
+        self.near.extend(mix.roadmaps[known..].iter().map(near_moves));
+        self.is_tight = self.near.iter().any(|near| !near.items.is_empty());
+        self.mix = mix.clone();
     }
 
     /// Gives a quarter turn this price, in a graph whose turns take no step.
@@ -160,17 +171,11 @@ impl Graph {
         self.out.of(from).iter().find(|link| link.vertex == to)
     }
 
-    /// Whether any conflict needs [`Self::near`]. None does on a grid with small robots.
-    #[inline]
-    pub(super) fn is_tight(&self) -> bool {
-        !self.near.items.is_empty()
-    }
-
-    /// The moves in conflict with this one that common ends do not reveal. A wait has the same vertex twice.
-    pub(super) fn near(&self, from: u32, to: u32) -> &[(u32, u32)] {
+    /// The moves of a robot of the second size class that are in conflict with this move of one of the first, although
+    /// common ends do not reveal it. A wait has the same vertex twice.
+    pub(super) fn near(&self, from: u32, to: u32, [one, other]: [u8; 2]) -> &[(u32, u32)] {
         let link = self.link(from, to);
-        self.near
-            .of(link.map_or(from, |link| self.vertices() as u32 + link.lane))
+        self.near[pair(one, other)].of(link.map_or(from, |link| self.vertices() as u32 + link.lane))
     }
 
     /// The steps that a robot needs to turn.
@@ -182,6 +187,19 @@ impl Graph {
             0
         }
     }
+}
+
+fn near_moves(roadmap: &Roadmap) -> Lists<(u32, u32)> {
+    let vertices = roadmap.vertex_count();
+    Lists::new(vertices + roadmap.lane_count(), |k| {
+        let floor = k
+            .checked_sub(vertices as u32)
+            .map_or(Floor::Vertex(k), Floor::Lane);
+        let others = roadmap.conflicts(floor).iter();
+        let others =
+            others.filter(move |other| is_used(roadmap, **other) && is_near(roadmap, floor, **other));
+        others.map(|other| ends(roadmap, *other))
+    })
 }
 
 /// The quarter turns from one heading to another.
@@ -244,7 +262,12 @@ fn is_used(roadmap: &Roadmap, floor: Floor) -> bool {
 /// Whether two conflicting pieces of floor exclude each other for more than a common end.
 fn is_near(roadmap: &Roadmap, one: Floor, other: Floor) -> bool {
     let ((a, b), (c, d)) = (ends(roadmap, one), ends(roadmap, other));
-    let touches = |vertex: u32, floor: Floor| roadmap.conflicts(Floor::Vertex(vertex)).contains(&floor);
+    let touches = |vertex: u32, floor: Floor| {
+        roadmap
+            .conflicts(Floor::Vertex(vertex))
+            .binary_search(&floor)
+            .is_ok()
+    };
     match (b == c, d == a) {
         _ if a == c || b == d => false,
         (true, true) => false,

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::joint::{Found, HELPERS, Joint};
+use super::joint::{Found, HELPERS, Joint, Token};
 use super::moves::{Aim, Mover};
 use super::progress::Progress;
 use super::region::{LARGEST, Region, vertices_near};
@@ -115,12 +115,18 @@ impl Jams {
         };
         let standing: SortedMap<u32, usize> = robots.iter().map(|robot| robot.vertex).zip(0..).collect();
         let mut meets_way_out = false;
-        let region = Region::around(graph, robot.vertex, size, |lane, is_inside| {
-            let near = || vertices_near(graph, lane).filter_map(|vertex| standing.get(&vertex));
+        let region = Region::around(graph, robot.vertex, size, |lane, kind, is_inside| {
+            let mix = &graph.mix;
+            let of_size = |size: u8| {
+                let near = vertices_near(mix.between(mix.size(kind), size), lane);
+                let near = near.filter_map(|vertex| standing.get(&vertex));
+                near.filter(move |other| mix.size(robots[**other].kind) == size)
+            };
+            let near = || (0..=mix.largest()).flat_map(of_size);
             let is_taken = self.reserves(lane) || near().any(|other| self.leads(*other));
             let is_fixed = |other: &usize| stays(&robots[*other]) || !is_inside(robots[*other].vertex);
             meets_way_out |= is_taken;
-            !is_taken && !scene.fields.is_barred(lane) && !near().any(is_fixed)
+            !is_taken && !scene.is_barred(lane, kind) && !near().any(is_fixed)
         });
         let or_not_yet = |outcome| if meets_way_out { Outcome::NotYet } else { outcome };
         let field = scene.fields.of(k, robot.aim);
@@ -128,20 +134,23 @@ impl Jams {
             Some(field?.next_link(graph, *vertex)?.vertex)
         });
         let goal = way.map_while(|vertex| region.number(vertex)).last();
-        let Some(mut joint) = goal.and_then(|goal| Joint::new(&region, goal)) else {
+        let Some(mut joint) = goal.and_then(|goal| Joint::new(&region, goal, robot.kind)) else {
             return or_not_yet(Outcome::NoJam);
         };
-        // The others as their hindrance, vertex and number: first those in the way, then the nearest.
+        joint.meet(robot.kind);
+        // The others as their hindrance, token and number: first those in the way, then the nearest.
         let other = |(&vertex, &other): (&u32, &usize)| {
             let vertex = region
                 .number(vertex)
                 .filter(|_| other != k && !stays(&robots[other]) && !self.leads(other))?;
-            Some((joint.hindrance(0, vertex).unwrap_or(u32::MAX), vertex, other))
+            let token = Token::new(robots[other].kind, vertex);
+            joint.meet(robots[other].kind);
+            Some((joint.hindrance(0, token).unwrap_or(u32::MAX), token, other))
         };
-        let mut others: Vec<(u32, u16, usize)> = standing.iter().filter_map(other).collect();
-        others.order_by_key(|(hindrance, vertex, _)| (*hindrance == 0, *vertex));
+        let mut others: Vec<(u32, Token, usize)> = standing.iter().filter_map(other).collect();
+        others.order_by_key(|(hindrance, token, _)| (*hindrance == 0, token.vertex()));
         let in_the_way = others.partition_point(|(hindrance, ..)| *hindrance > 0);
-        let gets_on = |&(_, _, other): &(u32, u16, usize)| {
+        let gets_on = |&(_, _, other): &(u32, Token, usize)| {
             let has_trip = matches!(all[other].aim, Aim::Goal(goal) if goal != robots[other].vertex);
             robots[other].is_late || (has_trip && all[other].has_just_gained())
         };
@@ -162,16 +171,16 @@ impl Jams {
         {
             Outcome::NotYet
         } else {
-            let vertices: Vec<u16> = others.iter().map(|(_, vertex, _)| *vertex).collect();
+            let tokens: Vec<Token> = others.iter().map(|(_, token, _)| *token).collect();
             // Robots beside the way multiply the states, so they move only if nothing else helps.
             let (few, many) = (in_the_way.min(HELPERS), others.len().min(HELPERS));
-            let mut search = |count: usize, most| joint.search(&vertices[..count], &vertices[count..], most);
+            let mut search = |count: usize, most| joint.search(&tokens[..count], &tokens[count..], most);
             let first = (few < many).then(|| search(few, most / 8));
             let solved = first.filter(|found| matches!(found, Found::Moves(_)));
             match solved.unwrap_or_else(|| search(many, most)) {
                 Found::Moves(edges) if edges.is_empty() => Outcome::NoJam,
                 Found::Moves(edges) => {
-                    let places = others.iter().map(|(_, vertex, other)| (*vertex, *other));
+                    let places = others.iter().map(|(_, token, other)| (token.vertex(), *other));
                     let mut moves = with_robots(&region, &edges, places.chain([(0, k)]).collect());
                     if !is_long_stuck {
                         end_when_past(scene, k, &mut moves);
@@ -211,9 +220,7 @@ fn stays(robot: &Mover) -> bool {
 /// Changes when a jam without a solution may have got one. Moves of robots do not count, since they can be undone.
 fn fingerprint(scene: &Scene<'_>) -> u64 {
     let standing = scene.robots.iter().filter(|robot| stays(robot));
-    let numbers = standing
-        .map(|robot| robot.vertex)
-        .chain(scene.fields.barred().iter().copied());
+    let numbers = standing.map(|robot| robot.vertex).chain(scene.fields.barred());
     numbers.fold(scene.robots.len() as u64, |sum, number| {
         scramble(sum ^ u64::from(number))
     })

@@ -1,5 +1,6 @@
 //! Plans the moves of all robots on a roadmap, one step at a time.
 
+mod bars;
 mod crowds;
 mod distances;
 mod escort;
@@ -9,6 +10,7 @@ mod guidance;
 mod jams;
 mod joint;
 mod limits;
+mod mix;
 mod moves;
 mod progress;
 mod region;
@@ -24,6 +26,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+pub(super) use self::bars::Bars;
 use self::crowds::Crowds;
 use self::escort::Escort;
 use self::fields::{Field, Fields};
@@ -31,6 +34,7 @@ pub(super) use self::graph::{DEAREST, STEP, heading, is_in_the_open};
 use self::graph::{Graph, Link, NONE};
 use self::jams::Jams;
 use self::limits::SpeedLimits;
+pub(super) use self::mix::{KINDS, Mix};
 pub use self::moves::{Aim, Heading, Move, Mover};
 use self::moves::{LONGEST, Path};
 use self::progress::Progress;
@@ -69,6 +73,8 @@ const LONG_STAND: u32 = 10;
 #[derive(Clone, Debug)]
 pub struct Planner {
     graph: Graph,
+    /// By lane: what the guidance adds to its price.
+    tolls: Vec<u8>,
     effort: u32,
     /// Whether only the escort moves robots.
     is_lame: bool,
@@ -93,6 +99,15 @@ impl Planner {
     /// # Errors
     /// If the effort is above [`PlannerSettings::MAX_EFFORT`].
     pub fn new(roadmap: &Roadmap, settings: &PlannerSettings) -> Result<Self, Invalid> {
+        Self::guided_like(None, roadmap, settings)
+    }
+
+    /// Creates a planner. It takes over the guidance of a `former` one, whose roadmap has the same lanes.
+    pub(super) fn guided_like(
+        former: Option<&Planner>,
+        roadmap: &Roadmap,
+        settings: &PlannerSettings,
+    ) -> Result<Self, Invalid> {
         if settings.effort > PlannerSettings::MAX_EFFORT {
             return Err(out_of_range(
                 "effort",
@@ -101,10 +116,16 @@ impl Planner {
             ));
         }
         let (mut graph, mut random) = (Graph::new(roadmap, settings), Random::new(settings.seed));
-        if settings.guidance {
+        if let Some(former) = former {
+            for (price, toll) in graph.prices.iter_mut().zip(&former.tolls) {
+                *price = DEAREST.min(*price + u32::from(*toll));
+            }
+        } else if settings.guidance {
             guidance::set_prices(&mut graph, settings.robots, &mut random);
         }
+        let prices = graph.prices.iter().zip(&graph.times);
         Ok(Planner {
+            tolls: prices.map(|(price, time)| (price - time) as u8).collect(),
             effort: settings.effort,
             is_lame: settings.is_lame,
             random,
@@ -136,6 +157,10 @@ impl Planner {
             .iter()
             .enumerate()
             .map(|(k, robot)| self.kept_window(k, robot))
+            .collect();
+        self.table.sizes = robots
+            .iter()
+            .map(|robot| self.graph.mix.size(robot.kind))
             .collect();
         self.table.restart(&self.graph, &kept);
         self.note_progress(robots);
@@ -178,14 +203,36 @@ impl Planner {
         }
     }
 
-    /// Lets no robot take these lanes, and opens all others.
-    pub(super) fn close(&mut self, lanes: &[u32]) {
+    /// Plans for these kinds of robots from now on.
+    pub(super) fn set_mix(&mut self, mix: &Mix) {
+        self.graph.set_mix(mix);
+        self.fields.forget();
+        (self.jams, self.escort) = (Jams::default(), None);
+    }
+
+    /// Lets robots take other ways than over these lanes, and opens all others.
+    pub(super) fn close(&mut self, lanes: &Bars) {
         self.fields.close(lanes);
+    }
+
+    /// Lets robots wait before these lanes, and no others.
+    pub(super) fn keep_clear(&mut self, lanes: Bars) {
+        self.fields.kept_clear = lanes;
     }
 
     /// Whether a move of robot `k` on `lane` may be added to the planner's. None may hinder the help for stuck robots.
     pub(super) fn allows(&self, k: usize, lane: u32) -> bool {
-        self.escort.is_none() && !self.jams.leads(k) && !self.jams.reserves(lane)
+        !self.leads(k) && !self.jams.reserves(lane)
+    }
+
+    /// Whether a robot of this `kind` may not take `lane` now.
+    pub(super) fn is_barred(&self, lane: u32, kind: u8) -> bool {
+        self.fields.is_barred(&self.graph, lane, kind)
+    }
+
+    /// Whether robot `k` must make just the planner's moves, because it is stuck or helps one that is.
+    pub(super) fn leads(&self, k: usize) -> bool {
+        self.escort.is_some() || self.jams.leads(k)
     }
 
     /// The price of the way that robot `k` of the last step, which had this `aim`, has from `vertex`.
@@ -200,7 +247,7 @@ impl Planner {
 
     fn check(&self, robots: &[Mover]) -> Result<(), Invalid> {
         let vertices = self.graph.vertices();
-        let mut taken = vec![false; vertices];
+        let (mut taken, mix) = (vec![None; vertices], &self.graph.mix);
         for (k, robot) in robots.iter().enumerate() {
             let field = |name: &str| format!("robots[{k}].{name}");
             let last = vertices as f64 - 1.0;
@@ -212,13 +259,22 @@ impl Planner {
             {
                 return Err(out_of_range(&field("aim"), goal, last));
             }
-            let mut around = self.graph.roadmap.conflicts(Floor::Vertex(robot.vertex)).iter();
-            let problem = if taken[robot.vertex as usize] {
+            let own = mix.size(robot.kind);
+            let is_near_one_of = |size: u8| {
+                let mut around = mix
+                    .between(own, size)
+                    .conflicts(Floor::Vertex(robot.vertex))
+                    .iter();
+                around.any(
+                    |floor| matches!(floor, Floor::Vertex(other) if taken[*other as usize] == Some(size)),
+                )
+            };
+            let problem = if taken[robot.vertex as usize].is_some() {
                 "is the vertex of an earlier robot: give each robot its own"
-            } else if around.any(|floor| matches!(floor, Floor::Vertex(other) if taken[*other as usize])) {
+            } else if (0..=mix.largest()).any(is_near_one_of) {
                 "is so near to an earlier robot that they overlap: move one of them"
             } else {
-                taken[robot.vertex as usize] = true;
+                taken[robot.vertex as usize] = Some(own);
                 continue;
             };
             return Err(Invalid::new(field("vertex"), Problem::Other(problem)));
@@ -240,7 +296,7 @@ impl Planner {
         let path: Path = core::array::from_fn(|step| last[LONGEST.min(step + 1)]);
         let is_open = |pair: &[u32]| {
             let link = self.graph.link(pair[0], pair[1]);
-            link.is_none_or(|link| !self.fields.is_barred(link.lane))
+            link.is_none_or(|link| !self.fields.is_barred(&self.graph, link.lane, robot.kind))
         };
         let earliest = |link: &Link| {
             let turns = self.graph.turns(robot.heading as u8, link.heading);
@@ -269,7 +325,7 @@ impl Planner {
                 0
             };
             if *stood > LONG_STAND {
-                obstacles.push(robot.vertex);
+                obstacles.push((robot.vertex, self.graph.mix.size(robot.kind)));
             }
         }
         if self.graph.is_for_grants && self.crowds.note(&mut self.graph, robots, &self.progress) {
@@ -349,7 +405,7 @@ impl Planner {
                 goal: self.trip(k, robot),
             };
             let open = |from, &Link { vertex: to, lane, .. }: &Link| {
-                !self.fields.is_barred(lane)
+                !self.fields.is_barred(graph, lane, robot.kind)
                     && !self.jams.reserves(lane)
                     && escort.is_none_or(|escort| !self.kept[to as usize] && !escort.bars(graph, from, to))
             };

@@ -64,6 +64,8 @@ pub struct Mover {
     pub(in crate::movement) is_late: bool,
     /// Whether it stands only because its body is held up, as before a door. It then goes on with the aim that it had.
     pub(in crate::movement) is_held_up: bool,
+    /// Its number among the kinds of the planner's [`Mix`](super::Mix).
+    pub(in crate::movement) kind: u8,
 }
 
 impl Mover {
@@ -75,6 +77,7 @@ impl Mover {
             aim,
             is_late: false,
             is_held_up: false,
+            kind: 0,
         }
     }
 

@@ -14,3 +14,10 @@ pub(super) struct Scene<'a> {
     pub(super) fields: &'a Fields,
     pub(super) robots: &'a [Mover],
 }
+
+impl Scene<'_> {
+    /// Whether a robot of this `kind` may not take `lane` now.
+    pub(super) fn is_barred(&self, lane: u32, kind: u8) -> bool {
+        self.fields.is_barred(self.graph, lane, kind)
+    }
+}

@@ -136,7 +136,7 @@ impl<'a> Search<'a> {
             }
             self.work += 1;
             let (mut pushed, mut count) = ([0; 2], 0);
-            let possible = self.table.conflicts(graph, &window.path, |other| {
+            let possible = self.table.conflicts(graph, robot, &window.path, |other| {
                 if pushed[..count].contains(&other) {
                     return true;
                 }

@@ -14,6 +14,8 @@ pub(super) struct Table {
     holders: Vec<[u32; LONGEST + 1]>,
     /// By robot; also while it is lifted.
     pub(super) paths: Vec<Path>,
+    /// By robot: its size class.
+    pub(super) sizes: Vec<u8>,
 }
 
 impl Table {
@@ -21,6 +23,7 @@ impl Table {
         Table {
             holders: vec![[NONE; LONGEST + 1]; graph.vertices()],
             paths: Vec::new(),
+            sizes: Vec::new(),
         }
     }
 
@@ -30,7 +33,7 @@ impl Table {
         self.paths.clear();
         for (robot, path) in paths.iter().enumerate() {
             self.paths.push(*path);
-            if self.fits(graph, path) {
+            if self.fits(graph, robot as u32, path) {
                 self.put(robot as u32, path);
             } else {
                 self.stop(graph, robot as u32);
@@ -75,7 +78,7 @@ impl Table {
         let mut lifted = vec![robot];
         while let Some(robot) = lifted.pop() {
             let wait = [self.paths[robot as usize][0]; LONGEST + 1];
-            while let Some(other) = self.first_conflict(graph, &wait) {
+            while let Some(other) = self.first_conflict(graph, robot, &wait) {
                 self.lift(other);
                 lifted.push(other);
             }
@@ -83,23 +86,29 @@ impl Table {
         }
     }
 
-    pub(super) fn fits(&self, graph: &Graph, path: &Path) -> bool {
-        self.conflicts(graph, path, |_| false) && !self.closes_ring(graph, path)
+    pub(super) fn fits(&self, graph: &Graph, robot: u32, path: &Path) -> bool {
+        self.conflicts(graph, robot, path, |_| false) && !self.closes_ring(graph, path)
     }
 
-    fn first_conflict(&self, graph: &Graph, path: &Path) -> Option<u32> {
+    fn first_conflict(&self, graph: &Graph, robot: u32, path: &Path) -> Option<u32> {
         let mut first = None;
-        self.conflicts(graph, path, |robot| {
-            first = Some(robot);
+        self.conflicts(graph, robot, path, |other| {
+            first = Some(other);
             false
         });
         first
     }
 
-    /// Asks `accept` about each robot in conflict with `path`, perhaps repeatedly, until it refuses one. Returns whether
+    /// Asks `accept` about each robot in conflict with the `path` of `mover`, perhaps repeatedly, until it refuses one. Returns whether
     /// it refused none.
     #[inline]
-    pub(super) fn conflicts(&self, graph: &Graph, path: &Path, mut accept: impl FnMut(u32) -> bool) -> bool {
+    pub(super) fn conflicts(
+        &self,
+        graph: &Graph,
+        mover: u32,
+        path: &Path,
+        mut accept: impl FnMut(u32) -> bool,
+    ) -> bool {
         let mut clear = |robot: u32| robot == NONE || accept(robot);
         let mut here = &self.holders[path[0] as usize];
         for step in 0..LONGEST {
@@ -118,13 +127,20 @@ impl Table {
             }
             here = there;
         }
-        !graph.is_tight()
-            || (0..LONGEST).all(|step| {
-                graph.near(path[step], path[step + 1]).iter().all(|&(from, to)| {
-                    let robot = self.holders[from as usize][step];
-                    robot != self.holders[to as usize][step + 1] || clear(robot)
-                })
+        let is_clear_of = |size: u8| {
+            let sizes = [self.sizes[mover as usize], size];
+            (0..LONGEST).all(|step| {
+                graph
+                    .near(path[step], path[step + 1], sizes)
+                    .iter()
+                    .all(|&(from, to)| {
+                        let robot = self.holders[from as usize][step];
+                        let makes_it = robot == self.holders[to as usize][step + 1];
+                        !makes_it || self.sizes.get(robot as usize) != Some(&size) || clear(robot)
+                    })
             })
+        };
+        !graph.is_tight || (0..=graph.mix.largest()).all(is_clear_of)
     }
 
     /// Whether `path`, which has no conflict, would complete a ring of moves that the rules forbid.

@@ -97,12 +97,13 @@ impl WayOut {
             }
             let (robot, lane) = (&scene.robots[step.robot], graph.roadmap.lane(step.lane));
             has_excuse |= robot.is_late || robot.is_held_up;
-            if is_next && !robot.is_late && robot.aim != Aim::Stand && !scene.fields.is_barred(step.lane) {
+            if is_next && !robot.is_late && robot.aim != Aim::Stand && !scene.is_barred(step.lane, robot.kind)
+            {
                 let turns = graph.turns(robot.heading as u8, heading(&graph.roadmap, step.lane)) as usize;
                 let mut path = [lane.from; LONGEST + 1];
                 path[turns + 1..].fill(lane.to);
                 table.lift(step.robot as u32);
-                if table.fits(graph, &path) {
+                if table.fits(graph, step.robot as u32, &path) {
                     table.put(step.robot as u32, &path);
                     (step.is_made, self.stalled) = (turns == 0, 0);
                 } else {
@@ -119,10 +120,12 @@ impl WayOut {
     }
 }
 
-/// `lane`, and the lanes that conflict with it.
+/// `lane`, and the lanes that conflict with it for any two robots.
 pub(super) fn lanes_near(graph: &Graph, lane: u32) -> impl Iterator<Item = u32> {
+    let size = graph.mix.largest();
     graph
-        .roadmap
+        .mix
+        .between(size, size)
         .blocked_by(Floor::Lane(lane))
         .filter_map(Floor::lane)
 }

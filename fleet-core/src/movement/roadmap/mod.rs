@@ -15,7 +15,7 @@ pub use builder::RoadmapBuilder;
 pub use capacity::{Capacity, Flaw};
 use lists::Lists;
 use parts::Role;
-pub(super) use sweep::Line;
+pub(super) use sweep::{Line, along, distance, distance_to, nearest_on, share_of};
 pub(crate) use sweep::{discs_overlap, is_on, reaches};
 
 use crate::invalid::{Invalid, at_most, in_range};
@@ -207,6 +207,16 @@ impl Roadmap {
         Self::new(radius, points.collect(), lanes, Lists::new())
     }
 
+    /// The same vertices and lanes, with the conflicts of discs of another `radius`.
+    pub(super) fn with_radius(&self, radius: f64) -> Result<Roadmap, Invalid> {
+        Self::new(
+            radius,
+            self.0.points.clone(),
+            self.0.lanes.clone(),
+            self.0.bends.clone(),
+        )
+    }
+
     /// Returns the radius of the robots, in metres.
     pub fn radius(&self) -> f64 {
         self.0.radius
@@ -272,12 +282,6 @@ impl Roadmap {
         vertices.map(Floor::Vertex).chain(lanes.map(Floor::Lane))
     }
 
-    /// Whether a robot on `line` can overlap one on `floor`.
-    pub(super) fn touches(&self, line: Line, floor: Floor) -> bool {
-        self.lines(floor)
-            .any(|its| discs_overlap(line, its, self.radius()))
-    }
-
     /// Returns the lanes that begin at `vertex`, in order.
     pub fn lanes_from(&self, vertex: u32) -> &[u32] {
         self.0.leaving.get(vertex as usize)
@@ -314,6 +318,13 @@ impl Roadmap {
     /// For each vertex, how many vertices a robot on it can still drive around on. It falls where no way leads back.
     pub(super) fn room_ahead(&self) -> Vec<u32> {
         parts::room_ahead(self.vertex_count(), &self.0.lanes)
+    }
+
+    /// For each vertex, one that stands for all to which open lanes lead, and from which they lead back.
+    pub(super) fn parts(&self, is_open: impl Fn(u32) -> bool) -> Vec<u32> {
+        let open = (0..).zip(&self.0.lanes).filter(|(number, _)| is_open(*number));
+        let arcs: Vec<_> = open.map(|(_, lane)| (lane.from, lane.to)).collect();
+        parts::strong_parts(self.vertex_count(), &arcs)
     }
 
     fn role(&self, vertex: u32) -> Role {

@@ -19,7 +19,7 @@ const CROWDED: &str = "is too large for lanes that lie so close: they have too m
 pub(in crate::movement) type Line = [Point; 2];
 
 /// The point at this share of `line`.
-pub(super) fn along([from, to]: Line, share: f64) -> Point {
+pub(in crate::movement) fn along([from, to]: Line, share: f64) -> Point {
     Point::new(
         from.x() + (to.x() - from.x()) * share,
         from.y() + (to.y() - from.y()) * share,
@@ -35,6 +35,45 @@ fn square_to(point: Point, [from, to]: Line) -> f64 {
     x * x + y * y
 }
 
+/// The point of `line` that is nearest to `point`.
+pub(in crate::movement) fn nearest_on(line: Line, point: Point) -> Point {
+    along(line, share_of(line, point).clamp(0.0, 1.0))
+}
+
+/// How far along `line` a point lies: 0 beside its start, and 1 beside its end.
+pub(in crate::movement) fn share_of([from, to]: Line, point: Point) -> f64 {
+    let (dx, dy) = (to.x() - from.x(), to.y() - from.y());
+    ((point.x() - from.x()) * dx + (point.y() - from.y()) * dy) / (dx * dx + dy * dy).max(1e-24)
+}
+
+/// The least distance between two lines.
+pub(in crate::movement) fn distance(a: Line, b: Line) -> f64 {
+    let ends = |a: Line, b: Line| square_to(a[0], b).min(square_to(a[1], b));
+    match parts(a, b) && parts(b, a) {
+        true => 0.0,
+        false => libm::sqrt(ends(a, b).min(ends(b, a))),
+    }
+}
+
+/// The least distance from `line` to `region`.
+pub(in crate::movement) fn distance_to(line: Line, region: Region) -> f64 {
+    let outside = if region.contains(line[0]) {
+        0.0
+    } else {
+        f64::INFINITY
+    };
+    sides(region)
+        .map(|side| distance(line, side))
+        .into_iter()
+        .fold(outside, f64::min)
+}
+
+fn sides(region: Region) -> [Line; 4] {
+    let (a, c) = (region.min, region.max);
+    let (b, d) = (Point::new(a.x(), c.y()), Point::new(c.x(), a.y()));
+    [[a, b], [b, c], [c, d], [d, a]]
+}
+
 /// Whether `point` is at most so many `metres` from `line`.
 pub(crate) fn is_on(point: Point, line: Line, metres: f64) -> bool {
     square_to(point, line) <= metres * metres
@@ -47,10 +86,7 @@ pub(crate) fn discs_overlap(a: Line, b: Line, radius: f64) -> bool {
 
 /// Whether `line` comes within so many `metres` of `region`.
 pub(crate) fn reaches(line: Line, region: Region, metres: f64) -> bool {
-    let (a, c) = (region.min, region.max);
-    let (b, d) = (Point::new(a.x(), c.y()), Point::new(c.x(), a.y()));
-    let mut sides = [[a, b], [b, c], [c, d], [d, a]].into_iter();
-    region.contains(line[0]) || sides.any(|side| are_near(line, side, metres))
+    region.contains(line[0]) || sides(region).into_iter().any(|side| are_near(line, side, metres))
 }
 
 /// Whether the ends of the second line are on different sides of the first.

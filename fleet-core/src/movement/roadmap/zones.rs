@@ -7,25 +7,23 @@ use super::parts::strong_parts;
 use super::sweep::OVERLAPS;
 use super::{Floor, Lane, Roadmap};
 use crate::invalid::{Invalid, Problem};
-use crate::sorted::{Sort, SortedMap};
+use crate::sorted::{Sort, SortedMap, SortedSet};
 
 impl Roadmap {
-    /// For each lift, its stops and all lanes that begin or end at one.
-    pub(in crate::movement) fn lifts(&self) -> Vec<Vec<Floor>> {
+    /// For each lift, its stops.
+    pub(in crate::movement) fn lifts(&self) -> Vec<SortedSet<u32>> {
         let rides = self.0.lanes.iter().filter(|lane| lane.by_lift);
         let rides: Vec<_> = rides
             .flat_map(|lane| [(lane.from, lane.to), (lane.to, lane.from)])
             .collect();
         let (parts, mut lifts) = (
             strong_parts(self.vertex_count(), &rides),
-            SortedMap::<u32, Vec<Floor>>::new(),
+            SortedMap::<u32, SortedSet<u32>>::new(),
         );
         for (stop, _) in rides {
-            let lanes = self.lanes_from(stop).iter().chain(self.lanes_to(stop));
-            let floor = lanes.map(|lane| Floor::Lane(*lane)).chain([Floor::Vertex(stop)]);
-            lifts.entry(parts[stop as usize]).or_default().extend(floor);
+            lifts.entry(parts[stop as usize]).or_default().insert(stop);
         }
-        lifts.into_values().map(in_order).collect()
+        lifts.into_values().collect()
     }
 
     /// The same roadmap, in which all floor of one zone conflicts.

@@ -21,23 +21,19 @@ impl Node {
     /// [`joining`](Self::joining) and before its first step. It takes as long as up to 1,000 searches of the roadmap.
     ///
     /// Robots learn of traffic control from the witnesses. A witness whose roadmap or tolerance differs from most others, or
-    /// that has none, is [kept out](Self::kept_out). After a change of those, the table of grants begins anew.
+    /// that has none, is [kept out](Self::kept_out). After a change of those, robots keep what they were granted.
     ///
     /// # Errors
-    /// If this node is no witness, or a [resource](crate::resource) does not admit all robots, or is one of the
-    /// [fleet's settings](crate::settings).
+    /// If this node is no witness, or the [resources](crate::resource) cover too many lanes.
     pub fn control_movement(&mut self, rules: Rules) -> Result<(), Invalid> {
         if self.coordinator.is_none() {
             return Err(Invalid::new("witnesses", Problem::Other("must name this node")));
         }
-        if !self.fleet_settings().resources().is_empty() {
-            let problem = "cannot be in the settings of the fleet under traffic control: start without that, and move them into the files";
-            return Err(Invalid::new("resources", Problem::Other(problem)));
-        }
-        let leader = Leader::new(rules.clone(), &self.config.resources)?;
+        let leader = Leader::new(rules.clone(), &self.config().resources)?;
         self.gate.agreed.set_traffic(&rules.summary());
         self.note(|| Input::Movement);
         self.extensions.movement.leader = Some(Box::new(leader));
+        self.extensions.movement.resource_changes = self.resource_changes();
         self.expect_movement_control();
         Ok(())
     }
@@ -112,7 +108,11 @@ impl Node {
 
     /// Tells the node the state of the body. Returns what the body may do, or `None` without traffic control.
     pub(crate) fn way(&mut self, now: Time, posture: Posture, travel: &mut dyn Travel) -> Option<Way> {
-        let way = self.extensions.movement.follower.way(posture, now)?;
+        let way = self
+            .extensions
+            .movement
+            .follower
+            .way(posture, now, self.config.stopping)?;
         Some(match self.takes_part() {
             true => self.with(now, travel, |parts, cx| {
                 parts.through_resources(way, posture.is_still, cx)

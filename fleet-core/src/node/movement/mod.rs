@@ -12,8 +12,10 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::features::Features;
 use crate::ids::{NodeId, RobotId};
-use crate::movement::{Follower, Leader, Message, Pace};
+use crate::invalid::Invalid;
+use crate::movement::{Follower, Leader, Message, Pace, Roster};
 use crate::output::Event;
+use crate::resource::Resource;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::task::Priority;
 use crate::time::Time;
@@ -26,6 +28,8 @@ pub(super) struct Movement {
     pub(super) follower: Follower,
     /// `None` at a robot, and in a fleet without traffic control.
     leader: Option<Box<Leader>>,
+    /// How often the resources had changed when the leader last got them.
+    resource_changes: u64,
     /// At a robot: whether its application expects traffic control, and the witnesses that have said that there is none.
     is_expected: bool,
     deniers: SortedSet<NodeId>,
@@ -46,8 +50,11 @@ enum Conduct {
 }
 
 impl Movement {
-    pub(super) const fn is_leader(&self) -> bool {
-        self.leader.is_some()
+    /// Checks that traffic control, if this witness has it, can work with these `resources`.
+    pub(super) fn check_resources(&self, resources: &[Resource]) -> Result<(), Invalid> {
+        self.leader
+            .as_ref()
+            .map_or(Ok(()), |leader| leader.check_resources(resources))
     }
 
     pub(super) fn next_timeout(&self) -> Option<Time> {
@@ -115,7 +122,7 @@ impl Parts<'_> {
     pub(super) fn handle_movement(&mut self, from: NodeId, message: Message, cx: &mut Context<'_>) {
         let movement = &mut self.extensions.movement;
         let robot = self.robot.as_mut().filter(|_| cx.config.is_witness(from));
-        match (message, robot) {
+        match (message.unpacked(), robot) {
             (Message::Ask, Some(_)) => movement.follower.hear_question(from, cx),
             (Message::Answer(answer), Some(robot)) => {
                 movement.follower.hear(from, &answer, robot.boot(), cx);
@@ -151,6 +158,11 @@ impl Parts<'_> {
             let witnesses =
                 witnesses.filter(|witness| !self.register.lacks_now(*witness, Features::BODY_NEWS));
             movement.own_body.send(robot.boot(), witnesses, cx);
+            let lacks_sizes = |witness: &NodeId| self.register.lacks_now(*witness, Features::SIZES);
+            let all = cx.config.witnesses.iter().chain(&cx.config.successors).copied();
+            movement.follower.earlier = all
+                .filter(|witness| movement.follower.is_on && lacks_sizes(witness))
+                .collect();
             movement.follower.step(robot.boot(), robot.speed(), cx);
         }
         if let Some((leader, coordinator)) = movement.leader.as_mut().zip(self.coordinator.as_mut()) {
@@ -165,7 +177,17 @@ impl Parts<'_> {
                 let priorities = tasks.filter_map(|task| coordinator.priority_of(*task));
                 priorities.max().unwrap_or(Priority::Low)
             };
-            leader.step(me, &priority, &mut self.extensions.store, cx);
+            let robot = |robot| coordinator.member(robot).map(|member| member.robot());
+            let changes = self.extensions.resources.changes;
+            if core::mem::replace(&mut movement.resource_changes, changes) != changes {
+                // The witness that took the change has checked it. At worst, leases alone keep robots apart in a new resource.
+                let _ = leader.set_resources(&cx.config.resources);
+            }
+            let roster = Roster {
+                priority: &priority,
+                robot: &robot,
+            };
+            leader.step(me, &roster, &mut self.extensions.store, cx);
             let (bodies, queue) = (&movement.bodies, self.extensions.resources.queue());
             let condition = |robot| {
                 let obstacle = bodies.obstacle(robot, cx.now.time, cx.config);

@@ -100,9 +100,6 @@ impl Node {
         let refuse =
             |it: &Resource, why: String| Err(invalid(Key::Site(Section::Resource, it.name.clone()), why));
         for new in outdated(after, before) {
-            if self.extensions.movement.is_leader() {
-                return refuse(new, UNDER_TRAFFIC_CONTROL.into());
-            }
             if find(&self.config.resources, &new.name).is_some() {
                 return refuse(
                     new,
@@ -143,9 +140,7 @@ impl Node {
         let mut all = self.config.resources.clone();
         resource::extend(&mut all, after);
         resource::check(&all)
+            .and_then(|()| self.extensions.movement.check_resources(&all))
             .map_err(|error| invalid("resource", format!("with those of the files: {error}")))
     }
 }
-
-const UNDER_TRAFFIC_CONTROL: &str = "traffic control has the resources in its table of floor, so none can be added or \
-    changed while it works: put it into the orchestrators' files, and restart them";

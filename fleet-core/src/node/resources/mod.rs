@@ -38,7 +38,7 @@ pub(super) struct Resources {
     /// Before this time the robot asks for no charger, because the map had no path to the last one.
     next_charger: Time,
     /// How often the resources have changed, and those whose requests the robot has yet to end.
-    changes: u64,
+    pub(super) changes: u64,
     outdated: SortedSet<String>,
     versions: Versions,
 }

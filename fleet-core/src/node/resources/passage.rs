@@ -1,7 +1,7 @@
 //! The resources on a way that [traffic control](crate::movement) has granted.
 //!
-//! The table gives the floor of a resource to one robot at a time. So a robot asks only when it stands before the resource
-//! with that floor, and no other robot of the fleet can be ahead of it in the queue.
+//! The table gives the floor of a resource to no more robots than it has slots. So a robot asks only when it stands before the
+//! resource with that floor, and waits for no other robot of the fleet.
 
 use alloc::string::String;
 use alloc::vec::Vec;

@@ -75,9 +75,24 @@ impl Checks {
     /// Another body that is, or is told to be, where this one is told to drive.
     fn in_the_way(&self, sim: &Sim, robot: RobotId) -> Option<RobotId> {
         let own = sim.index[&robot.node()];
-        let lines = ahead(sim, own);
+        let body = |slot: usize| sim.slots[slot].body.as_ref();
+        let radius = |slot: usize| body(slot).and_then(|body| body.radius()).unwrap_or(self.radius);
+        let mut room: Vec<([Point; 2], f64)> = ahead(sim, own)
+            .into_iter()
+            .map(|line| (line, radius(own)))
+            .collect();
+        // A body may steer anywhere within its leeway, although this one does so only for an obstacle.
+        if let Some(body) = body(own).filter(|body| body.is_driving() && body.footprint.leeway() > 0.0) {
+            room.extend(
+                body.destination()
+                    .map(|end| ([end; 2], radius(own) + body.last_leeway)),
+            );
+        }
         let meets = |slot: &&usize| {
-            let is_near = |its: &[Point; 2]| lines.iter().any(|line| discs_overlap(*line, *its, self.radius));
+            let is_near = |its: &[Point; 2]| {
+                room.iter()
+                    .any(|(line, own)| discs_overlap(*line, *its, (own + radius(**slot)) / 2.0))
+            };
             **slot != own && ahead(sim, **slot).iter().any(is_near)
         };
         sim.robots

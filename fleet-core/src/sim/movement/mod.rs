@@ -4,9 +4,10 @@ mod bodies;
 mod calls;
 mod checks;
 mod clutter;
+mod halls;
 mod maps;
 pub(super) mod overlaps;
 mod storm;
 
 pub(super) use bodies::Bodies;
-pub use storm::{COVERED, FloorStorm};
+pub use storm::{COVERED, COVERED_IN_HALLS, FloorStorm};

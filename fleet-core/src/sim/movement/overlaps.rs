@@ -35,6 +35,7 @@ pub(super) struct Counter {
 #[derive(Clone, Debug)]
 struct Motion {
     since: Time,
+    radius: f64,
     route: Vec<(Time, Point)>,
     /// The least and the greatest x and y of the route.
     bounds: [[f64; 2]; 2],
@@ -81,12 +82,15 @@ impl Counter {
             [] => &[(Time::ZERO, here)],
             route => route,
         };
+        let radius = body.radius().unwrap_or(self.radius);
         if self.motions[slot]
             .as_ref()
-            .is_some_and(|motion| motion.route == route)
+            .is_some_and(|motion| motion.route == route && motion.radius == radius)
         {
             return;
         }
+        // A body gets its size before the first step, when it has overlapped nothing yet.
+        self.motions[slot].take_if(|motion| motion.radius != radius && now == Time::ZERO);
         self.end(slot, now);
         let bound = |pick: fn(f64, f64) -> f64| {
             let points = route.iter().map(|(_, point)| [point.x(), point.y()]);
@@ -94,6 +98,7 @@ impl Counter {
         };
         self.motions[slot] = Some(Motion {
             since: now,
+            radius,
             route: route.to_vec(),
             bounds: [bound(f64::min), bound(f64::max)],
         });
@@ -104,8 +109,8 @@ impl Counter {
         let Some(one) = self.motions[slot].take() else {
             return;
         };
-        let reach = 2.0 * self.radius - TOUCH;
         for (k, other) in self.motions.iter().enumerate() {
+            let reach = one.radius + other.as_ref().map_or(0.0, |other| other.radius) - TOUCH;
             let is_near = |other: &&Motion| !one.is_beyond(other, reach) && !other.is_beyond(&one, reach);
             let Some(other) = other.as_ref().filter(is_near) else {
                 continue;

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use super::checks::Checks;
 use super::clutter::Clutter;
-use super::maps::{self, TOLERANCE};
+use super::halls::Hall;
+use super::maps::{self, RADIUS, TOLERANCE};
 use crate::action::Action;
-use crate::movement::{Closure, Defect, FloorOrder, Roadmap, Rules};
+use crate::movement::{Closure, Defect, FloorOrder, Footprint, Roadmap, Rules};
 use crate::output::Event;
 use crate::place::{Place, Point, Pose};
 use crate::resource::{Change, Kind, Region, Resource};
@@ -55,6 +56,25 @@ pub const COVERED: &[&str] = &[
     "table: lost",
 ];
 
+/// The same for one [in a hall](FloorStorm::draw_in_hall).
+pub const COVERED_IN_HALLS: &[&str] = &[
+    "body: brakes and turns",
+    "body: noisy pose",
+    "body: stops after each drive",
+    "floor: pallet",
+    "floor: person",
+    "map: changed",
+    "order: close",
+    "planner: nonsense",
+    "resource: lease",
+    "robot: made way",
+    "robot: met an obstacle",
+    "robot: removed",
+    "robot: reported as blocked",
+    "robot: stalls",
+    "table: lost",
+];
+
 /// A [`Storm`] of a fleet with traffic control, on a roadmap that is drawn too.
 ///
 /// Beside the storm's faults, bodies brake, turn, stall and have noisy poses, and meet pallets and people. People close
@@ -68,6 +88,8 @@ pub struct FloorStorm {
     /// The share of the lines before which a body stalls, and the longest stall.
     stalls: (f64, Duration),
     clutter: Clutter,
+    /// By robot. Empty if all have the usual size.
+    footprints: Vec<Footprint>,
     /// In order.
     incidents: Vec<(Time, Incident)>,
     traits: Vec<&'static str>,
@@ -77,6 +99,8 @@ pub struct FloorStorm {
 enum Incident {
     Close(Closure),
     LoseTable,
+    /// People restart the witness with this number, with other rules.
+    NewMap(usize, Box<Rules>),
     Calm,
 }
 
@@ -101,15 +125,8 @@ impl FloorStorm {
             robot.moved(Pose::new(start.into(), 0.0)).expect("finite");
         }
         let mut place = || places[random.below(places.len() as u32) as usize];
-        for (_, task) in &mut storm.tasks {
-            let mut spec = TaskSpec::from(task.clone());
-            spec.stops.iter_mut().for_each(|stop| stop.place = place().into());
-            let with = |task: Task, (stop, action): (usize, &Action)| task.with_action(stop, action.clone());
-            let moved = Task::new(spec).and_then(|moved| task.actions().try_fold(moved, with));
-            *task = moved.expect("valid");
-        }
+        move_places(&mut storm, &mut place);
         let config = &mut storm.config;
-        (config.chargers.iter_mut().chain(&mut config.refuges)).for_each(|at| *at = Place::Point(place()));
         if has_room && random.chance(0.3) {
             config.resources = resources(&mut config.chargers, &roadmap, &mut random);
         }
@@ -128,24 +145,72 @@ impl FloorStorm {
             1 => Some(Defect::Lame),
             _ => None,
         };
-        let mut incidents = vec![(storm.calm(), Incident::Calm)];
-        if random.chance(0.3) {
-            let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
-            incidents.push((time(random.between(0.0, LAST)), Incident::Close(closure)));
-        }
-        if random.chance(0.2) {
-            incidents.push((time(random.between(0.0, LAST)), Incident::LoseTable));
-        }
-        incidents.order_by_key(|(at, _)| *at);
+        let incidents = incidents(storm.calm(), corners, &mut random);
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
         FloorStorm {
             clutter: Clutter::draw(seed, &places),
+            footprints: Vec::new(),
             storm,
             rules,
             has_room,
             stalls,
             incidents,
             traits,
+        }
+    }
+
+    /// Draws a storm on open floor, with robots of three sizes that have leeway, and stops anywhere. In half of them people
+    /// change the roadmap while the fleet works. T3 does not cover such a fleet.
+    pub fn draw_in_hall(seed: u64, scale: Scale) -> Self {
+        let mut storm = Storm::draw(seed, Scale { teams: 0, ..scale });
+        let mut random = Random::new(seed ^ FLOOR);
+        let hall = Hall::draw(storm.robots.len(), &mut random);
+        let (starts, footprints): (Vec<Point>, _) =
+            hall.robots(storm.robots.len(), &mut random).into_iter().unzip();
+        for (robot, start) in storm.robots.iter_mut().zip(starts) {
+            robot.moved(Pose::new(start.into(), 0.0)).expect("finite");
+        }
+        let places: Vec<Point> = (0..12).map(|_| hall.point(RADIUS, &mut random)).collect();
+        let mut place = || places[random.below(places.len() as u32) as usize];
+        move_places(&mut storm, &mut place);
+        let (corners, centre) = ([place(), place()], place());
+        if random.chance(0.3) {
+            let mut bay = Resource::new("bay", Kind::Bay);
+            (bay.regions, bay.capacity) = (
+                vec![Region::between(centre, centre).grown(1.2)],
+                1 + random.below(2),
+            );
+            storm.config.resources.push(bay);
+        }
+        let (ahead, robots) = (random.corner(0.0, 5.0), storm.robots.len());
+        let [mut rules, later] = hall.roadmaps.map(|roadmap| {
+            let rules = Rules::new(roadmap, TOLERANCE).and_then(|rules| rules.with_ahead(ahead));
+            rules
+                .expect("in range")
+                .with_walls(hall.walls.clone())
+                .with_robots(robots)
+        });
+        rules.defect = random
+            .chance(0.1)
+            .then(|| Defect::Nonsense(u64::from(10 + random.below(100))));
+        let mut incidents = incidents(storm.calm(), corners, &mut random);
+        if random.chance(0.5) {
+            let first = random.between(0.0, LAST / 2.0);
+            for witness in 0..storm.config.witnesses.len() {
+                let at = time(random.between(first, first + LAST / 4.0));
+                incidents.push((at, Incident::NewMap(witness, Box::new(later.clone()))));
+            }
+            incidents.order_by_key(|(at, _)| *at);
+        }
+        FloorStorm {
+            clutter: Clutter::draw(seed, &places),
+            stalls: (random.corner(0.0, 0.1), random.span(0.3, 10.0)),
+            has_room: false,
+            traits: Vec::new(),
+            footprints,
+            storm,
+            rules,
+            incidents,
         }
     }
 
@@ -184,6 +249,9 @@ impl FloorStorm {
     fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
         let calm = self.storm.calm();
         sim.tending.from = calm;
+        for (robot, footprint) in self.storm.robots.iter().zip(&self.footprints) {
+            sim.set_footprint(robot.id(), *footprint);
+        }
         self.clutter.put_into(sim);
         sim.attend(Time::ZERO, Duration::from_secs(15));
         sim.remove_broken_after(Duration::from_secs(15));
@@ -262,6 +330,33 @@ impl Case for FloorStorm {
     }
 }
 
+/// Gives each stop, charger and refuge of `storm` a new `place`.
+fn move_places(storm: &mut Storm, place: &mut impl FnMut() -> Point) {
+    for (_, task) in &mut storm.tasks {
+        let mut spec = TaskSpec::from(task.clone());
+        spec.stops.iter_mut().for_each(|stop| stop.place = place().into());
+        let with = |task: Task, (stop, action): (usize, &Action)| task.with_action(stop, action.clone());
+        let moved = Task::new(spec).and_then(|moved| task.actions().try_fold(moved, with));
+        *task = moved.expect("valid");
+    }
+    let config = &mut storm.config;
+    (config.chargers.iter_mut().chain(&mut config.refuges)).for_each(|at| *at = Place::Point(place()));
+}
+
+/// The `calm`, and before it perhaps a closure between these `corners` and the loss of the table. They are in order.
+fn incidents(calm: Time, corners: [Point; 2], random: &mut Random) -> Vec<(Time, Incident)> {
+    let mut incidents = vec![(calm, Incident::Calm)];
+    if random.chance(0.3) {
+        let closure = Closure::new("spill", corners[0], corners[1]).expect("valid");
+        incidents.push((time(random.between(0.0, LAST)), Incident::Close(closure)));
+    }
+    if random.chance(0.2) {
+        incidents.push((time(random.between(0.0, LAST)), Incident::LoseTable));
+    }
+    incidents.order_by_key(|(at, _)| *at);
+    incidents
+}
+
 /// Doors across lanes, a bay at the end of a dead end, and a charger. None takes vertices from the core.
 fn resources(chargers: &mut Vec<Place>, roadmap: &Roadmap, random: &mut Random) -> Vec<Resource> {
     let mut all = Vec::new();
@@ -312,10 +407,18 @@ impl Watch<'_> {
                 self.coverage.count("table: lost", 1);
                 for witness in sim.witnesses.clone() {
                     sim.with(witness, self, |node, now, travel| {
-                        let version = node.document(store::FLOOR).map_or(0, Document::version);
-                        node.write_document(now, store::FLOOR, version, Vec::new(), travel)
+                        let version = node.document(store::FLOOR[0]).map_or(0, Document::version);
+                        node.write_document(now, store::FLOOR[0], version, Vec::new(), travel)
                             .is_ok()
                     });
+                }
+            }
+            Incident::NewMap(witness, rules) => {
+                self.coverage.count("map: changed", 1);
+                let slot = sim.witnesses[*witness];
+                sim.slots[slot].program.rules = Some((**rules).clone());
+                if sim.slots[slot].up {
+                    sim.crash(slot, Some(Duration::from_secs(1)), true, self);
                 }
             }
             Incident::Calm => {

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use crate::bid::Decline;
+use crate::condition::Blockage;
 use crate::ids::{RobotId, TaskId};
 use crate::message::briefing::{Access, Briefing};
 use crate::movement::Division;
@@ -38,6 +39,8 @@ pub(super) struct Floor {
     hand_ons: SortedMap<TaskId, u32>,
     /// The tasks that no robot can get to. They are not offered.
     cut_off: SortedSet<TaskId>,
+    /// For a task, the robots that are too large for its way or may not enter a zone on it, each with the first such stop.
+    misfits: SortedMap<TaskId, SortedMap<RobotId, usize>>,
 }
 
 impl Floor {
@@ -47,7 +50,8 @@ impl Floor {
 
     /// Whether it keeps no robot from any task.
     pub(super) fn is_plain(&self) -> bool {
-        self.is_undivided() && self.stuck.is_empty() && self.handed_on.is_empty()
+        let fits_all = self.division.as_ref().is_none_or(|division| division.fits_all());
+        self.is_undivided() && self.stuck.is_empty() && self.handed_on.is_empty() && fits_all
     }
 
     fn is_undivided(&self) -> bool {
@@ -122,10 +126,23 @@ impl Floor {
         if self.add_places(task) && self.access.ways.len() < Access::PARTS {
             self.find_ways();
         }
-        let lacks_way = |part: &u32| self.access.first_gap(*part, task.stops()).is_some();
+        let misfits = self.misfits_of(task.stops());
+        let lacks_way = |(part, robots): (&u32, &[RobotId])| {
+            self.access.first_gap(*part, task.stops()).is_some()
+                || robots.iter().all(|robot| misfits.contains_key(robot))
+        };
         let is_cut_off = match task.robot() {
-            Some(robot) => self.parts.get(&robot).is_some_and(lacks_way),
-            None => !self.robots.is_empty() && self.robots.keys().all(lacks_way),
+            Some(robot) => self
+                .parts
+                .get(&robot)
+                .is_some_and(|part| lacks_way((part, &[robot]))),
+            None => {
+                !self.robots.is_empty() && self.robots.iter().all(|(part, robots)| lacks_way((part, robots)))
+            }
+        };
+        match misfits.is_empty() {
+            true => self.misfits.remove(&task.id()),
+            false => self.misfits.insert(task.id(), misfits),
         };
         match is_cut_off {
             true => self.cut_off.insert(task.id()),
@@ -133,7 +150,18 @@ impl Floor {
         };
     }
 
+    fn misfits_of(&self, stops: &[Stop]) -> SortedMap<RobotId, usize> {
+        let misfits = |division: &Arc<Division>| division.misfits(stops.iter().map(|stop| stop.place));
+        self.division.as_ref().map(misfits).unwrap_or_default()
+    }
+
+    /// The first stop of `task` that `robot` does not fit.
+    fn misfit(&self, robot: RobotId, task: &Task) -> Option<usize> {
+        self.misfits.get(&task.id())?.get(&robot).copied()
+    }
+
     pub(super) fn forget(&mut self, task: TaskId) {
+        self.misfits.remove(&task);
         self.cut_off.remove(&task);
         self.hand_ons.remove(&task);
     }
@@ -190,7 +218,7 @@ impl Floor {
             .handed_on
             .get(&robot)
             .is_some_and(|tasks| tasks.contains_key(&task.id()));
-        match is_handed_on || self.lacks_way(robot, task.stops()) {
+        match is_handed_on || self.lacks_way(robot, task.stops()) || self.misfit(robot, task).is_some() {
             true => Some(Decline::Unreachable),
             false => self.is_stuck(robot).then_some(Decline::NotTaking),
         }
@@ -207,6 +235,7 @@ impl Floor {
             .filter(|(_, tasks)| tasks.contains_key(&task.id()));
         apart
             .chain(&self.stuck)
+            .chain(self.misfits.get(&task.id()).into_iter().flat_map(SortedMap::keys))
             .chain(former.map(|(robot, _)| robot))
             .copied()
             .collect()
@@ -214,18 +243,26 @@ impl Floor {
 
     /// If none of the `able` robots can get to all stops of `task`: what stops the one that would get furthest.
     pub(super) fn why_cut_off(&self, task: &Task, able: impl Fn(RobotId) -> bool) -> Option<Waiting> {
-        let division = self.division.as_ref().filter(|_| !self.is_undivided())?;
+        let division = self
+            .division
+            .as_ref()
+            .filter(|it| !self.is_undivided() || !it.fits_all())?;
         let mut furthest = None;
         for (part, robots) in &self.robots {
-            if robots.iter().any(|robot| able(*robot)) {
-                furthest = furthest.max(Some(self.access.first_gap(*part, task.stops())?));
+            let gap = self
+                .access
+                .first_gap(*part, task.stops())
+                .map(|(stop, leg)| (stop, Some(leg)));
+            for robot in robots.iter().filter(|robot| able(**robot)) {
+                let misfit = self.misfit(*robot, task).map(|stop| (stop, None));
+                furthest = furthest.max(Some(gap.into_iter().chain(misfit).min()?));
             }
         }
         let (stop, leg) = furthest?;
         Some(Waiting::Unreachable {
             stop,
             place: task.stops()[stop].place,
-            cause: division.cause(leg),
+            cause: leg.map_or(Blockage::NoWay, |leg| division.cause(leg)),
         })
     }
 
@@ -233,15 +270,22 @@ impl Floor {
     pub(super) fn briefing<'a>(
         &self,
         robot: RobotId,
-        holds: impl Iterator<Item = &'a Task>,
+        holds: impl Iterator<Item = &'a Task> + Clone,
         most: usize,
     ) -> Briefing {
         let part = self.parts.get(&robot).copied().filter(|_| !self.is_undivided());
         let handed_on = self.handed_on.get(&robot).into_iter().flat_map(SortedMap::keys);
+        // Its own tasks come first, so that it gives back one that it has chosen beyond those that it hears of.
+        let tasks = holds.clone().map(Task::id).chain(self.misfits.keys().copied());
+        let unfit = tasks.filter(|task| {
+            self.misfits
+                .get(task)
+                .is_some_and(|robots| robots.contains_key(&robot))
+        });
         let mut briefing = Briefing {
             is_stuck: self.is_stuck(robot),
             part,
-            handed_on: handed_on.copied().take(most).collect(),
+            handed_on: handed_on.copied().chain(unfit).take(most).collect(),
             ..Briefing::default()
         };
         if part.is_some() {

@@ -91,6 +91,14 @@ impl<B: Body> Body for OnMap<B> {
         to.is_some_and(|to| !self.refused && self.body.extend(to))
     }
 
+    fn footprint(&self) -> fleet_core::movement::Footprint {
+        self.body.footprint()
+    }
+
+    fn set_leeway(&mut self, metres: f64) {
+        self.body.set_leeway(metres);
+    }
+
     fn enter(&mut self, grant: &fleet_core::resource::Grant) {
         self.body.enter(grant);
     }

@@ -1,0 +1,324 @@
+//! The room of one robot: a disc, and the lines along which it may move from there.
+//!
+//! Vertices and lanes are only notes for the planner. They are not stored, and no grant depends on them.
+
+use alloc::vec;
+use alloc::vec::Vec;
+use core::iter;
+
+use crate::movement::footprint::metres;
+use crate::movement::message::{self, ClaimId, Steps};
+use crate::movement::roadmap::{Floor, Line, Roadmap, is_on, nearest_on};
+use crate::movement::rules::Rules;
+use crate::place::Point;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(in crate::movement) struct Base {
+    pub(in crate::movement) number: u32,
+    pub(in crate::movement) ticket: u32,
+    /// Of the body, its pose error and the tolerance together, in micrometres.
+    pub(in crate::movement) radius: u32,
+    /// `None` for a robot that was removed.
+    pub(in crate::movement) start: Option<Position>,
+    /// The number of the step that ends at `start`. A claim at a vertex begins with 1. Any other begins with 0, so that
+    /// step 1 is the rest of a lane, or the way to a vertex.
+    pub(in crate::movement) first: u32,
+    pub(in crate::movement) steps: Vec<Step>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(in crate::movement) struct Position {
+    pub(in crate::movement) point: Point,
+    /// The vertex on which the planner sees a robot that stands here. If it lies elsewhere, it is the robot's *anchor*,
+    /// and other robots are kept off the straight line to it.
+    pub(in crate::movement) vertex: Option<u32>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(in crate::movement) struct Step {
+    pub(in crate::movement) bends: Vec<Point>,
+    pub(in crate::movement) end: Position,
+    pub(in crate::movement) by_lift: bool,
+    /// By how many millimetres the room is wider on each side.
+    pub(in crate::movement) leeway: u16,
+    pub(in crate::movement) lane: Option<u32>,
+}
+
+impl Position {
+    pub(in crate::movement) fn of(vertex: u32, roadmap: &Roadmap) -> Self {
+        Position {
+            point: roadmap.point(vertex),
+            vertex: Some(vertex),
+        }
+    }
+
+    pub(in crate::movement) const fn beside(point: Point) -> Self {
+        Position { point, vertex: None }
+    }
+
+    /// The line to its anchor, if it has one.
+    pub(in crate::movement) fn to_anchor(self, roadmap: &Roadmap) -> Option<Line> {
+        Some([self.point, roadmap.point(self.vertex?)]).filter(|[here, there]| here != there)
+    }
+
+    /// The vertex that lies exactly here.
+    pub(in crate::movement) fn on_vertex(self, roadmap: &Roadmap) -> Option<u32> {
+        self.vertex.filter(|vertex| roadmap.point(*vertex) == self.point)
+    }
+}
+
+impl Step {
+    pub(in crate::movement) fn along(lane: u32, roadmap: &Roadmap) -> Self {
+        Step {
+            bends: roadmap.bends(lane).to_vec(),
+            by_lift: roadmap.lane(lane).by_lift,
+            lane: Some(lane),
+            ..Step::straight_to(Position::of(roadmap.lane(lane).to, roadmap))
+        }
+    }
+
+    pub(in crate::movement) const fn straight_to(end: Position) -> Self {
+        Step {
+            bends: Vec::new(),
+            end,
+            by_lift: false,
+            leeway: 0,
+            lane: None,
+        }
+    }
+
+    /// The lines on which the centre of a robot can be that sets out `from` a point. A ride has only its two ends.
+    pub(in crate::movement) fn lines(&self, from: Point) -> impl Iterator<Item = Line> + Clone {
+        let (bends, to) = (self.bends.iter().copied(), self.end.point);
+        let ends = bends.clone().chain([if self.by_lift { from } else { to }]);
+        let lines = iter::once(from).chain(bends).zip(ends).map(|(a, b)| [a, b]);
+        lines.chain(self.by_lift.then_some([to; 2]))
+    }
+}
+
+impl Base {
+    /// The base of a robot that has claimed to stand `at` a point, in place of this one. It has no radius yet. A robot that
+    /// `keeps_to_lanes` and stands on one holds all of it.
+    ///
+    /// Where a body stands is a fact, so it gets that floor whoever else holds it.
+    pub(in crate::movement) fn claimed(
+        &self,
+        id: ClaimId,
+        at: Point,
+        keeps_to_lanes: bool,
+        rules: &Rules,
+    ) -> Base {
+        let (roadmap, tolerance) = (&rules.roadmap, rules.tolerance);
+        let mut base = Base {
+            number: id.number,
+            ticket: id.ticket,
+            ..Base::default()
+        };
+        // Its own floor comes first, because that conflicts with nobody's. Only the anchor at the end is still kept clear.
+        let ends = self
+            .start
+            .into_iter()
+            .chain(self.steps.iter().map(|step| step.end));
+        let ends = ends.filter(|end| end.on_vertex(roadmap).is_some());
+        let mut ends = ends.chain(self.tip().filter(|tip| tip.vertex.is_some()));
+        let mut lanes = self.lanes().filter(|_| keeps_to_lanes);
+        let mut lines = self.lines().filter(|_| !self.steps.is_empty());
+        let any_vertex = || rules.roadmap.vertices_near(at, tolerance).first().copied();
+        if let Some(end) = ends.find(|end| is_on(at, [end.point; 2], tolerance)) {
+            (base.start, base.first) = (Some(end), 1);
+        } else if let Some(lane) = lanes.find(|lane| rules.is_under(Floor::Lane(*lane), at)) {
+            base.put_on(lane, roadmap);
+        } else if let Some(line) = lines.find(|line| !keeps_to_lanes && is_on(at, *line, tolerance)) {
+            base.start = Some(Position::beside(nearest_on(line, at)));
+        } else if let Some(vertex) = any_vertex().filter(|_| keeps_to_lanes || self.steps.is_empty()) {
+            (base.start, base.first) = (Some(Position::of(vertex, roadmap)), 1);
+        } else {
+            base.start = Some(Position::beside(at));
+        }
+        base
+    }
+
+    /// The robot stands somewhere on `lane`, and may drive to its end. It must have had no step under its claim.
+    pub(in crate::movement) fn put_on(&mut self, lane: u32, roadmap: &Roadmap) {
+        self.start = Some(Position::of(roadmap.lane(lane).from, roadmap));
+        (self.first, self.steps) = (0, vec![Step::along(lane, roadmap)]);
+    }
+
+    /// Frees what lies before the end of the step `reached`. Returns whether that was anything.
+    pub(in crate::movement) fn advance(&mut self, reached: u32) -> bool {
+        let passed = self.steps.len().min(reached.saturating_sub(self.first) as usize);
+        if let Some(last) = self.steps.drain(..passed).next_back() {
+            (self.start, self.first) = (Some(last.end), self.first + passed as u32);
+        }
+        passed > 0
+    }
+
+    /// Frees all floor, and ends the claim.
+    pub(in crate::movement) fn remove(&mut self) {
+        if self.holds_floor() {
+            *self = Base {
+                number: self.number.wrapping_add(1),
+                ..Base::default()
+            };
+        }
+    }
+
+    /// Notes the vertices and lanes of `roadmap` that the base follows.
+    pub(super) fn locate(&mut self, roadmap: &Roadmap) {
+        let Some(mut from) = self.start else { return };
+        let vertices = |point: Point| roadmap.vertices_near(point, 0.0).into_iter();
+        from.vertex = vertices(from.point).next();
+        self.start = Some(from);
+        for (k, step) in self.steps.iter_mut().enumerate() {
+            let is_same = |lane: &u32| {
+                let (it, bends) = (roadmap.lane(*lane), roadmap.bends(*lane));
+                (roadmap.point(it.to), it.by_lift, bends) == (step.end.point, step.by_lift, &step.bends[..])
+            };
+            // Several vertices can lie at one point.
+            let starts = from.vertex.into_iter().chain(vertices(from.point));
+            let lane = starts
+                .flat_map(|start| roadmap.lanes_from(start))
+                .copied()
+                .find(is_same);
+            match lane {
+                Some(lane) => (step.lane, step.end.vertex) = (Some(lane), Some(roadmap.lane(lane).to)),
+                None => step.end.vertex = vertices(step.end.point).next(),
+            }
+            if let Some(lane) = lane.filter(|_| k == 0) {
+                self.start = Some(Position::of(roadmap.lane(lane).from, roadmap));
+            }
+            from = step.end;
+        }
+    }
+
+    /// Whether the two differ only in their notes.
+    pub(super) fn has_shape_of(&self, other: &Base) -> bool {
+        let claim = |it: &Base| {
+            (
+                it.number,
+                it.ticket,
+                it.radius,
+                it.first,
+                it.start.map(|start| start.point),
+                it.steps.len(),
+            )
+        };
+        let is_same = |(a, b): (&Step, &Step)| {
+            (&a.bends, a.end.point, a.by_lift, a.leeway) == (&b.bends, b.end.point, b.by_lift, b.leeway)
+        };
+        claim(self) == claim(other) && self.steps.iter().zip(&other.steps).all(is_same)
+    }
+
+    pub(in crate::movement) const fn holds_floor(&self) -> bool {
+        self.start.is_some()
+    }
+
+    /// Whether its step leads nowhere, and only widens the room at a stop.
+    pub(in crate::movement) fn is_docked(&self) -> bool {
+        let first = self.start.zip(self.steps.first());
+        first.is_some_and(|(start, step)| {
+            step.leeway > 0 && step.bends.is_empty() && step.end.point == start.point
+        })
+    }
+
+    /// The radius in metres.
+    pub(in crate::movement) fn radius(&self) -> f64 {
+        f64::from(self.radius) / 1e6
+    }
+
+    /// The number of the last step.
+    pub(in crate::movement) fn last(&self) -> u32 {
+        self.first.saturating_add(self.steps.len() as u32)
+    }
+
+    /// Where the last step ends.
+    pub(in crate::movement) fn tip(&self) -> Option<Position> {
+        self.steps.last().map(|step| step.end).or(self.start)
+    }
+
+    /// The vertex of the start.
+    pub(in crate::movement) fn vertex(&self) -> Option<u32> {
+        self.start?.vertex
+    }
+
+    /// The vertex of the tip.
+    pub(in crate::movement) fn end(&self) -> Option<u32> {
+        self.tip()?.vertex
+    }
+
+    pub(in crate::movement) fn lanes(&self) -> impl DoubleEndedIterator<Item = u32> {
+        self.steps.iter().filter_map(|step| step.lane)
+    }
+
+    /// The floor on the roadmap. A lane includes its ends.
+    pub(in crate::movement) fn floor(&self, roadmap: &Roadmap) -> impl Iterator<Item = Floor> {
+        let is_covered = self.steps.last().is_some_and(|step| step.lane.is_some());
+        let end = self
+            .tip()
+            .and_then(|tip| tip.on_vertex(roadmap))
+            .filter(|_| !is_covered);
+        self.lanes().map(Floor::Lane).chain(end.map(Floor::Vertex))
+    }
+
+    /// Each line with its step. A robot that stands has its point, without a step.
+    fn pieces(&self) -> impl Iterator<Item = (Line, Option<&Step>)> {
+        let starts = self
+            .start
+            .into_iter()
+            .chain(self.steps.iter().map(|step| step.end));
+        let lines = starts.zip(&self.steps);
+        let lines = lines.flat_map(|(from, step)| step.lines(from.point).map(move |line| (line, Some(step))));
+        let stand = self.start.filter(|_| self.steps.is_empty());
+        stand
+            .map(|start| ([start.point; 2], None))
+            .into_iter()
+            .chain(lines)
+    }
+
+    pub(in crate::movement) fn lines(&self) -> impl Iterator<Item = Line> {
+        self.pieces().map(|(line, _)| line)
+    }
+
+    /// The lines that are not part of the [`floor`](Self::floor).
+    pub(in crate::movement) fn lines_beside(&self, roadmap: &Roadmap) -> impl Iterator<Item = Line> {
+        let stands_beside = self.start.is_some_and(|start| start.on_vertex(roadmap).is_none());
+        let pieces = self.pieces();
+        let beside = pieces.filter(move |(_, step)| step.map_or(stands_beside, |step| step.lane.is_none()));
+        beside.map(|(line, _)| line)
+    }
+
+    /// The room: each line with the metres that the robot holds around it.
+    pub(in crate::movement) fn capsules(&self) -> impl Iterator<Item = (Line, f64)> {
+        let leeway = |step: Option<&Step>| step.map_or(0.0, |step| metres(step.leeway));
+        self.pieces()
+            .map(move |(line, step)| (line, self.radius() + leeway(step)))
+    }
+
+    /// Whether the robot is where it has claimed to stand, beside the roadmap.
+    pub(in crate::movement) fn is_adrift(&self) -> bool {
+        self.first == 0 && self.steps.first().is_none_or(|step| step.lane.is_none())
+    }
+
+    /// The lines by which the robot counts as in a zone. A robot that is adrift counts where its first step ends: otherwise
+    /// it could keep another one in the zone, and could not leave itself.
+    pub(in crate::movement) fn counted_lines(&self) -> impl Iterator<Item = Line> {
+        let entry = self.steps.first().filter(|_| self.is_adrift());
+        let lines = self.lines().skip(self.is_adrift().into());
+        entry.map(|step| [step.end.point; 2]).into_iter().chain(lines)
+    }
+
+    /// The base as its robot hears of it.
+    pub(in crate::movement) fn told(&self, rules: &Rules) -> Option<Steps> {
+        let step = |step: &Step| message::Step {
+            points: [&step.bends[..], &[step.end.point]].concat(),
+            by_lift: step.by_lift,
+            leeway: step.leeway,
+        };
+        Some(Steps {
+            tolerance: rules.tolerance.into(),
+            start: self.start?.point,
+            first: self.first,
+            further: self.steps.iter().map(step).collect(),
+        })
+    }
+}
