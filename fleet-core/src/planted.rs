@@ -157,7 +157,7 @@ impl Bug {
     pub const OF_LOADS: [Bug; 2] = [Bug::ForgetLoad, Bug::ActBeforeCommit];
 
     /// The known bugs that storms with traffic control find.
-    pub const OF_MOVEMENT: [Bug; 10] = [
+    pub const OF_MOVEMENT: [Bug; 7] = [
         Bug::GrantBeforeStoring,
         Bug::ExpiringGrants,
         Bug::ForgetTable,
@@ -165,10 +165,10 @@ impl Bug {
         Bug::ObeyOldGrant,
         Bug::RingOfMoves,
         Bug::NoEscort,
-        Bug::ForgetEntry,
-        Bug::OneSize,
-        Bug::FreeLeeway,
     ];
+
+    /// The known bugs that storms in halls find, beside those.
+    pub const OF_HALLS: &[Bug] = &[Bug::ForgetEntry, Bug::OneSize, Bug::FreeLeeway];
 
     /// The known bugs that storms of VDA 5050 vehicles find, beside [`Bug::ActBeforeCommit`].
     pub const OF_VEHICLES: [Bug; 4] = [

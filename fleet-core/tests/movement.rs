@@ -7,4 +7,5 @@ mod holdups;
 mod jams;
 mod nodes;
 mod queues;
+mod room;
 mod storms;

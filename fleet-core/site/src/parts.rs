@@ -21,6 +21,8 @@ struct PlaceTable {
     x: f64,
     y: f64,
     level: Option<String>,
+    #[serde(default)]
+    parking: bool,
 }
 
 /// Returns the item for a part. It is checked as far as that needs no map.
@@ -31,9 +33,10 @@ pub fn item(section: Section, name: &str, written: Toml) -> Result<Item, String>
     let written = match section {
         Section::Place => {
             // 2 and 2.0 are the same place.
-            let PlaceTable { x, y, level } = read(written)?;
+            let PlaceTable { x, y, level, parking } = read(written)?;
             let mut table = Table::from_iter([("x".into(), x.into()), ("y".into(), y.into())]);
             table.extend(level.map(|level| ("level".into(), level.into())));
+            table.extend(parking.then(|| ("parking".into(), true.into())));
             table.into()
         }
         Section::Round => round(name, written.clone()).map(|_| written)?,
@@ -76,6 +79,16 @@ pub fn places<'a>(
     })
 }
 
+/// Returns whether `values` have a place of this `name` at which idle robots wait.
+pub fn is_parking(values: &Values, name: &str) -> bool {
+    let item = values.get(&Key::Site(Section::Place, name.to_owned()));
+    item.is_some_and(|item| {
+        table(item)
+            .and_then(read)
+            .is_ok_and(|place: PlaceTable| place.parking)
+    })
+}
+
 /// Returns the `map` of the files with the places of `values`, less those that it cannot have.
 pub fn with_places(map: &SiteMap, values: &Values) -> SiteMap {
     map.with_places(places(values, Some(map)).flatten())
@@ -86,7 +99,7 @@ fn point(name: &str, item: &Item, map: Option<&SiteMap>) -> Result<Point, String
     if map.place(name).is_ok() {
         return Err("the map has a place of this name: choose another".into());
     }
-    let PlaceTable { x, y, level } = read(table(item)?)?;
+    let PlaceTable { x, y, level, .. } = read(table(item)?)?;
     if !(x.is_finite() && y.is_finite()) {
         return Err("x and y must be finite".into());
     }

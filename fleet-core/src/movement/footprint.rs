@@ -6,8 +6,8 @@ use crate::invalid::{Invalid, in_range};
 
 /// The room that a body needs under traffic control. [`Body::footprint`](crate::Body::footprint) returns it.
 ///
-/// A robot holds its radius, its pose error and the fleet's tolerance on each side of its line. It gets its leeway too, as
-/// far as no other robot needs that floor.
+/// A robot holds its radius, the fleet's tolerance and twice its pose error on each side of its line: the pose may be off the
+/// line by that error, and the body off the pose. It gets its leeway too, as far as no other robot needs that floor.
 ///
 /// # Example
 /// ```

@@ -167,7 +167,7 @@ impl Rules {
     /// If a place has no [vertex](Self::vertex_for).
     pub fn with_parking(mut self, places: &[Point]) -> Result<Self, Invalid> {
         if let Some(k) = places.iter().position(|place| self.vertex_for(*place).is_none()) {
-            let problem = Problem::Other("is not at a vertex of the roadmap");
+            let problem = Problem::Other("is not at a vertex of the roadmap, nor on open floor");
             return Err(Invalid::new(format!("parking[{k}]"), problem));
         }
         self.parking = self.vertices_for(places);
@@ -178,6 +178,18 @@ impl Rules {
     #[must_use]
     pub fn with_stations(mut self, places: &[Point]) -> Self {
         self.stations = self.vertices_for(places);
+        self
+    }
+
+    /// Adds stations and parking places. Those without a vertex are of no use.
+    pub(super) fn with_more_places(mut self, [stations, parking]: &[Vec<Point>; 2]) -> Self {
+        let joined = |known: &[u32], more: &[Point]| {
+            let mut all = [known, &self.vertices_for(more)].concat();
+            all.order();
+            all.dedup();
+            all.into()
+        };
+        (self.stations, self.parking) = (joined(&self.stations, stations), joined(&self.parking, parking));
         self
     }
 
@@ -305,7 +317,12 @@ impl Rules {
         let beyond = size
             .radius
             .map_or(0.0, |radius| metres(radius) - self.body_radius());
-        ((self.roadmap.radius() + beyond + metres(size.pose_error)) * 1e6 + 1e-3) as u32
+        ((self.roadmap.radius() + beyond + 2.0 * metres(size.pose_error)) * 1e6 + 1e-3) as u32
+    }
+
+    /// How far the pose of a robot of this `size` may be from its line.
+    pub(super) fn tolerance_for(&self, size: Size) -> f64 {
+        self.tolerance + metres(size.pose_error)
     }
 
     /// Whether two robots cannot stand at the first stops of these tasks at once.
@@ -316,11 +333,11 @@ impl Rules {
             .is_some_and(|(one, other)| self.roadmap.blocked_by(one).any(|floor| floor == other))
     }
 
-    /// Whether a body at `point` is within the tolerance of `floor`.
-    pub(super) fn is_under(&self, floor: Floor, point: Point) -> bool {
+    /// Whether a body at `point` is within `tolerance` of `floor`.
+    pub(super) fn is_under(&self, floor: Floor, point: Point, tolerance: f64) -> bool {
         self.roadmap
             .lines(floor)
-            .any(|line| is_on(point, line, self.tolerance))
+            .any(|line| is_on(point, line, tolerance))
     }
 
     /// What witnesses must agree on, for people to read. The format of the table keeps out those that cannot read it.

@@ -35,10 +35,10 @@ pub struct Holder {
     pub robot: RobotId,
     /// The line that the robot holds, from its last vertex on. A single point if it stands.
     pub way: Vec<Point>,
-    /// The radius of its body, with the error of its pose, in metres.
+    /// The radius of its body, in metres. A witness that does not hear the robot adds twice its pose error.
     pub radius: f64,
-    /// For each point of `way`, the metres that the robot holds around the line that ends there: its radius, the tolerance
-    /// and its leeway. Between two levels it holds only the ends.
+    /// For each point of `way`, the metres that the robot holds around the line that ends there: its radius, the tolerance,
+    /// twice its pose error, and its leeway. Between two levels it holds only the ends.
     pub room: Vec<f64>,
     /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
     pub is_silent: bool,

@@ -55,6 +55,7 @@ pub(super) enum Input<'a> {
     Charge(Time, RobotId),
     Change(Time, TaskId, crate::task::TaskChange),
     Confirm(Time, Vec<super::Subject>),
+    Places([Vec<crate::place::Point>; 2]),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

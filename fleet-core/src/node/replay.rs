@@ -153,6 +153,7 @@ impl Replay {
             Input::Scheduler(patience) => node.as_mut()?.use_scheduler(patience),
             Input::Movement => node.as_mut()?.control_movement(self.rules.clone()?).ok()?,
             Input::Floor(now, order) => _ = node.as_mut()?.order_floor(now, order, travel),
+            Input::Places([stations, parking]) => node.as_mut()?.set_floor_places(&stations, &parking),
             Input::Plan(reply) => node.as_mut()?.handle_plan(*reply),
             Input::Hold(now, robot, resource, span) => {
                 _ = node.as_mut()?.hold_for(now, robot, resource, span, travel)

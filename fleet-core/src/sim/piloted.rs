@@ -25,6 +25,9 @@ pub(super) struct Piloted {
     /// Whether the robot must ask for resources or for floor before it drives.
     asks_for_way: bool,
     pub(super) is_under_control: bool,
+    /// Whether the body has left its room, and how often it has.
+    is_off_way: bool,
+    pub(super) strays: u64,
     /// Counts its entries on the agenda. Only the last one holds.
     pub(super) turn: u64,
 }
@@ -50,6 +53,8 @@ impl Piloted {
             external: None,
             asks_for_way: !config.resources.is_empty(),
             is_under_control: false,
+            is_off_way: false,
+            strays: 0,
             turn: 0,
         }
     }
@@ -155,6 +160,8 @@ impl Piloted {
             has_goal,
             needs_charger,
         } = self.aim();
+        let is_off_way = standstill == Some(Standstill::OffWay);
+        self.strays += u64::from(!std::mem::replace(&mut self.is_off_way, is_off_way) && is_off_way);
         let goes = match self.is_under_control {
             // A robot that only makes way is still idle, and one that waits for floor is still on its way.
             true => {

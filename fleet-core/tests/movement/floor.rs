@@ -291,18 +291,26 @@ fn robots_that_people_have_put_into_one_bay_get_out() {
 }
 
 #[test]
-fn a_resource_that_keeps_some_robots_out_is_refused() {
-    let mut setup = with_zone(setup(&HEAD_ON), Kind::Door, (4, 1), (4, 1), 1);
+fn a_robot_that_may_not_pass_a_door_gets_no_task_behind_it() {
+    let mut setup = with_zone(
+        setup(&[((0, 0), &[]), ((2, 1), &[])]),
+        Kind::Door,
+        (4, 1),
+        (4, 1),
+        1,
+    );
     setup.config.resources[0]
         .users
         .insert(fleet_core::Ability::of_robot(id(0)));
-    let error = Sim::new(setup).unwrap().with_movement(rules()).err().unwrap();
-    assert!(
-        error
-            .to_string()
-            .starts_with("resources[0]: must admit all robots"),
-        "{error}"
-    );
+    let task = Task::new(TaskSpec::new(
+        TaskId::from_u128(1),
+        vec![Stop::at(point((8, 1)).into())],
+    ))
+    .unwrap();
+    setup.arrivals = Arrivals::Timed(vec![(Duration::from_secs(3), task)]);
+    let mut sim = controlled(setup, rules());
+    finish(&mut sim);
+    assert_eq!(ways(&sim)[0], [point((8, 1))]);
 }
 
 #[test]
@@ -351,12 +359,19 @@ fn frames_and_the_table_keep_their_recorded_format() {
     let closure = Closure::new("spill", point((4, 1)), point((5, 1))).unwrap();
     assert!(sim.order_floor(&FloorOrder::Close(closure), &mut frames));
     wait(&mut sim, 2, &mut frames);
-    frames.0.push(format!(
-        "table {}",
-        hex(chief(&sim).document("fleet-core/floor").unwrap().value())
-    ));
+    let names = ["", "/1", "/2", "/3", "/4", "/5", "/6", "/7"].map(|end| format!("fleet-core/floor{end}"));
+    let entries = names.iter().filter_map(|name| chief(&sim).document(name));
+    let entries: Vec<String> = entries
+        .map(|entry| format!("table {}", hex(entry.value())))
+        .collect();
+    assert_eq!(
+        entries,
+        Vec::from_iter(include_str!("../formats/floor-2.txt").lines())
+    );
+    // A robot that states no footprint is like one of an earlier build.
+    let earlier = include_str!("../formats/floor-1.txt").lines();
     assert_eq!(
         frames.0,
-        include_str!("../formats/floor-1.txt").lines().collect::<Vec<_>>()
+        Vec::from_iter(earlier.filter(|line| line.starts_with("frame")))
     );
 }

@@ -32,6 +32,24 @@ fn no_strategy_breaks_a_promise() {
     }
 }
 
+fn in_hall(seed: u64) -> Option<Violation> {
+    FloorStorm::draw_in_hall(seed, SMALL).run(&mut ()).violation
+}
+
+#[test]
+fn robots_of_three_sizes_keep_apart_on_open_floor() {
+    for seed in 0..12 {
+        assert_eq!(in_hall(seed), None, "seed {seed}");
+    }
+}
+
+#[test]
+fn mistakes_about_room_send_two_robots_onto_the_same_floor() {
+    for bug in [Bug::OneSize, Bug::FreeLeeway, Bug::ForgetEntry] {
+        search(bug, "T1", in_hall);
+    }
+}
+
 #[test]
 fn robots_leave_a_dead_end_whose_door_holds_them_up() {
     let scale = Scale {

@@ -194,17 +194,25 @@ fn robots_that_stand_in_one_place_are_told_so() {
 }
 
 #[test]
-fn no_resource_is_added_while_traffic_control_works() {
+fn a_door_that_is_added_while_traffic_control_works_is_obeyed() {
     let mut site = corridor([Cart::at(0.0)], 1);
     site.wait(1);
-    let refused = site.set_resources(&[super::rig::door()]).unwrap_err().to_string();
-    assert!(refused.contains("resource.door: traffic control"), "{refused}");
-
-    let mut site = Site::new(config(), []);
-    site.wait(1);
     site.set_resources(&[super::rig::door()]).unwrap();
-    let refused = site.chief.node_mut().control_movement(rules(1)).unwrap_err();
-    assert_eq!(refused.field, "resources");
+    site.submit(task(1, &[10.0]));
+    site.until("it is in the door", |site| site.cart(0).x > 5.2);
+    let usage = site.chief.node().resource_usage(site.now).next().unwrap();
+    assert_eq!(usage.holders.len(), 1);
+    site.until("the task is done", |site| site.is_done(1));
+}
+
+#[test]
+fn a_parking_place_that_is_added_while_traffic_control_works_is_used() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.wait(10);
+    site.chief
+        .node_mut()
+        .set_floor_places(&[], &[Point::new(7.0, 0.0)]);
+    site.until("it has parked", |site| site.cart(0).x == 7.0);
 }
 
 #[test]

@@ -29,6 +29,8 @@ struct State {
     /// A version of the settings that has its resources elsewhere than this map, and where they belong.
     misplaced: Option<(u64, Vec<Resource>)>,
     tried: Option<Instant>,
+    /// The stations and the parking places of the settings, until the node has them.
+    floor_places: Option<[Vec<Point>; 2]>,
 }
 
 impl Site {
@@ -90,6 +92,12 @@ impl Site {
         let places: Vec<_> = parts::places(settings.values(), map.as_ref())
             .filter_map(fits)
             .collect();
+        let floor_places = [false, true].map(|is_parking| {
+            let meant = places
+                .iter()
+                .filter(|(name, _)| parts::is_parking(settings.values(), name) == is_parking);
+            meant.map(|(_, point)| *point).collect()
+        });
         let former = former_places(settings, map.as_ref());
         let map = map.map(|map| map.with_places(places));
         let resources = parts::resources(settings.values(), map.as_ref())
@@ -103,12 +111,32 @@ impl Site {
             );
         }
         let mut state = self.lock();
-        state.former = former;
+        (state.former, state.floor_places) = (former, Some(floor_places));
         (state.present, state.misplaced) = (map, misplaced.map(|resources| (settings.version(), resources)));
     }
 
-    /// Lets the leader move the resources of the settings to where a new map has them. Call this often.
+    /// Gives the node what follows from the settings and the map. Call this often.
     pub(crate) fn keep(&self, node: &Handle) {
+        self.give_places(node);
+        self.move_resources(node);
+    }
+
+    fn give_places(&self, node: &Handle) {
+        if self.lock().floor_places.is_none() {
+            return;
+        }
+        // The node's thread takes them itself, so a call that is lost is made again.
+        let site = self.clone();
+        let _ = node.post(move |turn: &mut Turn<'_>| {
+            let places = site.lock().floor_places.take();
+            if let Some([stations, parking]) = places {
+                turn.node.set_floor_places(&stations, &parking);
+            }
+        });
+    }
+
+    /// Lets the leader move the resources of the settings to where a new map has them.
+    fn move_resources(&self, node: &Handle) {
         let mut state = self.lock();
         let is_due = state.tried.is_none_or(|tried| tried.elapsed() >= RETRY);
         let Some((version, resources)) = state.misplaced.clone().filter(|_| is_due) else {

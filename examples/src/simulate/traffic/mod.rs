@@ -109,7 +109,7 @@ impl Control {
             ),
         };
         let roadmap = roadmap.map_err(refusal)?;
-        let room = |it: &Footprint| it.radius().unwrap_or(radius) + it.pose_error() + tolerance;
+        let room = |it: &Footprint| it.radius().unwrap_or(radius) + 2.0 * it.pose_error() + tolerance;
         let rooms: Vec<f64> = table.footprints.iter().map(room).collect();
         starts::spread(scenario, site, (&roadmap, &walls), &rooms).map_err(refusal)?;
         scenario

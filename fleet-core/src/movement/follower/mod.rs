@@ -294,7 +294,11 @@ impl Follower {
             // A robot beside the roadmap learns with its first step where that begins.
             (Some(steps), Some(route)) if route.last > 0 => route.extend(steps),
             (Some(steps), route) => {
-                let new = Some(Route::new(steps));
+                let new = Some(Route::new(
+                    steps,
+                    self.posture
+                        .map_or(0, |posture| posture.footprint.size.pose_error),
+                ));
                 self.has_strayed = false;
                 core::mem::replace(route, new.clone()) != new
             }

@@ -18,7 +18,9 @@ const DOUBT: f64 = 3.0;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Route {
+    /// How far a pose may be from its line: the fleet's tolerance, and the `error` of the pose, which is in millimetres.
     tolerance: OrderedFloat<f64>,
+    error: u16,
     /// The last point that the body has passed, and how many it has passed.
     from: Point,
     passed: u32,
@@ -52,9 +54,10 @@ pub(crate) struct Path {
 }
 
 impl Route {
-    pub(super) fn new(steps: &Steps) -> Self {
+    pub(super) fn new(steps: &Steps, error: u16) -> Self {
         let mut route = Route {
-            tolerance: steps.tolerance,
+            tolerance: steps.tolerance + metres(error),
+            error,
             from: steps.start,
             passed: 0,
             ahead: VecDeque::new(),
@@ -129,9 +132,9 @@ impl Route {
         }
     }
 
-    /// How far the body may steer from the line that ends at `to`. The room is wider by the tolerance, which is left for a halt.
+    /// How far the pose may be from the line that ends at `to`. The room is wider by the tolerance, which is left for a halt.
     fn width(&self, to: &Waypoint) -> f64 {
-        self.tolerance.0.max(metres(to.leeway))
+        self.tolerance.0.max(metres(to.leeway) + metres(self.error))
     }
 
     fn lines(&self) -> impl Iterator<Item = (Line, &Waypoint)> {
@@ -205,7 +208,7 @@ impl Route {
     pub(super) fn path(&self, ticket: u32) -> Path {
         let by_lift = self.ahead.front().is_some_and(|to| to.by_lift);
         let (mut points, mut from) = (Vec::<Point>::new(), self.from);
-        let tolerance = libm::floor(self.tolerance.0 * 1e3 + 1e-6) as u16;
+        let tolerance = (libm::floor(self.tolerance.0 * 1e3 + 1e-6) as u16).saturating_sub(self.error);
         for to in &self.ahead {
             if let Some(&over) = points.last() {
                 let (x, y) = (over.x() - from.x(), over.y() - from.y());
@@ -273,12 +276,15 @@ mod tests {
             by_lift: false,
             leeway: 0,
         };
-        let mut route = Route::new(&Steps {
-            tolerance: 0.05.into(),
-            start: Point::new(1.0, 0.0),
-            first: 0,
-            further: [(0.0, 0.0), (0.0, 1.0), (0.0, 0.0), (1.0, 0.0)].map(step).into(),
-        });
+        let mut route = Route::new(
+            &Steps {
+                tolerance: 0.05.into(),
+                start: Point::new(1.0, 0.0),
+                first: 0,
+                further: [(0.0, 0.0), (0.0, 1.0), (0.0, 0.0), (1.0, 0.0)].map(step).into(),
+            },
+            0,
+        );
         for (x, y, reached) in [
             (0.02, 0.0, 1),
             (0.07, 0.0, 1),

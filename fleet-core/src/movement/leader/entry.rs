@@ -93,9 +93,10 @@ impl Entrant<'_, '_> {
         let is_free = |grants: &Grants<'_>, vertex: u32| {
             !grants.is_taken(who, Position::of(vertex, roadmap), |what| what == Use::Rests)
         };
-        for lane in rules.lanes_around([here; 2], rules.tolerance) {
+        let tolerance = rules.tolerance_for(who.size);
+        for lane in rules.lanes_around([here; 2], tolerance) {
             let is_closed = |[_, to]: Line| self.grants.is_closed([here, to], who.kind);
-            if rules.is_under(Floor::Lane(lane), here)
+            if rules.is_under(Floor::Lane(lane), here, tolerance)
                 && !roadmap.lines(Floor::Lane(lane)).any(is_closed)
                 && is_free(self.grants, roadmap.lane(lane).to)
                 && self.grants.put_on(who, self.base, lane)

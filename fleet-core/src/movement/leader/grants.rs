@@ -5,14 +5,14 @@ use alloc::vec::Vec;
 use super::robots::{Robots, Tracked};
 use super::squares::{Capsule, Mark, Squares, Use};
 use crate::ids::RobotId;
-use crate::movement::footprint::metres;
+use crate::movement::footprint::{Size, metres};
 use crate::movement::kinds::Kinds;
 use crate::movement::order::Closure;
 use crate::movement::roadmap::{Floor, Line, distance, distance_to, share_of};
 use crate::movement::table::{Base, Position, Step, Table};
 use crate::place::Point;
 use crate::planted::{self, Bug};
-use crate::sorted::SortedSet;
+use crate::sorted::{SortedMap, SortedSet};
 
 /// Why a robot asks for a step.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,6 +34,7 @@ pub(super) struct Applicant {
     pub(super) kind: u8,
     /// The metres that it wants beside its line.
     leeway: f64,
+    pub(super) size: Size,
 }
 
 /// The floor during one round of grants.
@@ -41,6 +42,8 @@ pub(super) struct Grants<'a> {
     pub(super) kinds: &'a Kinds,
     closures: Vec<Closure>,
     squares: Squares,
+    /// The robots that state a pose error.
+    sizes: SortedMap<RobotId, Size>,
     /// The lines by which robots count as in a zone, now or in a step of the planner. Empty without zones.
     counted: Vec<(RobotId, Line, Option<u64>)>,
 }
@@ -51,6 +54,7 @@ impl Applicant {
             robot,
             kind: tracked.kind?,
             leeway: metres(tracked.size().leeway),
+            size: tracked.size(),
         })
     }
 }
@@ -58,10 +62,12 @@ impl Applicant {
 impl<'a> Grants<'a> {
     pub(super) fn new(table: &Table, robots: &Robots, kinds: &'a Kinds) -> Self {
         let (rules, has_zones) = (&kinds.rules, !kinds.zones.all.is_empty());
+        let sizes = robots.iter().map(|(robot, tracked)| (*robot, tracked.size()));
         let mut grants = Grants {
             kinds,
             closures: table.head.closures.clone(),
             squares: Squares::new(2.0 * rules.usual_lane, table.bases.len()),
+            sizes: sizes.filter(|(_, size)| size.pose_error > 0).collect(),
             counted: Vec::new(),
         };
         for (robot, base) in table.holders() {
@@ -163,7 +169,9 @@ impl<'a> Grants<'a> {
                     && mark.what == Use::Drives
                     && mark.capsule.line != line;
                 let may_part = matches!(reason, Reason::Parting | Reason::Leaving);
-                !mark.what.is_granted() || is_overlooked || (may_part && self.parts(line, radius, mark))
+                !mark.what.is_granted()
+                    || is_overlooked
+                    || (may_part && self.parts(who, Capsule { line, radius }, mark))
             };
             self.met(who.robot, Capsule { line, radius }).all(is_harmless)
                 && self.is_in_turn(line, who.kind, reason)
@@ -177,11 +185,18 @@ impl<'a> Grants<'a> {
     }
 
     /// Whether `line` leads away from a robot that stands. If the two bodies seem to overlap, a pose is wrong, and neither moves.
-    fn parts(&self, line: Line, radius: f64, other: &Mark) -> bool {
-        let (there, tolerance) = (other.capsule.line[0], self.kinds.rules.tolerance);
+    fn parts(&self, who: Applicant, Capsule { line, radius }: Capsule, other: &Mark) -> bool {
+        let sizes = [
+            who.size,
+            self.sizes.get(&other.robot).copied().unwrap_or_default(),
+        ];
+        let (there, tolerances) = (
+            other.capsule.line[0],
+            sizes.map(|size| self.kinds.rules.tolerance_for(size)),
+        );
         other.what == Use::Stands
             && share_of(line, there) <= 0.0
-            && line[0].distance(there) >= radius + other.capsule.radius - 2.0 * tolerance
+            && line[0].distance(there) >= radius + other.capsule.radius - tolerances[0] - tolerances[1]
     }
 
     /// Whether no move of an earlier step of the planner still waits for floor that `line` would take.

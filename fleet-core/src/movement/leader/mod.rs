@@ -39,7 +39,7 @@ pub(crate) use self::survey::Survey;
 use self::survey::Surveyor;
 use self::term::{ROUND, Term};
 use self::waits::{BLOCKED, Scene};
-use super::footprint::metres;
+use super::footprint::{Size, metres};
 use super::kinds::Kinds;
 use super::message::{BodyNews, Claim, Intent, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
@@ -53,7 +53,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::invalid::Invalid;
-use crate::place::Place;
+use crate::place::{Place, Point};
 use crate::resource::Resource;
 use crate::store::Store;
 use crate::time::Time;
@@ -69,6 +69,8 @@ const CUT_OFF: usize = 4;
 pub(crate) struct Leader {
     /// As the application gave them. Those of the horizon have the zones too.
     rules: Rules,
+    /// The stations and the parking places beside those of the rules.
+    places: [Vec<Point>; 2],
     horizon: Horizon,
     surveyor: Surveyor,
     state: State,
@@ -114,6 +116,7 @@ impl Leader {
             horizon: Horizon::new(plain_kinds(&rules, resources)?, None)?,
             surveyor: Surveyor::default(),
             rules,
+            places: Default::default(),
             state: State::default(),
             circles: 0,
         })
@@ -126,13 +129,26 @@ impl Leader {
 
     /// Plans and grants with these `resources` from now on. What is granted stays.
     pub(crate) fn set_resources(&mut self, resources: &[Resource]) -> Result<(), Invalid> {
-        self.horizon = Horizon::new(plain_kinds(&self.rules, resources)?, Some(&self.horizon))?;
+        let rules = self.rules.clone().with_more_places(&self.places);
+        self.horizon = Horizon::new(plain_kinds(&rules, resources)?, Some(&self.horizon))?;
         for tracked in self.state.robots.values_mut() {
-            tracked.kind = Some(0);
+            (tracked.kind, tracked.parking) = (Some(0), None);
             tracked.horizon.clear();
             tracked.find_stop(tracked.intent(), &self.horizon.kinds);
         }
         Ok(())
+    }
+
+    /// Has these stations and parking places beside those of the rules from now on.
+    pub(crate) fn set_places(
+        &mut self,
+        places: [Vec<Point>; 2],
+        resources: &[Resource],
+    ) -> Result<(), Invalid> {
+        match core::mem::replace(&mut self.places, places) == self.places {
+            true => Ok(()),
+            false => self.set_resources(resources),
+        }
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Time> {
@@ -158,7 +174,7 @@ impl Leader {
         // The claim comes first, because a report can tell both the end of one trip and the goal of the next.
         state.robots.entry(robot).or_insert(Tracked::new(now));
         if let Some(claim) = report.claim {
-            let driven = state.take_claim((robot, rules.radius_for(report.size)), claim, &self.horizon, now);
+            let driven = state.take_claim((robot, report.size), claim, &self.horizon, now);
             if let Some(driven) = driven {
                 self.horizon
                     .corners
@@ -353,11 +369,15 @@ impl Leader {
         let (_, table) = Log::read(store, 0, rules);
         let holder = |(robot, base): (RobotId, &Base)| {
             let steps = base.told(rules)?;
+            let size = self.state.robots.get(&robot).map(Tracked::size);
+            let size = size
+                .filter(|size| rules.radius_for(*size) == base.radius)
+                .unwrap_or_default();
             let room =
                 |step: &Step| iter::repeat_n(base.radius() + metres(step.leeway), step.bends.len() + 1);
             Some(Holder {
                 robot,
-                radius: base.radius() - rules.tolerance,
+                radius: base.radius() - rules.tolerance - 2.0 * metres(size.pose_error),
                 room: iter::once(base.radius())
                     .chain(base.steps.iter().flat_map(room))
                     .collect(),
@@ -401,11 +421,11 @@ fn plain_kinds(rules: &Rules, resources: &[Resource]) -> Result<Kinds, Invalid> 
 }
 
 impl State {
-    /// Frees what the robot has left, or takes its new claim for room of this `radius`. Returns the lane that the robot has
+    /// Frees what the robot has left, or takes its new claim for room of this `size`. Returns the lane that the robot has
     /// driven, if it reports just one.
     fn take_claim(
         &mut self,
-        (robot, radius): (RobotId, u32),
+        (robot, size): (RobotId, Size),
         claim: Claim,
         horizon: &Horizon,
         now: Time,
@@ -425,10 +445,7 @@ impl State {
             let base = term.draft.bases.entry(robot).or_default();
             let keeps_to_lanes =
                 !rules.is_open_at(claim.at) || horizon.kinds.zones.are_touched([claim.at; 2]);
-            *base = Base {
-                radius,
-                ..base.claimed(claim.id, claim.at, keeps_to_lanes, rules)
-            };
+            *base = base.claimed(claim.id, (claim.at, size), keeps_to_lanes, rules);
             tracked.course = None;
             if let Some((_, goal)) = tracked.obstruction {
                 self.spots.turn_back(base, claim.at, goal, closed, rules);

@@ -1,4 +1,4 @@
-//! A model check of T1: two robots, three witnesses and one crossing, in every order of events.
+//! A model check of T1: two robots, three witnesses and two lanes, in every order of events.
 //!
 //! Leaders, followers and stores are the real ones. A frame between a robot and a witness may arrive at any later moment,
 //! any number of times, or never. The store has a model of its own, so its frames go in batches here: a witness talks to
@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
-use self::parties::{Frame, Robot, Witness, rules};
+use self::parties::{Frame, Layout, Robot, Witness};
 use super::message::Intent;
 use super::roadmap::discs_overlap;
 use crate::planted::{self, Bug};
@@ -50,6 +50,7 @@ struct State {
 
 #[derive(Clone)]
 struct World {
+    layout: Layout,
     /// Each script keeps its own order. The search mixes them in every way.
     scripts: Vec<Vec<Step>>,
     bug: Option<Bug>,
@@ -57,10 +58,10 @@ struct World {
 
 impl State {
     /// Witness 0 leads, all have its table, and both robots have just learned their goals.
-    fn begin(scripts: usize) -> Self {
+    fn begin(layout: Layout, scripts: usize) -> Self {
         let mut state = State {
-            witnesses: [0, 1, 2].map(|k| Arc::new(Witness::new(k))),
-            robots: [0, 1].map(|k| Arc::new(Robot::new(k))),
+            witnesses: [0, 1, 2].map(|k| Arc::new(Witness::new(layout, k))),
+            robots: [0, 1].map(|k| Arc::new(Robot::new(layout, k))),
             frames: SortedSet::new(),
             steps: vec![0; scripts],
         };
@@ -127,7 +128,7 @@ impl Model for World {
     type Action = Event;
 
     fn init_states(&self) -> Vec<State> {
-        vec![State::begin(self.scripts.len())]
+        vec![State::begin(self.layout, self.scripts.len())]
     }
 
     fn actions(&self, state: &State, events: &mut Vec<Event>) {
@@ -160,8 +161,8 @@ impl Model for World {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
             Property::always(T1, |_, state: &State| {
-                let [one, other] = [0, 1].map(|k| state.robots[k].line());
-                !discs_overlap(one, other, rules().body_radius())
+                let [one, other] = [0, 1].map(|k| state.robots[k].room());
+                !discs_overlap(one.0, other.0, (one.1 + other.1) / 2.0)
             }),
             Property::sometimes("the first robot crosses", |_, state: &State| {
                 state.robots[0].has_crossed()
@@ -176,7 +177,11 @@ impl Model for World {
 impl World {
     /// Returns a way to a state that breaks T1, if there is one.
     fn search(scripts: Vec<Vec<Step>>, bug: Option<Bug>) -> Option<Vec<Event>> {
-        let checker = World { scripts, bug }
+        World::search_in(Layout::Crossing, scripts, bug)
+    }
+
+    fn search_in(layout: Layout, scripts: Vec<Vec<Step>>, bug: Option<Bug>) -> Option<Vec<Event>> {
+        let checker = World { layout, scripts, bug }
             .checker()
             .finish_when(HasDiscoveries::AnyFailures);
         // Depth first needs less memory. But a bug can make the states endless, and its shortest way is wanted.
@@ -244,6 +249,12 @@ mod no_order_of_events_sends_both_robots_over_the_crossing {
     fn if_a_robot_falls_silent() {
         assert_eq!(World::search(super::robot_falls_silent(), None), None);
     }
+}
+
+#[test]
+fn two_leaders_never_give_robots_of_two_sizes_the_same_leeway() {
+    assert_eq!(World::search_in(Layout::Passing, two_leaders(), None), None);
+    assert!(World::search_in(Layout::Passing, two_leaders(), Some(Bug::FreeLeeway)).is_some());
 }
 
 #[test]

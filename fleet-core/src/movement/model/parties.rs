@@ -17,30 +17,55 @@ use crate::transport::Destination;
 use crate::travel::{Euclidean, RoadMapSpec};
 use crate::wire;
 
-/// The start and the goal of each robot.
-const ENDS: [[Point; 2]; 2] = [
-    [Point::new(-1.0, 0.0), Point::new(1.0, 0.0)],
-    [Point::new(0.0, -1.0), Point::new(0.0, 1.0)],
-];
+/// The floor and the bodies.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Layout {
+    /// Two usual robots, whose lanes cross.
+    Crossing,
+    /// A small robot and a large one, whose lanes pass at 1.2 m. Both want more leeway than there is.
+    Passing,
+}
+
+impl Layout {
+    /// The start and the goal of each robot.
+    const fn ends(self) -> [[Point; 2]; 2] {
+        let first = [Point::new(-1.0, 0.0), Point::new(1.0, 0.0)];
+        match self {
+            Layout::Crossing => [first, [Point::new(0.0, -1.0), Point::new(0.0, 1.0)]],
+            Layout::Passing => [first, [Point::new(0.0, -3.2), Point::new(0.0, -1.2)]],
+        }
+    }
+
+    fn footprint(self, robot: usize) -> Footprint {
+        let sized = Footprint::new().with_radius([0.3, 0.6][robot]).unwrap();
+        match self {
+            Layout::Crossing => Footprint::new(),
+            Layout::Passing => sized.with_leeway(0.5).unwrap(),
+        }
+    }
+
+    fn rules(self) -> &'static Rules {
+        static RULES: LazyLock<[Rules; 2]> = LazyLock::new(|| {
+            [Layout::Crossing, Layout::Passing].map(|layout| {
+                let mut roads = RoadMapSpec::default();
+                for ends in layout.ends() {
+                    let [from, to] = ends.map(|end| roads.vertex(end));
+                    roads.one_way(from, to, 2.0);
+                }
+                let roadmap = Roadmap::of_roads(&roads, 0.45).unwrap();
+                assert_eq!(roadmap.lane_count(), 2);
+                Rules::new(roadmap, 0.05).unwrap().with_robots(2)
+            })
+        });
+        &RULES[self as usize]
+    }
+}
+
 /// The number of the first robot among the nodes. The witnesses come before it.
 const ROBOTS: usize = 3;
 
 const fn id(node: usize) -> NodeId {
     NodeId::from_u128(node as u128 + 1)
-}
-
-pub(super) fn rules() -> &'static Rules {
-    static RULES: LazyLock<Rules> = LazyLock::new(|| {
-        let mut roads = RoadMapSpec::default();
-        for ends in ENDS {
-            let [from, to] = ends.map(|end| roads.vertex(end));
-            roads.one_way(from, to, 2.0);
-        }
-        let roadmap = Roadmap::of_roads(&roads, 0.45).unwrap();
-        assert_eq!(roadmap.lane_count(), 2);
-        Rules::new(roadmap, 0.05).unwrap().with_robots(2)
-    });
-    &RULES
 }
 
 /// A frame between a witness and the robot of this number.
@@ -126,6 +151,7 @@ fn decode<T: serde::de::DeserializeOwned>(frame: &[u8]) -> T {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Witness {
+    layout: Layout,
     number: usize,
     boot: u32,
     seconds: u64,
@@ -137,13 +163,14 @@ pub(super) struct Witness {
 }
 
 impl Witness {
-    pub(super) fn new(number: usize) -> Self {
+    pub(super) fn new(layout: Layout, number: usize) -> Self {
         Witness {
+            layout,
             number,
             boot: 1,
             seconds: 0,
             store: Store::default(),
-            leader: Leader::new(rules().clone(), &[]).unwrap(),
+            leader: Leader::new(layout.rules().clone(), &[]).unwrap(),
             leads: false,
             mail: Vec::new(),
         }
@@ -171,7 +198,7 @@ impl Witness {
     }
 
     pub(super) fn restart(&mut self, frames: &mut SortedSet<Frame>) {
-        let before = std::mem::replace(self, Witness::new(self.number));
+        let before = std::mem::replace(self, Witness::new(self.layout, self.number));
         self.copy(&before);
         self.boot = before.boot + 1;
         self.lead(frames);
@@ -248,33 +275,35 @@ impl Witness {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Robot {
+    layout: Layout,
     number: usize,
     boot: u32,
     seconds: u64,
     follower: Follower,
     intent: Intent,
     here: Point,
-    /// Where the robot loop would send the body.
-    sent_to: Option<Point>,
+    /// Where the robot loop would send the body, and with how many millimetres of leeway.
+    sent_to: Option<(Point, u16)>,
 }
 
 impl Robot {
-    pub(super) fn new(number: usize) -> Self {
+    pub(super) fn new(layout: Layout, number: usize) -> Self {
         let mut follower = Follower::default();
         follower.is_on = true;
         Robot {
+            layout,
             number,
             boot: 1,
             seconds: 0,
             follower,
             intent: Intent::Idle,
-            here: ENDS[number][0],
+            here: layout.ends()[number][0],
             sent_to: None,
         }
     }
 
     pub(super) const fn goal(&self) -> Point {
-        ENDS[self.number][1]
+        self.layout.ends()[self.number][1]
     }
 
     pub(super) fn has_crossed(&self) -> bool {
@@ -285,9 +314,15 @@ impl Robot {
         self.sent_to.is_some()
     }
 
-    /// All that the body may be on.
-    pub(super) fn line(&self) -> [Point; 2] {
-        [self.here, self.sent_to.unwrap_or(self.here)]
+    /// The line that the body may drive, and the metres around it that the body may cover.
+    pub(super) fn room(&self) -> ([Point; 2], f64) {
+        let (to, leeway) = self.sent_to.unwrap_or((self.here, 0));
+        let radius = self
+            .layout
+            .footprint(self.number)
+            .radius()
+            .unwrap_or(self.layout.rules().body_radius());
+        ([self.here, to], radius + f64::from(leeway) / 1e3)
     }
 
     pub(super) fn repeat(&mut self, frames: &mut SortedSet<Frame>) {
@@ -304,13 +339,13 @@ impl Robot {
         *self = Robot {
             boot: self.boot + 1,
             here: self.here,
-            ..Robot::new(self.number)
+            ..Robot::new(self.layout, self.number)
         };
         self.want(Intent::Goal(self.goal()), frames);
     }
 
     pub(super) fn drive(&mut self, frames: &mut SortedSet<Frame>) {
-        self.here = self.line()[1];
+        self.here = self.room().0[1];
         self.run(None, frames);
     }
 
@@ -335,7 +370,7 @@ impl Robot {
             intent: self.intent,
             here: Some(self.here),
             is_still: true,
-            footprint: Footprint::new(),
+            footprint: self.layout.footprint(self.number),
         };
         act(ROBOTS + self.number, self.seconds, frames, |cx| {
             answer
@@ -344,7 +379,7 @@ impl Robot {
             self.follower.way(posture, cx.now.time, cx.config.stopping);
             self.follower.step(self.boot, 1.0, cx);
             self.sent_to = match self.follower.way(posture, cx.now.time, cx.config.stopping) {
-                Some(Way::Drive(path)) => path.points.first().copied(),
+                Some(Way::Drive(path)) => Some((path.points[0], path.leeways[0])),
                 _ => None,
             };
         });

@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::iter;
 
-use crate::movement::footprint::metres;
+use crate::movement::footprint::{Size, metres};
 use crate::movement::message::{self, ClaimId, Steps};
 use crate::movement::roadmap::{Floor, Line, Roadmap, is_on, nearest_on};
 use crate::movement::rules::Rules;
@@ -16,7 +16,7 @@ use crate::place::Point;
 pub(in crate::movement) struct Base {
     pub(in crate::movement) number: u32,
     pub(in crate::movement) ticket: u32,
-    /// Of the body, its pose error and the tolerance together, in micrometres.
+    /// Of the body, twice its pose error and the tolerance together, in micrometres.
     pub(in crate::movement) radius: u32,
     /// `None` for a robot that was removed.
     pub(in crate::movement) start: Option<Position>,
@@ -97,21 +97,22 @@ impl Step {
 }
 
 impl Base {
-    /// The base of a robot that has claimed to stand `at` a point, in place of this one. It has no radius yet. A robot that
+    /// The base of a robot that has claimed to stand `at` a point, in place of this one. A robot that
     /// `keeps_to_lanes` and stands on one holds all of it.
     ///
     /// Where a body stands is a fact, so it gets that floor whoever else holds it.
     pub(in crate::movement) fn claimed(
         &self,
         id: ClaimId,
-        at: Point,
+        (at, size): (Point, Size),
         keeps_to_lanes: bool,
         rules: &Rules,
     ) -> Base {
-        let (roadmap, tolerance) = (&rules.roadmap, rules.tolerance);
+        let (roadmap, tolerance) = (&rules.roadmap, rules.tolerance_for(size));
         let mut base = Base {
             number: id.number,
             ticket: id.ticket,
+            radius: rules.radius_for(size),
             ..Base::default()
         };
         // Its own floor comes first, because that conflicts with nobody's. Only the anchor at the end is still kept clear.
@@ -126,7 +127,7 @@ impl Base {
         let any_vertex = || rules.roadmap.vertices_near(at, tolerance).first().copied();
         if let Some(end) = ends.find(|end| is_on(at, [end.point; 2], tolerance)) {
             (base.start, base.first) = (Some(end), 1);
-        } else if let Some(lane) = lanes.find(|lane| rules.is_under(Floor::Lane(*lane), at)) {
+        } else if let Some(lane) = lanes.find(|lane| rules.is_under(Floor::Lane(*lane), at, tolerance)) {
             base.put_on(lane, roadmap);
         } else if let Some(line) = lines.find(|line| !keeps_to_lanes && is_on(at, *line, tolerance)) {
             base.start = Some(Position::beside(nearest_on(line, at)));

@@ -82,8 +82,8 @@ const fn slot(number: u64) -> usize {
 }
 
 impl Entry {
-    fn read(document: &Document) -> Option<Entry> {
-        let entry: Entry = decode(document.value().strip_prefix(&[FORMAT])?)?;
+    fn read(document: &[u8]) -> Option<Entry> {
+        let entry: Entry = decode(document.strip_prefix(&[FORMAT])?)?;
         let is_valid = entry.place.begins <= entry.place.number && entry.place.number < u64::MAX / 2;
         (is_valid && entry.bases.iter().all(|(_, base)| base.read().is_some())).then_some(entry)
     }
@@ -114,8 +114,21 @@ impl Log {
     ///
     /// If an entry is missing, the next write goes to its document. That fails unless the entry is lost for good.
     pub(in crate::movement) fn read(store: &Store, id: u64, rules: &Rules) -> (Log, Table) {
-        let documents = FLOOR.map(|name| store.get(name));
-        let entries = documents.map(|document| Entry::read(document?));
+        let document = |name| {
+            store
+                .get(name)
+                .map(|document| (document.version(), document.value()))
+        };
+        Log::of_documents(FLOOR.map(document), id, rules)
+    }
+
+    /// The same from the version and the value of each document.
+    pub(super) fn of_documents(
+        documents: [Option<(u64, &[u8])>; FLOOR.len()],
+        id: u64,
+        rules: &Rules,
+    ) -> (Log, Table) {
+        let entries = documents.map(|document| Entry::read(document?.1));
         let mut log = Log {
             place: Place {
                 log: scramble(id),
@@ -123,13 +136,13 @@ impl Log {
                 begins: 0,
                 counts_from: 0,
             },
-            versions: documents.map(|document| document.map_or(0, Document::version)),
+            versions: documents.map(|document| document.map_or(0, |(version, _)| version)),
             table: None,
             head_entry: 0,
             base_entries: SortedMap::new(),
         };
         let Some(first) = &entries[0] else {
-            let converted = documents[0].and_then(|document| earlier::read(document.value(), id, rules));
+            let converted = documents[0].and_then(|(_, value)| earlier::read(value, id, rules));
             if converted.is_none() && documents[0].is_some() {
                 log.place.counts_from = RING - 1;
             }

@@ -4,6 +4,8 @@ mod base;
 mod coding;
 mod earlier;
 mod log;
+#[cfg(test)]
+mod tests;
 
 use alloc::vec::Vec;
 

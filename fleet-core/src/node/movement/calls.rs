@@ -11,7 +11,7 @@ use crate::movement::{BodyNews, FloorError, FloorOrder, FloorView, Leader, Postu
 use crate::node::Node;
 use crate::node::recording::Input;
 use crate::node::turn::Turn;
-use crate::place::Place;
+use crate::place::{Place, Point};
 use crate::task::Task;
 use crate::time::Time;
 use crate::travel::{self, Travel};
@@ -36,6 +36,19 @@ impl Node {
         self.extensions.movement.resource_changes = self.resource_changes();
         self.expect_movement_control();
         Ok(())
+    }
+
+    /// Gives traffic control `stations` and `parking` places beside those of its rules, in place of those of the last call.
+    /// Call this on each witness, at any time. A place without a [vertex](Rules::vertex_for) has no effect.
+    pub fn set_floor_places(&mut self, stations: &[Point], parking: &[Point]) {
+        let places = [stations.to_vec(), parking.to_vec()];
+        if self.extensions.movement.leader.is_some() {
+            self.note(|| Input::Places(places.clone()));
+        }
+        if let Some(leader) = &mut self.extensions.movement.leader {
+            // Only resources can be refused, and the leader then goes on as it does without them.
+            let _ = leader.set_places(places, &self.config.resources);
+        }
     }
 
     /// Tells a robot that its fleet has [traffic control](crate::movement), so that it drives only on granted floor.

@@ -63,7 +63,8 @@ impl Hall {
             if robots.iter().all(is_apart) {
                 let footprint = Footprint::new()
                     .with_radius(radius)
-                    .and_then(|it| it.with_leeway(random.corner(0.0, 1.2)));
+                    .and_then(|it| it.with_leeway(random.corner(0.0, 1.2)))
+                    .and_then(|it| it.with_dock(if random.chance(0.2) { 0.3 } else { 0.0 }));
                 robots.push((start, footprint.expect("in range")));
             }
         }

@@ -8,6 +8,7 @@ mod halls;
 mod maps;
 pub(super) mod overlaps;
 mod storm;
+mod strays;
 
 pub(super) use bodies::Bodies;
 pub use storm::{COVERED, COVERED_IN_HALLS, FloorStorm};
