@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use fleet_examples::grants::{Comparison, Course};
+use fleet_examples::grants::{Comparison, Course, Figures};
 use fleet_examples::lockstep::Problem;
 use fleet_examples::readers::Options;
 
@@ -61,9 +61,20 @@ fn compare(args: &Args) -> Result<Comparison, Box<dyn Error>> {
 }
 
 fn main() -> ExitCode {
-    match compare(&Args::parse()) {
+    let args = Args::parse();
+    match compare(&args) {
         Ok(comparison) => {
             println!("{}\n{comparison}", Comparison::HEAD);
+            let Figures {
+                stored,
+                longest_pause,
+                ..
+            } = comparison.grants;
+            eprintln!(
+                "the witness has stored {} bytes of the floor table a second, with no pause over {:.1} s",
+                stored / u64::from(args.duration.max(1)),
+                longest_pause.as_secs_f64()
+            );
             ExitCode::SUCCESS
         }
         Err(error) => {

@@ -5,6 +5,7 @@
 //! stalls for 0.3 to 1.3 s before 3 % of its steps.
 
 mod course;
+mod stored;
 mod tally;
 
 use std::error::Error;
@@ -17,6 +18,7 @@ use fleet_core::travel::Dynamics;
 use fleet_core::{Node, NodeId, Place, Robot, RobotSpec, Time};
 
 pub use self::course::Course;
+use self::stored::Stored;
 use self::tally::{Tally, robot_id};
 use crate::scenario::Deployment;
 
@@ -35,6 +37,10 @@ pub struct Figures {
     pub overlaps: u64,
     /// By which share the times of trips that robots plan and bid with are above the real ones, all trips together.
     pub bias: f64,
+    /// The bytes of the floor table that the witness has stored.
+    pub stored: u64,
+    /// The longest time in which it stored no change of that table.
+    pub longest_pause: Duration,
     /// The real time of the run.
     pub wall: Duration,
 }
@@ -200,7 +206,9 @@ fn drive(
     end: Time,
 ) -> Result<Figures, Box<dyn Error>> {
     let (began, mut travel) = (Instant::now(), course.travel());
+    let mut stored = Stored::default();
     while sim.step(end, tally) {
+        stored.look(sim);
         while let Some((robot, from, to)) = tally.arrivals.pop() {
             let body = sim.nodes().filter_map(Node::body).nth(robot);
             let way = travel.distance(from.into(), to.into()).zip(body);
@@ -221,6 +229,8 @@ fn drive(
             .ok_or("the simulation has counted no overlaps")?
             .count,
         bias: tally.bias(),
+        stored: stored.bytes,
+        longest_pause: stored.longest_pause,
         wall: began.elapsed(),
     })
 }

@@ -83,7 +83,7 @@ impl Hall {
         let robot = id(self.robots.len());
         let spec = RobotSpec {
             capacity: vec![1.0],
-            ..RobotSpec::new(robot, point(at).into())
+            ..RobotSpec::new(robot, Place::Point(point(at)))
         };
         self.robots.push((spec, footprint));
         match stops {
