@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fleet_core::{Point, limits};
+use fleet_core::{Ability, Point, limits};
 use serde::{Deserialize, Serialize};
 
 use crate::error::some_of;
 use crate::grid::Grid;
+use crate::limit::{self, Limit, TYPES};
 use crate::track::Track;
 
 const LEVELS: usize = 200;
@@ -25,6 +26,9 @@ pub(crate) struct Layout {
     pub(crate) lanes: Vec<Lane>,
     /// Of several names for one spot, people are shown the first.
     pub(crate) places: Vec<Named>,
+    /// The graphs or vehicle types that lanes are for. The hash does not depend on them.
+    #[serde(skip)]
+    pub(crate) types: Vec<Ability>,
 }
 
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
@@ -32,7 +36,7 @@ pub(crate) struct Level {
     pub(crate) name: String,
     /// Without cells, robots follow the lanes.
     pub(crate) grid: Option<Grid>,
-    /// Only for pictures.
+    /// For pictures, and to keep large robots off narrow lanes. The hash does not depend on them.
     #[serde(skip)]
     pub(crate) walls: Vec<[Point; 2]>,
 }
@@ -53,6 +57,9 @@ pub(crate) struct Lane {
     /// The speed limit, in metres a second. The hash does not depend on it.
     #[serde(skip)]
     pub(crate) limit: Option<f64>,
+    /// The hash does not depend on this either.
+    #[serde(skip)]
+    pub(crate) users: Limit,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -86,6 +93,8 @@ pub(crate) struct Draft {
     passed_over: BTreeSet<String>,
     /// How many vertices and places are at each spot.
     taken: BTreeMap<Spot, u32>,
+    /// What the file calls each type.
+    type_names: BTreeMap<Ability, String>,
 }
 
 impl Draft {
@@ -138,9 +147,66 @@ impl Draft {
                 to,
                 metres,
                 limit: limit.filter(is_speed),
+                users: Limit::default(),
             });
         }
         at_most("lanes", lanes.len(), ITEMS)
+    }
+
+    /// Keeps the lanes from the number `first` on to these `users`.
+    pub(crate) fn reserve(&mut self, first: usize, users: Limit) {
+        for lane in &mut self.layout.lanes[first..] {
+            lane.users = users;
+        }
+    }
+
+    /// The bit of the type that the file calls `name`. `kind` is the format's word for such a type.
+    pub(crate) fn type_named(&mut self, kind: &str, name: &str) -> u64 {
+        let ability = limit::ability(kind, name);
+        let bit = self.type_of(&ability);
+        if bit != 0
+            && *self
+                .type_names
+                .entry(ability.clone())
+                .or_insert_with(|| name.to_owned())
+                != name
+        {
+            self.remark(format!(
+                "several names give the ability {ability}, so its robots take the lanes of each: rename one"
+            ));
+        }
+        bit
+    }
+
+    /// The bit of a type, which is added if it is new. It is 0 if there are too many.
+    pub(crate) fn type_of(&mut self, ability: &Ability) -> u64 {
+        let types = &mut self.layout.types;
+        let number = types
+            .iter()
+            .position(|known| known == ability)
+            .unwrap_or(types.len());
+        if number == TYPES {
+            self.remark(format!(
+                "only the first {TYPES} graphs or types have an ability: robots of the others take all lanes"
+            ));
+            return 0;
+        }
+        if number == types.len() {
+            types.push(ability.clone());
+        }
+        1 << number
+    }
+
+    /// Forgets the types if each may take all lanes, as the only graph of a map does.
+    pub(crate) fn settle_types(&mut self) {
+        let Layout { lanes, types, .. } = &mut self.layout;
+        if lanes
+            .iter()
+            .all(|lane| (0..types.len()).all(|k| lane.users.allows(k)))
+        {
+            types.clear();
+            lanes.iter_mut().for_each(|lane| lane.users.types = None);
+        }
     }
 
     /// Adds a ride from each of these vertices to all that are on other levels.
@@ -269,6 +335,7 @@ impl Layout {
         at_most("vertices", self.vertices.len(), ITEMS)?;
         at_most("lanes", self.lanes.len(), ITEMS)?;
         at_most("named places", self.places.len(), ITEMS)?;
+        at_most("graphs or types", self.types.len(), TYPES)?;
         let grids = self.levels.iter().filter_map(|level| level.grid.as_ref());
         at_most(
             "cells",
@@ -302,6 +369,7 @@ impl Layout {
                 .get(lane.from.max(lane.to))
                 .ok_or("has a lane to a vertex that it lacks")?;
             within("the length of a lane", lane.metres, 0.0, limits::ROAD_LENGTH)?;
+            within("the room on a lane", lane.users.radius.unwrap_or(0.0), 0.0, 1e3)?;
         }
         Ok(())
     }

@@ -9,12 +9,13 @@ use std::sync::Arc;
 use flate2::Compression;
 use flate2::read::{ZlibDecoder, ZlibEncoder};
 use fleet_core::travel::PlaceError;
-use fleet_core::{Place, Point};
+use fleet_core::{Ability, Place, Point};
 use sha3::{Digest, Sha3_256};
 
 use crate::error::some_of;
 use crate::formats::Reading;
 use crate::layout::{Layout, Mark, Marks, Spot, level_named};
+use crate::limit::Limit;
 use crate::ways::Network;
 use crate::{Files, Format, MapError, Track, formats};
 
@@ -27,6 +28,9 @@ pub struct SiteMap(Arc<Content>, Arc<Added>);
 
 /// The places that are not in the map's files.
 type Added = BTreeMap<String, Point>;
+
+/// What follows the speed limits in a packed map: the types, the users of each lane, and the walls of each level.
+type Users = (Vec<Ability>, Vec<Limit>, Vec<Vec<[Point; 2]>>);
 
 struct Content {
     network: Network,
@@ -152,8 +156,19 @@ impl SiteMap {
         let mut bytes = encode(layout);
         // The speed limits follow the layout, where builds that do not know them stop reading.
         let limits: Vec<Option<f64>> = layout.lanes.iter().map(|lane| lane.limit).collect();
-        if limits.iter().any(Option::is_some) {
+        let has_users = layout.lanes.iter().any(|lane| lane.users != Limit::default())
+            || layout.levels.iter().any(|level| !level.walls.is_empty());
+        if has_users || limits.iter().any(Option::is_some) {
             bytes.extend(postcard::to_allocvec(&limits).expect("numbers can be written"));
+        }
+        // The replay of a recording has only the packed map, and must plan the same ways.
+        if has_users {
+            let users: Users = (
+                layout.types.clone(),
+                layout.lanes.iter().map(|lane| lane.users).collect(),
+                layout.levels.iter().map(|level| level.walls.clone()).collect(),
+            );
+            bytes.extend(postcard::to_allocvec(&users).expect("names and numbers can be written"));
         }
         ZlibEncoder::new(&bytes[..], Compression::default())
             .read_to_end(&mut packed)
@@ -172,9 +187,19 @@ impl SiteMap {
         let damaged = |error: postcard::Error| format!("is damaged: {error}");
         let (mut layout, rest): (Layout, _) = postcard::take_from_bytes(&bytes).map_err(damaged)?;
         if !rest.is_empty() {
-            let limits: Vec<Option<f64>> = postcard::from_bytes(rest).map_err(damaged)?;
+            let (limits, rest): (Vec<Option<f64>>, _) = postcard::take_from_bytes(rest).map_err(damaged)?;
             for (lane, limit) in layout.lanes.iter_mut().zip(limits) {
                 lane.limit = limit.filter(crate::layout::is_speed);
+            }
+            if !rest.is_empty() {
+                let (types, users, walls): Users = postcard::from_bytes(rest).map_err(damaged)?;
+                layout.types = types;
+                for (lane, users) in layout.lanes.iter_mut().zip(users) {
+                    lane.users = users;
+                }
+                for (level, walls) in layout.levels.iter_mut().zip(walls) {
+                    level.walls = walls;
+                }
             }
         }
         Self::new(layout, Format::Packed, Vec::new(), Track::default(), Marks::new())
@@ -199,6 +224,12 @@ impl SiteMap {
     /// Returns the nodes and edges as the file names them. The [`hash`](Self::hash) and [`pack`](Self::pack) leave them out.
     pub fn track(&self) -> &Track {
         &self.0.track
+    }
+
+    /// Returns the abilities by which a robot says which graph or vehicle type it is of, such as `graph-1`. Traffic control
+    /// [keeps it to those lanes](crate::LaneLimits). There are none if all lanes are for all types.
+    pub fn abilities(&self) -> &[Ability] {
+        &self.network().layout.types
     }
 
     /// Returns the map for a robot that cannot ride lifts. If there are lifts, this takes as long as reading the map.

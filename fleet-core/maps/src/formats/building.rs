@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use fleet_core::Point;
 
 use super::frames::Frame;
+use super::options::GRAPH;
 use super::tree::Node;
 use super::{Options, Reading, order};
 use crate::error::some_of;
 use crate::layout::{Draft, Mark, at_most};
+use crate::limit::Limit;
 
 /// Parameters of lanes that are read, or that limit no robot.
 pub(super) const LANE_KEYS: [&str; 4] = [
@@ -48,13 +50,6 @@ type Cabins = BTreeMap<String, BTreeSet<usize>>;
 pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Result<(), String> {
     let (mut graphs, mut cabins) = (BTreeSet::new(), Cabins::new());
     for (name, content) in order::levels(root, options.reading)? {
-        let graph = |lane: &Node<'_>| {
-            lane.at(2)
-                .get("graph_idx")
-                .at(1)
-                .text()
-                .unwrap_or_else(|_| "0".to_owned())
-        };
         let mut lanes = content.get("lanes").items()?;
         graphs.extend(lanes.iter().map(graph));
         lanes.retain(|lane| options.takes(&graph(lane)));
@@ -86,6 +81,11 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     Ok(())
 }
 
+fn graph(lane: &Node<'_>) -> String {
+    let number = lane.at(2).get("graph_idx").at(1);
+    number.text().unwrap_or_else(|_| "0".to_owned())
+}
+
 fn level(
     level: usize,
     content: &Node<'_>,
@@ -110,10 +110,12 @@ fn level(
         });
         draft.pass_over(lane.at(2).other_keys(&LANE_KEYS));
         let limit = lane.at(2).get("speed_limit").at(1).number().ok();
+        let (first, types) = (draft.layout.lanes.len(), draft.type_named(GRAPH, &graph(lane)));
         draft.limited_lane(from, to, None, limit)?;
         if lane.at(2).get("bidirectional").at(1).flag()? {
             draft.limited_lane(to, from, None, limit)?;
         }
+        draft.reserve(first, Limit::of_types(types));
     }
     let mut aside = BTreeSet::new();
     for (k, item) in items.iter().enumerate() {

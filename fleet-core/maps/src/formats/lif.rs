@@ -7,6 +7,7 @@ use super::tree::Node;
 use super::{Options, Reading, lif_rules, nurbs};
 use crate::error::some_of;
 use crate::layout::{Draft, Mark};
+use crate::limit::Limit;
 use crate::track::{TrackEdge, TrackNode};
 
 struct Reader<'a> {
@@ -16,6 +17,8 @@ struct Reader<'a> {
     nodes: BTreeMap<String, Option<(usize, Option<f64>)>>,
     /// The position of each of these vertices among the nodes of the track.
     on_track: BTreeMap<usize, usize>,
+    /// The vehicle types of each of these vertices.
+    users: BTreeMap<usize, Limit>,
     vehicles: BTreeSet<String>,
     names: Names,
 }
@@ -27,6 +30,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         draft,
         nodes: BTreeMap::new(),
         on_track: BTreeMap::new(),
+        users: BTreeMap::new(),
         vehicles: BTreeSet::new(),
         names: Names::default(),
     };
@@ -60,7 +64,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             ));
         }
         None if vehicles.len() > 1 => draft.remark(format!(
-            "the edges of all vehicle types are used ({}): choose one with `vehicle` in a site file",
+            "the edges of all vehicle types are used ({}): choose one with `vehicle` in a site file, or keep each robot to its own with traffic control and an ability",
             some_of(vehicles)
         )),
         _ => {}
@@ -108,6 +112,20 @@ impl Reader<'_> {
         Ok(entries)
     }
 
+    /// The vehicle types that these `entries` let pass. Without a type they are for all.
+    fn users_of(&mut self, entries: &[Node<'_>]) -> Limit {
+        let users = entries
+            .iter()
+            .map(|entry| match entry.get("vehicleTypeId").label() {
+                name if name.is_empty() => Limit::default(),
+                name => {
+                    let bit = self.draft.type_named("vehicle", &name);
+                    Limit::of_types(if is_closed(entry) { 0 } else { bit })
+                }
+            });
+        users.reduce(Limit::or).unwrap_or_default()
+    }
+
     fn known(&self, id: &Node<'_>) -> Result<Option<(usize, Option<f64>)>, String> {
         self.nodes
             .get(&id.label())
@@ -134,7 +152,9 @@ impl Reader<'_> {
             self.names
                 .add(Kind::NodeName, node.get("nodeName").label(), vertex, heading);
             entry = Some((vertex, heading));
-            let types = lif_rules::read(&self.used(&node.get("vehicleTypeNodeProperties"))?);
+            let used = self.used(&node.get("vehicleTypeNodeProperties"))?;
+            let (users, types) = (self.users_of(&used), lif_rules::read(&used));
+            self.users.insert(vertex, users);
             let mut actions = types.iter().flat_map(|rules| &rules.actions);
             if actions.any(|action| action.kind == "startCharging") {
                 self.draft.mark(Mark::Charger, vertex);
@@ -165,7 +185,15 @@ impl Reader<'_> {
             return Ok(());
         };
         let used = self.used(&edge.get("vehicleTypeEdgeProperties"))?;
+        let users = self.users_of(&used).and(self.users[&from]).and(self.users[&to]);
+        // A chosen type has only its own edges left.
+        let users = if self.options.vehicle.is_some() {
+            Limit::default()
+        } else {
+            users
+        };
         let draft = &mut *self.draft;
+        let first = draft.layout.lanes.len();
         draft.pass_over(edge.other_keys(&[
             "edgeId",
             "edgeName",
@@ -182,7 +210,9 @@ impl Reader<'_> {
         }
         let (start, end) = (draft.layout.vertices[from], draft.layout.vertices[to]);
         if start.level != end.level {
-            return draft.lane(from, to, Some(self.options.ride()));
+            draft.lane(from, to, Some(self.options.ride()))?;
+            draft.reserve(first, users);
+            return Ok(());
         }
         let mut named = TrackEdge {
             id: edge.get("edgeId").label(),
@@ -214,7 +244,9 @@ impl Reader<'_> {
             }
         }
         draft.track.edges.push(named);
-        draft.limited_lane(from, to, None, limit)
+        draft.limited_lane(from, to, None, limit)?;
+        draft.reserve(first, users);
+        Ok(())
     }
 
     /// A station names the first node from which the vehicle can serve it.

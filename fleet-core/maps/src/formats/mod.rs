@@ -15,6 +15,7 @@ mod occupancy;
 mod options;
 mod order;
 mod plain;
+mod plant_limits;
 mod plant_model;
 mod rmf_geojson;
 mod rmf_site;
@@ -106,6 +107,7 @@ pub(crate) fn read(path: &Path, files: Files<'_>, reading: Reading) -> Result<(F
         })?,
     };
     draft.settle_marks();
+    draft.settle_types();
     Ok((source.format, draft))
 }
 

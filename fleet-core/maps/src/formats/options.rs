@@ -5,6 +5,9 @@ use std::collections::BTreeSet;
 use crate::error::some_of;
 use crate::layout::Draft;
 
+/// How the abilities of Open-RMF's graphs begin.
+pub(super) const GRAPH: &str = "graph";
+
 /// The rules by which a file becomes a map. They decide its hash and its plane, so a fleet at work must keep its own.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Reading {
@@ -37,7 +40,7 @@ impl Options {
                 return Err(format!("has no graph {graph}; it has {}", some_of(graphs)));
             }
             None if graphs.len() > 1 => draft.remark(format!(
-                "the lanes of all graphs are used ({}): choose one with `graph` in a site file",
+                "the lanes of all graphs are used ({}): choose one with `graph` in a site file, or keep each robot to its own with traffic control and an ability",
                 some_of(graphs)
             )),
             _ => {}

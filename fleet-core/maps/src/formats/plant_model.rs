@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::{Point, limits};
 
-use super::Reading;
 use super::names::{Kind, Names};
 use super::tree::Node;
+use super::{Reading, plant_limits};
 use crate::error::some_of;
 use crate::layout::{Draft, Mark};
+use crate::limit::Limit;
 use crate::track::{TrackAction, TrackEdge, TrackNode, VehicleRules};
 
 /// The keys for x, y and z since version 5 of the format, and before.
@@ -22,6 +23,8 @@ const AXES: [[&str; 2]; 3] = [
 struct Reader {
     /// The vertex and the heading of each point.
     points: BTreeMap<String, (usize, Option<f64>)>,
+    /// For each vertex, the radius of the largest body. Empty unless the model limits sizes.
+    radii: Vec<Option<f64>>,
     names: Names,
     /// For each remark, the names of the elements that it is about.
     remarks: BTreeMap<&'static str, BTreeSet<String>>,
@@ -29,7 +32,14 @@ struct Reader {
 
 pub(super) fn read(root: &Node<'_>, draft: &mut Draft) -> Result<(), String> {
     let mut reader = Reader::default();
-    for (name, point) in elements(root, "point")? {
+    let points = elements(root, "point")?;
+    if points.iter().any(|(_, point)| plant_limits::has_own_box(point)) {
+        reader.radii = points
+            .iter()
+            .map(|(_, point)| plant_limits::radius(point))
+            .collect();
+    }
+    for (name, point) in points {
         reader.point(name, &point, draft)?;
     }
     if reader.points.is_empty() {
@@ -123,7 +133,12 @@ impl Reader {
             "outgoingPath",
             "pointLayout",
         ];
-        draft.pass_over(point.other_keys(&[&read, AXES.as_flattened()].concat()));
+        let boxes: &[&str] = if self.radii.is_empty() {
+            &[]
+        } else {
+            &[plant_limits::BOX]
+        };
+        draft.pass_over(point.other_keys(&[&read, AXES.as_flattened(), boxes].concat()));
         // Only points make vertices, so a point has the same number in the track.
         draft.track.nodes.push(TrackNode {
             id: name.clone(),
@@ -175,9 +190,16 @@ impl Reader {
             );
         }
         let reversed = Some(std::f64::consts::PI);
-        for (ends, speed, orientation) in [([from, to], speed, None), ([to, from], reverse_speed, reversed)] {
+        let directions = [([from, to], speed, None), ([to, from], reverse_speed, reversed)];
+        let groups = plant_limits::groups(path, draft);
+        for ((ends, speed, orientation), types) in directions.into_iter().zip(groups) {
             if speed > 0.0 {
+                let (first, radius) = (
+                    draft.layout.lanes.len(),
+                    self.radii.get(ends[1]).copied().flatten(),
+                );
                 draft.limited_lane(ends[0], ends[1], metres, Some(speed / 1e3))?;
+                draft.reserve(first, Limit { types, radius });
                 draft.track.edges.push(TrackEdge {
                     id: name.clone(),
                     ends,

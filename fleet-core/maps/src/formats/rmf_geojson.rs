@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::Point;
 
+use super::options::GRAPH;
 use super::tree::Node;
 use super::{Options, building, frames};
 use crate::layout::Draft;
+use crate::limit::Limit;
 
 const OWN_KEYS: [&str; 5] = [
     "level_idx",
@@ -53,7 +55,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                     .text()
                     .unwrap_or_else(|_| "0".to_owned());
                 if options.takes(&graph) {
-                    lanes.push((level, line, properties));
+                    lanes.push((level, line, properties, draft.type_named(GRAPH, &graph)));
                 }
                 graphs.insert(graph);
             }
@@ -61,7 +63,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         }
     }
     options.check_graph(graphs, draft)?;
-    let Some((_, line, _)) = lanes.first() else {
+    let Some((_, line, ..)) = lanes.first() else {
         return Err("is GeoJSON of Open-RMF without lanes: draw them in the traffic editor".to_owned());
     };
     let frame = frames::tangent(points.first().map_or(line[0], |(_, point, _)| *point));
@@ -69,10 +71,11 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     // The numbers are the order of the levels in the building.
     lanes.sort_by_key(|(level, ..)| *level);
     let mut vertices = BTreeMap::new();
-    for (number, line, properties) in &lanes {
+    for (number, line, properties, types) in &lanes {
         let level = draft.level(&format!("level_{number}"))?;
         let both_ways = properties.get("bidirectional").flag()?;
         let limit = properties.get("speed_limit").number().ok();
+        let first = draft.layout.lanes.len();
         for pair in line.windows(2) {
             let [from, to] = [pair[0], pair[1]].map(|point| {
                 let vertex = vertices.entry(key(*number, point));
@@ -83,6 +86,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
                 draft.limited_lane(to, from, None, limit)?;
             }
         }
+        draft.reserve(first, Limit::of_types(*types));
         draft.pass_over(properties.other_keys(&[&OWN_KEYS[..], &building::LANE_KEYS].concat()));
     }
     if draft.layout.levels.len() > 1 {

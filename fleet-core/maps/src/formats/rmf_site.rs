@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::Point;
 
+use super::options::GRAPH;
 use super::tree::Node;
 use super::{Options, Reading, building, order};
 use crate::layout::{Draft, Mark, at_most};
+use crate::limit::Limit;
 
 /// What an anchor belongs to. Levels and lifts are counted in the order in which they are read.
 #[derive(Clone, Copy, PartialEq)]
@@ -19,8 +21,11 @@ enum Owner {
 /// The place of each anchor, by its id.
 type Anchors<'a> = BTreeMap<&'a str, (Owner, Point)>;
 
-/// A lane that is used: the ids of its anchors, whether it leads both ways, and the speed limit of each.
-type Lane<'a> = ([&'a str; 2], bool, [Option<f64>; 2]);
+/// A lane that is used: the ids of its anchors, whether it leads both ways, the speed limit of each, and its graphs.
+type Lane<'a> = ([&'a str; 2], bool, [Option<f64>; 2], Limit);
+
+/// The bit of each graph that is used, by its id.
+type Graphs<'a> = BTreeMap<&'a str, u64>;
 
 pub(super) fn is_one(root: &Node<'_>) -> bool {
     let levels = root.get("levels").entries().unwrap_or_default();
@@ -48,9 +53,9 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     let graphs = graphs(&guided, options, draft)?;
     let mut lanes = vec![Vec::<Lane<'_>>::new(); levels.len()];
     for (_, lane) in guided.get("lanes").entries()? {
-        if !is_in(&lane, &graphs)? {
+        let Some(users) = users(&lane, &graphs)? else {
             continue;
-        }
+        };
         let [from, to] = [0, 1].map(|k| anchor(&lane.get("anchors").at(k), &anchors));
         let ((from, first, _), (to, second, _)) = (from?, to?);
         let reverse = lane.get("reverse");
@@ -77,7 +82,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
         };
         let limits = [limit(lane.get("forward")), limit(back)];
         on.into_iter()
-            .for_each(|level| lanes[level].push(([from, to], both_ways, limits)));
+            .for_each(|level| lanes[level].push(([from, to], both_ways, limits, users)));
         at_most("lanes", lanes.iter().map(Vec::len).sum(), 500_000)?;
         draft.pass_over(lane.other_keys(&["anchors", "graphs", "forward", "reverse"]));
         draft.pass_over(lane.get("forward").other_keys(&[]));
@@ -87,15 +92,17 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
     let mut vertices = BTreeMap::<&str, BTreeMap<&str, usize>>::new();
     for ((id, content), lanes) in levels.iter().zip(lanes).filter(|(_, lanes)| !lanes.is_empty()) {
         let level = level(content, &anchors, draft)?;
-        for (ends, both_ways, limits) in lanes {
+        for (ends, both_ways, limits, users) in lanes {
             let [from, to] = ends.map(|end| {
                 let vertex = vertices.entry(end).or_default().entry(id);
                 *vertex.or_insert_with(|| draft.vertex(level, anchors[end].1))
             });
+            let first = draft.layout.lanes.len();
             draft.limited_lane(from, to, None, limits[0])?;
             if both_ways {
                 draft.limited_lane(to, from, None, limits[1])?;
             }
+            draft.reserve(first, users);
         }
     }
     if vertices.is_empty() {
@@ -120,7 +127,7 @@ pub(super) fn read(root: &Node<'_>, options: &Options, draft: &mut Draft) -> Res
             location.get("name").label(),
             anchor(&location.get("anchor"), &anchors)?,
         );
-        if !is_in(&location, &graphs)? {
+        if users(&location, &graphs)?.is_none() {
             continue;
         }
         at_most("bytes in the name of a location", name.len(), 256)?;
@@ -168,29 +175,33 @@ fn level(content: &Node<'_>, anchors: &Anchors<'_>, draft: &mut Draft) -> Result
     Ok(level)
 }
 
-/// The ids of the graphs that are used.
-fn graphs<'a>(guided: &Node<'a>, options: &Options, draft: &mut Draft) -> Result<BTreeSet<&'a str>, String> {
+fn graphs<'a>(guided: &Node<'a>, options: &Options, draft: &mut Draft) -> Result<Graphs<'a>, String> {
     let graphs = guided.get("graphs").entries()?;
     let name = |graph: &Node<'_>| graph.get("name").label();
     options.check_graph(graphs.iter().map(|(_, graph)| name(graph)).collect(), draft)?;
     let used = graphs.iter().filter(|(_, graph)| options.takes(&name(graph)));
-    Ok(used.map(|(id, _)| *id).collect())
+    Ok(used
+        .map(|(id, graph)| (*id, draft.type_named(GRAPH, &name(graph))))
+        .collect())
 }
 
-/// Whether a lane or a location is part of one of `graphs`.
-fn is_in(item: &Node<'_>, graphs: &BTreeSet<&str>) -> Result<bool, String> {
+/// Those of `graphs` that a lane or a location is part of. `None` if it is in none of them.
+fn users(item: &Node<'_>, graphs: &Graphs<'_>) -> Result<Option<Limit>, String> {
     let own = item.get("graphs");
     let among = |key| {
         let ids = own.get(key).items()?;
         let ids: BTreeSet<String> = ids.iter().map(Node::label).collect();
-        Ok::<_, String>(ids.iter().filter(|id| graphs.contains(id.as_str())).count())
+        let known = ids.iter().filter_map(|id| graphs.get(id.as_str()));
+        Ok::<_, String>(known.fold((0, 0), |(count, bits), bit| (count + 1, bits | bit)))
     };
     if !own.is_there() || own.label() == "All" {
-        Ok(true)
+        Ok(Some(Limit::default()))
     } else if own.get("Only").is_there() {
-        Ok(among("Only")? > 0)
+        let (count, bits) = among("Only")?;
+        Ok((count > 0).then_some(Limit::of_types(bits)))
     } else if own.get("AllExcept").is_there() {
-        Ok(among("AllExcept")? < graphs.len())
+        let (count, bits) = among("AllExcept")?;
+        Ok((count < graphs.len()).then_some(Limit::of_types(!bits)))
     } else {
         Err(own.must_be("All, Only or AllExcept"))
     }

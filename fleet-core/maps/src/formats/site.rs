@@ -6,6 +6,7 @@ use ordered_float::OrderedFloat;
 use super::tree::Node;
 use super::{Format, Options, Reading, Source, occupancy};
 use crate::layout::{Draft, Lane, Named, Spot, at_most, cell_size, level_named};
+use crate::limit::Limit;
 
 /// Options, and the formats that each applies to.
 const OPTIONS: [(&str, &[Format]); 4] = [
@@ -133,6 +134,20 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
     if draft.level(&table.get("name").text()?)? != level {
         return Err(table.get("name").must_be("different for each level"));
     }
+    // Each file counts its own types.
+    let bits: Vec<u64> = part
+        .layout
+        .types
+        .iter()
+        .map(|ability| draft.type_of(ability))
+        .collect();
+    let renumbered = |users: Limit| {
+        let allowed = bits.iter().enumerate().filter(|(k, _)| users.allows(*k));
+        Limit {
+            types: users.types.map(|_| allowed.fold(0, |all, (_, bit)| all | bit)),
+            ..users
+        }
+    };
     let layout = &mut draft.layout;
     draft.track.add_level(&layout.levels[level].name, part.track);
     (layout.levels[level].grid, layout.levels[level].walls) = (content.grid, content.walls);
@@ -142,6 +157,7 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
     layout.lanes.extend(part.layout.lanes.iter().map(|lane| Lane {
         from: first + lane.from,
         to: first + lane.to,
+        users: renumbered(lane.users),
         ..*lane
     }));
     layout

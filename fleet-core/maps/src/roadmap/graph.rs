@@ -6,7 +6,9 @@ use fleet_core::movement::RoadmapBuilder;
 use fleet_core::{Invalid, Point};
 
 use super::cells::Derived;
+use super::roads::Roads;
 use crate::layout::Spot;
+use crate::limit::Limit;
 use crate::ways::{Foot, Network};
 
 /// A place that is within so many metres of a lane is on it.
@@ -44,6 +46,8 @@ pub(super) fn add_cells(
 pub(super) struct Lanes {
     /// The metres from each spot to the next ones, and the seconds that they take at the speed limit.
     next: BTreeMap<Spot, BTreeMap<Spot, (f64, f64)>>,
+    /// Who may drive from one spot to the next.
+    users: BTreeMap<[Spot; 2], Limit>,
     /// The spot of the graph at which each place and each stop of a lift is.
     stops: BTreeMap<Spot, Spot>,
 }
@@ -66,8 +70,8 @@ impl Lanes {
             }
             let metres = stop.point.distance(access.spot.point);
             if metres > ON_LANE {
-                lanes.join(stop, access.spot, metres, None);
-                lanes.join(access.spot, stop, metres, None);
+                lanes.join(stop, access.spot, metres, None, Limit::default());
+                lanes.join(access.spot, stop, metres, None, Limit::default());
             }
             lanes
                 .stops
@@ -80,7 +84,13 @@ impl Lanes {
                 ends.sort_by(|a, b| a.0.total_cmp(&b.0));
                 let mut last = (0.0, from);
                 for end in ends.into_iter().chain([(1.0, to)]) {
-                    lanes.join(last.1, end.1, lane.metres * (end.0 - last.0), lane.limit);
+                    lanes.join(
+                        last.1,
+                        end.1,
+                        lane.metres * (end.0 - last.0),
+                        lane.limit,
+                        lane.users,
+                    );
                     last = end;
                 }
             }
@@ -91,8 +101,10 @@ impl Lanes {
         lanes
     }
 
-    fn join(&mut self, from: Spot, to: Spot, metres: f64, limit: Option<f64>) {
+    fn join(&mut self, from: Spot, to: Spot, metres: f64, limit: Option<f64>, users: Limit) {
         if from != to {
+            let others = self.users.entry([from, to]).or_insert(users);
+            *others = others.or(users);
             self.next.entry(to).or_default();
             let new = (metres, limit.map_or(0.0, |limit| metres / limit));
             let known = self.next.entry(from).or_default().entry(to).or_insert(new);
@@ -125,11 +137,12 @@ impl Lanes {
         bends.collect()
     }
 
-    /// Adds all to `builder`. Returns the vertex of each stop that has one.
+    /// Adds all to `builder`, which must be empty, and notes their users in `roads`. Returns the vertex of each stop that has one.
     pub(super) fn add(
         &self,
         network: &Network,
         builder: &mut RoadmapBuilder,
+        roads: &mut Roads,
     ) -> Result<BTreeMap<Spot, u32>, Invalid> {
         let mut bends = self.bends(builder.spacing());
         let (mut numbers, mut passed) = (BTreeMap::new(), BTreeSet::new());
@@ -152,16 +165,20 @@ impl Lanes {
             }
             for (&first, &(mut metres, mut seconds)) in &self.next[&start] {
                 let (mut before, mut at, mut way) = (start, first, Vec::new());
+                let mut users = self.users[&[start, first]];
                 while let Some(&[a, b]) = bends.get(&at) {
                     passed.insert(at);
                     way.push(network.plane.point(at));
                     (before, at) = (at, if a == before { b } else { a });
                     let next = self.next[&before][&at];
                     (metres, seconds) = (metres + next.0, seconds + next.1);
+                    users = users.and(self.users[&[before, at]]);
                 }
                 builder.limited_road(numbers[&start], numbers[&at], &way, metres, seconds)?;
+                roads.add([numbers[&start], numbers[&at]], way, users);
             }
         }
+        roads.ends = numbers.len() as u32;
         Ok(self
             .stops
             .iter()

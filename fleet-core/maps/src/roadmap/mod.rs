@@ -4,8 +4,12 @@ mod cells;
 mod clearance;
 mod facts;
 mod graph;
+mod limits;
+mod nearest_wall;
+mod roads;
 mod site;
 mod walls;
 
 pub use facts::RoadmapFacts;
+pub use limits::LaneLimits;
 pub use site::SiteRoadmap;

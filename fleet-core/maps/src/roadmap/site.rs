@@ -1,12 +1,14 @@
 //! The roadmap of a whole map.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use fleet_core::Invalid;
 use fleet_core::movement::{Roadmap, RoadmapBuilder};
 
 use super::cells;
 use super::graph::{self, Lanes};
+use super::roads::Roads;
 use crate::SiteMap;
 use crate::layout::Spot;
 
@@ -21,6 +23,7 @@ pub struct SiteRoadmap {
     pub(crate) map: SiteMap,
     roadmap: Roadmap,
     pub(super) stops: BTreeMap<Spot, u32>,
+    pub(super) roads: Arc<Roads>,
 }
 
 impl SiteRoadmap {
@@ -68,11 +71,12 @@ impl SiteMap {
         let refuse = |why: String| format!("the map gives no roadmap for a radius of {radius} m: {why}");
         let invalid = |invalid: Invalid| refuse(invalid.to_string());
         let rides = layout.lanes.iter().filter(|lane| layout.level_of(lane).is_none());
-        let rides = rides.map(|lane| ([lane.from, lane.to].map(|end| layout.vertices[end]), lane.metres));
+        let rides = rides.map(|lane| ([lane.from, lane.to].map(|end| layout.vertices[end]), lane));
         let mut wanted: BTreeSet<Spot> = layout.places.iter().map(|place| place.spot).collect();
         wanted.extend(rides.clone().flat_map(|(ends, _)| ends));
+        let mut roads = Roads::default();
         let mut stops = Lanes::of(network, &wanted)
-            .add(network, &mut builder)
+            .add(network, &mut builder, &mut roads)
             .map_err(invalid)?;
         for (level, grid) in grids {
             let here = wanted.iter().filter(|spot| spot.level == level);
@@ -80,9 +84,10 @@ impl SiteMap {
             let derived = cells::derive(grid, radius, builder.spacing(), &here).map_err(refuse)?;
             stops.extend(graph::add_cells(network, level, derived, &mut builder).map_err(invalid)?);
         }
-        for ([from, to], metres) in rides {
+        for ([from, to], lane) in rides {
             if let Some((from, to)) = stops.get(&from).zip(stops.get(&to)) {
-                builder.ride(*from, *to, metres).map_err(invalid)?;
+                builder.ride(*from, *to, lane.metres).map_err(invalid)?;
+                roads.add_ride([*from, *to], lane.users);
             }
         }
         let roadmap = builder.build().map_err(invalid)?;
@@ -93,6 +98,7 @@ impl SiteMap {
             map: self.clone(),
             roadmap,
             stops,
+            roads: Arc::new(roads),
         })
     }
 }

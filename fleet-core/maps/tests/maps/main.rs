@@ -5,6 +5,7 @@ mod formats;
 mod grids;
 #[path = "../../../tests/shared/left_out.rs"]
 mod left_out;
+mod limits;
 mod marks;
 mod plants;
 mod published;
