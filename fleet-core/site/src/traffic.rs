@@ -1,7 +1,7 @@
 //! The table `[traffic]` of the settings, and the [`Rules`] that it gives on a map.
 
 use fleet_core::movement::Rules;
-use fleet_core::{Place, Point};
+use fleet_core::{Invalid, Place, Point};
 use fleet_maps::{SiteMap, SiteRoadmap};
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ pub struct TrafficTable {
     pub robots: Option<usize>,
     /// How much of its way a robot is granted ahead.
     pub ahead: Option<f64>,
-    /// How far a stop may be from the vertex that serves it.
+    /// How far a stop may be from the vertex that serves it, where a robot cannot drive to the stop itself.
     pub reach: Option<f64>,
     /// The named places to which idle robots go. If there are none, those that [the map marks](SiteMap::parking). All
     /// other named places are stations.
@@ -77,7 +77,7 @@ impl TrafficTable {
             .map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
     }
 
-    /// Derives the [`roadmap`](Self::roadmap), and makes the rules.
+    /// Derives the [`roadmap`](Self::roadmap), and makes the rules, with the walls and the [limits](SiteRules::limit) of `map`.
     ///
     /// # Errors
     /// Names the field that is wrong.
@@ -88,6 +88,7 @@ impl TrafficTable {
         let mut rules = Rules::new(roadmap.roadmap().clone(), tolerance)
             .map_err(wrong)?
             .with_walls(walls);
+        rules = roadmap.limits(&rules).apply(rules).map_err(wrong)?;
         if let Some(robots) = self.robots {
             rules = rules.with_robots(robots);
         }
@@ -142,6 +143,15 @@ impl SiteRules {
         &self.roadmap
     }
 
+    /// Returns other `rules` with the limits that these have from the map: the lanes of each graph or vehicle type, and
+    /// those that are too narrow for large robots. Their roadmap may be [shifted](SiteRoadmap::limits).
+    ///
+    /// # Errors
+    /// As [`LaneLimits::apply`](fleet_maps::LaneLimits::apply).
+    pub fn limit(&self, rules: Rules) -> Result<Rules, Invalid> {
+        self.roadmap.limits(&rules).apply(rules)
+    }
+
     /// Returns the names of the places to which idle robots go: those of the table, or else those of the map.
     pub fn parking(&self) -> &[String] {
         &self.parking
@@ -152,7 +162,7 @@ impl SiteRules {
         self.robots
     }
 
-    /// Checks that a vertex of the roadmap serves `place`.
+    /// Checks that a robot of the usual size can serve `place`: on open floor with room, or from a vertex within reach.
     ///
     /// # Errors
     /// Says what to do. A place that the map itself refuses is no error here.
@@ -164,7 +174,7 @@ impl SiteRules {
         }
     }
 
-    /// Returns what people should know of the roadmap: why robots could block each other, and which places it lacks.
+    /// Returns what people should know of the roadmap: why robots could block each other, and where they cannot stop.
     pub fn remarks(&self) -> Vec<String> {
         let (capacity, mut remarks) = (self.rules.roadmap().capacity(), Vec::new());
         let check = map_check(&self.rules);
@@ -185,7 +195,7 @@ impl SiteRules {
         if !lacking.is_empty() {
             let more = if lacking.len() > NAMED { ", ..." } else { "" };
             remarks.push(format!(
-                "the roadmap lacks {} of the named places ({}{more}), so tasks cannot stop there: see {check}",
+                "the roadmap lacks a way to {} of the named places ({}{more}), over open floor or to a vertex within traffic.reach, so tasks cannot stop there: see {check}",
                 lacking.len(),
                 lacking[..lacking.len().min(NAMED)].join(", ")
             ));
@@ -209,13 +219,13 @@ pub fn describe(rules: &Rules) -> String {
 }
 
 /// A sum such as 0.2 + 0.1 has too many digits to read.
-fn readable(metres: f64) -> f64 {
+pub(crate) fn readable(metres: f64) -> f64 {
     (metres * 1e6).round() / 1e6
 }
 
 fn off_roadmap(rules: &Rules) -> String {
     format!(
-        "is farther than traffic.reach from all vertices of the roadmap: choose a named place with room for a robot, or raise traffic.reach. {} draws the vertices",
+        "is farther than traffic.reach from all vertices of the roadmap, and no robot gets there over open floor: move it away from walls or onto a lane, or raise traffic.reach. {} draws the vertices",
         map_check(rules)
     )
 }

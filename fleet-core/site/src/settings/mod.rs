@@ -181,7 +181,7 @@ impl Settings {
     /// Returns the rules of traffic on `map`, if the settings have the table. Only witnesses need them.
     ///
     /// # Errors
-    /// Names the field that is wrong. Also without a map, or if the roadmap lacks a charger or a refuge.
+    /// Names the field that is wrong. Also without a map, or if robots cannot stop at a charger or a refuge.
     pub fn traffic_rules(&self, map: Option<&SiteMap>) -> Result<Option<SiteRules>, Wrong> {
         let Some(table) = &self.traffic else {
             return Ok(None);

@@ -71,6 +71,9 @@ struct Facts<'a> {
     parking: Vec<&'a str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     chargers: Vec<&'a str>,
+    /// Those by which a robot says which graph or vehicle type it is of.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    abilities: Vec<String>,
     remarks: &'a [String],
     /// Metres of the way that was asked for. It is null if there is no way.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -161,7 +164,7 @@ pub(super) fn run(Map::Check(check): &Map, common: &Common, json: bool) -> Resul
             facts.traffic = Some(TrafficFacts::of(rules));
             Some(rules.roadmap().clone())
         }
-        // People need the picture to mend a place that the roadmap lacks, so that refusal comes last.
+        // People need the picture to mend a place where robots cannot stop, so that refusal comes last.
         (_, Some(table)) => Some(table.roadmap(&map)?),
         _ if check.roadmap => Some(
             map.roadmap(check.robot_radius)
@@ -259,6 +262,7 @@ fn facts<'a>(map: &'a SiteMap, survey: &'a Survey, reached: usize) -> Facts<'a> 
         unreached,
         parking: map.parking().map(|(name, _)| name).collect(),
         chargers: map.chargers().map(|(name, _)| name).collect(),
+        abilities: map.abilities().iter().map(ToString::to_string).collect(),
         remarks: map.remarks(),
         distance: None,
         picture: None,
@@ -289,6 +293,13 @@ fn print(facts: &Facts<'_>) {
         if !marked.is_empty() {
             print_list(title, marked.iter().copied().map(name), ", ");
         }
+    }
+    if !facts.abilities.is_empty() {
+        print_list(
+            "abilities that keep a robot to its lanes",
+            facts.abilities.iter().cloned(),
+            ", ",
+        );
     }
     let unreached = facts
         .unreached

@@ -190,7 +190,7 @@ impl Opening {
         self
     }
 
-    /// Lets the server answer for traffic control, and refuse stops that the roadmap lacks.
+    /// Lets the server answer for traffic control, and refuse stops that no robot can serve.
     pub(crate) fn with_traffic(self, traffic: Option<SiteRules>) -> Self {
         Opening { traffic, ..self }
     }

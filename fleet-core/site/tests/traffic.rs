@@ -1,0 +1,48 @@
+//! The rules that the table `[traffic]` gives on a map.
+
+use std::path::Path;
+
+use fleet_core::Point;
+use fleet_core::movement::Rules;
+use fleet_maps::SiteMap;
+use fleet_site::traffic::{SiteRules, TrafficTable};
+
+fn rules(map: &SiteMap) -> SiteRules {
+    toml::from_str::<TrafficTable>("").unwrap().rules(map).unwrap()
+}
+
+fn sample(name: &str) -> SiteMap {
+    SiteMap::open(
+        Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("../maps/tests/data")
+            .join(name),
+    )
+    .unwrap()
+}
+
+#[test]
+fn an_empty_table_accepts_each_stop_with_room() {
+    let rules = rules(&sample("hall.yaml"));
+    let (open, mut far) = (rules.rules(), 0);
+    for stop in (0..20).flat_map(|x| (0..10).map(move |y| (x, y))) {
+        let stop = Point::new(-4.0 + 0.1 * f64::from(stop.0), -2.0 + 0.1 * f64::from(stop.1));
+        assert_eq!(rules.check_stop(stop.into()), Ok(()), "{stop:?}");
+        let vertex = open.vertex_for(stop).unwrap();
+        far += usize::from(open.roadmap().point(vertex).distance(stop) > 0.5);
+    }
+    assert!(far > 0, "all stops are within reach of a vertex");
+    let refusal = rules.check_stop(Point::new(-4.99, -2.99).into()).unwrap_err();
+    assert!(
+        refusal.contains("no robot gets there over open floor"),
+        "{refusal}"
+    );
+}
+
+#[test]
+fn the_rules_have_the_graphs_of_the_map() {
+    let site = rules(&sample("tower.site.json"));
+    let has_graphs = |rules: &Rules| format!("{rules:?}").contains("graph-cleaners");
+    let plain = Rules::new(site.rules().roadmap().clone(), 0.25).unwrap();
+    assert!(has_graphs(site.rules()) && !has_graphs(&plain));
+    assert!(has_graphs(&site.limit(plain).unwrap()));
+}
