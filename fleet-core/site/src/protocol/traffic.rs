@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::question::{Question, Verb};
 use crate::tasks::json::Location;
+use crate::traffic::readable;
 use crate::{Wrong, names};
 
 /// An answer lists so many of the places where robots have waited.
@@ -62,6 +63,12 @@ pub struct FloorHolder {
     pub robot: String,
     /// The way that it holds, from where it is.
     pub way: Vec<Location>,
+    /// The radius of its body with the error of its pose, in metres.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub radius: Option<f64>,
+    /// For each place of `way`, the metres that it holds around the line that ends there.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub room: Vec<f64>,
     /// Whether the leader does not hear it.
     pub silent: bool,
     /// Why it waits, as a sentence.
@@ -140,6 +147,8 @@ impl FloorHolder {
                 .iter()
                 .map(|point| Location::of((*point).into(), Some(map)))
                 .collect(),
+            radius: Some(readable(holder.radius)),
+            room: holder.room.iter().copied().map(readable).collect(),
             silent: holder.is_silent,
             ..FloorHolder::default()
         };
