@@ -7,8 +7,9 @@ use std::thread;
 use std::time::Duration;
 
 use fleet_core::journal::Journal;
+use fleet_core::movement::Footprint;
 use fleet_core::{Body, Driver, Event, Node, Place, RobotId, Turn};
-use fleet_site::settings::Settings;
+use fleet_site::settings::{RobotTable, Settings};
 use fleet_site::{Wrong, names};
 use tracing::{error, warn};
 
@@ -55,6 +56,7 @@ pub struct Joiner {
     link: ZenohSettings,
     access: AccessList,
     map: RobotMap,
+    table: RobotTable,
     /// Whether the node grants floor, by rules that are made for its present map.
     has_rules: bool,
     node: Node,
@@ -77,6 +79,7 @@ impl Joiner {
             .parse()
             .map_err(|error| Wrong::new("fleet", error))?;
         let (robot, drain_within) = (settings.as_robot()?, settings.drain_within()?);
+        settings.robot.footprint(Footprint::new())?;
         let id = robot.id();
         names::keep(&names::robot(id));
         let (config, rules) = match settings.config.is_witness(id.node()) {
@@ -112,6 +115,7 @@ impl Joiner {
             access: AccessList::new(link.tls.clone()).with_data(&settings.data),
             link,
             map: map.clone(),
+            table: settings.robot.clone(),
             has_rules: rules.is_some(),
             node,
             journal,
@@ -215,7 +219,7 @@ impl Joiner {
             neighbours,
             session,
         };
-        let body = OnMap::new(body(), map);
+        let body = OnMap::new(body(), map, self.table);
         Ok(Member::new(id, body, follower, network, self.drain_within))
     }
 }

@@ -248,7 +248,7 @@ impl<B: Body> Member<B> {
         if self.standstill() == Some(Standstill::OffWay) && self.strayed.is_none_or(|at| now >= at + STRAYS) {
             self.strayed = Some(now);
             warn!(
-                "{}: the body has left its granted floor, and is halted: make it keep to straight lines and end drives nearer to their goals, or raise traffic.tolerance",
+                "{}: the body has left its granted floor, and is halted: make it keep within its leeway and end drives nearer to their goals, or raise robot.leeway or traffic.tolerance",
                 self.name
             );
         }

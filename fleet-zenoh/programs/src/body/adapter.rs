@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
+use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Action, Place, Point, Pose, Progress, Task, Time, UtcTime};
@@ -62,6 +63,14 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         let is_extended = self.body.extend(to, Instant::now());
         self.note_pose();
         is_extended
+    }
+
+    fn footprint(&self) -> Footprint {
+        self.body.footprint()
+    }
+
+    fn set_leeway(&mut self, metres: f64) {
+        self.body.set_leeway(metres);
     }
 
     fn work(&mut self, task: &Task, stop: usize) {

@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::Status;
+use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
 use fleet_core::{Action, Place, Point, Pose, Progress, Stop, Task, TaskId};
 
@@ -40,6 +41,12 @@ pub trait Body: Send {
     fn extend(&mut self, _to: Point, _now: Instant) -> bool {
         false
     }
+    /// Returns the body's size, and how it steers. The table `[robot]` overrides it. See [`fleet_core::Body::footprint`].
+    fn footprint(&self) -> Footprint {
+        Footprint::new()
+    }
+    /// The body may be this many `metres` from the line of the next `follow` or `extend`. See [`fleet_core::Body::set_leeway`].
+    fn set_leeway(&mut self, _metres: f64) {}
     /// The next `drive` leads through these resources. Pass slot and epoch on to their doors and lifts.
     fn enter(&mut self, _grant: &fleet_core::resource::Grant) {}
     /// Starts the work at this `stop` of `task`. The body is already there. [`action`] says what to do.
@@ -119,6 +126,11 @@ pub trait Body: Send {
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }
+}
+
+/// The footprint of a body that navigates by itself, and has stated nothing. A metre gets it around a person.
+fn self_steering() -> Footprint {
+    Footprint::new().with_leeway(1.0).unwrap_or_default()
 }
 
 /// Returns the action of the `stop` that [`Body::execute`] was given, if it has one.

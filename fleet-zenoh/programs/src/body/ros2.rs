@@ -11,6 +11,7 @@ use std::{fmt, thread};
 
 use fleet_core::drive::Outcome;
 use fleet_core::health::{Level, Status};
+use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Ability, Place, Point, Pose, Progress, Robot, Stop, Task};
@@ -269,6 +270,10 @@ impl Body for Ros2 {
         }
         self.line = Some(Line { end: to, ..line });
         true
+    }
+
+    fn footprint(&self) -> Footprint {
+        super::self_steering()
     }
 
     fn classify(&self, reason: String) -> Progress {

@@ -207,6 +207,14 @@ fn the_deprecated_types_lose_no_setting() {
         "webhooks: [],",
     ];
     let of_sockets = ["origin: None,", "silence: None,", "socket: None,"];
+    let of_sizes = [
+        "braking: None,",
+        "dock: None,",
+        "leeway: None,",
+        "loaded_radius: None,",
+        "pose_error: None,",
+        "radius: None,",
+    ];
     let of_vehicles = [
         "authority: None,",
         "broker: None,",
@@ -217,7 +225,7 @@ fn the_deprecated_types_lose_no_setting() {
         "vda5050: Vda5050Table {",
         "vehicles: [],",
     ];
-    let mut expected = [&nesting[..], &later, &of_sockets, &of_vehicles].concat();
+    let mut expected = [&nesting[..], &later, &of_sockets, &of_sizes, &of_vehicles].concat();
     expected.sort_unstable();
     assert_eq!(only_working, expected);
     assert_eq!(frozen.difference(&working).next(), None);

@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::Status;
+use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
 use fleet_core::{Body, Place, Point, Pose, Progress, Task, Time};
+use fleet_site::settings::RobotTable;
 use tracing::warn;
 
 use super::RobotMap;
@@ -16,6 +18,8 @@ const CHECK: Duration = Duration::from_secs(3);
 pub(crate) struct OnMap<B> {
     pub(crate) body: B,
     map: RobotMap,
+    /// Its sizes override those of the body.
+    table: RobotTable,
     /// Whether the body was last sent to a level that it cannot reach.
     refused: bool,
     checked: Option<Time>,
@@ -23,11 +27,12 @@ pub(crate) struct OnMap<B> {
 }
 
 impl<B: Body> OnMap<B> {
-    pub(crate) fn new(body: B, map: RobotMap) -> Self {
+    pub(crate) fn new(body: B, map: RobotMap, table: RobotTable) -> Self {
         map.set_rides_lifts(body.rides_lifts());
         OnMap {
             body,
             map,
+            table,
             refused: false,
             checked: None,
             is_off_map: false,
@@ -91,8 +96,10 @@ impl<B: Body> Body for OnMap<B> {
         to.is_some_and(|to| !self.refused && self.body.extend(to))
     }
 
-    fn footprint(&self) -> fleet_core::movement::Footprint {
-        self.body.footprint()
+    fn footprint(&self) -> Footprint {
+        let stated = self.body.footprint();
+        // The table was checked at the start.
+        self.table.footprint(stated).unwrap_or(stated)
     }
 
     fn set_leeway(&mut self, metres: f64) {

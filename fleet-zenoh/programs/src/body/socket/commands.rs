@@ -499,6 +499,7 @@ mod tests {
             y: 0.0,
             heading: None,
             site: None,
+            leeway: None,
         };
         let ends: [fn(&mut Commands); 2] = [
             |it| it.answered(&answer(1, End::Expired, None)),

@@ -8,6 +8,7 @@ mod commands;
 mod frame;
 mod listener;
 mod protocol;
+mod size;
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;
@@ -17,6 +18,7 @@ use std::{fs, mem};
 
 use fleet_core::drive::Notice;
 use fleet_core::health::{Level, Status};
+use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Load, Place, Point, Pose, Progress, Robot, Stop, Task, TaskId};
@@ -34,6 +36,7 @@ use listener::{Arrival, Connection, Heard, Listener};
 use protocol::{
     Act, Answer, BadLine, Control, End, Goal, Hello, State, ToBody, VERSION, Welcome, Work, shortened,
 };
+use size::StatedSize;
 
 /// The default of `robot.silence`, in seconds.
 const SILENCE: f64 = 1.0;
@@ -53,6 +56,9 @@ pub struct Socket {
     listener: Listener,
     /// That of the latest connection.
     hello: Option<Hello>,
+    size: StatedSize,
+    /// How far the body may be from the next line, in metres.
+    leeway: Option<f64>,
     commands: Commands,
     /// What this step of the robot's loop allows.
     permit: Option<Permit>,
@@ -133,6 +139,8 @@ impl Socket {
             link: None,
             listener,
             hello: None,
+            size: StatedSize::new(),
+            leeway: None,
             commands: Commands::new(robot.battery().is_some()),
             permit: None,
             grant: None,
@@ -173,6 +181,7 @@ impl Socket {
                 (Heard::State(mut state), Some(link)) => {
                     self.readings
                         .extend(state.health.take().into_iter().flatten().filter_map(status));
+                    self.size.follow(&state);
                     (link.heard, link.state) = (at, Some(state));
                 }
                 (Heard::Answer(answer), Some(link)) => {
@@ -209,6 +218,7 @@ impl Socket {
         }
         self.disconnect();
         self.hello = Some(hello);
+        self.size.greeted(hello);
         self.link = Some(Link {
             number,
             connection,
@@ -276,7 +286,7 @@ impl Socket {
         answer
     }
 
-    fn goal(&self, to: Place) -> Option<Goal> {
+    fn goal(&self, to: Place, leeway: Option<f64>) -> Option<Goal> {
         let with_start = self.map.0.with_start();
         let point = with_start
             .as_ref()
@@ -295,7 +305,26 @@ impl Socket {
                 .and_then(|at| at.heading)
                 .map(|heading| self.origin.heading_to_body(heading)),
             site: location.and_then(|at| at.name).map(str::to_owned),
+            leeway,
         })
+    }
+
+    fn set_out(&mut self, to: Place, leeway: Option<f64>, now: Instant) {
+        let grant = self.grant.take();
+        let Some(drive) = self.goal(to, leeway).map(Act::Drive) else {
+            self.halt(now);
+            return self
+                .commands
+                .fail(format!("the robot has no map with the place {to:?}"));
+        };
+        let enter = grant.into_iter().flat_map(|Grant { slots, epoch }| {
+            slots.into_iter().map(move |slot| Act::Enter {
+                resource: slot.resource.to_string(),
+                slot: slot.number,
+                epoch,
+            })
+        });
+        self.order(enter.chain([drive]).collect(), None, now);
     }
 
     fn order(&mut self, acts: Vec<Act>, at: Option<WorkAt>, now: Instant) {
@@ -355,32 +384,30 @@ fn status(reading: protocol::Reading) -> Option<Status> {
 
 impl Body for Socket {
     fn drive(&mut self, to: Place, now: Instant) {
-        let grant = self.grant.take();
-        let Some(drive) = self.goal(to).map(Act::Drive) else {
-            self.halt(now);
-            return self
-                .commands
-                .fail(format!("the robot has no map with the place {to:?}"));
-        };
-        let enter = grant.into_iter().flat_map(|Grant { slots, epoch }| {
-            slots.into_iter().map(move |slot| Act::Enter {
-                resource: slot.resource.to_string(),
-                slot: slot.number,
-                epoch,
-            })
-        });
-        self.order(enter.chain([drive]).collect(), None, now);
+        self.set_out(to, None, now);
+    }
+
+    fn follow(&mut self, to: Point, now: Instant) {
+        self.set_out(to.into(), self.leeway, now);
     }
 
     fn extend(&mut self, to: Point, now: Instant) -> bool {
         let goal = self
-            .goal(to.into())
+            .goal(to.into(), self.leeway)
             .filter(|_| self.hello.is_some_and(|hello| hello.extends));
         let is_extended = goal.is_some_and(|goal| self.commands.extend(goal));
         if is_extended {
             self.go_on(now);
         }
         is_extended
+    }
+
+    fn footprint(&self) -> Footprint {
+        self.size.footprint()
+    }
+
+    fn set_leeway(&mut self, metres: f64) {
+        self.leeway = Some(metres);
     }
 
     fn classify(&self, reason: String) -> Progress {

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 
+use fleet_core::Invalid;
+use fleet_core::movement::Footprint;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -43,6 +45,18 @@ pub(super) struct Hello {
     /// Whether the body takes `extend`, so that its drives can grow.
     #[serde(default)]
     pub(super) extends: bool,
+    /// The radius of the disc in which the body can turn, in metres.
+    #[schemars(range(min = 0.01, max = 50))]
+    radius: Option<f64>,
+    /// How far the body can be from the pose that it reports, in metres.
+    #[schemars(range(min = 0, max = 5))]
+    pose_error: Option<f64>,
+    /// How far the body wants to steer from its lines, in metres. By default 1.
+    #[schemars(range(min = 0, max = 5))]
+    leeway: Option<f64>,
+    /// How hard the body brakes after a halt, in m/s².
+    #[schemars(range(min = 0.05, max = 50))]
+    braking: Option<f64>,
 }
 
 /// The whole state of the body, ten times a second and before each answer.
@@ -57,6 +71,9 @@ pub(super) struct State {
     pub(super) battery: Option<f64>,
     /// How much the body carries, in any unit. It changes exactly when the body picks up or puts down.
     pub(super) load: Option<f64>,
+    /// The radius from now on, in metres, as with a load.
+    #[schemars(range(min = 0.01, max = 50))]
+    radius: Option<f64>,
     /// Why the body can take no task now.
     pub(super) unavailable: Option<String>,
     /// The readings of the body's own checks.
@@ -182,6 +199,9 @@ pub(super) struct Goal {
     /// The name of the place, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) site: Option<String>,
+    /// Under traffic control: how far the pose may be from the straight line to this point, in metres.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) leeway: Option<f64>,
 }
 
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
@@ -294,7 +314,8 @@ impl FromBody {
                 );
                 return Err(BadLine::new("hello", problem));
             }
-            typed(&value).map(FromBody::Hello)
+            let hello: Hello = typed(&value)?;
+            hello.footprint(Footprint::new()).map(|_| FromBody::Hello(hello))
         } else if has("id") || has("is") {
             typed(&value).map(FromBody::Answer)
         } else if value.is_object() {
@@ -305,8 +326,34 @@ impl FromBody {
     }
 }
 
+/// Returns `footprint` with a `value` of a line, if the line has it.
+fn stated(
+    footprint: Footprint,
+    value: Option<f64>,
+    with: fn(Footprint, f64) -> Result<Footprint, Invalid>,
+) -> Result<Footprint, BadLine> {
+    let changed = value.map_or(Ok(footprint), |value| with(footprint, value));
+    changed.map_err(|invalid| BadLine::new(&invalid.field, &invalid.problem))
+}
+
+impl Hello {
+    /// Returns `before` with what this line states.
+    pub(super) fn footprint(&self, before: Footprint) -> Result<Footprint, BadLine> {
+        let footprint = stated(before, self.radius, Footprint::with_radius)?;
+        let footprint = stated(footprint, self.pose_error, Footprint::with_pose_error)?;
+        let footprint = stated(footprint, self.leeway, Footprint::with_leeway)?;
+        stated(footprint, self.braking, Footprint::with_braking)
+    }
+}
+
 impl State {
+    /// Returns `before` with what this line states.
+    pub(super) fn footprint(&self, before: Footprint) -> Result<Footprint, BadLine> {
+        stated(before, self.radius, Footprint::with_radius)
+    }
+
     fn checked(self) -> Result<Self, BadLine> {
+        self.footprint(Footprint::new())?;
         if let Some(level) = self.battery.filter(|level| !(0.0..=1.0).contains(level)) {
             return Err(BadLine::new(
                 "battery",
@@ -378,6 +425,11 @@ mod tests {
         for (line, field) in [
             (r#"{"hello":2,"stops_itself":true}"#, "hello"),
             (r#"{"hello":1}"#, "stops_itself"),
+            (r#"{"hello":1,"stops_itself":true,"radius":0}"#, "radius"),
+            (r#"{"hello":1,"stops_itself":true,"pose_error":-1}"#, "pose_error"),
+            (r#"{"hello":1,"stops_itself":true,"leeway":100}"#, "leeway"),
+            (r#"{"hello":1,"stops_itself":true,"braking":0}"#, "braking"),
+            (r#"{"seq":1,"radius":-0.5}"#, "radius"),
             (r#"{"pose":[1,2,0]}"#, "seq"),
             (r#"{"seq":-1}"#, "seq"),
             (r#"{"seq":1,"pose":[1,2]}"#, "pose"),

@@ -311,6 +311,7 @@ const fn point([x, y]: [f64; 2]) -> Goal {
         y,
         heading: None,
         site: None,
+        leeway: None,
     }
 }
 
