@@ -67,6 +67,10 @@ typedef struct {
     double to; /* charge */
 } fleet_command;
 
+/* What a body states for traffic control, in metres; `braking` in m/s². What is zero is left out, but `leeway` counts with
+ * `has_leeway`: without that the body wants 1 m. */
+typedef struct { double radius, pose_error, leeway, braking; bool has_leeway; } fleet_size;
+
 /* A point of a drive. The first is that of the command. */
 typedef struct { double x, y, heading; bool has_heading; const char *site; } fleet_point;
 
@@ -91,12 +95,17 @@ static inline fleet_event fleet_body_next(fleet_body *b, double timeout);
 static inline int fleet_body_fd(const fleet_body *b);
 /* Reports the state. Call it at least ten times a second: it sends at most twenty lines a second. */
 static inline void fleet_body_state(fleet_body *b, const fleet_state *state);
+/* States the body's size. Call it before the first fleet_body_next. Later, a new radius counts from the next state, as for a
+ * load, and the rest from the next connection. Returns false, and changes nothing, if a value is out of its range. */
+static inline bool fleet_body_size(fleet_body *b, const fleet_size *size);
 /* The command that has no answer yet, or NULL. Its texts stay valid until the first fleet_body_next after the answer. */
 static inline const fleet_command *fleet_body_command(const fleet_body *b);
 /* How many points the open drive has so far; 0 if there is none. fleet_body_next adds them, without an event. */
 static inline size_t fleet_body_points(const fleet_body *b);
 /* The point with this index, from 0, or NULL. It stays valid as long as the texts of the command. */
 static inline const fleet_point *fleet_body_point(const fleet_body *b, size_t index);
+/* How many metres the pose may be from the straight line that ends at this point. 0 without traffic control, or such a point. */
+static inline double fleet_body_leeway(const fleet_body *b, size_t index);
 /* The index of the point at which the straight line ends, for a body that has `passed` so many points: 0 at first, and the
  * index of a corner plus 1 once it has stood there. It moves on as the drive grows. If no point is left, it is their number. */
 static inline size_t fleet_body_corner(const fleet_body *b, size_t passed);
@@ -357,6 +366,7 @@ struct fleet_body {
     bool welcomed, broken; /* of a broken connection, only the errors that wait in it count */
     double retry;          /* when to connect again */
     fleet_settings settings;
+    fleet_size size;
     fleet_command command;
     bool busy, halted, told_to_stop, orphan; /* the connection of an orphan is gone, so it gets no answer */
     uint64_t seq, seq_at_hello;
@@ -367,6 +377,7 @@ struct fleet_body {
     bool has_pose, has_start, grows; /* whether those are known; whether the drive takes more points */
     size_t point_count;
     fleet_point points[FLEET_POINTS_MAX];
+    double leeways[FLEET_POINTS_MAX];
     size_t in_begin, in_scanned, in_end, out_end;
     fb_line state, line; /* the last state without its seq; the line that is being written */
     fb_texts of_command, of_fleet;
@@ -411,6 +422,10 @@ static inline int fb_connect(fleet_body *b) {
     fb_put(fb_new_line(b), "{\"hello\":1,\"stops_itself\":");
     fb_put(&b->line, b->flags & FLEET_STOPS_ITSELF ? "true" : "false");
     if (b->flags & FLEET_RIDES_LIFTS) fb_put(&b->line, ",\"rides_lifts\":true");
+    if (b->size.radius > 0) fb_put_number(&b->line, ",\"radius\":", b->size.radius);
+    if (b->size.pose_error > 0) fb_put_number(&b->line, ",\"pose_error\":", b->size.pose_error);
+    if (b->size.has_leeway) fb_put_number(&b->line, ",\"leeway\":", b->size.leeway);
+    if (b->size.braking > 0) fb_put_number(&b->line, ",\"braking\":", b->size.braking);
     fb_put(&b->line, b->flags & FLEET_EXTENDS ? ",\"extends\":true}\n" : "}\n");
     fb_queue(b, &b->line);
     return 0;
@@ -431,6 +446,7 @@ static inline void fb_note_state(fleet_body *b, const fleet_state *s) {
     if (s->has_battery && fb_finite(level)) fb_put_number(line, ",\"battery\":", level);
     b->has_load = s->has_load && fb_finite(s->load);
     if (b->has_load) fb_put_number(line, ",\"load\":", b->load = s->load);
+    if (b->size.radius > 0) fb_put_number(line, ",\"radius\":", b->size.radius);
     if (s->unavailable) fb_put_text(line, ",\"unavailable\":", s->unavailable, 512);
     for (const fleet_health *h = s->health; h < s->health + FLEET_HEALTH_MAX; h++) {
         if (!h->name) continue;
@@ -470,13 +486,13 @@ static inline bool fb_end(fleet_body *b, const fleet_state *state, const char *i
 enum {
     FB_DO, FB_ID, FB_SEQ, FB_FOR, FB_X, FB_Y, FB_HEADING, FB_SITE, FB_NAME, FB_STOP, FB_EPOCH, FB_SERVICE, FB_LOAD, FB_TASK, FB_ACTION,
     FB_PARAMETERS, FB_RESOURCE, FB_SLOT, FB_TO, FB_WELCOME, FB_ROBOT, FB_STOPPING, FB_SPEED, FB_AT, FB_SPEED_LIMIT, FB_ERROR, FB_FIELD,
-    FB_FIELDS
+    FB_LEEWAY, FB_FIELDS
 };
 /* Returns false if a field comes twice. */
 static inline bool fb_fields(const char *object, const char **f) {
     static const char *const names[FB_FIELDS] = {
         "do", "id", "seq", "for", "x", "y", "heading", "site", "name", "stop", "epoch", "service", "load", "task", "action",
-        "parameters", "resource", "slot", "to", "welcome", "robot", "stopping", "speed", "at", "speed_limit", "error", "field"};
+        "parameters", "resource", "slot", "to", "welcome", "robot", "stopping", "speed", "at", "speed_limit", "error", "field", "leeway"};
     for (const char *key = fb_item(object); key; key = fb_item(fb_skip(fb_value_of(key), 0))) {
         for (int i = 0; i < FB_FIELDS; i++) {
             if (!fb_is(key, names[i])) continue;
@@ -502,6 +518,9 @@ static inline const char *fb_read_point(fleet_body *b, const char **f) {
     if (!fb_number(f[FB_X], &p.x)) return "x";
     if (!fb_number(f[FB_Y], &p.y)) return "y";
     if (f[FB_HEADING] && !(p.has_heading = fb_number(f[FB_HEADING], &p.heading))) return "heading";
+    double *leeway = &b->leeways[b->point_count];
+    *leeway = 0;
+    if (f[FB_LEEWAY] && (!fb_number(f[FB_LEEWAY], leeway) || *leeway < 0)) return "leeway";
     /* The sites of all points share the room of one line. */
     if (site && (*site != '"' || (size_t)(fb_skip_string(site) - site) > sizeof b->of_command.bytes - b->of_command.used)) return "site";
     p.site = fb_keep(&b->of_command, site);
@@ -730,6 +749,16 @@ static inline void fleet_body_state(fleet_body *b, const fleet_state *state) {
     if (b->welcomed && due && !b->out_end) fb_queue_state(b);
     fb_flush(b);
 }
+static inline bool fb_zero_or_within(double value, double least, double most) {
+    return fb_finite(value) && value >= 0 && value <= most && (value <= 0 || value >= least);
+}
+static inline bool fleet_body_size(fleet_body *b, const fleet_size *size) {
+    bool valid = fb_zero_or_within(size->radius, 0.01, 50) && fb_zero_or_within(size->pose_error, 0, 5) &&
+                 fb_zero_or_within(size->leeway, 0, 5) && fb_zero_or_within(size->braking, 0.05, 50);
+    if (valid) b->size = *size;
+    return valid;
+}
+static inline double fleet_body_leeway(const fleet_body *b, size_t index) { return index < fleet_body_points(b) ? b->leeways[index] : 0; }
 static inline double fleet_body_time_left(const fleet_body *b) {
     double left = b->until - fleet_body_now();
     return b->busy && !b->halted && !b->orphan && left > 0 ? left : 0;

@@ -105,6 +105,29 @@ static void a_drive_grows_only_with_the_flag(void) {
     finish(1);
     CHECK(!fleet_body_points(body) && !fleet_body_point(body, 0) && !fleet_body_corner(body, 5));
 }
+static void a_body_states_its_size_and_gets_leeway(void) {
+    fleet_size size = {.radius = 0.5, .pose_error = 0.125, .braking = 2, .has_leeway = true};
+    fleet_body_close(body);
+    body = fleet_body_open(address.sun_path, FLEET_STOPS_ITSELF | FLEET_EXTENDS);
+    CHECK(fleet_body_size(body, &size));
+    CHECK(!fleet_body_size(body, &(fleet_size){.radius = -1}) && !fleet_body_size(body, &(fleet_size){.braking = NAN}));
+    NEXT(FLEET_NOTHING);
+    CHECK(accepted(0));
+    HEAR("{'hello':1,'stops_itself':true,'radius':0.5,'pose_error':0.125,'leeway':0,'braking':2,'extends':true}");
+    say("{'welcome':1,'stopping':0.5}");
+    NEXT(FLEET_WELCOME);
+    size.radius = 0.75;
+    CHECK(fleet_body_size(body, &size));
+    fleet_body_state(body, &state);
+    HEAR("{'seq':1,'pose':null,'radius':0.75}");
+    say("{'do':'drive','id':1,'seq':1,'for':1,'x':1,'y':1,'leeway':0.25}");
+    NEXT(FLEET_COMMAND);
+    say("{'do':'extend','id':1,'x':2,'y':1,'leeway':1}");
+    extend(1, 3, 1);
+    NEXT(FLEET_NOTHING);
+    CHECK(fleet_body_leeway(body, 0) == 0.25 && fleet_body_leeway(body, 1) == 1);
+    CHECK(fleet_body_points(body) == 3 && fleet_body_leeway(body, 2) == 0 && fleet_body_leeway(body, 5000) == 0);
+}
 static void only_straight_lines_are_merged(void) {
     extending();
     CORNERS("357", 2, 2, 3, 2, 3, 2, 4, 2, 4, 3, 4, 4, 5, 5, 6, 6);
@@ -139,7 +162,8 @@ static void an_extend_counts_only_for_the_drive_that_goes_on(void) {
 }
 static void no_point_follows_a_wrong_line(void) {
     static const char *const wrong[] = {"'id':1,'x':'3','y':3", "'id':1,'x':3", "'id':1,'x':1e999,'y':3", "'id':'1','x':3,'y':3",
-        "'id':1,'x':3,'y':3,'heading':[]", "'id':1,'x':3,'y':3,'site':1", "'id':1,'x':3,'x':3,'y':3", "'id':1,'x"};
+        "'id':1,'x':3,'y':3,'heading':[]", "'id':1,'x':3,'y':3,'site':1", "'id':1,'x':3,'x':3,'y':3", "'id':1,'x",
+        "'id':1,'x':3,'y':3,'leeway':-1"};
     extending();
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
         drive(1);
@@ -640,6 +664,7 @@ int main(int argc, char **argv) {
     RUN(texts_are_escaped_and_cut_between_characters);
     RUN(each_command_has_its_fields);
     RUN(a_drive_grows_only_with_the_flag);
+    RUN(a_body_states_its_size_and_gets_leeway);
     RUN(only_straight_lines_are_merged);
     RUN(an_extend_counts_only_for_the_drive_that_goes_on);
     RUN(no_point_follows_a_wrong_line);

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import inspect
 import threading
 import time
 from typing import Any, Callable, Dict, Generator
 
-from .way import Point, Way, end_of_line
+from .way import Point, Way, end_of_line, optional
 
 Json = Dict[str, Any]
 
@@ -120,13 +121,23 @@ class Drive(Command):
         self.y = float(line["y"])
         self.heading = None if line.get("heading") is None else float(line["heading"])
         self.site: str | None = line.get("site")
-        self._first, self._way = Point(self.x, self.y, self.heading, self.site), way or Way()
+        self._first, self._way = Point(self.x, self.y, self.heading, self.site, optional(line, "leeway")), way or Way()
         self._passed = 0
 
     @property
     def points(self) -> list[tuple[float, float]]:
         """A copy of all points so far, as x and y. The body drives through them in straight lines."""
         return [(point.x, point.y) for point in self._all()]
+
+    @property
+    def leeway(self) -> float | None:
+        """Under traffic control: how many metres the pose may be from the straight line to `x`, `y`."""
+        return self._first.leeway
+
+    @property
+    def lines(self) -> list[Point]:
+        """A copy of all points so far, each with the `leeway` of the line that ends there."""
+        return self._all()
 
     @property
     def last(self) -> Point:
@@ -137,7 +148,7 @@ class Drive(Command):
         """The end of the straight line that the body is on. Ask again and again: it moves on as the drive grows.
 
         `is_at(x, y)` says whether the body stands at a corner, so that the next line begins. At the last point this returns
-        `None`, and the drive grows no more.
+        `None`, and the drive grows no more. The `leeway` of the result is the least on that line.
         """
         while True:
             with self._way.lock:
@@ -153,7 +164,8 @@ class Drive(Command):
                     is_there.close()
                 raise TypeError("next_corner: give a plain function, not an `async` one")
             if not is_there:
-                return points[index]
+                leeways = [point.leeway for point in points[self._passed : index + 1] if point.leeway is not None]
+                return dataclasses.replace(points[index], leeway=min(leeways, default=None))
             self._passed = index + 1
 
     def _all(self) -> list[Point]:

@@ -16,6 +16,7 @@ from . import program as programs
 from .commands import TICK, Charge, Command, Drive, Enter, Settings, Welcome, Work
 from .handlers import Handlers, log, start
 from .link import Link
+from .state import size
 
 T = TypeVar("T")
 Reading = Callable[[], Union[T, Awaitable[Union[T, None]], None]]
@@ -46,6 +47,9 @@ class Robot:
     paths of that program and of its socket. Say `stops_itself=True` only if the vehicle stops when this program is frozen or
     dead, and `rides_lifts=True` if it can change levels. With `extends=True` drives grow while the body is on its way, so
     that it need not stop at each point: the handler must then follow `Drive.next_corner`, or `Drive.points`.
+
+    For traffic control, state the `radius` in which the body can turn, its `pose_error` and the `leeway` that it wants, in
+    metres, and its `braking` after a halt, in m/s².
     """
 
     def __init__(
@@ -56,6 +60,10 @@ class Robot:
         stops_itself: bool,
         rides_lifts: bool = False,
         extends: bool = False,
+        radius: float | None = None,
+        pose_error: float | None = None,
+        leeway: float | None = None,
+        braking: float | None = None,
         arguments: Sequence[str] = (),
         program: str | os.PathLike[str] | None = None,
         socket: str | os.PathLike[str] | None = None,
@@ -65,9 +73,11 @@ class Robot:
         self._name, self._config = name, None if config is None else os.path.abspath(config)
         self._arguments, self._program = [str(argument) for argument in arguments], program
         self._socket = None if socket is None else os.path.abspath(socket)
-        self._hello = {"stops_itself": bool(stops_itself), "rides_lifts": bool(rides_lifts)}
+        self._hello: dict[str, object] = {"stops_itself": bool(stops_itself), "rides_lifts": bool(rides_lifts)}
         if extends:
             self._hello["extends"] = True
+        sizes = {"radius": radius, "pose_error": pose_error, "leeway": leeway, "braking": braking}
+        self._hello.update({key: size(key, value) for key, value in sizes.items() if value is not None})
         self._functions: dict[str, Callable[..., Any]] = {}
         self._actions: list[str] = []
         self._stops = 0
@@ -145,19 +155,20 @@ class Robot:
         load: Reading[SupportsFloat] | None = None,
         health: Reading[Iterable[Mapping[str, str]]] | None = None,
         unavailable: Reading[str] | None = None,
+        radius: Reading[SupportsFloat] | None = None,
     ) -> None:
         """Starts `robot`, and serves it until Ctrl-C, SIGTERM or `stop`. Raises `ProgramError` if it does not start.
 
         A thread calls these functions ten times a second. Each may return `None`. `pose` returns x, y and heading; `battery`
-        the level from 0 to 1; `load` how much the body carries; `health` a list of `{"name", "level", "message"}`; and
-        `unavailable` why the body can take no task.
+        the level from 0 to 1; `load` how much the body carries; `health` a list of `{"name", "level", "message"}`;
+        `unavailable` why the body can take no task; and `radius` its present radius, if a load changes that.
 
         If the variable FLEET_BODY_SOCKET is set, this starts nothing and connects there.
         """
         with contextlib.suppress(RuntimeError):
             asyncio.get_running_loop()
             raise TypeError("an event loop runs already: write `await robot.serve(...)`")
-        serving = self.serve(pose=pose, battery=battery, load=load, health=health, unavailable=unavailable)
+        serving = self.serve(pose=pose, battery=battery, load=load, health=health, unavailable=unavailable, radius=radius)
         if sys.version_info < (3, 10) and threading.current_thread() is threading.main_thread():
             # There, locks and queues belong to the loop that was current when the user made them.
             asyncio.get_event_loop().run_until_complete(serving)
@@ -172,12 +183,20 @@ class Robot:
         load: Reading[SupportsFloat] | None = None,
         health: Reading[Iterable[Mapping[str, str]]] | None = None,
         unavailable: Reading[str] | None = None,
+        radius: Reading[SupportsFloat] | None = None,
     ) -> None:
         """Like `run`, on the event loop that runs already. To cancel it halts the body and ends `robot` at once."""
         if "drive" not in self._functions:
             raise ValueError("the robot cannot drive: decorate a function with @robot.drive")
         functions: dict[str, Callable[..., Any]] = {**DEFAULTS, **self._functions}
-        readings = {"pose": pose, "battery": battery, "load": load, "health": health, "unavailable": unavailable}
+        readings = {
+            "pose": pose,
+            "battery": battery,
+            "load": load,
+            "health": health,
+            "unavailable": unavailable,
+            "radius": radius,
+        }
         for name, function in readings.items():
             if callable(function):
                 functions[name] = function

@@ -11,6 +11,7 @@ from .handlers import Handlers
 
 TEXT = 1_000  # characters of a text at most
 HEALTH = 32 << 10  # bytes of all health checks at most: half of a line
+SIZES = {"radius": (0.01, 50), "pose_error": (0, 5), "leeway": (0, 5), "braking": (0.05, 50)}  # what `robot` accepts
 
 
 def text(value: object) -> str:
@@ -41,6 +42,13 @@ def load(value: Any) -> float:
     return float(value)
 
 
+def size(name: str, value: Any) -> float:
+    least, most = SIZES[name]
+    if not least <= float(value) <= most:
+        raise ValueError(f"give a {name} from {least} to {most}, not {value}")
+    return float(value)
+
+
 def health(value: Any) -> list[Json]:
     checks = [{"name": text(one["name"]), "level": one["level"], "message": text(one.get("message", ""))} for one in value]
     for check in checks:
@@ -59,6 +67,7 @@ FIELDS: dict[str, Callable[[Any], object]] = {
     "pose": pose,
     "battery": battery,
     "load": load,
+    "radius": lambda value: size("radius", value),
     "health": health,
     "unavailable": unavailable,
 }

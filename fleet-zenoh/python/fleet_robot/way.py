@@ -14,12 +14,16 @@ BESIDE = 0.02  # the same for the pose at which a drive begins, which is measure
 
 @dataclass(frozen=True)
 class Point:
-    """A point of a drive, in metres. `heading`, in radians, and the name `site` are there if the map has them."""
+    """A point of a drive, in metres. `heading`, in radians, and the name `site` are there if the map has them.
+
+    Under traffic control, `leeway` is how many metres the pose may be from the straight line that ends here.
+    """
 
     x: float
     y: float
     heading: float | None = None
     site: str | None = None
+    leeway: float | None = None
 
 
 def number(line: dict[str, Any], name: str) -> float:
@@ -27,6 +31,10 @@ def number(line: dict[str, Any], name: str) -> float:
     if type(value) not in (int, float) or not math.isfinite(value):
         raise ValueError(f"`{name}` is no number")
     return float(value)
+
+
+def optional(line: dict[str, Any], name: str) -> float | None:
+    return None if line.get(name) is None else number(line, name)
 
 
 class Way:
@@ -47,8 +55,8 @@ class Way:
                 raise ValueError(f"a drive has at most {POINTS} points")
             if not isinstance(site := line.get("site"), (str, type(None))):
                 raise ValueError("`site` is no text")
-            heading = None if line.get("heading") is None else number(line, "heading")
-            self.added.append(Point(number(line, "x"), number(line, "y"), heading, site))
+            heading, leeway = optional(line, "heading"), optional(line, "leeway")
+            self.added.append(Point(number(line, "x"), number(line, "y"), heading, site, leeway))
 
 
 def end_of_line(start: Point | None, points: Sequence[Point], passed: int) -> int:

@@ -60,6 +60,18 @@ class Growing(Case):
         self.assertEqual((to.last, repr(to)), (fleet.Point(3, 4, 0.5, "dock"), "Drive(x=2.0, y=2.0, heading=None, site=None)"))
         self.end()
 
+    def test_a_corner_has_the_least_leeway_of_its_line(self):
+        self.begin()
+        self.command("drive", x=2, y=2, leeway=1.0)
+        for x, y, leeway in [(3, 2, 0.25), (4, 2, 0.5), (4, 3, 0.75)]:
+            self.extend(x, y, leeway=leeway)
+        self.all_read()
+        to = until(lambda: self.events).pop()
+        self.assertEqual((to.leeway, [point.leeway for point in to.lines]), (1.0, [1.0, 0.25, 0.5, 0.75]))
+        self.assertEqual(to.next_corner(lambda x, y: False), fleet.Point(4, 2, leeway=0.25))
+        self.assertEqual(to.next_corner(lambda x, y: y == 2), fleet.Point(4, 3, leeway=0.75))
+        self.end()
+
     def test_a_body_that_has_not_asked_for_them_takes_no_points(self):
         self.begin(extends=False)
         self.assertEqual(self.corners((2, 2), (3, 2)), [(2, 2)])
@@ -146,6 +158,17 @@ class Lines(Case):
         self.assertEqual(self.hello, {"hello": 1, "stops_itself": True, "rides_lifts": False})
         self.assertEqual(self.events, ["halt"])
         self.assertEqual(self.read()["seq"], 2)
+
+    def test_a_body_states_its_size_and_the_radius_of_its_load(self):
+        sizes = {"radius": 0.4, "pose_error": 0.05, "leeway": 0, "braking": 2}
+        self.robot, radii = fleet.Robot("r", stops_itself=True, **sizes), [0.7]
+        self.assertEqual(self.start(radius=lambda: radii[-1])["radius"], 0.7)
+        self.assertEqual(self.hello, {"hello": 1, "stops_itself": True, "rides_lifts": False, **sizes})
+        radii.append(math.nan)
+        self.assertIn("radius", self.state_with(lambda state: "radius" not in state)["unavailable"])
+        for name in sizes:
+            with self.assertRaisesRegex(ValueError, name):
+                fleet.Robot("r", stops_itself=True, **{name: -1})
 
     def test_a_body_that_does_not_stop_itself_says_so_and_obeys_a_halt(self):
         self.robot = fleet.Robot("r", stops_itself=False, rides_lifts=True)
