@@ -62,7 +62,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/maps/src",
         &[
-            "error grid track",
+            "error grid limit track",
             "layout",
             "formats plane",
             "map ways",
