@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use fleet_core::allocate::custom::CustomAllocator;
+use fleet_core::movement::Footprint;
 use fleet_core::sim::updates::Updates;
 use fleet_core::sim::{Setup, Sim};
 use fleet_core::{Point, Time, UtcTime};
@@ -19,7 +20,7 @@ use super::rollout::RolloutSummary;
 use super::traffic::TrafficSummary;
 use super::watch::{Progress, Watcher};
 use crate::program::errln;
-use crate::report::{self, MapPicture, Report};
+use crate::report::{self, MapPicture, Report, Rooms};
 use crate::run::{self, Choices, Recorder, Summary};
 use crate::scenario::{Operations, Reveal, Scenario};
 
@@ -49,12 +50,23 @@ fn last_planned(scenario: &Scenario) -> Duration {
         .unwrap_or_default()
 }
 
+/// Begins the record of room, with the radius of each robot.
+fn rooms(input: &Input, operations: &Operations) -> Rooms {
+    let robots = input.scenario.robots.iter().enumerate();
+    Rooms::new(robots.map(|(k, named)| {
+        let own = operations.traffic.footprints.get(k).and_then(Footprint::radius);
+        (named.robot.id(), own.or(input.control.radius()))
+    }))
+}
+
 /// A run, before and after.
 pub(super) struct Run {
     pub(super) sim: Sim,
     pub(super) watcher: Watcher,
     pub(super) until: Option<Duration>,
     updates: Option<Updates>,
+    /// Only for a report.
+    rooms: Option<Rooms>,
     last_planned: Duration,
     progress: Progress,
     wall: Duration,
@@ -84,6 +96,7 @@ impl Run {
             sim = sim.with_allocator(allocator)?;
         }
         sim = input.control.start(sim)?;
+        let rooms = (!args.no_report).then(|| rooms(input, &operations));
         let updates = operations.start(scenario, &mut sim)?;
         let mut watcher = Watcher::new(recorder, args.trace.as_deref())?;
         if let Some(folder) = &args.events {
@@ -96,6 +109,7 @@ impl Run {
             last_planned: last_planned(scenario).max(last_blocker.unwrap_or_default()),
             progress: Progress::new(show, scenario, until),
             updates,
+            rooms,
             wall: Duration::ZERO,
             interrupted: false,
         })
@@ -108,6 +122,9 @@ impl Run {
             .map_or(Time::from_micros(u64::MAX - 1), |until| Time::ZERO + until);
         while self.step(until) {
             self.watcher.after_step(&mut self.sim)?;
+            if let Some(rooms) = &mut self.rooms {
+                rooms.record(self.sim.now().as_secs_f64(), || self.sim.floor());
+            }
             self.interrupted = stop();
             if self.interrupted || self.stands_still() {
                 break;
@@ -226,6 +243,7 @@ impl Run {
         }
         Page {
             report,
+            rooms: self.rooms.clone().unwrap_or_default(),
             waits: traffic.places().to_vec(),
             resources: recorder.log.resource_story(),
             corner: input.corner,
@@ -240,19 +258,21 @@ pub(super) struct Page {
     report: Report,
     resources: Option<serde_json::Value>,
     waits: Vec<(Point, Duration)>,
+    rooms: Rooms,
     corner: Point,
     levels: Vec<(String, f64, f64)>,
 }
 
 impl Page {
     pub(super) fn write(self, path: &Path) -> io::Result<()> {
-        report::write_with_waits(
+        report::write_with_rooms(
             path,
             self.report,
             self.resources,
             self.corner,
             &self.levels,
             &self.waits,
+            &self.rooms,
         )
     }
 }

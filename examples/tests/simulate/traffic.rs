@@ -58,6 +58,30 @@ fn done_and_overlaps(summary: &Value) -> (Option<u64>, Option<u64>) {
 }
 
 #[test]
+fn the_report_has_the_size_and_the_room_of_each_robot() {
+    let keys = HEAD_ON.replacen("at = [[8, 0]]", "at = [[8, 0]], radius = 0.2", 1);
+    let folder = on_the_loop("rooms", &keys);
+    summary(&folder, "hall.toml");
+    let ghosts = report(&folder)["site"]["rooms"].take();
+    assert_eq!(
+        ghosts,
+        json!({ "radii": [0.35, 0.2], "changes": [[], []], "until": null })
+    );
+    summary(&folder, "hall.toml --traffic");
+    let report = report(&folder);
+    for (robot, radius, room) in [(0, 0.35, 0.4), (1, 0.2, 0.25)] {
+        let changes = report["site"]["rooms"]["changes"][robot].as_array().unwrap();
+        let start = &report["robots"][robot]["keyframes"][0];
+        assert_eq!(changes[0][2][0], json!([start[1], start[2], room]));
+        assert!(changes.iter().all(|change| change[1] == radius), "{changes:?}");
+        assert!(
+            changes.iter().any(|change| change[2][1].is_array()),
+            "{changes:?}"
+        );
+    }
+}
+
+#[test]
 fn robots_pass_through_each_other_only_without_control() {
     let folder = on_the_loop("head-on", HEAD_ON);
     let ghosts = summary(&folder, "hall.toml");

@@ -180,3 +180,36 @@ test("with traffic control the page says who waits for whom", async () => {
   await queue.shows("#traffic", /second waits for first \(\d+ (s|min)\)/);
   await queue.shows("#alerts", "Blocked robots: second");
 });
+
+// Has the page draw its map anew, and returns the radius of each arc in centimetres.
+const arcs = (tab) => tab.evaluate(async () => {
+  const [pen, radii] = [document.getElementById("map").getContext("2d"), []];
+  pen.arc = (...args) => {
+    radii.push(args[2]);
+    CanvasRenderingContext2D.prototype.arc.apply(pen, args);
+  };
+  document.getElementById("map-fit").click();
+  while (radii.length === 0) await new Promise(requestAnimationFrame);
+  delete pen.arc;
+  // The map is 41 cells wide and 21 high.
+  const scale = Math.min(pen.canvas.clientWidth / 41, pen.canvas.clientHeight / 21);
+  return radii.map((radius) => Math.round((100 * radius) / scale));
+});
+
+test("the page and the report draw each robot and its room to scale", async () => {
+  fs.writeFileSync(file("sizes.toml"), `
+    map = "yard.map"
+    robots = [{ name = "small", at = [[5, 5]], radius = 0.6 }, { name = "large", at = [[15, 10]], radius = 1.2 }]
+    task = [{ stops = [[30, 10]], service = 60, robot = "large" }]`);
+  const written = start("simulate", "sizes.toml", "--traffic", "--report", "sizes.html");
+  await written.says(/report: sizes/);
+  for (const address of [await simulate("sizes.toml", "--traffic").url(), `file://${file("sizes.html")}#t=10`]) {
+    const tab = await open(address);
+    await tab.shows("#legend, #priority-legend", "Granted room");
+    await until(`${address} has both bodies and their room`, async () => {
+      const radii = await arcs(tab);
+      return [60, 65, 120, 125].every((radius) => radii.includes(radius));
+    });
+    await tab.close();
+  }
+});

@@ -93,10 +93,21 @@ pub(crate) struct Fleet {
 pub(crate) struct Floor {
     /// The granted ways of the robots that may move.
     pub(crate) ways: Vec<Vec<[f64; 2]>>,
+    /// The size and the room of each robot that holds floor, by its name.
+    pub(crate) rooms: BTreeMap<String, Room>,
     /// The longest waits first.
     pub(crate) waits: Vec<Wait>,
     /// The name of each closure, and its left, bottom, right and top.
     pub(crate) closures: Vec<(String, [f64; 4])>,
+}
+
+/// The radius of a robot, and its room: x, y, and the metres that it holds around the line that ends there.
+pub(crate) type Room = (f64, Vec<[f64; 3]>);
+
+pub(crate) fn room(holder: &fleet_core::movement::Holder) -> Room {
+    let way = holder.way.iter().zip(&holder.room);
+    let way = way.map(|(point, metres)| [point.x(), point.y(), *metres].map(rounded));
+    (rounded(holder.radius), way.collect())
 }
 
 /// A robot that waits for floor.

@@ -87,7 +87,7 @@ function drawRobots(context) {
     if (at !== robot.at) changed();
     shown.push({ robot, at, x: toX(at[0]), y: toY(at[1]), isChosen: isSelected("robot", robot.name) || state.detail?.robot === robot.name });
   }
-  drawFootprints(context, shown, radius);
+  for (const { robot, x, y } of shown) drawBody(context, robot.symbol, x, y, radiusOf(robot.name), radius);
   drawHeadings(context, shown, radius);
   const stamp = stamper(context, radius);
   for (const { robot, at, x, y, isChosen } of shown) {
@@ -97,20 +97,6 @@ function drawRobots(context) {
   }
   for (const { robot, x, y } of shown) if (robot.health) drawBadge(context, LEVELS[robot.health].colour, x - radius, y - radius);
   drawLabels(context, shown, radius);
-}
-
-// The disc that a robot takes up, to scale, where that is larger than its dot.
-function drawFootprints(context, shown, dot) {
-  const radius = data.radius * mapView.scale;
-  if (radius <= dot + 1) return;
-  context.globalAlpha = 0.22;
-  for (const { robot, x, y } of shown) {
-    context.fillStyle = colours[robot.symbol];
-    context.beginPath();
-    context.arc(x, y, radius, 0, 7);
-    context.fill();
-  }
-  context.globalAlpha = 1;
 }
 
 // A tip that points where the robot faces.
@@ -148,6 +134,7 @@ function renderMap() {
     [...totals].sort(([a], [b]) => order(a) - order(b)).map(item),
     legendItem("normal", "diamond", "Open task"), legendItem("normal", "diamond hollow", "Held or running"),
     data.chargers.length ? legendItem("to_charger", "box", "Charger") : null,
+    state.fleet.floor ? legendItem("travel", "box", "Granted room") : null,
     keepOut ? legendItem("critical", "hatch", "Keep out") : null,
     robots.some(({ health }) => health) ? legendItem("high", "triangle", "Health") : null);
   const isOutside = ({ at }) => at && data.map && !isWithin(wholeMap(), at);

@@ -2,6 +2,22 @@
 
 const WAITS_SHOWN = 8;
 
+// In metres. Only traffic control knows each robot's own.
+function radiusOf(name) {
+  const rooms = state.fleet.floor?.rooms ?? {};
+  return Object.hasOwn(rooms, name) ? rooms[name][0] : data.radius;
+}
+
+// A robot glides from where the answer before had it. Without the room of that answer too, it would seem to have left its own.
+let lastFloors = [];
+function shownRooms(floor) {
+  if (floor !== lastFloors[0]) lastFloors = [floor, ...lastFloors.slice(0, 1)];
+  const now = performance.now();
+  const glides = ([name]) => now - state.robots.get(name)?.glide?.began < GLIDE;
+  const before = Object.entries(lastFloors[1]?.rooms ?? {}).filter(glides);
+  return [...Object.entries(floor.rooms ?? {}), ...before].map(([, [, room]]) => room);
+}
+
 function drawTraffic(context) {
   const { floor } = state.fleet;
   if (!floor) return;
@@ -16,7 +32,8 @@ function drawTraffic(context) {
   for (const [, [left, bottom, right, top]] of floor.closures) {
     context.fillRect(toX(left), toY(top), (right - left) * mapView.scale, (top - bottom) * mapView.scale);
   }
-  Object.assign(context, { strokeStyle: colours.travel, lineWidth: Math.max(0.5 * mapView.scale, 3), lineCap: "round", lineJoin: "round" });
+  drawRooms(context, shownRooms(floor));
+  Object.assign(context, { strokeStyle: colours.travel, lineWidth: 1.5, lineCap: "round", lineJoin: "round" });
   stroke(floor.ways);
   Object.assign(context, { strokeStyle: colours.high, lineWidth: 2, globalAlpha: 1 });
   stroke(floor.waits.map(({ robot, other }) => [robot, other].map((name) => state.robots.get(name)?.at)).filter((ends) => ends.every(Boolean)));

@@ -23,6 +23,7 @@ const SCRIPT: &[&str] = &[
     include_str!("table.js"),
     include_str!("resources.js"),
     include_str!("waits.js"),
+    include_str!("rooms.js"),
     include_str!("main.js"),
 ];
 

@@ -118,6 +118,7 @@ startPanel();
 startTable();
 startResources();
 startWaits();
+startRooms();
 startPlayer();
 seek(busiest());
 readHash();

@@ -36,6 +36,7 @@ function drawMap(context, width, height) {
   drawGround(context);
   drawWaits(context);
   drawResources(context, resourcesAt(shown.t));
+  drawHeld(context);
   drawPlaces(context);
   const open = drawTasks(context);
   drawPlan(context);
@@ -112,6 +113,7 @@ function drawRobots(context) {
     const place = placeOf(robot, shown.t);
     if (!place) return;
     const [x, y] = [toX(place[0]), toY(place[1])];
+    drawBody(context, state, x, y, radiusAt(index, shown.t), radius);
     drawRobot(context, state, x, y, radius, index === chosen);
     if (index === chosen || named) labels.push([robotName(index), x + radius + 8, y]);
   });

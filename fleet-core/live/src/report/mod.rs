@@ -24,10 +24,12 @@ mod data;
 mod html;
 mod json;
 mod moved;
+mod rooms;
 mod thin;
 
 pub use crate::picture::MapPicture;
 pub use data::*;
 pub(crate) use html::write_of_site;
 pub use html::{grouped, render, write, write_with};
-pub use moved::{write_at, write_with_waits};
+pub use moved::{write_at, write_with_rooms, write_with_waits};
+pub use rooms::Rooms;

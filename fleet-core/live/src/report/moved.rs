@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::data::Report;
 use super::html::write_of_site;
+use super::rooms::Rooms;
 
 /// Like [`write_with`](super::write_with), for a run whose positions count from `corner` of a site. The page has the site's own
 /// coordinates. `levels` are those of [`Map::levels`](fleet_site::events::Map::levels).
@@ -32,11 +33,27 @@ pub fn write_at(
 /// As [`write()`](super::write).
 pub fn write_with_waits(
     path: &Path,
+    report: Report,
+    resources: Option<Value>,
+    corner: Point,
+    levels: &[(String, f64, f64)],
+    waits: &[(Point, Duration)],
+) -> io::Result<()> {
+    write_with_rooms(path, report, resources, corner, levels, waits, &Rooms::default())
+}
+
+/// Like [`write_with_waits`], with the robots and their room to scale.
+///
+/// # Errors
+/// As [`write()`](super::write).
+pub fn write_with_rooms(
+    path: &Path,
     mut report: Report,
     mut resources: Option<Value>,
     corner: Point,
     levels: &[(String, f64, f64)],
     waits: &[(Point, Duration)],
+    rooms: &Rooms,
 ) -> io::Result<()> {
     let corner = [corner.x(), corner.y()];
     let stops = report.tasks.iter_mut().flat_map(|task| &mut task.stops);
@@ -63,6 +80,9 @@ pub fn write_with_waits(
             json!([at.x() + corner[0], at.y() + corner[1], time.as_secs_f64()])
         };
         site.get_or_insert_with(|| json!({}))["waits"] = waits.iter().map(wait).collect();
+    }
+    if let Some(rooms) = rooms.to_json(corner) {
+        site.get_or_insert_with(|| json!({}))["rooms"] = rooms;
     }
     write_of_site(path, &report, resources, site)
 }

@@ -1,4 +1,4 @@
-//! The granted floor, and who waits for whom.
+//! The granted floor, the sizes of robots, and who waits for whom.
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use fleet_core::movement::{Closure, Holder};
 use fleet_core::{Blockage, Condition, Point};
 
 use super::View;
-use crate::shapes::{Floor, Wait, rounded};
+use crate::shapes::{Floor, Wait, room, rounded};
 
 /// Shorter waits are part of driving, and would only make the page flicker.
 const NOTABLE: Duration = Duration::from_secs(2);
@@ -31,7 +31,11 @@ impl View<'_> {
                 [ax.min(bx), ay.min(by), ax.max(bx), ay.max(by)],
             )
         };
+        let rooms = floor.holders.iter();
         Some(Floor {
+            rooms: rooms
+                .map(|holder| (self.names.robot(holder.robot), room(holder)))
+                .collect(),
             ways: moving
                 .map(|holder| holder.way.iter().map(position).collect())
                 .collect(),

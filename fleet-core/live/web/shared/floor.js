@@ -152,6 +152,39 @@ function drawStops(context, stops) {
   context.font = FONT;
 }
 
+// A room is a list of x, y, and the metres that a robot holds around the line that ends there.
+// All capsules are one path that turns one way, so the floor is no darker where they overlap.
+function drawRooms(context, rooms) {
+  context.save();
+  context.beginPath();
+  for (const room of rooms) {
+    room.forEach((to, k) => {
+      // In a lift, a robot holds only the ends.
+      const from = k > 0 && levelAt(room[k - 1]) === levelAt(to) ? room[k - 1] : to;
+      const [ax, ay, bx, by] = [toX(from[0]), toY(from[1]), toX(to[0]), toY(to[1])];
+      const [radius, side] = [Math.max(to[2] * mapView.scale, 1.5), Math.atan2(by - ay, bx - ax) + Math.PI / 2];
+      context.moveTo(ax + radius * Math.cos(side), ay + radius * Math.sin(side));
+      context.arc(ax, ay, radius, side, side + Math.PI);
+      context.arc(bx, by, radius, side - Math.PI, side);
+    });
+  }
+  Object.assign(context, { fillStyle: colours.travel, globalAlpha: 0.2 });
+  context.fill();
+  context.restore();
+}
+
+// The disc that a robot takes up, to scale, where that is larger than its dot. A robot of unknown size has none.
+function drawBody(context, state, x, y, metres, dot) {
+  const radius = (metres ?? 0) * mapView.scale;
+  if (radius <= dot + 1) return;
+  context.beginPath();
+  context.arc(x, y, radius, 0, 7);
+  Object.assign(context, { fillStyle: colours[state], strokeStyle: colours[state], lineWidth: 1, globalAlpha: 0.3 });
+  context.fill();
+  context.globalAlpha = 1;
+  context.stroke();
+}
+
 function drawRobot(context, state, x, y, radius, chosen) {
   context.beginPath();
   context.arc(x, y, radius, 0, 7);
