@@ -3,7 +3,9 @@
 pub(crate) mod hall;
 mod large;
 mod one_answer;
+mod open_floor;
 mod order_ids;
+mod upgrade;
 
 use std::fs;
 use std::path::Path;
@@ -186,6 +188,66 @@ fn a_robot_waits_for_a_door_that_a_forklift_holds() {
     let settings = format!("robot.speed = 4.0\n{door}{TRAFFIC}{PARKING}robots = 2\n");
     let mut hall = Hall::open("traffic-door", rooms, &settings);
     start_robots(&mut hall, 2);
+    waits_for_the_forklift(&hall);
+}
+
+#[test]
+fn a_door_that_is_added_while_the_site_works_is_used() {
+    let settings = format!("robot.speed = 4.0\n{TRAFFIC}{PARKING}robots = 2\n");
+    let mut hall = Hall::open("traffic-new-door", rooms, &settings);
+    start_robots(&mut hall, 2);
+    until("grants have started", || hall.floor().started.then_some(()));
+    hall.prints("settings set resource.door={kind='door',regions=[[12.2,3,12.8,4]]} --why new");
+    hall.until_prints("resources", "door");
+    waits_for_the_forklift(&hall);
+}
+
+#[test]
+fn only_the_robot_that_a_door_admits_goes_through_it() {
+    let door =
+        "resources = [{ name = 'door', kind = 'door', regions = [[12.2, 3, 12.8, 4]], robots = ['r1'] }]\n";
+    let settings = format!("robot.speed = 4.0\n{door}{TRAFFIC}{PARKING}robots = 2\n");
+    let mut hall = Hall::open("traffic-admits", rooms, &settings);
+    hall.start_robot("r1", "p1", &[]);
+    // This one is nearer.
+    hall.start_robot("r2", "p3", &[]);
+    until("grants have started", || hall.floor().started.then_some(()));
+    hall.submit([delivery("box", "east", "store")]);
+    hall.until_done(1);
+    assert!(hall.poses("r1").iter().any(|(_, [x, _])| *x > 15.4));
+    assert!(hall.poses("r2").iter().all(|(_, [x, _])| *x < 12.2));
+}
+
+#[test]
+fn granted_floor_is_kept_on_a_new_map() {
+    let mut hall = Hall::open(
+        "traffic-new-map",
+        rooms,
+        &format!("{TRAFFIC}{PARKING}robots = 1\n"),
+    );
+    start_robots(&mut hall, 1);
+    // An order is confirmed when a majority has stored the table.
+    until("grants have started", || hall.floor().started.then_some(()));
+    hall.prints("traffic close spill 5,-1 7,2");
+    let (before, map) = (hall.floor(), hall.status().map);
+    for name in ["r1", "o1", "o2", "o3"] {
+        hall.kill(name);
+    }
+    let file = hall.folder.join("rooms.map");
+    let wider = fs::read_to_string(&file).unwrap().replacen("@@@@", "....", 1);
+    fs::write(file, wider).unwrap();
+    for name in ["o1", "o2", "o3"] {
+        hall.start_orchestrator(name);
+    }
+    hall.until_whole();
+    assert_ne!(hall.status().map, map);
+    until("grants go on", || hall.floor().started.then_some(()));
+    let after = hall.floor();
+    assert_eq!(after.closures, before.closures);
+    assert_eq!(after.robots[0].way, before.robots[0].way);
+}
+
+fn waits_for_the_forklift(hall: &Hall) {
     hall.prints("resources hold door --for forklift --seconds 600");
     hall.submit([errand("a", "r1", "store", 0.0), errand("b", "r2", "store", 0.0)]);
     hall.until_prints("list", "held by forklift");
@@ -194,7 +256,7 @@ fn a_robot_waits_for_a_door_that_a_forklift_holds() {
     }
     hall.prints("resources release door --for forklift");
     hall.until_done(2);
-    assert_apart(&hall);
+    assert_apart(hall);
 }
 
 #[test]
