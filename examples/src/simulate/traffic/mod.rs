@@ -93,14 +93,15 @@ impl Control {
         }
         let tolerance = table.tolerance.unwrap_or(tolerance.max(0.01));
         let mut parking = table.parking.clone();
-        let (roadmap, walls, remarks) = match site {
-            Some(site) => {
-                let rules = roadmap::rules_of(site, table, radius, tolerance).map_err(refusal)?;
+        let of_site = site.map(|site| roadmap::rules_of(site, table, radius, tolerance));
+        let of_site = of_site.transpose().map_err(refusal)?;
+        let (roadmap, walls, remarks) = match site.zip(of_site.as_ref()) {
+            Some((site, rules)) => {
                 if parking.is_empty() {
                     parking.extend(rules.parking().iter().filter_map(|name| site.place(name).ok()));
                 }
                 let walls = rules.rules().walls().clone().counting_from(site.corner());
-                (roadmap::of_site(site, &rules), walls, rules.remarks())
+                (roadmap::of_site(site, rules), walls, rules.remarks())
             }
             None => (
                 roadmap::of_grid(grid, radius + tolerance),
@@ -130,6 +131,9 @@ impl Control {
                 .with_reach(reach)?;
             if let Some(ahead) = table.ahead {
                 rules = rules.with_ahead(ahead)?;
+            }
+            if let Some(of_site) = &of_site {
+                rules = of_site.limit(rules)?;
             }
             Ok(rules.with_parking(&parking)?.with_stations(&stations))
         };

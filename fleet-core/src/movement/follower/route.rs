@@ -176,7 +176,7 @@ impl Route {
             let edge = tolerance + metres(to.leeway);
             let is_beside = along(line, share_of(line, stands)).distance(stands) <= edge;
             to.by_lift
-                || is_on(here, line, tolerance / 2.0)
+                || is_on(here, line, (tolerance + metres(self.error)) / 2.0)
                 || is_on(stands, line, edge)
                 || (is_on(here, line, tolerance) && is_beside)
         })

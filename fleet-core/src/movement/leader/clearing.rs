@@ -24,18 +24,21 @@ pub(super) struct Clearing {
     /// The lanes that robots must wait before, each with the least size class.
     pub(super) kept: Vec<(u32, u8)>,
     /// The robots that are to get their step to an exact stop next, by their place in the list, and the floor for that.
-    wishes: Vec<(usize, Capsule)>,
+    pub(super) wishes: Vec<(usize, Capsule)>,
     /// The robots that have waited long for such a step.
     overdue: Vec<usize>,
 }
 
 impl Clearing {
-    pub(super) fn new(all: &[Seen<'_>], kinds: &Kinds, now: Time) -> Self {
+    pub(super) fn new(all: &mut [Seen<'_>], kinds: &Kinds, now: Time) -> Self {
         let (roadmap, mut clearing) = (&kinds.rules.roadmap, Clearing::default());
         let mut wishes = Vec::new();
-        for (k, seen) in all.iter().enumerate() {
+        for (k, seen) in all.iter_mut().enumerate() {
             let Some(tip) = seen.base.tip() else { continue };
-            let (radius, is_long) = (kinds.radius(seen.kind()), now.since(seen.tracked.since) > LONG);
+            let (radius, since) = (
+                kinds.radius(seen.kind()),
+                seen.tracked.at_anchor.take().unwrap_or(now),
+            );
             if let Some(line) = tip.to_anchor(roadmap) {
                 clearing
                     .kept
@@ -51,11 +54,12 @@ impl Clearing {
             if let Some(line) = seen.tracked.stop.filter(is_next).and_then(line) {
                 let radius = radius + metres(dock.unwrap_or(0));
                 wishes.push((k, Capsule { line, radius }));
-                clearing.overdue.extend(is_long.then_some(k));
+                seen.tracked.at_anchor = Some(since);
+                clearing.overdue.extend((now.since(since) > LONG).then_some(k));
             }
         }
         // Two robots can each stand where the other wants to go. The one that has waited longer goes first.
-        wishes.order_by_key(|(k, _)| all[*k].tracked.since);
+        wishes.order_by_key(|(k, _)| all[*k].tracked.at_anchor);
         for (k, capsule) in wishes {
             if !clearing
                 .wishes
@@ -82,10 +86,6 @@ impl Clearing {
             Some(lanes_to_clear(Capsule { line, radius }, tip.vertex, kinds))
         };
         all.iter().filter_map(lanes).flatten().collect()
-    }
-
-    pub(super) const fn has_wishes(&self) -> bool {
-        !self.wishes.is_empty()
     }
 
     /// Gives the robots that would stay in the way of an exact stop another aim.
@@ -119,7 +119,7 @@ impl Clearing {
                 .stop
                 .is_some_and(|stop| Some(stop) == seen.base.tip());
             let has_arrived = is_at_stop && !seen.tracked.size().needs_dock();
-            let stays = !matches!(aim, Aim::Goal(goal) if !is_in_the_way(goal));
+            let stays = seen.tracked.is_cut_off || !matches!(aim, Aim::Goal(goal) if !is_in_the_way(goal));
             if seen.is_fixed || has_arrived || !stays || !is_in_the_way(vertex) || kinds.zones.contain(vertex)
             {
                 continue;

@@ -106,6 +106,11 @@ impl<'a> Grants<'a> {
             .add(robot, self.resting(position, radius), Use::Rests);
     }
 
+    /// Notes that no robot but `robot` should come to stand in `room`.
+    pub(super) fn keep_for(&mut self, robot: RobotId, room: Capsule) {
+        self.squares.add(robot, room, Use::Rests);
+    }
+
     fn resting(&self, position: Position, radius: f64) -> Capsule {
         let line = position
             .to_anchor(&self.kinds.rules.roadmap)

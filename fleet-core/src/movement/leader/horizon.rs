@@ -16,6 +16,7 @@ use super::parking::{self, Places};
 use super::queues::{Queues, Visitor};
 use super::robots::{Robots, Tracked};
 use super::seen::{Seen, keep_apart};
+use super::squares::Capsule;
 use super::stretch::{self, Need, Needs};
 use crate::context::Context;
 use crate::ids::RobotId;
@@ -56,6 +57,8 @@ pub(super) struct Horizon {
     pub(super) steps: u64,
     /// The robots of the planner's step in its order, with their aims. Empty if it has paused.
     pub(super) planned: Vec<(RobotId, Aim)>,
+    /// The floor that the planner has cleared in that step for robots' exact stops and docks.
+    pub(super) cleared: Vec<(RobotId, Capsule)>,
     /// The lanes that the horizons were planned around.
     closed: Bars,
     /// Those of them that closures and robots bar. A robot that is in a zone already may try the others.
@@ -103,6 +106,7 @@ impl Horizon {
             ahead: (libm::ceil(rules.ahead / rules.usual_lane) as usize).max(2),
             steps: 0,
             planned: Vec::new(),
+            cleared: Vec::new(),
             closed: Bars::default(),
             barred: Bars::default(),
             closures: ClosedLanes::default(),
@@ -114,6 +118,7 @@ impl Horizon {
     /// The fleet has other kinds of robots now.
     pub(super) fn set_kinds(&mut self, kinds: Kinds) {
         self.planner.set_mix(&kinds.mix);
+        self.queues.leave_room_for(&kinds);
         (self.kinds, self.closures) = (Arc::new(kinds), ClosedLanes::default());
     }
 
@@ -208,8 +213,14 @@ impl Horizon {
             ahead,
             now,
         );
-        let clearing = Clearing::new(&all, &kinds, now);
-        let has_goals = clearing.has_wishes() || movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
+        let clearing = Clearing::new(&mut all, &kinds, now);
+        self.cleared = clearing
+            .wishes
+            .iter()
+            .map(|(k, room)| (all[*k].robot, *room))
+            .collect();
+        let has_goals =
+            !self.cleared.is_empty() || movers.iter().any(|mover| matches!(mover.aim, Aim::Goal(_)));
         let is_near = |seen: &Seen<'_>| match seen.is_on_stretch(ahead) {
             true => seen.tracked.horizon.len() < FURTHEST * ahead,
             false => seen.is_fixed || seen.steps_ahead() < FURTHEST * ahead,

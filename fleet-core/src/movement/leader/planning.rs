@@ -145,7 +145,10 @@ impl Planning<'_> {
     /// Grants straight ways across open floor, and the steps between the lanes and exact stops.
     fn cut_short(&mut self, cx: &Context<'_>) {
         let (kinds, now) = (&*self.horizon.kinds, cx.now.time);
-        let grants = Grants::new(self.table, self.robots, kinds);
+        let mut grants = Grants::new(self.table, self.robots, kinds);
+        for (robot, room) in &self.horizon.cleared {
+            grants.keep_for(*robot, *room);
+        }
         let mut shortcuts = Shortcuts::new(self.table, self.robots, self.horizon, grants, self.spots);
         self.has_granted |= shortcuts.replace_moves(self.table, self.robots, now);
         let stands = |base: &Base, tracked: &Tracked| base.steps.is_empty() && tracked.course.is_none();

@@ -36,6 +36,8 @@ pub(super) struct Tracked {
     pub(super) stop: Option<Position>,
     pub(super) goal: Option<u32>,
     pub(super) course: Option<Course>,
+    /// Since when the planner has it at the anchor of its stop, while it lacks the last step or its dock.
+    pub(super) at_anchor: Option<Time>,
     /// If it waits before a zone that is full: a robot in that.
     pub(super) waits_for_zone: Option<RobotId>,
     /// Whether another robot stands there, and cannot make way.
@@ -86,6 +88,7 @@ impl Tracked {
             stop: None,
             goal: None,
             course: None,
+            at_anchor: None,
             waits_for_zone: None,
             is_goal_taken: false,
             since: now,

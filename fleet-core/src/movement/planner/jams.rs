@@ -18,6 +18,8 @@ const SMALL: (usize, usize) = (64, 2_000);
 const LARGE: (usize, usize) = (LARGEST, 60_000);
 /// On average, searches visit at most this many states in a step.
 const STATES_A_STEP: usize = 4_000;
+/// Among large robots, one that gets out of a jam alone is led for only this many moves.
+const ASIDE: usize = 3;
 
 #[derive(Clone, Default, Debug)]
 pub(super) struct Jams {
@@ -245,5 +247,8 @@ fn end_when_past(scene: &Scene<'_>, robot: usize, moves: &mut Vec<(usize, u32)>)
         .collect();
     if let Some(last) = moves.iter().rposition(|(_, lane)| shared.contains(lane)) {
         moves.truncate(last + 1);
+    } else if scene.graph.mix.largest() > 0 && shared.is_empty() {
+        // The floor that is reserved for a large robot's way around the others would keep those from moving on.
+        moves.truncate(ASIDE);
     }
 }

@@ -18,7 +18,8 @@ use self::sidings::Sidings;
 pub(super) use self::trip::Visitor;
 use self::trip::{Trip, travels};
 use crate::ids::RobotId;
-use crate::movement::planner::{Aim, Move, Mover, Planner};
+use crate::movement::kinds::Kinds;
+use crate::movement::planner::{Aim, Mix, Move, Mover, Planner};
 use crate::movement::rules::Rules;
 use crate::movement::zones::Zones;
 use crate::sorted::{Sort, SortedMap, SortedSet};
@@ -40,6 +41,9 @@ const OVERTAKEN: u32 = 2;
 pub(super) struct Queues {
     gates: Gates,
     lifts: Lifts,
+    /// The lanes from its entrance at which the first robot of a queue waits.
+    first_gap: u32,
+    mix: Mix,
     /// The robots of the last step, in order, and their trips.
     robots: Vec<RobotId>,
     trips: Vec<Trip>,
@@ -53,10 +57,21 @@ impl Queues {
         Queues {
             lifts: Lifts::new(&gates),
             gates,
+            first_gap: GAP,
+            mix: Mix::uniform(&zones.planned),
             robots: Vec::new(),
             trips: Vec::new(),
             approaches: SortedMap::new(),
         }
+    }
+
+    /// Robots that wait must leave these `kinds` of robots a way out.
+    pub(super) fn leave_room_for(&mut self, kinds: &Kinds) {
+        self.mix = kinds.mix.clone();
+        let beyond =
+            kinds.radii().map(|(radius, _)| radius).fold(0.0, f64::max) - kinds.rules.roadmap.radius();
+        // Two robots are each that much wider, and a diagonal counts as two lanes.
+        self.first_gap = GAP + libm::ceil(4.0 * beyond / kinds.rules.usual_lane) as u32;
     }
 
     /// Changes the aims of the robots that must wait or leave. `ticket` gives the place of a robot that joins a queue now.
@@ -80,7 +95,7 @@ impl Queues {
                 members.entry(gates.of(target)).or_default().push(k);
             }
         }
-        let mut sidings = Sidings::new(gates, members.keys().copied(), movers);
+        let mut sidings = Sidings::new(gates, members.keys().copied(), &self.mix, movers);
         for (k, (trip, mover)) in trips.iter_mut().zip(&*movers).enumerate() {
             let gate = gates.of(mover.vertex);
             if let Some(members) = members.get_mut(&gate).filter(|members| !members.contains(&k)) {
@@ -98,6 +113,7 @@ impl Queues {
             trip.gap = None;
         }
         let mut step = Step {
+            first_gap: self.first_gap,
             gates,
             visitors,
             movers,
@@ -211,11 +227,6 @@ impl Queues {
     }
 }
 
-/// The lanes from the entrance at which a robot waits that has `rank` others before it.
-const fn gap(rank: u32) -> u32 {
-    GAP + rank
-}
-
 /// The vertex that the robot needs next, if it is on its way and can get there.
 fn target(trip: &Trip, mover: &Mover) -> Option<u32> {
     trip.lift
@@ -225,6 +236,7 @@ fn target(trip: &Trip, mover: &Mover) -> Option<u32> {
 
 /// The work of one step.
 struct Step<'a> {
+    first_gap: u32,
     gates: &'a Gates,
     visitors: &'a [Visitor],
     movers: &'a [Mover],
@@ -236,6 +248,11 @@ struct Step<'a> {
 }
 
 impl Step<'_> {
+    /// The lanes from the entrance at which a robot waits that has `rank` others before it.
+    const fn gap(&self, rank: u32) -> u32 {
+        self.first_gap + rank
+    }
+
     fn let_in(&mut self, k: usize) {
         let trip = &mut self.trips[k];
         (trip.is_admitted, trip.siding, trip.has_stopped) = (trip.ticket.is_some(), None, false);
@@ -273,7 +290,7 @@ impl Step<'_> {
             .count() as u32;
         for &k in &members {
             let is_new = wish(self.trips, k).is_some() && self.trips[k].ticket.is_none();
-            if is_new && (depth(k) > 0 || away(k) <= gap(length) + GAP) {
+            if is_new && (depth(k) > 0 || away(k) <= self.gap(length) + GAP) {
                 (self.trips[k].ticket, length) = (Some(ticket(self.visitors[k].robot)), length + 1);
             }
         }
@@ -295,12 +312,14 @@ impl Step<'_> {
         // Robots that stand let in only those with a goal before them. So do admitted ones, with their own goal.
         let (mut standing, mut admitted) = (u32::MAX, u32::MAX);
         let (mut must_empty, mut has_next, mut rank) = (false, false, 0);
+        let mut served = None;
         let has_ticket = |k: &usize| wish(self.trips, *k).and(self.trips[*k].ticket).is_some();
         let nearest = members.iter().copied().filter(has_ticket).map(away).min();
         for k in members {
             let Some(wish) = wish(self.trips, k) else {
                 if movers[k].aim == Aim::Stand {
                     standing = standing.min(depth(k));
+                    served = Some(self.visitors[k].robot);
                 } else if gates.is_narrow(gate) {
                     let leaves = target(&self.trips[k], &movers[k]).is_some() && !self.trips[k].has_stopped;
                     if !leaves && depth(k) <= deepest && self.trips[k].siding.is_none() {
@@ -335,7 +354,11 @@ impl Step<'_> {
             if trip.ticket.is_some() || wish >= standing {
                 self.wait(k, (rank, depth(k) > 0), approach);
             }
-            self.trips[k].gap = Some((gate, gap(rank)));
+            // Admitted robots have no rank, so the first of a queue sees only by this that it moves.
+            if served.is_some() && core::mem::replace(&mut self.trips[k].behind, served) != served {
+                self.has_gained[k] = true;
+            }
+            self.trips[k].gap = Some((gate, self.gap(rank)));
             must_empty |= depth(k) > 0;
             rank += u32::from(self.trips[k].ticket.is_some());
         }
@@ -343,9 +366,10 @@ impl Step<'_> {
 
     /// Finds the aim of a robot that has `rank` others before it in its queue, and perhaps `is_inside` the gate.
     fn wait(&mut self, k: usize, (rank, is_inside): (u32, bool), approach: &SortedMap<u32, u32>) {
+        let (first_gap, gap) = (self.first_gap, self.gap(rank));
         let (gates, here, trip) = (self.gates, self.movers[k].vertex, &mut self.trips[k]);
         let away = |vertex: u32| approach.get(&vertex).copied().unwrap_or(u32::MAX);
-        let (now, gap) = ((rank, away(here)), gap(rank));
+        let now = (rank, away(here));
         let best = trip.best.unwrap_or(now);
         self.has_gained[k] = now.0 < best.0 || now.1 < best.1;
         trip.best = Some((now.0.min(best.0), now.1.min(best.1)));
@@ -359,12 +383,12 @@ impl Step<'_> {
             return;
         }
         if trip.has_stopped || is_inside {
-            let must = away(here) < GAP || self.sidings.is_in_the_way(here);
+            let must = away(here) < first_gap || self.sidings.is_in_the_way(here);
             if must || !gates.is_siding(here) {
                 // On one-way lanes a near place can mean a long way back. Only a gate that it fills is worth that.
                 let fills_gate = gates.is_in_zone(here) || (must && gates.is_narrow(gates.of(here)));
                 let suits = |vertex: u32| {
-                    let is_clear = away(vertex) >= GAP || gates.is_narrow(gates.of(vertex));
+                    let is_clear = away(vertex) >= first_gap || gates.is_narrow(gates.of(vertex));
                     is_clear && (fills_gate || away(vertex) <= gap + TO_A_SIDING)
                 };
                 trip.siding = self.sidings.choose(k, here, (TO_A_SIDING, must), suits);
@@ -378,10 +402,11 @@ impl Step<'_> {
                 .lanes_from(*vertex)
                 .iter()
                 .map(|lane| gates.roadmap.lane(*lane).to);
-            next.find(|next| away(*vertex) > GAP && away(*next) < away(*vertex))
+            next.find(|next| away(*vertex) > first_gap && away(*next) < away(*vertex))
         };
         let front = || {
             core::iter::successors(Some(here), nearer)
+                .filter(|front| self.sidings.has_room(k, *front))
                 .last()
                 .filter(|front| *front != here)
         };

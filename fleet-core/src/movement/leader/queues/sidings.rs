@@ -1,7 +1,10 @@
 //! Where robots stand while they wait, or while another needs their dead end.
 
+use alloc::vec::Vec;
+
 use super::gates::Gates;
-use crate::movement::planner::{Aim, Mover};
+use crate::movement::planner::{Aim, Mix, Mover};
+use crate::movement::roadmap::Floor;
 use crate::sorted::{SortedMap, SortedSet};
 
 /// The leader searches this many vertices for a place where a robot can wait.
@@ -12,18 +15,42 @@ const FOR_A_SIDING: u32 = 8;
 /// The free places of one step.
 pub(super) struct Sidings<'a> {
     gates: &'a Gates,
+    mix: &'a Mix,
+    /// By robot.
+    kinds: Vec<u8>,
     /// The gates that robots want, and their entrances.
     wanted: SortedSet<u32>,
+    /// The vertices on which a robot would keep a large one from those.
+    near: SortedSet<u32>,
     /// By gate: the robot that stands there for good, or goes there to wait. And how many robots are in it.
     taken: SortedMap<u32, usize>,
     present: SortedMap<u32, u32>,
 }
 
 impl<'a> Sidings<'a> {
-    pub(super) fn new(gates: &'a Gates, wanted: impl Iterator<Item = u32>, movers: &[Mover]) -> Self {
+    pub(super) fn new(
+        gates: &'a Gates,
+        wanted: impl Iterator<Item = u32>,
+        mix: &'a Mix,
+        movers: &[Mover],
+    ) -> Self {
+        let wanted: SortedSet<u32> = wanted.flat_map(|gate| [gate, gates.entrance(gate)]).collect();
+        let widest = (mix.largest() > 0).then(|| mix.between(mix.largest(), mix.largest()));
+        let near = widest.into_iter().flat_map(|roadmap| {
+            wanted
+                .iter()
+                .flat_map(|gate| roadmap.blocked_by(Floor::Vertex(*gate)))
+        });
+        let near = near.filter_map(|floor| match floor {
+            Floor::Vertex(vertex) => Some(vertex),
+            Floor::Lane(_) => None,
+        });
         let mut sidings = Sidings {
             gates,
-            wanted: wanted.flat_map(|gate| [gate, gates.entrance(gate)]).collect(),
+            mix,
+            kinds: movers.iter().map(|mover| mover.kind).collect(),
+            near: near.collect(),
+            wanted,
             taken: SortedMap::new(),
             present: SortedMap::new(),
         };
@@ -38,7 +65,15 @@ impl<'a> Sidings<'a> {
 
     /// Whether a robot on `vertex` keeps others from a gate or a resource.
     pub(super) fn is_in_the_way(&self, vertex: u32) -> bool {
-        self.wanted.contains(&self.gates.of(vertex)) || self.gates.is_in_zone(vertex)
+        self.wanted.contains(&self.gates.of(vertex))
+            || self.gates.is_in_zone(vertex)
+            || self.near.contains(&vertex)
+    }
+
+    /// Whether `robot` fits on `vertex`, and keeps no large robot from a gate there.
+    pub(super) fn has_room(&self, robot: usize, vertex: u32) -> bool {
+        let (mut lanes, kind) = (self.gates.roadmap.lanes_to(vertex).iter(), self.kinds[robot]);
+        !self.near.contains(&vertex) && (kind == 0 || lanes.any(|lane| !self.mix.is_shut(*lane, kind)))
     }
 
     /// Whether `robot` may go on to `vertex`, which it has chosen. If so, no other robot chooses it.
@@ -62,7 +97,11 @@ impl<'a> Sidings<'a> {
                 .present
                 .get(&gate)
                 .map_or(0, |count| count - u32::from(gate == gates.of(here)));
-            others == 0 && !self.taken.contains_key(&gate) && !self.is_in_the_way(vertex) && suit(vertex)
+            others == 0
+                && !self.taken.contains_key(&gate)
+                && !self.is_in_the_way(vertex)
+                && self.has_room(robot, vertex)
+                && suit(vertex)
         };
         let near = gates
             .around(here)

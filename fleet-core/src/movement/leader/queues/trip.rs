@@ -28,6 +28,8 @@ pub(super) struct Trip {
     pub(super) gap: Option<(u32, u32)>,
     /// The fewest robots that it has had before it, and its least distance from the gate.
     pub(super) best: Option<(u32, u32)>,
+    /// The last robot that it has seen work in the gate.
+    pub(super) behind: Option<RobotId>,
     /// Whether the planner has got another aim than the robot's own.
     pub(super) is_diverted: bool,
     /// Whether the planner has found that it cannot get there now. It then keeps nobody waiting.
