@@ -259,10 +259,8 @@ fn robots_ride_lifts_and_share_a_door() {
 
 #[test]
 fn what_traffic_control_cannot_do_is_refused() {
-    let door = "resources = [{ name = 'gate', kind = 'door', regions = [[3, 0, 4, 0]], robots = ['west'] }]";
     for (keys, arguments, code, says) in [
         ("", &["open.toml"][..], 1, "needs a map, but the floor is open"),
-        (door, &["hall.toml"], 1, "must admit all robots"),
         ("", &["hall.toml", "--radius=0.5"], 1, "fit into a cell of 1 m"),
         ("", &["hall.toml", "--radius=0"], 2, "no number from 0.01 to 50"),
         ("", &["loop.map", "--lockstep"], 2, "cannot be used with"),
@@ -364,5 +362,65 @@ fn work_that_the_lanes_make_impossible_names_the_place_as_the_map_has_it() {
     assert!(
         said.contains("no room to get past east at (10") && said.contains(", 50.0): move"),
         "{said}"
+    );
+}
+
+/// Runs a scenario with traffic control in an empty hall of 14 x 6 cells.
+fn in_a_hall(test: &str, keys: &str) -> Ended {
+    let folder = folder(&format!("traffic-{test}"));
+    let rows = format!("{}\n", ".".repeat(14)).repeat(6);
+    fs::write(
+        folder.join("hall.map"),
+        format!("type octile\nheight 6\nwidth 14\nmap\n{rows}"),
+    )
+    .unwrap();
+    fs::write(folder.join("hall.toml"), format!("map = 'hall.map'\n{keys}")).unwrap();
+    simulate(&folder, "hall.toml --traffic --json")
+}
+
+#[test]
+fn as_many_robots_work_in_a_bay_as_its_capacity_allows() {
+    let seconds = |capacity: u32| {
+        let ended = in_a_hall(
+            "bay",
+            &format!(
+                "resources = [{{ name = 'bay', kind = 'bay', capacity = {capacity}, regions = [[10, 0, 13, 5]] }}]
+                robots = [{{ at = [[0, 0], [0, 1], [0, 2], [0, 3], [0, 4], [0, 5]] }}]
+                task = [{}]",
+                String::from_iter((0..6).map(|row| format!("{{ stops = [[12, {row}]], service = 100, robot = 'robot-{}' }},", row + 1)))
+            ),
+        );
+        let summary: Value = serde_json::from_str(&ended.out).expect("JSON");
+        assert_eq!(done_and_overlaps(&summary), (Some(6), Some(0)), "{ended:?}");
+        summary["makespan"].as_f64().unwrap()
+    };
+    let (three, one) = (seconds(3), seconds(1));
+    assert!(
+        (200.0..300.0).contains(&three) && one > 600.0,
+        "{three} and {one}"
+    );
+}
+
+#[test]
+fn robots_of_a_scenario_have_their_own_size() {
+    let passing = |keys: &str| {
+        let robots = format!(
+            "robots = [{{ name = 'cart', at = [[1, 2]], {keys} }}, {{ name = 'idle', at = [[6, 3]] }}]"
+        );
+        in_a_hall(
+            "sizes",
+            &format!("{robots}\ntask = [{{ stops = [[12, 2]], robot = 'cart' }}]"),
+        )
+    };
+    let metres = |keys| {
+        let summary: Value = serde_json::from_str(&passing(keys).out).expect("JSON");
+        assert_eq!(done_and_overlaps(&summary), (Some(1), Some(0)));
+        summary["travel"].as_f64().unwrap()
+    };
+    assert!(metres("radius = 0.3") < 11.5 && metres("radius = 0.8") > 11.5);
+    let refused = passing("leeway = 9").err;
+    assert!(
+        refused.contains("robots[0].leeway: must be from 0 to 5"),
+        "{refused}"
     );
 }
