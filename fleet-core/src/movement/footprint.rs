@@ -156,7 +156,7 @@ impl Footprint {
     /// What counts of it for a robot that `may_carry` a load, and is on its way to a stop of a task, or to a charger.
     pub(crate) fn at_present(mut self, may_carry: bool, [has_task, has_charger]: [bool; 2]) -> Self {
         let size = &mut self.size;
-        size.radius = size.loaded_radius.take_if(|_| may_carry).or(size.radius);
+        size.radius = size.loaded_radius.take_if(|_| may_carry).max(size.radius);
         size.loaded_radius.take_if(|_| !has_task);
         size.dock *= u16::from(has_task || has_charger);
         self

@@ -375,3 +375,19 @@ fn walkers_of_two_sizes_that_state_their_pose_error_deliver_among_people() {
     assert!(sim.records().all(|record| record.state.failures == 0));
     assert!(sim.strays() < 4, "{} halts in 80 trips", sim.strays());
 }
+
+#[test]
+fn a_robot_keeps_its_dock_while_it_picks_a_load_that_makes_it_larger() {
+    let footprint = sized(0.3)
+        .with_loaded_radius(0.5)
+        .and_then(|it| it.with_dock(0.8));
+    let hall = Hall::new(&OPEN).robot((0.5, 3.5), footprint.unwrap(), &[]);
+    let mut sim = hall.task(delivery((4.5, 3.5), (9.5, 3.5)), None).start();
+    for seconds in [12, 20, 26] {
+        wait(&mut sim, seconds);
+        let holder = sim.floor().unwrap().holders.remove(0);
+        assert_eq!(holder.way, [Point::new(4.5, 3.5); 2]);
+        assert!(holder.room[1] > 1.39, "{holder:?}");
+    }
+    finish(&mut sim, 120);
+}

@@ -132,22 +132,17 @@ impl Follower {
             return posture;
         };
         let (old, is_docked) = (before.footprint.size, route.is_some_and(Route::is_docked));
-        let stays = posture.intent == Intent::Stand;
-        // The dock has room for the load, and a new claim would give the dock back in the middle of the work.
-        if is_docked
-            && stays
-            && old.loaded_radius.is_some()
-            && old.loaded_radius == posture.footprint.size.radius
-        {
-            posture.footprint = before.footprint;
-        }
-        let new = posture.footprint.size;
         let is_for_dock = |target: Target| {
             posture.intent == Intent::Goal(target.goal) && target.vertex == route.and_then(Route::end_reached)
         };
-        // A body can be anywhere in its dock, so it goes on with a new claim.
-        let leaves = is_docked && (old != new || !(stays || self.target.is_some_and(is_for_dock)));
-        if leaves || (old.radius, old.pose_error) != (new.radius, new.pose_error) {
+        let new = posture.footprint.size;
+        let wants_more = new.dock > old.dock || new.loaded_radius > old.loaded_radius;
+        let stays = posture.intent == Intent::Stand || (self.target.is_some_and(is_for_dock) && !wants_more);
+        if is_docked && stays {
+            // The dock has room for the load, and a new claim would give the dock back in the middle of the work.
+            posture.footprint = before.footprint;
+        } else if is_docked || (old.radius, old.pose_error) != (new.radius, new.pose_error) {
+            // A body can be anywhere in its dock, so it goes on with a new claim.
             self.holding = None;
         }
         posture

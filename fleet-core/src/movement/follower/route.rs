@@ -172,11 +172,13 @@ impl Route {
             [here, free],
             (here.distance(last.point) / here.distance(free)).min(1.0),
         );
-        !self.lines().any(|(line, to)| {
+        if self.ahead.front().is_some_and(|to| to.by_lift) {
+            return false;
+        }
+        !self.lines().take_while(|(_, to)| !to.by_lift).any(|(line, to)| {
             let edge = tolerance + metres(to.leeway);
             let is_beside = along(line, share_of(line, stands)).distance(stands) <= edge;
-            to.by_lift
-                || is_on(here, line, (tolerance + metres(self.error)) / 2.0)
+            is_on(here, line, (tolerance + metres(self.error)) / 2.0)
                 || is_on(stands, line, edge)
                 || (is_on(here, line, tolerance) && is_beside)
         })

@@ -491,7 +491,12 @@ impl State {
 
     /// After a round without a grant: whether moves are planned, and no robot drives that could free floor for them.
     fn waits_in_a_circle(&self) -> bool {
-        let stands = |term: &Term| term.draft.bases.values().all(|base| base.steps.is_empty());
+        let stands = |term: &Term| {
+            term.draft
+                .bases
+                .values()
+                .all(|base| base.steps.is_empty() || base.is_docked())
+        };
         self.robots.values().any(|robot| !robot.horizon.is_empty()) && self.term.as_ref().is_some_and(stands)
     }
 }

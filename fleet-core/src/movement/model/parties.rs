@@ -6,7 +6,7 @@ use crate::config::Config;
 use crate::context::{Calendar, Context};
 use crate::ids::NodeId;
 use crate::movement::message::{Answer, Intent, Message, Report, Stamp};
-use crate::movement::{Follower, Footprint, Leader, Posture, Roadmap, Roster, Rules, Way};
+use crate::movement::{Follower, Footprint, Leader, Posture, RoadmapBuilder, Roster, Rules, Way};
 use crate::output::{Outbox, Output};
 use crate::place::Point;
 use crate::sorted::SortedSet;
@@ -14,7 +14,7 @@ use crate::store::{self, Host, Store, StoreMessage};
 use crate::task::Priority;
 use crate::time::Time;
 use crate::transport::Destination;
-use crate::travel::{Euclidean, RoadMapSpec};
+use crate::travel::Euclidean;
 use crate::wire;
 
 /// The floor and the bodies.
@@ -47,13 +47,12 @@ impl Layout {
     fn rules(self) -> &'static Rules {
         static RULES: LazyLock<[Rules; 2]> = LazyLock::new(|| {
             [Layout::Crossing, Layout::Passing].map(|layout| {
-                let mut roads = RoadMapSpec::default();
+                let mut roads = RoadmapBuilder::new(0.45).unwrap();
                 for ends in layout.ends() {
-                    let [from, to] = ends.map(|end| roads.vertex(end));
-                    roads.one_way(from, to, 2.0);
+                    let [from, to] = ends.map(|end| roads.vertex(end).unwrap());
+                    roads.road(from, to, &[], 2.0).unwrap();
                 }
-                let roadmap = Roadmap::of_roads(&roads, 0.45).unwrap();
-                assert_eq!(roadmap.lane_count(), 2);
+                let roadmap = roads.build().unwrap();
                 Rules::new(roadmap, 0.05).unwrap().with_robots(2)
             })
         });

@@ -122,7 +122,10 @@ impl Base {
             .chain(self.steps.iter().map(|step| step.end));
         let ends = ends.filter(|end| end.on_vertex(roadmap).is_some());
         let mut ends = ends.chain(self.tip().filter(|tip| tip.vertex.is_some()));
-        let mut lanes = self.lanes().filter(|_| keeps_to_lanes);
+        // The rest of a lane was free only for the size that it was granted to.
+        let mut lanes = self
+            .lanes()
+            .filter(|_| keeps_to_lanes && base.radius <= self.radius);
         let mut lines = self.lines().filter(|_| !self.steps.is_empty());
         let any_vertex = || rules.roadmap.vertices_near(at, tolerance).first().copied();
         if let Some(end) = ends.find(|end| is_on(at, [end.point; 2], tolerance)) {

@@ -240,8 +240,14 @@ impl Log {
         let is_changed =
             |(robot, base): &(&RobotId, &Base)| stored_base(robot).is_none_or(|old| !old.has_shape_of(base));
         let mut left: Vec<(&RobotId, &Base)> = draft.bases.iter().filter(is_changed).collect();
-        left.order_by_key(|(robot, _)| self.base_entries.get(*robot).copied());
-        left.retain(|(robot, base)| !page.add(**robot, base, room));
+        left.order_by_key(|(robot, base)| (base.holds_floor(), self.base_entries.get(*robot).copied()));
+        // A robot has not given up the floor that a person has freed. So no grant of that may be stored before the removal.
+        let mut lacks_removal = false;
+        left.retain(|(robot, base)| {
+            let is_left = (lacks_removal && base.holds_floor()) || !page.add(**robot, base, room);
+            lacks_removal |= is_left && !base.holds_floor();
+            is_left
+        });
         // If this leader dies now, the next one must not begin to grant without the robots that are left out.
         let starts = draft.is_started() && old_head.is_none_or(|head| head.waits_for.is_some());
         let is_early = starts && left.iter().any(|(robot, _)| stored_base(robot).is_none());
