@@ -40,7 +40,7 @@ impl Layout {
         let sized = Footprint::new().with_radius([0.3, 0.6][robot]).unwrap();
         match self {
             Layout::Crossing => Footprint::new(),
-            Layout::Passing => sized.with_leeway(0.5).unwrap(),
+            Layout::Passing => sized.with_leeway(1.0).unwrap(),
         }
     }
 
