@@ -380,8 +380,6 @@ impl<B: Body> Executor<B> {
     ) -> Option<(Reply, Option<R>)> {
         let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
         let (pose, footprint) = (self.body.pose(), self.body.footprint());
-        // Work that was halted may take a while to end.
-        let may_move_in_dock = footprint.dock() > 0.0 && self.motion.is_busy() && self.motion.is_still();
         let query = Query {
             pose,
             battery: self.body.battery(),
@@ -391,7 +389,7 @@ impl<B: Body> Executor<B> {
             task: self.goal.job().map(task),
             intent: match (self.stage, self.goal.place()) {
                 (Stage::AtStop(..) | Stage::Work | Stage::Blocked(_), _) => Intent::Stand,
-                _ if self.course.has_spare_floor() || may_move_in_dock => Intent::Stand,
+                _ if self.course.has_spare_floor() || self.motion.may_be_in_dock(footprint) => Intent::Stand,
                 (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
             },
             is_still: self.motion.is_still(),

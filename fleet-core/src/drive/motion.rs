@@ -3,6 +3,7 @@
 use core::time::Duration;
 
 use super::body::{Body, Progress};
+use crate::movement::Footprint;
 use crate::place::Place;
 use crate::time::Time;
 
@@ -57,6 +58,11 @@ impl Motion {
 
     pub(super) const fn is_busy(&self) -> bool {
         self.is_busy
+    }
+
+    /// Whether a body with this `footprint` may still move in its dock. Work that was halted may take a while to end.
+    pub(super) fn may_be_in_dock(&self, footprint: Footprint) -> bool {
+        footprint.dock() > 0.0 && self.is_busy && self.is_still
     }
 
     pub(super) const fn is_still(&self) -> bool {
