@@ -23,7 +23,7 @@ pub(crate) struct Traffic {
     pub(crate) stations: Vec<Point>,
     /// After which time a person takes a broken robot off the floor.
     pub(crate) remove_after: Option<Duration>,
-    /// By robot. Empty if the file has no such keys.
+    /// By robot. Empty for a map or a published problem, which states none.
     pub(crate) footprints: Vec<Footprint>,
     /// The rules of the orchestrators, if the table is from the settings of a site.
     pub(crate) of_site: Option<SiteRules>,

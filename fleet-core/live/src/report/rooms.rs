@@ -10,7 +10,7 @@ use crate::shapes::{Room, room};
 
 /// The seconds from one look at the floor to the next.
 const PERIOD: f64 = 0.5;
-/// The record ends with so many points. They take about 2 MB of the page.
+/// The record ends when it has this many points. They take about 2 MB of the page.
 const POINTS: usize = 100_000;
 
 /// The sizes of robots, and the room that traffic control has granted to them. The report draws both to scale.

@@ -9,7 +9,7 @@ use super::SiteRoadmap;
 use super::nearest_wall::WallTree;
 use crate::limit::Limit;
 
-/// A wall that is so many metres from a lane keeps no robot off it.
+/// A wall that is this many metres from a lane keeps no robot off it.
 const FAR: f64 = 10.0;
 
 /// Which robots may take each lane of some [`Rules`]: by their [abilities](crate::SiteMap::abilities), and by their size.

@@ -5,7 +5,7 @@ use fleet_core::Point;
 use super::clearance::to_line;
 use crate::plane::bounds;
 
-/// So many walls are not divided further.
+/// The tree does not divide a box with up to this many walls.
 const FEW: usize = 8;
 
 type Line = [Point; 2];

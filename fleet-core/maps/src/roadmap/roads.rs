@@ -7,7 +7,7 @@ use fleet_core::movement::Roadmap;
 
 use crate::limit::Limit;
 
-/// A bend that was shifted there and back is within so many metres of where it was.
+/// A bend that was shifted there and back is within this many metres of where it was.
 const SAME: f64 = 1e-4;
 
 #[derive(Default, Debug)]

@@ -115,7 +115,7 @@ fn walls_of_a_building_limit_the_radius() {
     assert_eq!(square.radius("b", "c"), None);
     let crossed = Limited::of(parse(&SQUARE.replace("[6, 7, {}]", "[5, 7, {}]")));
     assert_eq!(crossed.radius("a", "b"), Some(0.0));
-    // So many walls are searched in parts.
+    // With this many walls, the search divides them into boxes.
     let many = SQUARE.replace("[4, 5, {}], ", &"[2, 3, {}], [1, 2, {}], ".repeat(20));
     let many = Limited::of(parse(&many));
     let near = |lane: &u32| many.limits.radius(*lane) == Some(0.5);

@@ -100,7 +100,7 @@ impl Base {
     /// The base of a robot that has claimed to stand `at` a point, in place of this one. A robot that
     /// `keeps_to_lanes` and stands on one holds all of it.
     ///
-    /// Where a body stands is a fact, so it gets that floor whoever else holds it.
+    /// Where a body stands is a fact, so the robot gets that floor even if another robot holds it.
     pub(in crate::movement) fn claimed(
         &self,
         id: ClaimId,

@@ -92,7 +92,7 @@ fn granted_floor_and_a_closure_are_kept_and_earlier_robots_go_on() {
     assert!(!hall.poses("r3").iter().any(is_closed));
 }
 
-/// Waits until `minority` is kept out, and then until so many tasks are `done`. Only the others may lead meanwhile.
+/// Waits until `minority` is kept out, and then until `done` tasks are done. Only the others may lead meanwhile.
 fn works_without(hall: &Hall, minority: &str, done: usize) {
     until_ok("the minority is kept out", || {
         let all = hall.statuses();
