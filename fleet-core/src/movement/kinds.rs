@@ -151,7 +151,9 @@ impl Kinds {
             // The planner does not see the lanes within a hub, so such a robot must stay out of all of it.
             let planned = self.zones.planned.lane(lane);
             let into_hub = self.zones.planned.lanes_to(planned.to).iter();
-            for lane in into_hub.filter(|_| planned.from == planned.to).chain([&lane]) {
+            // One that has grown in there leaves by the lanes that it fits.
+            let from_outside = into_hub.filter(|lane| self.zones.planned.lane(**lane).from != planned.to);
+            for lane in from_outside.filter(|_| planned.from == planned.to).chain([&lane]) {
                 self.mix.shut[*lane as usize] |= 1 << number;
             }
         }

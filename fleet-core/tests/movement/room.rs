@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::movement::{Footprint, Ground, Roadmap, Rules, Walls};
+use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Setup, Sim};
 use fleet_core::travel::{Dynamics, GridMap, GridTravel};
 use fleet_core::{
@@ -51,6 +52,7 @@ struct Hall {
     rules: Rules,
     robots: Vec<(RobotSpec, Footprint)>,
     tasks: Vec<(Duration, Task)>,
+    resources: Vec<Resource>,
 }
 
 impl Hall {
@@ -75,6 +77,7 @@ impl Hall {
             grid,
             robots: Vec::new(),
             tasks: Vec::new(),
+            resources: Vec::new(),
         }
     }
 
@@ -112,7 +115,8 @@ impl Hall {
             Config::new(NodeId::from_u128(100)),
             Box::new(GridTravel::new(self.grid)),
         );
-        let setup = Setup::new(config, travel, robots.collect(), Arrivals::Timed(self.tasks));
+        let mut setup = Setup::new(config, travel, robots.collect(), Arrivals::Timed(self.tasks));
+        setup.config.resources = self.resources;
         let mut sim = Sim::new(setup).unwrap().with_movement(self.rules).unwrap();
         for (spec, footprint) in self.robots {
             sim.set_footprint(spec.id, footprint);
@@ -227,6 +231,19 @@ fn a_task_behind_a_narrow_gap_goes_to_the_robot_that_fits_or_says_why_not() {
         ),
         "{why:?}"
     );
+}
+
+#[test]
+fn a_large_robot_leaves_a_zone_for_one_by_the_lanes_that_it_fits() {
+    let mut rows = OPEN;
+    rows[3] = "....@.......";
+    let mut hall = Hall::new(&rows).robot((2.5, 3.5), sized(0.7), &[(10.5, 3.5)]);
+    let mut zone = Resource::new("zone", Kind::Zone);
+    zone.regions = vec![Region::between(Point::new(0.0, 0.0), Point::new(6.8, 7.0))];
+    hall.resources.push(zone);
+    let trace = finish(&mut hall.start(), 60);
+    let pillar = Point::new(4.5, 3.5);
+    assert!(trace.iter().all(|places| places[0].distance(pillar) > 1.2));
 }
 
 #[test]

@@ -89,6 +89,26 @@ fn no_move_within_a_zone_is_planned_over_a_robot_that_stands_there() {
 }
 
 #[test]
+fn a_move_on_open_floor_is_planned_only_where_the_robot_has_room() {
+    let scale = Scale {
+        robots: 3,
+        witnesses: 1,
+        tasks: 3,
+        ..SMALL
+    };
+    let cases = [
+        (10_280, "another robot stands between the lanes beside a zone"),
+        (10_355, "a lane in a zone is too narrow"),
+        (2018, "a stretch would lead over another robot's anchor"),
+        (6129, "another robot stands on the way to the anchor"),
+    ];
+    for (seed, case) in cases {
+        let verdict = FloorStorm::draw_in_hall(seed, scale).run(&mut ());
+        assert_eq!(verdict.violation, None, "seed {seed}: {case}");
+    }
+}
+
+#[test]
 fn work_goes_on_when_two_of_three_witnesses_have_run_flat_and_get_new_batteries() {
     let scale = Scale {
         robots: 3,

@@ -62,7 +62,7 @@ pub(super) fn for_planner(
     all: &[Seen<'_>],
     kinds: &Kinds,
 ) -> Bars {
-    let (roadmap, zones) = (&kinds.rules.roadmap, &kinds.zones);
+    let zones = &kinds.zones;
     avoided.extend(barred.all());
     // The planner does not see the lanes within a zone. No robot may enter one that it might not get across.
     let within = avoided
@@ -77,19 +77,32 @@ pub(super) fn for_planner(
             .map(move |lane| (*lane, size))
     });
     let mut closed: Vec<(u32, u8)> = entrances.chain(avoided.iter().copied()).collect();
-    // Nor may one that is inside leave by a lane that it cannot get to.
-    for seen in all.iter().filter(|_| !barred.all().is_empty()) {
-        let Some(end) = seen.base.end().filter(|end| zones.contain(*end)) else {
-            continue;
-        };
-        let size = kinds.mix.size(seen.kind());
-        let way = |lane: u32| {
-            zones.across(roadmap, [end, roadmap.lane(lane).from], &|lane| {
-                barred.has(lane, size)
-            })
-        };
-        let exits = zones.planned.lanes_from(zones.hub(end)).iter();
-        closed.extend(exits.filter(|lane| way(**lane).is_none()).map(|lane| (*lane, 0)));
-    }
+    let inside = all
+        .iter()
+        .filter_map(|seen| Some((seen.base.end()?, seen.kind())));
+    closed.extend(exits_out_of_reach(inside, &[barred], kinds));
     Bars::new(closed)
+}
+
+/// The way of a robot of this `kind` between two vertices of a zone for one. It takes no lane that is too narrow, or in `bars`.
+pub(super) fn way_across(ends: [u32; 2], kind: u8, bars: &[&Bars], kinds: &Kinds) -> Option<Vec<u32>> {
+    let size = kinds.mix.size(kind);
+    let is_barred = |lane| kinds.mix.is_shut(lane, kind) || bars.iter().any(|bars| bars.has(lane, size));
+    kinds.zones.across(&kinds.rules.roadmap, ends, &is_barred)
+}
+
+/// The lanes out of zones for one to which the robot inside has no way. Each of the `robots` is a vertex and a kind.
+pub(super) fn exits_out_of_reach(
+    robots: impl Iterator<Item = (u32, u8)>,
+    bars: &[&Bars],
+    kinds: &Kinds,
+) -> Vec<(u32, u8)> {
+    let (zones, has_bars) = (&kinds.zones, bars.iter().any(|bars| !bars.all().is_empty()));
+    let mut found = Vec::new();
+    for (vertex, kind) in robots.filter(|(vertex, kind)| (has_bars || *kind > 0) && zones.contain(*vertex)) {
+        let way = |lane: u32| way_across([vertex, kinds.rules.roadmap.lane(lane).from], kind, bars, kinds);
+        let exits = zones.planned.lanes_from(zones.hub(vertex)).iter();
+        found.extend(exits.filter(|lane| way(**lane).is_none()).map(|lane| (*lane, 0)));
+    }
+    found
 }

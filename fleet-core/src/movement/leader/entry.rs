@@ -45,7 +45,11 @@ impl Entrant<'_, '_> {
         };
         let (roadmap, before) = (&kinds.rules.roadmap, start.vertex);
         let is_fit = |vertex: &u32| match start.to_anchor(roadmap) {
-            Some(line) => is_heard && self.sight().is_passable(self.who, line),
+            Some(line) => {
+                is_heard
+                    && self.sight().is_passable(self.who, line)
+                    && !self.grants.meets_standing(self.who, line)
+            }
             None => kinds.can_leave(self.who.kind, *vertex) || !is_heard,
         };
         if before.filter(is_fit).is_some() {

@@ -276,11 +276,12 @@ impl Horizon {
         let has_moved_up = self.queues.admit(&visitors, movers, &self.planner, &ticket);
         let asked: Vec<Aim> = movers.iter().map(|mover| mover.aim).collect();
         clearing.send_away(all, movers, &kinds);
-        let kept = entrances
-            .into_iter()
-            .map(|lane| (lane, 0))
-            .chain(clearing.kept.iter().copied());
-        self.planner.keep_clear(Bars::new(kept.collect()));
+        let mut kept = clearing.kept.clone();
+        let bars = [&self.barred, &Bars::new(clearing.kept.clone())];
+        let robots = real.iter().map(|mover| (mover.vertex, mover.kind));
+        kept.extend(bars::exits_out_of_reach(robots, &bars, &kinds));
+        kept.extend(entrances.into_iter().map(|lane| (lane, 0)));
+        self.planner.keep_clear(Bars::new(kept));
         self.planner.set_turn_price(self.corners.price());
         let Ok(moves) = self.planner.step(movers) else {
             return all.iter_mut().for_each(|seen| seen.tracked.horizon.clear());
@@ -291,10 +292,7 @@ impl Horizon {
                 (None, Aim::Goal(goal)) if zones.hub(goal) == zones.hub(real.vertex) => goal,
                 (None, _) => real.vertex,
             };
-            // Others may count on a move out of the zone, so that stays in the plan.
-            let way = |is_barred| zones.across(roadmap, [real.vertex, to], is_barred);
-            let is_barred = |lane| self.barred.has(lane, kinds.mix.size(real.kind));
-            let across = way(&is_barred).or_else(|| step.lane().and_then(|_| way(&|_| false)));
+            let across = bars::way_across([real.vertex, to], real.kind, &bars, &kinds);
             let lanes = across.into_iter().flatten().chain(step.lane());
             tracked.horizon.extend(lanes.map(|lane| (self.steps, lane)));
             tracked.heading = step.heading();
@@ -326,7 +324,10 @@ impl Horizon {
         let mut needs = Needs::default();
         for (k, (seen, mover)) in all.iter().zip(movers).enumerate() {
             let planned = seen.tracked.horizon.iter().map(|(_, lane)| Floor::Lane(*lane));
-            for floor in seen.base.floor(roadmap).chain(planned) {
+            // A robot between the lanes holds none of them, but the planner has it at its anchor.
+            let anchor = seen.base.tip().filter(|tip| tip.to_anchor(roadmap).is_some());
+            let anchor = anchor.and_then(|tip| tip.vertex).map(Floor::Vertex);
+            for floor in seen.base.floor(roadmap).chain(planned).chain(anchor) {
                 needs.add(k, floor, Need::Firm);
             }
             let next = |vertex: u32| self.planner.next_lane(k, mover.aim, zones.hub(vertex));

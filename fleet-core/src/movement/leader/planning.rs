@@ -103,7 +103,15 @@ impl Planning<'_> {
             if planted::is(Bug::ExpiringGrants) && now.since(tracked.heard) > cx.config.lease.guard() {
                 base.remove();
             }
-            if !base.steps.is_empty() {
+            if let Some(last) = base.steps.last_mut() {
+                // A robot that has reported its place anew may stand on the way to the anchor.
+                let way = last
+                    .end
+                    .to_anchor(&kinds.rules.roadmap)
+                    .zip(Applicant::new(*robot, tracked));
+                if way.is_some_and(|(line, who)| grants.meets_standing(who, line)) {
+                    (last.end.vertex, has_moved) = (None, true);
+                }
                 continue;
             }
             tracked.set_out = now;
