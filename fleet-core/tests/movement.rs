@@ -8,4 +8,5 @@ mod jams;
 mod nodes;
 mod queues;
 mod room;
+mod stations;
 mod storms;

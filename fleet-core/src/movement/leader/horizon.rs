@@ -10,6 +10,7 @@ use core::time::Duration;
 
 use super::admission::{self, Admission};
 use super::bars::{self, ClosedLanes};
+use super::busy::BusyStops;
 use super::clearing::Clearing;
 use super::corners::Corners;
 use super::parking::{self, Places};
@@ -39,8 +40,10 @@ use crate::time::Time;
 const LEAD: f64 = 0.9;
 /// The planner pauses while the escort has led a robot so many times as far ahead as the rules want.
 const FURTHEST: usize = 3;
-/// To enter a door or a lift costs so many steps more than its lane. So robots seldom go in only to make way.
+/// To enter a door or a lift costs this many steps more than its lane. So robots seldom go in only to make way.
 const TOLL: u32 = 4;
+/// Each lane beside a busy stop costs this many steps more. A higher toll sends robots around half of a small hall.
+const BUSY_TOLL: u32 = 2;
 
 #[derive(Clone, Debug)]
 pub(super) struct Horizon {
@@ -48,6 +51,7 @@ pub(super) struct Horizon {
     pub(super) planner: Planner,
     pub(super) queues: Queues,
     admission: Admission,
+    busy: BusyStops,
     pub(super) corners: Corners,
     /// For each vertex, how many vertices a robot on it can still drive around on.
     room: Vec<u32>,
@@ -100,6 +104,7 @@ impl Horizon {
             planner,
             queues: Queues::new(rules, zones),
             admission: Admission::default(),
+            busy: BusyStops::default(),
             corners: former.map(|it| it.corners.clone()).unwrap_or_default(),
             room: rules.roadmap.room_ahead(),
             // With only one step ahead, a robot would stop at each vertex.
@@ -118,7 +123,6 @@ impl Horizon {
     /// The fleet has other kinds of robots now.
     pub(super) fn set_kinds(&mut self, kinds: Kinds) {
         self.planner.set_mix(&kinds.mix);
-        self.queues.leave_room_for(&kinds);
         (self.kinds, self.closures) = (Arc::new(kinds), ClosedLanes::default());
     }
 
@@ -273,7 +277,13 @@ impl Horizon {
         let entrances = self
             .admission
             .admit((zones, users), (all, movers), &self.planner, &ticket, now);
-        let has_moved_up = self.queues.admit(&visitors, movers, &self.planner, &ticket);
+        let goals = all.iter().filter_map(|seen| seen.tracked.goal);
+        if let Some(lanes) = self.busy.note(self.steps, goals, &kinds) {
+            self.planner.set_tolls(&lanes, BUSY_TOLL);
+        }
+        let has_moved_up =
+            self.queues
+                .admit((&visitors, movers), (&kinds, &self.busy), &self.planner, &ticket);
         let asked: Vec<Aim> = movers.iter().map(|mover| mover.aim).collect();
         clearing.send_away(all, movers, &kinds);
         let mut kept = clearing.kept.clone();

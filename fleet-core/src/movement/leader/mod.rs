@@ -2,10 +2,12 @@
 
 mod admission;
 mod bars;
+mod busy;
 mod clearing;
 mod corners;
 mod entry;
 mod grants;
+mod headway;
 mod horizon;
 mod parking;
 mod planning;

@@ -3,13 +3,14 @@
 use alloc::collections::VecDeque;
 use core::time::Duration;
 
+use super::headway::{Gain, Headway};
 use crate::config::Config;
 use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::footprint::Size;
 use crate::movement::kinds::Kinds;
 use crate::movement::message::{Intent, Report};
-use crate::movement::planner::{DEAREST, Heading};
+use crate::movement::planner::Heading;
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Position};
 use crate::sorted::SortedMap;
@@ -36,6 +37,8 @@ pub(super) struct Tracked {
     pub(super) stop: Option<Position>,
     pub(super) goal: Option<u32>,
     pub(super) course: Option<Course>,
+    /// The goal of the last course that it has begun, and the price of the way there from where it began.
+    pub(super) left_lanes: Option<(u32, u32)>,
     /// Since when the planner has it at the anchor of its stop, while it lacks the last step or its dock.
     pub(super) at_anchor: Option<Time>,
     /// If it waits before a zone that is full: a robot in that.
@@ -44,8 +47,7 @@ pub(super) struct Tracked {
     pub(super) is_goal_taken: bool,
     /// Since when it has that intent, or when it last came nearer to its goal.
     pub(super) since: Time,
-    /// The least and the latest price of its way to the goal.
-    to_go: Option<(u32, u32)>,
+    pub(super) headway: Headway,
     /// Since when it drives its present step.
     pub(super) set_out: Time,
     slack: Duration,
@@ -80,7 +82,7 @@ pub(super) struct Course {
 }
 
 impl Tracked {
-    pub(super) const fn new(now: Time) -> Self {
+    pub(super) fn new(now: Time) -> Self {
         Tracked {
             report: None,
             heard: now,
@@ -88,11 +90,12 @@ impl Tracked {
             stop: None,
             goal: None,
             course: None,
+            left_lanes: None,
             at_anchor: None,
             waits_for_zone: None,
             is_goal_taken: false,
             since: now,
-            to_go: None,
+            headway: Headway::default(),
             set_out: now,
             slack: LEAST_SLACK,
             horizon: VecDeque::new(),
@@ -134,7 +137,8 @@ impl Tracked {
             if self.goal.is_none() || !matches!(report.intent, Intent::Goal(_)) {
                 self.since = now;
             }
-            (self.to_go, self.parking, self.is_goal_taken) = (None, None, false);
+            (self.headway, self.parking, self.is_goal_taken) = (Headway::default(), None, false);
+            self.left_lanes = None;
             self.find_stop(report.intent, kinds);
             let start = vertex
                 .filter(|vertex| self.report.is_some() && self.goal.is_some_and(|goal| goal != *vertex));
@@ -243,13 +247,10 @@ impl Tracked {
 
     /// Notes the price of the robot's way to its goal. Returns whether it is lower than ever.
     pub(super) fn note_progress(&mut self, price: u32, now: Time) -> bool {
-        let (least, last) = self.to_go.unwrap_or((price, price));
-        if price < least {
+        let gain = self.headway.note(price);
+        if gain != Gain::None {
             self.since = now;
         }
-        // No single move raises the price so much. The way has changed, and a detour is progress too.
-        let is_detour = price > last.saturating_add(DEAREST);
-        self.to_go = Some((if is_detour { price } else { least.min(price) }, price));
-        price < least
+        gain == Gain::Record
     }
 }

@@ -153,6 +153,12 @@ impl<'a, 'b> Shortcuts<'a, 'b> {
         self.grants
             .rest(robot.who.robot, rest, kinds.radius(robot.who.kind));
         tracked.horizon.clear();
+        if !course.has_begun {
+            let price = tip
+                .vertex
+                .and_then(|vertex| self.horizon.planner.to_go(robot.k, robot.aim, vertex));
+            tracked.left_lanes = price.map(|price| (course.goal, price));
+        }
         (course.has_begun, course.waited) = (true, 0);
         tracked.course = Some(course);
         let price = rest
@@ -174,6 +180,14 @@ impl<'a, 'b> Shortcuts<'a, 'b> {
         };
         let (roadmap, start) = (&kinds.rules.roadmap, tip.vertex?);
         if !kinds.rules.walls.is_open([tip.point; 2], kinds.radius(who.kind)) {
+            return None;
+        }
+        // A course that breaks off can end where the planner's way leads back. The robot would go to and fro for ever.
+        let price = horizon.planner.to_go(k, aim, start)?;
+        if tracked
+            .left_lanes
+            .is_some_and(|(its, then)| its == goal && price >= then)
+        {
             return None;
         }
         self.choices_left = self.choices_left.checked_sub(1)?;

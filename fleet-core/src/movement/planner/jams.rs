@@ -72,7 +72,7 @@ impl Jams {
 
     fn list(&mut self, scene: &Scene<'_>) {
         self.led = self.ways.iter().flat_map(|way| &way.robots).copied().collect();
-        self.reserved = self.ways.iter().flat_map(|way| way.needs(scene.graph)).collect();
+        self.reserved = self.ways.iter().flat_map(|way| way.needs(scene)).collect();
     }
 
     /// Searches a way out for the robot that has waited longest for that.
@@ -241,9 +241,10 @@ fn with_robots(region: &Region, edges: &[usize], mut places: SortedMap<u16, usiz
 
 /// Leaves out the moves that `robot` makes when it is past the others, so that those are free again sooner.
 fn end_when_past(scene: &Scene<'_>, robot: usize, moves: &mut Vec<(usize, u32)>) {
+    let size = scene.graph.mix.size(scene.robots[robot].kind);
     let of_others = moves.iter().filter(|(mover, _)| *mover != robot);
     let shared: SortedSet<u32> = of_others
-        .flat_map(|(_, lane)| lanes_near(scene.graph, *lane))
+        .flat_map(|(other, lane)| lanes_near(scene, (*other, *lane), size))
         .collect();
     if let Some(last) = moves.iter().rposition(|(_, lane)| shared.contains(lane)) {
         moves.truncate(last + 1);

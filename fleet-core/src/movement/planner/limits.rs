@@ -15,11 +15,13 @@ pub(super) struct SpeedLimits {
 }
 
 impl SpeedLimits {
+    /// Whether the prices are for another `speed`.
+    pub(super) fn are_stale(&self, speed: f64) -> bool {
+        (speed - self.speed).abs() > CHANGE * self.speed
+    }
+
     /// Prices the lanes for robots of this `speed`. A step is the time for `usual_lane` metres. Returns whether a price has changed.
     pub(super) fn apply(&mut self, graph: &mut Graph, speed: f64, usual_lane: f64) -> bool {
-        if (speed - self.speed).abs() <= CHANGE * self.speed {
-            return false;
-        }
         self.speed = speed;
         let lanes = self.lanes.get_or_insert_with(|| {
             let limited = (0..graph.prices.len()).filter(|k| graph.roadmap.lane(*k as u32).least_time > 0.0);

@@ -75,6 +75,8 @@ pub struct Planner {
     graph: Graph,
     /// By lane: what the guidance adds to its price.
     tolls: Vec<u8>,
+    /// The lanes that are dearer for the moment, each with the price that is added.
+    tolled: Vec<(u32, u32)>,
     effort: u32,
     /// Whether only the escort moves robots.
     is_lame: bool,
@@ -126,6 +128,7 @@ impl Planner {
         let prices = graph.prices.iter().zip(&graph.times);
         Ok(Planner {
             tolls: prices.map(|(price, time)| (price - time) as u8).collect(),
+            tolled: Vec::new(),
             effort: settings.effort,
             is_lame: settings.is_lame,
             random,
@@ -188,6 +191,23 @@ impl Planner {
         }
     }
 
+    /// Makes these lanes cost this many `steps` more, in place of those of the last call.
+    pub(super) fn set_tolls(&mut self, lanes: &[u32], steps: u32) {
+        if self.tolled.iter().map(|(lane, _)| lane).eq(lanes) {
+            return;
+        }
+        let prices = &mut self.graph.prices;
+        for (lane, toll) in self.tolled.drain(..) {
+            prices[lane as usize] -= toll;
+        }
+        for &lane in lanes {
+            let toll = (DEAREST - prices[lane as usize]).min(steps * STEP);
+            prices[lane as usize] += toll;
+            self.tolled.push((lane, toll));
+        }
+        self.fields.renew();
+    }
+
     /// Gives a quarter turn this price. Turns must take no step.
     pub(super) fn set_turn_price(&mut self, price: u32) {
         if price != self.graph.turn_price {
@@ -198,6 +218,11 @@ impl Planner {
 
     /// Prices the speed limits for robots of this `speed`. A step is the time for `usual_lane` metres.
     pub(super) fn set_speed(&mut self, speed: f64, usual_lane: f64) {
+        if !self.limits.are_stale(speed) {
+            return;
+        }
+        // The limits would overwrite the tolls of some lanes.
+        self.set_tolls(&[], 0);
         if self.limits.apply(&mut self.graph, speed, usual_lane) {
             self.fields.forget();
         }

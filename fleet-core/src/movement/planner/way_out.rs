@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::graph::{Graph, heading};
+use super::graph::heading;
 use super::moves::{Aim, LONGEST};
 use super::scene::{HOLD_UP, PATIENCE, Scene};
 use super::table::Table;
@@ -53,9 +53,9 @@ impl WayOut {
     }
 
     /// The lanes that conflict with the moves that are left.
-    pub(super) fn needs<'a>(&'a self, graph: &'a Graph) -> impl Iterator<Item = u32> + 'a {
+    pub(super) fn needs<'a>(&'a self, scene: &'a Scene<'_>) -> impl Iterator<Item = u32> + 'a {
         let left = self.moves.iter().filter(|step| !step.is_made);
-        left.flat_map(|step| lanes_near(graph, step.lane))
+        left.flat_map(|step| lanes_near(scene, (step.robot, step.lane), scene.graph.mix.largest()))
     }
 
     /// Takes back the moves that robots have not made after all. Returns whether moves are left that can still be made.
@@ -113,19 +113,20 @@ impl WayOut {
             if seen.len() == self.robots.len() {
                 break;
             }
-            earlier.extend(lanes_near(graph, step.lane));
+            earlier.extend(lanes_near(scene, (step.robot, step.lane), graph.mix.largest()));
         }
         self.stalled += if has_excuse { 1 } else { EXCUSED };
         self.left -= 1;
     }
 }
 
-/// `lane`, and the lanes that conflict with it for any two robots.
-pub(super) fn lanes_near(graph: &Graph, lane: u32) -> impl Iterator<Item = u32> {
-    let size = graph.mix.largest();
-    graph
-        .mix
-        .between(size, size)
-        .blocked_by(Floor::Lane(lane))
-        .filter_map(Floor::lane)
+/// `lane`, and the lanes on which a robot of this `size` class would be in conflict with `robot` there.
+pub(super) fn lanes_near<'a>(
+    scene: &Scene<'a>,
+    (robot, lane): (usize, u32),
+    size: u8,
+) -> impl Iterator<Item = u32> + use<'a> {
+    let mix = &scene.graph.mix;
+    let roadmap = mix.between(mix.size(scene.robots[robot].kind), size);
+    roadmap.blocked_by(Floor::Lane(lane)).filter_map(Floor::lane)
 }

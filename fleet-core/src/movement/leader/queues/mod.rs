@@ -17,9 +17,10 @@ use self::lifts::Lifts;
 use self::sidings::Sidings;
 pub(super) use self::trip::Visitor;
 use self::trip::{Trip, travels};
+use super::busy::BusyStops;
 use crate::ids::RobotId;
 use crate::movement::kinds::Kinds;
-use crate::movement::planner::{Aim, Mix, Move, Mover, Planner};
+use crate::movement::planner::{Aim, Move, Mover, Planner};
 use crate::movement::rules::Rules;
 use crate::movement::zones::Zones;
 use crate::sorted::{Sort, SortedMap, SortedSet};
@@ -41,9 +42,6 @@ const OVERTAKEN: u32 = 2;
 pub(super) struct Queues {
     gates: Gates,
     lifts: Lifts,
-    /// The lanes from its entrance at which the first robot of a queue waits.
-    first_gap: u32,
-    mix: Mix,
     /// The robots of the last step, in order, and their trips.
     robots: Vec<RobotId>,
     trips: Vec<Trip>,
@@ -57,21 +55,10 @@ impl Queues {
         Queues {
             lifts: Lifts::new(&gates),
             gates,
-            first_gap: GAP,
-            mix: Mix::uniform(&zones.planned),
             robots: Vec::new(),
             trips: Vec::new(),
             approaches: SortedMap::new(),
         }
-    }
-
-    /// Robots that wait must leave these `kinds` of robots a way out.
-    pub(super) fn leave_room_for(&mut self, kinds: &Kinds) {
-        self.mix = kinds.mix.clone();
-        let beyond =
-            kinds.radii().map(|(radius, _)| radius).fold(0.0, f64::max) - kinds.rules.roadmap.radius();
-        // Two robots are each that much wider, and a diagonal counts as two lanes.
-        self.first_gap = GAP + libm::ceil(4.0 * beyond / kinds.rules.usual_lane) as u32;
     }
 
     /// Changes the aims of the robots that must wait or leave. `ticket` gives the place of a robot that joins a queue now.
@@ -79,8 +66,8 @@ impl Queues {
     /// Returns for each robot whether it has moved up in its queue.
     pub(super) fn admit(
         &mut self,
-        visitors: &[Visitor],
-        movers: &mut [Mover],
+        (visitors, movers): (&[Visitor], &mut [Mover]),
+        (kinds, busy): (&Kinds, &BusyStops),
         planner: &Planner,
         ticket: &dyn Fn(RobotId) -> i128,
     ) -> Vec<bool> {
@@ -95,7 +82,7 @@ impl Queues {
                 members.entry(gates.of(target)).or_default().push(k);
             }
         }
-        let mut sidings = Sidings::new(gates, members.keys().copied(), &self.mix, movers);
+        let mut sidings = Sidings::new(gates, members.keys().copied(), busy, &kinds.mix, movers);
         for (k, (trip, mover)) in trips.iter_mut().zip(&*movers).enumerate() {
             let gate = gates.of(mover.vertex);
             if let Some(members) = members.get_mut(&gate).filter(|members| !members.contains(&k)) {
@@ -110,10 +97,11 @@ impl Queues {
             trip.siding = trip
                 .siding
                 .filter(|siding| !is_done(*siding) && sidings.keep(k, *siding));
+            trip.reached = trip.reached.filter(|_| !sidings.is_in_the_way(mover.vertex));
             trip.gap = None;
         }
         let mut step = Step {
-            first_gap: self.first_gap,
+            first_gap: first_gap(kinds),
             gates,
             visitors,
             movers,
@@ -140,9 +128,18 @@ impl Queues {
         let Step { aims, has_gained, .. } = step;
         for (k, (trip, mover)) in self.trips.iter_mut().zip(movers).enumerate() {
             let lift = trip.lift.filter(|_| trip.is_sent_to_lift);
+            // On open floor one place is as good as the next. A robot that came back would bar the one that has pushed it.
+            let is_open = |vertex: &u32| {
+                self.gates.entrance(*vertex) == *vertex
+                    && kinds.rules.is_open_at(kinds.rules.roadmap.point(*vertex))
+            };
+            let has_reached =
+                |siding: &u32| trip.reached == Some(*siding) || (*siding == mover.vertex && is_open(siding));
+            trip.reached = trip.siding.filter(has_reached);
             let aim = trip
-                .siding
-                .map(Aim::Goal)
+                .reached
+                .map(|_| Aim::Idle)
+                .or(trip.siding.map(Aim::Goal))
                 .or(aims.get(&k).copied())
                 .or(lift.map(Aim::Goal));
             if mover.aim != Aim::Stand {
@@ -225,6 +222,13 @@ impl Queues {
             away.is_none_or(|away| *away >= gap)
         })
     }
+}
+
+/// The lanes from its entrance at which the first robot of a queue waits. It must leave the largest robots a way out.
+fn first_gap(kinds: &Kinds) -> u32 {
+    let beyond = kinds.radii().map(|(radius, _)| radius).fold(0.0, f64::max) - kinds.rules.roadmap.radius();
+    // Two robots are each that much wider, and a diagonal counts as two lanes.
+    GAP + libm::ceil(4.0 * beyond / kinds.rules.usual_lane) as u32
 }
 
 /// The vertex that the robot needs next, if it is on its way and can get there.
@@ -312,7 +316,7 @@ impl Step<'_> {
         // Robots that stand let in only those with a goal before them. So do admitted ones, with their own goal.
         let (mut standing, mut admitted) = (u32::MAX, u32::MAX);
         let (mut must_empty, mut has_next, mut rank) = (false, false, 0);
-        let mut served = None;
+        let (mut served, mut first_comes_nearer) = (None, false);
         let has_ticket = |k: &usize| wish(self.trips, *k).and(self.trips[*k].ticket).is_some();
         let nearest = members.iter().copied().filter(has_ticket).map(away).min();
         for k in members {
@@ -341,6 +345,7 @@ impl Step<'_> {
             if may_enter && !is_overtaken {
                 // Until it is inside, the next one could overtake it.
                 admitted = if depth(k) > 0 { wish } else { 0 };
+                first_comes_nearer |= trip.comes_nearer(away(k));
                 self.let_in(k);
                 continue;
             }
@@ -355,9 +360,9 @@ impl Step<'_> {
                 self.wait(k, (rank, depth(k) > 0), approach);
             }
             // Admitted robots have no rank, so the first of a queue sees only by this that it moves.
-            if served.is_some() && core::mem::replace(&mut self.trips[k].behind, served) != served {
-                self.has_gained[k] = true;
-            }
+            let is_next_served =
+                served.is_some() && core::mem::replace(&mut self.trips[k].behind, served) != served;
+            self.has_gained[k] |= is_next_served || (first_comes_nearer && self.trips[k].ticket.is_some());
             self.trips[k].gap = Some((gate, self.gap(rank)));
             must_empty |= depth(k) > 0;
             rank += u32::from(self.trips[k].ticket.is_some());
@@ -397,12 +402,13 @@ impl Step<'_> {
             return;
         }
         let nearer = |vertex: &u32| {
-            let mut next = gates
+            let next = gates
                 .roadmap
                 .lanes_from(*vertex)
                 .iter()
                 .map(|lane| gates.roadmap.lane(*lane).to);
-            next.find(|next| away(*vertex) > first_gap && away(*next) < away(*vertex))
+            next.filter(|next| away(*vertex) > first_gap && away(*next) < away(*vertex))
+                .min_by_key(|next| !self.sidings.has_room(k, *next))
         };
         let front = || {
             core::iter::successors(Some(here), nearer)
@@ -410,7 +416,11 @@ impl Step<'_> {
                 .last()
                 .filter(|front| *front != here)
         };
-        trip.front = trip.front.or_else(front);
+        // A robot that was let in for a while may have passed its place.
+        trip.front = trip
+            .front
+            .filter(|front| away(*front) < away(here))
+            .or_else(front);
         self.aims.extend(trip.front.map(|front| (k, Aim::Goal(front))));
     }
 }

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::gates::Gates;
+use crate::movement::leader::busy::BusyStops;
 use crate::movement::planner::{Aim, Mix, Mover};
 use crate::movement::roadmap::Floor;
 use crate::sorted::{SortedMap, SortedSet};
@@ -20,7 +21,7 @@ pub(super) struct Sidings<'a> {
     kinds: Vec<u8>,
     /// The gates that robots want, and their entrances.
     wanted: SortedSet<u32>,
-    /// The vertices on which a robot would keep a large one from those.
+    /// The vertices on which a robot would keep a large one from those, or from a busy stop.
     near: SortedSet<u32>,
     /// By gate: the robot that stands there for good, or goes there to wait. And how many robots are in it.
     taken: SortedMap<u32, usize>,
@@ -31,15 +32,15 @@ impl<'a> Sidings<'a> {
     pub(super) fn new(
         gates: &'a Gates,
         wanted: impl Iterator<Item = u32>,
+        busy: &BusyStops,
         mix: &'a Mix,
         movers: &[Mover],
     ) -> Self {
         let wanted: SortedSet<u32> = wanted.flat_map(|gate| [gate, gates.entrance(gate)]).collect();
         let widest = (mix.largest() > 0).then(|| mix.between(mix.largest(), mix.largest()));
         let near = widest.into_iter().flat_map(|roadmap| {
-            wanted
-                .iter()
-                .flat_map(|gate| roadmap.blocked_by(Floor::Vertex(*gate)))
+            let places = wanted.iter().copied().chain(busy.vertices());
+            places.flat_map(|vertex| roadmap.blocked_by(Floor::Vertex(vertex)))
         });
         let near = near.filter_map(|floor| match floor {
             Floor::Vertex(vertex) => Some(vertex),

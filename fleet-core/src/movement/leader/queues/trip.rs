@@ -22,12 +22,16 @@ pub(super) struct Trip {
     pub(super) has_stopped: bool,
     /// The vertex at which it gets out of the way.
     pub(super) siding: Option<u32>,
+    /// That vertex, if it is on open floor, and the robot has kept out of the way since it was there.
+    pub(super) reached: Option<u32>,
     /// The steps for which it has been on its way there, if it waits for nothing.
     pub(super) leaving: u32,
     /// The gate, and the lanes that it keeps from its entrance until it is admitted.
     pub(super) gap: Option<(u32, u32)>,
     /// The fewest robots that it has had before it, and its least distance from the gate.
     pub(super) best: Option<(u32, u32)>,
+    /// Its least distance from the gate while it was admitted.
+    nearest: Option<u32>,
     /// The last robot that it has seen work in the gate.
     pub(super) behind: Option<RobotId>,
     /// Whether the planner has got another aim than the robot's own.
@@ -45,6 +49,13 @@ impl Trip {
             leaving: self.leaving,
             ..Trip::default()
         }
+    }
+
+    /// Notes that the robot is admitted, and this many lanes `away` from the gate. Returns whether that is nearer than ever.
+    pub(super) fn comes_nearer(&mut self, away: u32) -> bool {
+        let before = self.nearest.unwrap_or(away);
+        self.nearest = Some(before.min(away));
+        away < before
     }
 
     /// The same trip before a new gate.
