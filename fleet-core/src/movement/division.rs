@@ -13,10 +13,13 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use super::kinds::Kinds;
 use super::roadmap::Roadmap;
 use super::rules::Rules;
+use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::ids::RobotId;
+use crate::load::Load;
 use crate::place::Place;
 use crate::sorted::{Sort, SortedMap};
+use crate::task::Stop;
 
 /// For each robot that may not take all lanes: its kind, and the vertex that stands for its part of that kind's lanes.
 pub(super) type Fits = SortedMap<RobotId, (u8, u32)>;
@@ -105,24 +108,38 @@ impl Division {
         self.fits.is_empty()
     }
 
-    /// The robots that are too large for the way to one of `stops`, or may not enter a zone on it. Each has the number of the
-    /// first such stop.
-    pub(crate) fn misfits(&self, stops: impl Iterator<Item = Place> + Clone) -> SortedMap<RobotId, usize> {
+    /// The robots that are too large for the way to one of `stops`, or may not take a lane or enter a zone on it. Each has the
+    /// number of the first such stop.
+    pub(crate) fn misfits(&self, stops: &[Stop]) -> SortedMap<RobotId, usize> {
         let mut known = SortedMap::new();
         let misfit = |(robot, &(kind, part)): (&RobotId, &(u8, u32))| {
-            let lacks_way = |stop: Place| {
-                let served = |kind| self.kinds.position_for(kind, stop.point()?)?.vertex;
-                served(kind).map_or_else(
-                    || served(0).is_some(),
-                    |goal| self.kinds.separates(kind, [part, goal]),
+            let lacks_way = |&k: &usize| {
+                self.served(kind, &stops[k]).map_or_else(
+                    || self.served(0, &stops[k]).is_some(),
+                    |goal| self.kinds.separates(kind, [part, goal]) || self.is_closed_to_load(kind, stops, k),
                 )
             };
             let first = known
                 .entry((kind, part))
-                .or_insert_with(|| stops.clone().position(lacks_way));
+                .or_insert_with(|| (0..stops.len()).find(lacks_way));
             Some((*robot, (*first)?))
         };
         self.fits.iter().filter_map(misfit).collect()
+    }
+
+    fn served(&self, kind: u8, stop: &Stop) -> Option<u32> {
+        self.kinds.position_for(kind, stop.place.point()?)?.vertex
+    }
+
+    /// Whether no way leads to the stop `k` from the one before, with what the robot carries there for the task.
+    fn is_closed_to_load(&self, kind: u8, stops: &[Stop], k: usize) -> bool {
+        if k == 0 || !self.kinds.has_load_limits(kind) {
+            return false;
+        }
+        let to_come = stops[k..].iter().fold(Load::ZERO, |sum, stop| sum + stop.load);
+        let is_open = self.kinds.lanes_of(kind, Some(!Load::ZERO.fits(&to_come)));
+        let ends = self.served(kind, &stops[k - 1]).zip(self.served(kind, &stops[k]));
+        ends.is_some_and(|ends| fewest_lanes(&self.rules().roadmap, ends.into(), is_open).is_none())
     }
 
     /// The largest part.

@@ -34,6 +34,8 @@ pub(crate) struct Size {
     /// In a report, these two are only there while the robot needs room for them at its goal.
     pub(super) dock: u16,
     pub(super) loaded_radius: Option<u16>,
+    /// Whether the robot may carry a load, if its lanes depend on that.
+    pub(super) is_loaded: Option<bool>,
 }
 
 impl Size {
@@ -62,6 +64,7 @@ impl Footprint {
                 leeway: 0,
                 dock: 0,
                 loaded_radius: None,
+                is_loaded: None,
             },
             braking: None,
         }
@@ -123,6 +126,13 @@ impl Footprint {
         Ok(self)
     }
 
+    /// Makes the robot keep to the [lanes for its load](super::Rules::with_lanes_by_load).
+    #[must_use]
+    pub const fn with_load_limits(mut self) -> Self {
+        self.size.is_loaded = Some(false);
+        self
+    }
+
     /// Returns the radius in metres, if the body states one.
     pub fn radius(&self) -> Option<f64> {
         self.size.radius.map(metres)
@@ -158,6 +168,7 @@ impl Footprint {
         let size = &mut self.size;
         size.radius = size.loaded_radius.take_if(|_| may_carry).max(size.radius);
         size.loaded_radius.take_if(|_| !has_task);
+        size.is_loaded = size.is_loaded.and(Some(may_carry));
         size.dock *= u16::from(has_task || has_charger);
         self
     }

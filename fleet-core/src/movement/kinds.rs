@@ -110,9 +110,25 @@ impl Kinds {
             next.builds.insert(build, kind);
         }
         for kind in (0..next.kinds.len()).filter(|_| !next.builds.is_empty()) {
-            next.kinds[kind].parts = parts(&next.rules.roadmap, |lane| !next.mix.is_shut(lane, kind as u8));
+            next.kinds[kind].parts = parts(&next.rules.roadmap, next.lanes_of(kind as u8, None));
         }
         next
+    }
+
+    /// Says of a lane whether robots of this kind may take it while they are loaded or not. With `None`, either will do.
+    pub(super) fn lanes_of(&self, kind: u8, is_loaded: Option<bool>) -> impl Fn(u32) -> bool {
+        let own = &self.kinds[usize::from(kind)].rights.types;
+        let then = self.rules.with_load(own, is_loaded);
+        move |lane| {
+            let is_for_other_load = !self.rules.is_for(lane, own);
+            self.rules.is_for(lane, &then) && (is_for_other_load || !self.mix.is_shut(lane, kind))
+        }
+    }
+
+    /// Whether the lanes of this kind depend on what its robots carry.
+    pub(super) fn has_load_limits(&self, kind: u8) -> bool {
+        let own = &self.kinds[usize::from(kind)].rights.types;
+        *own != self.rules.with_load(own, None)
     }
 
     /// `None` if such discs have too many conflicts.

@@ -37,6 +37,7 @@ mod rules;
 mod table;
 mod view;
 mod walls;
+mod ways;
 mod zones;
 
 pub(crate) use division::Division;

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use super::footprint::{Size, metres};
 use super::roadmap::{Floor, Line, Roadmap, along, is_on};
@@ -46,17 +47,30 @@ pub struct Rules {
     /// Vertices, in order.
     pub(super) parking: Arc<[u32]>,
     pub(super) stations: Arc<[u32]>,
-    /// The lanes of each type of robot, in order.
-    pub(super) typed_lanes: Vec<(Ability, Arc<[u32]>)>,
+    pub(super) typed_lanes: Vec<TypedLanes>,
     /// Lanes with the radius of the largest body that fits them.
     pub(super) narrow_lanes: Vec<(f64, Arc<[u32]>)>,
     /// The median length of the lanes, in metres.
     pub(super) usual_lane: f64,
     /// The metres that robots drive on the longest lane.
     longest_lane: f64,
+    /// The most seconds that a speed limit makes a lane take.
+    slowest_lane: f64,
+    /// The rules that a stored table of format 1 may be for, if not for these.
+    pub(super) earlier: Option<Arc<Rules>>,
     /// Tells roadmaps apart. A table of format 1 has the same hash.
     pub(super) hash: u64,
     pub(crate) defect: Option<Defect>,
+}
+
+/// The lanes of a type of robot.
+#[derive(Clone, Debug)]
+pub(super) struct TypedLanes {
+    ability: Ability,
+    /// `None` for the lanes that it may take with a load or without.
+    is_loaded: Option<bool>,
+    /// In order.
+    lanes: Arc<[u32]>,
 }
 
 /// What storms do to the planner, to show that the promises do not rest on it.
@@ -102,7 +116,10 @@ impl Rules {
                 .map(|[from, to]| from.distance(to))
                 .sum()
         };
+        let least_times = (0..roadmap.lane_count() as u32).map(|lane| roadmap.lane(lane).least_time);
         Ok(Rules {
+            slowest_lane: least_times.fold(0.0, f64::max),
+            earlier: None,
             longest_lane: (0..roadmap.lane_count() as u32).map(driven).fold(0.0, f64::max),
             walls: Walls::new(),
             hash: points
@@ -198,8 +215,47 @@ impl Rules {
     ///
     /// # Errors
     /// If the roadmap lacks a lane.
-    pub fn with_lanes_for(mut self, ability: Ability, lanes: &[u32]) -> Result<Self, Invalid> {
-        self.typed_lanes.push((ability, self.checked(lanes)?));
+    pub fn with_lanes_for(self, ability: Ability, lanes: &[u32]) -> Result<Self, Invalid> {
+        self.with_typed_lanes(ability, None, lanes)
+    }
+
+    /// Narrows the [lanes of a type](Self::with_lanes_for) to those for `empty` and those for `loaded` robots. That holds for bodies
+    /// that [ask for it](super::Footprint::with_load_limits). A robot counts as loaded from when it may carry a load.
+    ///
+    /// # Errors
+    /// If the roadmap lacks a lane.
+    pub fn with_lanes_by_load(
+        self,
+        ability: Ability,
+        empty: &[u32],
+        loaded: &[u32],
+    ) -> Result<Self, Invalid> {
+        self.with_typed_lanes(ability.clone(), Some(false), empty)?
+            .with_typed_lanes(ability, Some(true), loaded)
+    }
+
+    fn with_typed_lanes(
+        mut self,
+        ability: Ability,
+        is_loaded: Option<bool>,
+        lanes: &[u32],
+    ) -> Result<Self, Invalid> {
+        let lanes = self.checked(lanes)?;
+        self.typed_lanes.push(TypedLanes {
+            ability,
+            is_loaded,
+            lanes,
+        });
+        Ok(self)
+    }
+
+    /// Names the `roadmap` that earlier builds derived for the site, where that is another. Their stored grants are numbers of its
+    /// lanes, and then stay valid.
+    ///
+    /// # Errors
+    /// As [`new`](Self::new).
+    pub fn with_earlier_roadmap(mut self, roadmap: Roadmap) -> Result<Self, Invalid> {
+        self.earlier = Some(Arc::new(Rules::new(roadmap, self.tolerance)?));
         Ok(self)
     }
 
@@ -228,13 +284,27 @@ impl Rules {
         }
     }
 
-    /// The numbers of the types that a robot with these `abilities` is of.
+    /// The numbers of the types that a robot with these `abilities` is of, whatever it carries.
     pub(super) fn types_of(&self, abilities: &Abilities) -> Vec<usize> {
         let types = self.typed_lanes.iter().enumerate();
         types
-            .filter(|(_, (ability, _))| abilities.contains(ability))
+            .filter(|(_, it)| it.is_loaded.is_none() && abilities.contains(&it.ability))
             .map(|(k, _)| k)
             .collect()
+    }
+
+    /// The same `types` for a robot that `is_loaded` or not. With `None` they have the lanes of both.
+    pub(super) fn with_load(&self, types: &[usize], is_loaded: Option<bool>) -> Vec<usize> {
+        let all = &self.typed_lanes;
+        let find = |k: usize, is_loaded| {
+            all.iter()
+                .position(|it| it.is_loaded == is_loaded && it.ability == all[k].ability)
+        };
+        let changed = |&k: &usize| match all[k].is_loaded == is_loaded {
+            true => k,
+            false => find(k, is_loaded).or_else(|| find(k, None)).unwrap_or(k),
+        };
+        types.iter().map(changed).collect()
     }
 
     /// Whether a robot of these `types` may take `lane`.
@@ -242,7 +312,12 @@ impl Rules {
         types.is_empty()
             || types
                 .iter()
-                .any(|k| self.typed_lanes[*k].1.binary_search(&lane).is_ok())
+                .any(|k| self.typed_lanes[*k].lanes.binary_search(&lane).is_ok())
+    }
+
+    /// The longest time that a robot of this `speed` needs for a lane.
+    pub(super) fn longest_step(&self, speed: f64) -> Duration {
+        Duration::try_from_secs_f64(self.slowest_lane.max(self.longest_lane / speed)).unwrap_or(Duration::MAX)
     }
 
     /// Whether a robot that holds this `radius` around its line is too large for `lane`.

@@ -98,7 +98,10 @@ impl Entrant<'_, '_> {
             !grants.is_taken(who, Position::of(vertex, roadmap), |what| what == Use::Rests)
         };
         let tolerance = rules.tolerance_for(who.size);
-        for lane in rules.lanes_around([here; 2], tolerance) {
+        let mut lanes = rules.lanes_around([here; 2], tolerance);
+        // Only one direction of a road may be for the robot's kind.
+        lanes.order_by_key(|lane| (kinds.mix.is_shut(*lane, who.kind), *lane));
+        for lane in lanes {
             let is_closed = |[_, to]: Line| self.grants.is_closed([here, to], who.kind);
             if rules.is_under(Floor::Lane(lane), here, tolerance)
                 && !roadmap.lines(Floor::Lane(lane)).any(is_closed)

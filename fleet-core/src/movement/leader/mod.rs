@@ -23,7 +23,6 @@ mod stretch;
 mod survey;
 mod term;
 mod waits;
-mod ways;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -40,7 +39,7 @@ use self::spots::Spots;
 pub(crate) use self::survey::Survey;
 use self::survey::Surveyor;
 use self::term::{ROUND, Term};
-use self::waits::{BLOCKED, Scene};
+use self::waits::Scene;
 use super::footprint::{Size, metres};
 use super::kinds::Kinds;
 use super::message::{BodyNews, Claim, Intent, Report};
@@ -344,9 +343,8 @@ impl Leader {
 
     /// Why `robot` has come no nearer to its goal for long, if it has not.
     pub(crate) fn blockage(&self, robot: RobotId, now: Time, config: &Config) -> Option<Blockage> {
-        self.scene(now, config)?
-            .wait(robot, BLOCKED)
-            .map(|(_, cause)| cause)
+        let scene = self.scene(now, config)?;
+        scene.wait(robot, scene.patience(robot)).map(|(_, cause)| cause)
     }
 
     pub(crate) const fn rules(&self) -> &Rules {

@@ -54,23 +54,24 @@ impl Planning<'_> {
 
     fn sort_into_kinds(&mut self, roster: &Roster<'_>) {
         let kinds = self.horizon.kinds.clone();
-        let build = |robot: &RobotId| {
+        let build = |(robot, tracked): (&RobotId, &Tracked)| {
             let known = (roster.robot)(*robot);
             let zones = kinds.zones.all.iter().enumerate();
             let restricted = zones.filter_map(|(k, zone)| Some((k, zone.restricted.as_ref()?)));
             let forbidden =
                 restricted.filter(|(_, resource)| !known.is_some_and(|robot| resource.admits(robot)));
+            let types = known.map(|robot| kinds.rules.types_of(robot.abilities()));
             Build {
                 radius: self.table.bases.get(robot).map_or(0, |base| base.radius),
                 rights: Rights {
                     forbidden: forbidden.map(|(k, _)| k).collect(),
-                    types: known
-                        .map(|robot| kinds.rules.types_of(robot.abilities()))
-                        .unwrap_or_default(),
+                    types: kinds
+                        .rules
+                        .with_load(&types.unwrap_or_default(), tracked.size().is_loaded),
                 },
             }
         };
-        let builds: Vec<Build> = self.robots.keys().map(build).collect();
+        let builds: Vec<Build> = self.robots.iter().map(build).collect();
         let unusual: SortedSet<Build> = builds
             .iter()
             .filter(|build| !kinds.is_plain(build))

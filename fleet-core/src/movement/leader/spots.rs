@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::ways::fewest_lanes;
 use crate::ids::RobotId;
 use crate::movement::message::Obstruction;
 use crate::movement::roadmap::{Floor, Line, Roadmap, is_on};
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Step};
+use crate::movement::ways::fewest_lanes;
 use crate::place::Point;
 use crate::sorted::Sort;
 use crate::time::Time;

@@ -4,7 +4,6 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::robots::{Robots, Tracked};
-use super::ways::fewest_lanes;
 use crate::condition::Blockage;
 use crate::config::Config;
 use crate::ids::RobotId;
@@ -13,11 +12,16 @@ use crate::movement::kinds::Kinds;
 use crate::movement::order::Closure;
 use crate::movement::roadmap::{Line, discs_overlap};
 use crate::movement::table::{Base, Table};
+use crate::movement::ways::fewest_lanes;
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Time;
 
 /// A robot counts as blocked when it has come no nearer for so long.
 pub(super) const BLOCKED: Duration = Duration::from_secs(30);
+
+/// Where lanes are long, it has the time of this many: the two that it is granted, and one of a robot that it waits for.
+const LONG_LANES: u32 = 3;
+const LONGEST_PATIENCE: Duration = Duration::from_secs(600);
 
 /// All that a cause is found from.
 pub(super) struct Scene<'a> {
@@ -29,6 +33,13 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
+    /// After this time without progress, `robot` counts as blocked.
+    pub(super) fn patience(&self, robot: RobotId) -> Duration {
+        let speed = self.robots.get(&robot).map_or(1.0, Tracked::speed);
+        let lanes = self.kinds.rules.longest_step(speed).saturating_mul(LONG_LANES);
+        lanes.clamp(BLOCKED, LONGEST_PATIENCE)
+    }
+
     /// For how long `robot` has come no nearer to its goal, and why, if that is for `least` or longer.
     pub(super) fn wait(&self, robot: RobotId, least: Duration) -> Option<(Duration, Blockage)> {
         let tracked = self.robots.get(&robot)?;
@@ -44,7 +55,7 @@ impl Scene<'_> {
             .is_some_and(|start| Some(start) == tracked.stop);
         Some((
             span,
-            cause.or((span >= BLOCKED && !is_there).then_some(Blockage::Stalled))?,
+            cause.or((span >= self.patience(robot) && !is_there).then_some(Blockage::Stalled))?,
         ))
     }
 

@@ -8,7 +8,7 @@ use super::{Lane, RADII, Roadmap};
 use crate::invalid::{Invalid, Problem, at_most, in_range};
 use crate::limits;
 use crate::place::{Place, Point};
-use crate::sorted::SortedMap;
+use crate::sorted::{SortedMap, SortedSet};
 use crate::travel::RoadMapSpec;
 
 /// The least metres between two robots on one road.
@@ -28,6 +28,8 @@ pub struct RoadmapBuilder {
     /// The length and the least time of each road, forwards and backwards.
     roads: SortedMap<Course, [Option<(f64, f64)>; 2]>,
     rides: SortedMap<(u32, u32), f64>,
+    /// Roads between two of these vertices are not cut.
+    nodes: SortedSet<u32>,
 }
 
 /// The start of a road, its end, and the bends between them.
@@ -53,6 +55,7 @@ impl RoadmapBuilder {
             points: Vec::new(),
             roads: SortedMap::new(),
             rides: SortedMap::new(),
+            nodes: SortedSet::new(),
         })
     }
 
@@ -70,6 +73,16 @@ impl RoadmapBuilder {
         Place::Point(point).check()?;
         self.points.push(point);
         Ok(self.points.len() as u32 - 1)
+    }
+
+    /// Adds a [vertex](Self::vertex) of a layout whose vehicles stop only at nodes. A road between two nodes stays whole.
+    ///
+    /// # Errors
+    /// As for a vertex.
+    pub fn node(&mut self, point: Point) -> Result<u32, Invalid> {
+        let vertex = self.vertex(point)?;
+        self.nodes.insert(vertex);
+        Ok(vertex)
     }
 
     /// Adds one direction of a road that leads over `bends`, and counts as `length` metres. Of two equal roads, the
@@ -181,7 +194,10 @@ impl RoadmapBuilder {
         let (mut shapes, mut even, mut count) = (Lists::new(), Vec::new(), self.points.len());
         for course in self.roads.keys() {
             let metres: f64 = self.lines(course).map(|[from, to]| from.distance(to)).sum();
-            let pieces = ((metres / self.spacing() + 1e-9) as usize).max(1);
+            let pieces = match self.nodes.contains(&course.0) && self.nodes.contains(&course.1) {
+                true => 1,
+                false => ((metres / self.spacing() + 1e-9) as usize).max(1),
+            };
             count = count.saturating_add(pieces - 1);
             at_most("vertices", count, Roadmap::MAX_VERTICES)?;
             even.push(cut_evenly(self.lines(course), metres, pieces));

@@ -54,10 +54,14 @@ pub(super) fn read(document: &[u8], id: u64, rules: &Rules) -> Option<Table> {
         },
         bases: SortedMap::new(),
     };
-    let bases = earlier.bases.iter();
-    let converted = bases.map(|(robot, base)| Some((*robot, base.converted(rules)?)));
-    let converted: Option<_> = converted.collect();
-    let Some(bases) = converted.filter(|_| earlier.roadmap == rules.hash) else {
+    let mut known = [rules].into_iter().chain(rules.earlier.as_deref());
+    let converted = known.find(|its| its.hash == earlier.roadmap).and_then(|its| {
+        let bases = earlier.bases.iter();
+        bases
+            .map(|(robot, base)| Some((*robot, base.converted(its)?)))
+            .collect()
+    });
+    let Some(bases) = converted else {
         let holders = earlier
             .bases
             .iter()
@@ -70,6 +74,10 @@ pub(super) fn read(document: &[u8], id: u64, rules: &Rules) -> Option<Table> {
         return Some(next);
     };
     table.bases = bases;
+    for base in table.bases.values_mut().filter(|_| earlier.roadmap != rules.hash) {
+        base.steps.iter_mut().for_each(|step| step.lane = None);
+        base.locate(&rules.roadmap);
+    }
     Some(table)
 }
 

@@ -129,6 +129,20 @@ fn the_recorded_tables_of_both_formats_open_whole() {
 }
 
 #[test]
+fn a_table_of_format_1_opens_whole_where_the_rules_name_its_roadmap() {
+    let other = Roadmap::of_grid(&GridMap::from_fn(9, 3, |_| true).unwrap(), 0.4).unwrap();
+    let named = Rules::new(other, 0.1).and_then(|it| it.with_earlier_roadmap(rules(0.1).roadmap().clone()));
+    let (named, recorded) = (
+        named.unwrap(),
+        Documents::recorded(include_str!("../../../tests/formats/floor-1.txt")),
+    );
+    let (_, table) = recorded.read(&named);
+    let (_, base) = table.holders().next().unwrap();
+    assert!(table.is_started());
+    assert_eq!(base.end(), named.roadmap().vertex_at(Point::new(2.5, 1.5)));
+}
+
+#[test]
 fn only_a_table_of_format_1_needs_its_roadmap() {
     let (_, table) =
         Documents::recorded(include_str!("../../../tests/formats/floor-1.txt")).read(&rules(0.2));

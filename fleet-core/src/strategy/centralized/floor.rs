@@ -151,7 +151,7 @@ impl Floor {
     }
 
     fn misfits_of(&self, stops: &[Stop]) -> SortedMap<RobotId, usize> {
-        let misfits = |division: &Arc<Division>| division.misfits(stops.iter().map(|stop| stop.place));
+        let misfits = |division: &Arc<Division>| division.misfits(stops);
         self.division.as_ref().map(misfits).unwrap_or_default()
     }
 
