@@ -29,6 +29,9 @@ pub(crate) struct Layout {
     /// The graphs or vehicle types that lanes are for. The hash does not depend on them.
     #[serde(skip)]
     pub(crate) types: Vec<Ability>,
+    /// The nodes of the [`Track`], and whether vehicles work at each. The hash does not depend on them.
+    #[serde(skip)]
+    pub(crate) nodes: BTreeMap<Spot, bool>,
 }
 
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
@@ -202,7 +205,7 @@ impl Draft {
         let Layout { lanes, types, .. } = &mut self.layout;
         if lanes
             .iter()
-            .all(|lane| (0..types.len()).all(|k| lane.users.allows(k)))
+            .all(|lane| lane.users.closed == [0; 2] && (0..types.len()).all(|k| lane.users.allows(k)))
         {
             types.clear();
             lanes.iter_mut().for_each(|lane| lane.users.types = None);

@@ -1,4 +1,4 @@
-//! Which robots may take a lane: its graphs or vehicle types, and the largest body.
+//! Which robots may take a lane: its graphs or vehicle types, their loads, and the largest body.
 
 use fleet_core::{Ability, limits};
 use serde::{Deserialize, Serialize};
@@ -11,6 +11,8 @@ pub(crate) const TYPES: usize = u64::BITS as usize;
 pub(crate) struct Limit {
     /// A bit for each of the layout's types that may take the lane.
     pub(crate) types: Option<u64>,
+    /// The bits of those that may not take it while they are empty, and while they are loaded.
+    pub(crate) closed: [u64; 2],
     /// The radius of the largest body, in metres.
     pub(crate) radius: Option<f64>,
 }
@@ -19,6 +21,7 @@ impl Limit {
     pub(crate) const fn of_types(types: u64) -> Self {
         Limit {
             types: Some(types),
+            closed: [0; 2],
             radius: None,
         }
     }
@@ -27,14 +30,19 @@ impl Limit {
     pub(crate) fn and(self, other: Limit) -> Self {
         Limit {
             types: self.types.into_iter().chain(other.types).reduce(|a, b| a & b),
+            closed: [0, 1].map(|load| self.closed[load] | other.closed[load]),
             radius: self.radius.into_iter().chain(other.radius).reduce(f64::min),
         }
     }
 
     /// For robots that can choose between both.
     pub(crate) fn or(self, other: Limit) -> Self {
+        let open = |it: Limit, load: usize| it.types.unwrap_or(u64::MAX) & !it.closed[load];
         Limit {
             types: self.types.zip(other.types).map(|(a, b)| a | b),
+            closed: [0, 1].map(|load| {
+                (self.closed[load] | other.closed[load]) & !(open(self, load) | open(other, load))
+            }),
             radius: self.radius.zip(other.radius).map(|(a, b)| a.max(b)),
         }
     }
@@ -42,6 +50,11 @@ impl Limit {
     /// Whether the type with this number may take the lane.
     pub(crate) fn allows(self, number: usize) -> bool {
         self.types.is_none_or(|types| types >> number & 1 == 1)
+    }
+
+    /// The same for one that `is_loaded` or not.
+    pub(crate) fn allows_with(self, number: usize, is_loaded: bool) -> bool {
+        self.allows(number) && self.closed[usize::from(is_loaded)] >> number & 1 == 0
     }
 }
 

@@ -29,8 +29,13 @@ pub struct SiteMap(Arc<Content>, Arc<Added>);
 /// The places that are not in the map's files.
 type Added = BTreeMap<String, Point>;
 
-/// What follows the speed limits in a packed map: the types, the users of each lane, and the walls of each level.
-type Users = (Vec<Ability>, Vec<Limit>, Vec<Vec<[Point; 2]>>);
+/// What follows the speed limits in a packed map: the types, the users of each lane, the walls of each level, and the nodes.
+type Users = (
+    Vec<Ability>,
+    Vec<Limit>,
+    Vec<Vec<[Point; 2]>>,
+    BTreeMap<Spot, bool>,
+);
 
 struct Content {
     network: Network,
@@ -106,13 +111,24 @@ impl SiteMap {
     }
 
     fn new(
-        layout: Layout,
+        mut layout: Layout,
         format: Format,
         remarks: Vec<String>,
         track: Track,
         marks: Marks,
     ) -> Result<Self, String> {
         layout.check()?;
+        for node in &track.nodes {
+            if let Some(level) = layout.levels.iter().position(|level| level.name == node.level) {
+                layout.nodes.insert(
+                    Spot {
+                        level,
+                        point: node.point,
+                    },
+                    node.has_work(),
+                );
+            }
+        }
         let digest = Sha3_256::digest(encode(&layout));
         let hash = digest[..8]
             .iter()
@@ -157,7 +173,8 @@ impl SiteMap {
         // The speed limits follow the layout, where builds that do not know them stop reading.
         let limits: Vec<Option<f64>> = layout.lanes.iter().map(|lane| lane.limit).collect();
         let has_users = layout.lanes.iter().any(|lane| lane.users != Limit::default())
-            || layout.levels.iter().any(|level| !level.walls.is_empty());
+            || layout.levels.iter().any(|level| !level.walls.is_empty())
+            || !layout.nodes.is_empty();
         if has_users || limits.iter().any(Option::is_some) {
             bytes.extend(postcard::to_allocvec(&limits).expect("numbers can be written"));
         }
@@ -167,6 +184,7 @@ impl SiteMap {
                 layout.types.clone(),
                 layout.lanes.iter().map(|lane| lane.users).collect(),
                 layout.levels.iter().map(|level| level.walls.clone()).collect(),
+                layout.nodes.clone(),
             );
             bytes.extend(postcard::to_allocvec(&users).expect("names and numbers can be written"));
         }
@@ -192,8 +210,8 @@ impl SiteMap {
                 lane.limit = limit.filter(crate::layout::is_speed);
             }
             if !rest.is_empty() {
-                let (types, users, walls): Users = postcard::from_bytes(rest).map_err(damaged)?;
-                layout.types = types;
+                let (types, users, walls, nodes): Users = postcard::from_bytes(rest).map_err(damaged)?;
+                (layout.types, layout.nodes) = (types, nodes);
                 for (lane, users) in layout.lanes.iter_mut().zip(users) {
                     lane.users = users;
                 }
@@ -232,6 +250,12 @@ impl SiteMap {
         &self.network().layout.types
     }
 
+    /// Returns the one of the [`abilities`](Self::abilities) that stands for a `vehicleTypeId` of LIF, or for a routing group of openTCS.
+    pub fn ability_of(&self, vehicle_type: &str) -> Option<&Ability> {
+        let names = ["vehicle", "group"].map(|kind| crate::limit::ability(kind, vehicle_type));
+        self.abilities().iter().find(|ability| names.contains(ability))
+    }
+
     /// Returns the map for a robot that cannot ride lifts. If there are lifts, this takes as long as reading the map.
     #[must_use]
     pub fn without_lifts(&self) -> Self {
@@ -260,6 +284,16 @@ impl SiteMap {
             .iter()
             .map(|place| (place.name.as_str(), plane.point(place.spot)))
             .chain(self.1.iter().map(|(name, point)| (name.as_str(), *point)))
+    }
+
+    /// Returns the [`places`](Self::places) without the nodes of a [`track`](Self::track) that vehicles only pass.
+    pub fn stations(&self) -> impl Iterator<Item = (&str, Point)> {
+        let Network { layout, plane, .. } = self.network();
+        let is_passed = |point: &Point| {
+            let place = self.0.by_point.get(point).map(|k| layout.places[*k].spot);
+            layout.nodes.get(&place.unwrap_or_else(|| plane.spot(*point))) == Some(&false)
+        };
+        self.places().filter(move |(_, point)| !is_passed(point))
     }
 
     /// Returns the named places that the map's own file marks for parking. The [`hash`](Self::hash) and

@@ -63,6 +63,7 @@ pub struct VehicleRules {
     pub trajectory: Option<Value>,
     /// The actions that are possible here.
     pub actions: Vec<TrackAction>,
+    pub(crate) closed: [bool; 2],
 }
 
 /// An action that a node or an edge offers.
@@ -77,6 +78,21 @@ pub struct TrackAction {
     pub blocking: String,
     /// The parameters that the file fixes.
     pub parameters: Vec<(String, Value)>,
+}
+
+impl VehicleRules {
+    /// Returns whether the `loadRestriction` of an edge lets a vehicle pass that `is_loaded` or not.
+    pub const fn allows(&self, is_loaded: bool) -> bool {
+        !self.closed[is_loaded as usize]
+    }
+}
+
+impl TrackNode {
+    /// Whether vehicles work or charge here. They only pass a node whose actions are all required.
+    pub(crate) fn has_work(&self) -> bool {
+        let mut actions = self.types.iter().flat_map(|rules| &rules.actions);
+        self.is_station || actions.any(|action| !action.is_required || action.kind == "startCharging")
+    }
 }
 
 impl Track {

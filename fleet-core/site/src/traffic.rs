@@ -30,8 +30,12 @@ pub struct TrafficTable {
     /// How far a stop may be from the vertex that serves it, where a robot cannot drive to the stop itself.
     pub reach: Option<f64>,
     /// The named places to which idle robots go. If there are none, those that [the map marks](SiteMap::parking). All
-    /// other named places are stations.
+    /// other [stations](SiteMap::stations) of the map are left free.
     pub parking: Vec<String>,
+    /// Whether robots stop only at the nodes of a LIF layout or an openTCS plant model, as VDA 5050 vehicles must. By default
+    /// they do if the settings have the table `[vda5050]`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub whole_edges: Option<bool>,
 }
 
 /// The rules of traffic on the map of a site.
@@ -73,8 +77,12 @@ impl TrafficTable {
     /// Names the field that is wrong.
     pub fn roadmap(&self, map: &SiteMap) -> Result<SiteRoadmap, Wrong> {
         self.check()?;
-        map.roadmap(Some(self.radius_on(map) + self.tolerance.unwrap_or(TOLERANCE)))
-            .map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
+        let radius = Some(self.radius_on(map) + self.tolerance.unwrap_or(TOLERANCE));
+        let roadmap = match self.whole_edges {
+            Some(true) => map.roadmap_of_whole_edges(radius),
+            _ => map.roadmap(radius),
+        };
+        roadmap.map_err(|error| Wrong::new("traffic", format_args!("with radius plus tolerance, {error}")))
     }
 
     /// Derives the [`roadmap`](Self::roadmap), and makes the rules, with the walls and the [limits](SiteRules::limit) of `map`.
@@ -89,6 +97,11 @@ impl TrafficTable {
             .map_err(wrong)?
             .with_walls(walls);
         rules = roadmap.limits(&rules).apply(rules).map_err(wrong)?;
+        if roadmap.has_whole_edges()
+            && let Ok(cut) = map.roadmap(Some(roadmap.roadmap().radius()))
+        {
+            rules = rules.with_earlier_roadmap(cut.roadmap().clone()).map_err(wrong)?;
+        }
         if let Some(robots) = self.robots {
             rules = rules.with_robots(robots);
         }
@@ -99,7 +112,7 @@ impl TrafficTable {
             rules = rules.with_reach(reach).map_err(wrong)?;
         }
         let (names, parking): (Vec<String>, Vec<Point>) = self.parking_on(map, &rules)?.into_iter().unzip();
-        let places = map.places().map(|(_, point)| point);
+        let places = map.stations().map(|(_, point)| point);
         let stations: Vec<Point> = places.filter(|point| !parking.contains(point)).collect();
         let rules = rules.with_parking(&parking).map_err(wrong)?;
         Ok(SiteRules {

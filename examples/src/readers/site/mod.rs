@@ -152,7 +152,11 @@ fn traffic(table: &TrafficTable, rules: SiteRules, site: &Site) -> Traffic {
         ahead: table.ahead,
         reach: table.reach,
         parking: table.parking.iter().filter_map(|name| point(name)).collect(),
-        stations: site.map().places().filter_map(|(name, _)| point(name)).collect(),
+        stations: site
+            .map()
+            .stations()
+            .filter_map(|(name, _)| point(name))
+            .collect(),
         remove_after: None,
         of_site: Some(rules),
         footprints: Vec::new(),

@@ -3,6 +3,7 @@
 use fleet_core::movement::{Flaw, Roadmap, RoadmapBuilder};
 use fleet_core::travel::GridMap;
 use fleet_core::{Invalid, Point};
+use fleet_maps::SiteRoadmap;
 use fleet_site::traffic::{SiteRules, TrafficTable};
 
 use crate::scenario::{Site, Traffic};
@@ -21,12 +22,13 @@ pub(super) fn rules_of(
     let mut keys = TrafficTable::default();
     (keys.radius, keys.tolerance) = (Some(radius), Some(tolerance));
     (keys.reach, keys.robots) = (table.reach, read.and_then(SiteRules::robots));
+    keys.whole_edges = read.map(|rules| rules.roadmap().has_whole_edges());
     keys.rules(site.map()).map_err(|wrong| none(wrong.message))
 }
 
 /// Returns the roadmap of `rules`, in the coordinates of the scenario.
 pub(super) fn of_site(site: &Site, rules: &SiteRules) -> Result<Roadmap, String> {
-    counting_from(rules.rules().roadmap(), site.corner()).map_err(none)
+    counting_from(rules.roadmap(), site.corner()).map_err(none)
 }
 
 /// Returns the roadmap for discs of `radius`, with a vertex in each free cell.
@@ -47,11 +49,16 @@ fn none(why: impl std::fmt::Display) -> String {
 }
 
 /// The same roadmap for points that count from `corner`.
-fn counting_from(roadmap: &Roadmap, corner: Point) -> Result<Roadmap, Invalid> {
+fn counting_from(of_site: &SiteRoadmap, corner: Point) -> Result<Roadmap, Invalid> {
+    let roadmap = of_site.roadmap();
     let moved = |point: Point| Point::new(point.x() - corner.x(), point.y() - corner.y());
     let mut builder = RoadmapBuilder::new(roadmap.radius())?;
     for vertex in 0..roadmap.vertex_count() as u32 {
-        builder.vertex(moved(roadmap.point(vertex)))?;
+        let point = moved(roadmap.point(vertex));
+        match of_site.has_whole_edges() {
+            true => builder.node(point)?,
+            false => builder.vertex(point)?,
+        };
     }
     for number in 0..roadmap.lane_count() as u32 {
         let lane = roadmap.lane(number);

@@ -120,7 +120,13 @@ impl Reader<'_> {
                 name if name.is_empty() => Limit::default(),
                 name => {
                     let bit = self.draft.type_named("vehicle", &name);
-                    Limit::of_types(if is_closed(entry) { 0 } else { bit })
+                    match lif_rules::closed(entry) {
+                        [true, true] => Limit::of_types(0),
+                        closed => Limit {
+                            closed: closed.map(|is_closed| if is_closed { bit } else { 0 }),
+                            ..Limit::of_types(bit)
+                        },
+                    }
                 }
             });
         users.reduce(Limit::or).unwrap_or_default()
@@ -187,10 +193,9 @@ impl Reader<'_> {
         let used = self.used(&edge.get("vehicleTypeEdgeProperties"))?;
         let users = self.users_of(&used).and(self.users[&from]).and(self.users[&to]);
         // A chosen type has only its own edges left.
-        let users = if self.options.vehicle.is_some() {
-            Limit::default()
-        } else {
-            users
+        let users = Limit {
+            types: users.types.filter(|_| self.options.vehicle.is_none()),
+            ..users
         };
         let draft = &mut *self.draft;
         let first = draft.layout.lanes.len();
@@ -202,7 +207,10 @@ impl Reader<'_> {
             "endNodeId",
             "vehicleTypeEdgeProperties",
         ]));
-        if self.options.reading == Reading::Corrected && !used.is_empty() && used.iter().all(is_closed) {
+        if self.options.reading == Reading::Corrected
+            && !used.is_empty()
+            && used.iter().all(|entry| lif_rules::closed(entry) == [true; 2])
+        {
             draft.remark(
                 "edges whose `loadRestriction` allows neither loaded nor unloaded vehicles are left out",
             );
@@ -276,12 +284,4 @@ impl Reader<'_> {
         }
         Ok(())
     }
-}
-
-/// Whether the properties of an edge let no vehicle pass, with a load or without.
-fn is_closed(properties: &Node<'_>) -> bool {
-    let allows = ["loaded", "unloaded"].map(|key| properties.get("loadRestriction").get(key));
-    allows
-        .iter()
-        .all(|allowed| allowed.is_there() && allowed.flag() == Ok(false))
 }

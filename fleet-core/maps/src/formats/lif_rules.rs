@@ -18,9 +18,16 @@ fn rules(entry: &Node<'_>) -> VehicleRules {
         orientation: angle("theta").or_else(|| angle("vehicleOrientation")),
         is_global: entry.get("orientationType").label() == "GLOBAL",
         may_rotate: may_rotate.optional(Node::flag).ok().flatten(),
+        closed: closed(entry),
         trajectory: trajectory.is_there().then(|| trajectory.value.clone()),
         actions: actions.iter().filter_map(action).collect(),
     }
+}
+
+/// Whether an edge is closed to empty vehicles, and whether to loaded ones.
+pub(super) fn closed(entry: &Node<'_>) -> [bool; 2] {
+    let allows = ["unloaded", "loaded"].map(|key| entry.get("loadRestriction").get(key));
+    allows.map(|allowed| allowed.is_there() && allowed.flag() == Ok(false))
 }
 
 fn action(action: &Node<'_>) -> Option<TrackAction> {

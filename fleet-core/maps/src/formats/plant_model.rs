@@ -199,7 +199,14 @@ impl Reader {
                     self.radii.get(ends[1]).copied().flatten(),
                 );
                 draft.limited_lane(ends[0], ends[1], metres, Some(speed / 1e3))?;
-                draft.reserve(first, Limit { types, radius });
+                draft.reserve(
+                    first,
+                    Limit {
+                        types,
+                        radius,
+                        ..Limit::default()
+                    },
+                );
                 draft.track.edges.push(TrackEdge {
                     id: name.clone(),
                     ends,

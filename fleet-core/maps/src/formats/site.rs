@@ -143,7 +143,12 @@ fn add_level(table: &Node<'_>, part: Draft, draft: &mut Draft) -> Result<(), Str
         .collect();
     let renumbered = |users: Limit| {
         let allowed = bits.iter().enumerate().filter(|(k, _)| users.allows(*k));
+        let closed = |closed: u64| {
+            let barred = bits.iter().enumerate().filter(|(k, _)| closed >> k & 1 == 1);
+            barred.fold(0, |all, (_, bit)| all | bit)
+        };
         Limit {
+            closed: users.closed.map(closed),
             types: users.types.map(|_| allowed.fold(0, |all, (_, bit)| all | bit)),
             ..users
         }

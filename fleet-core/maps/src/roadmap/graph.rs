@@ -50,15 +50,19 @@ pub(super) struct Lanes {
     users: BTreeMap<[Spot; 2], Limit>,
     /// The spot of the graph at which each place and each stop of a lift is.
     stops: BTreeMap<Spot, Spot>,
+    /// The levels whose edges stay whole.
+    whole: BTreeSet<usize>,
 }
 
 impl Lanes {
-    /// Joins each of `stops` to the nearest lane, unless it is too far.
-    pub(super) fn of(network: &Network, stops: &BTreeSet<Spot>) -> Self {
+    /// Joins each of `stops` to the nearest lane, unless it is too far. The edges between `nodes` stay whole.
+    pub(super) fn of(network: &Network, stops: &BTreeSet<Spot>, nodes: &BTreeSet<Spot>) -> Self {
         let (layout, mut lanes) = (&network.layout, Lanes::default());
         let has_lanes = |spot: &&Spot| layout.levels[spot.level].grid.is_none();
         let mut feet = BTreeMap::<usize, Vec<(f64, Spot)>>::new();
-        for &stop in stops.iter().filter(has_lanes) {
+        lanes.stops.extend(nodes.iter().map(|node| (*node, *node)));
+        lanes.whole.extend(nodes.iter().map(|node| node.level));
+        for &stop in stops.difference(nodes).filter(has_lanes) {
             let access = network.access(network.plane.point(stop));
             let Some(access) = access.ok().filter(|access| access.usable.is_ok()) else {
                 continue;
@@ -114,8 +118,8 @@ impl Lanes {
         }
     }
 
-    /// The spots that robots only pass, and that are too close to the next for a vertex, as those of a curve. Each has
-    /// its two neighbours.
+    /// The spots that robots only pass, and that are too close to the next for a vertex, as those of a curve. An edge
+    /// that stays whole has no vertex at all. Each has its two neighbours.
     fn bends(&self, spacing: f64) -> BTreeMap<Spot, [Spot; 2]> {
         let mut around = BTreeMap::<Spot, BTreeSet<Spot>>::new();
         for (from, next) in &self.next {
@@ -132,7 +136,7 @@ impl Lanes {
             let [a, b] = <[Spot; 2]>::try_from(Vec::from_iter(around)).ok()?;
             let is_passed = leads(a, spot) == leads(spot, b) && leads(b, spot) == leads(spot, a);
             let is_close = spot.point.distance(a.point).min(spot.point.distance(b.point)) < spacing;
-            (is_passed && is_close).then_some((spot, [a, b]))
+            (is_passed && (is_close || self.whole.contains(&spot.level))).then_some((spot, [a, b]))
         });
         bends.collect()
     }
@@ -152,7 +156,12 @@ impl Lanes {
             .filter(|spot| !bends.contains_key(spot))
             .collect();
         for &spot in &ends {
-            numbers.insert(*spot, builder.vertex(network.plane.point(*spot))?);
+            let point = network.plane.point(*spot);
+            let vertex = match self.whole.contains(&spot.level) {
+                true => builder.node(point)?,
+                false => builder.vertex(point)?,
+            };
+            numbers.insert(*spot, vertex);
         }
         // What no road from an end has passed is a ring of bends. One of them becomes its vertex.
         let rings: Vec<_> = bends.keys().copied().collect();

@@ -47,7 +47,10 @@ impl SiteRoadmap {
                 .fold(FAR, |most, line| walls.distance([line[0], line[1]], most));
             // As on cells, a robot that strays by the tolerance must still clear the wall.
             let radius = (room < FAR).then_some((room - tolerance).max(0.0));
-            *limit = limit.and(Limit { types: None, radius });
+            *limit = limit.and(Limit {
+                radius,
+                ..Limit::default()
+            });
         }
         LaneLimits {
             abilities: network.layout.types.clone(),
@@ -86,6 +89,12 @@ impl LaneLimits {
                 .filter(|lane| self.lanes[*lane as usize].allows(number))
                 .collect();
             rules = rules.with_lanes_for(ability.clone(), &lanes)?;
+            let [empty, loaded] = [false, true].map(|is_loaded| {
+                Vec::from_iter(all().filter(|lane| self.lanes[*lane as usize].allows_with(number, is_loaded)))
+            });
+            if empty != lanes || loaded != lanes {
+                rules = rules.with_lanes_by_load(ability.clone(), &empty, &loaded)?;
+            }
         }
         let mut narrow = BTreeMap::<u32, Vec<u32>>::new();
         for lane in all() {

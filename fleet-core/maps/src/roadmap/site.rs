@@ -24,12 +24,18 @@ pub struct SiteRoadmap {
     roadmap: Roadmap,
     pub(super) stops: BTreeMap<Spot, u32>,
     pub(super) roads: Arc<Roads>,
+    has_whole_edges: bool,
 }
 
 impl SiteRoadmap {
     /// Returns the vertices and lanes.
     pub fn roadmap(&self) -> &Roadmap {
         &self.roadmap
+    }
+
+    /// Returns whether edges of a track were [kept whole](SiteMap::roadmap_of_whole_edges).
+    pub const fn has_whole_edges(&self) -> bool {
+        self.has_whole_edges
     }
 
     /// Returns the vertex of a [named place](SiteMap::place). There is none if the robot has no room there, or if the
@@ -55,6 +61,19 @@ impl SiteMap {
     /// If the radius is not from 0.01 to 100, the map has more than 9 million cells, or the roadmap would be
     /// [too large](Roadmap#limits).
     pub fn roadmap(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
+        self.derive_roadmap(radius, &BTreeSet::new())
+    }
+
+    /// Like [`roadmap`](Self::roadmap), for vehicles that stop only at nodes. On the levels of the [`track`](Self::track), the vertices
+    /// are its nodes, and each edge is one lane. Other places get no vertex there.
+    ///
+    /// # Errors
+    /// As [`roadmap`](Self::roadmap).
+    pub fn roadmap_of_whole_edges(&self, radius: Option<f64>) -> Result<SiteRoadmap, String> {
+        self.derive_roadmap(radius, &self.network().layout.nodes.keys().copied().collect())
+    }
+
+    fn derive_roadmap(&self, radius: Option<f64>, nodes: &BTreeSet<Spot>) -> Result<SiteRoadmap, String> {
         let network = self.network();
         let layout = &network.layout;
         let grids = layout.levels.iter().enumerate();
@@ -73,9 +92,11 @@ impl SiteMap {
         let rides = layout.lanes.iter().filter(|lane| layout.level_of(lane).is_none());
         let rides = rides.map(|lane| ([lane.from, lane.to].map(|end| layout.vertices[end]), lane));
         let mut wanted: BTreeSet<Spot> = layout.places.iter().map(|place| place.spot).collect();
+        let has_nodes: BTreeSet<usize> = nodes.iter().map(|node| node.level).collect();
+        wanted.retain(|spot| !has_nodes.contains(&spot.level));
         wanted.extend(rides.clone().flat_map(|(ends, _)| ends));
         let mut roads = Roads::default();
-        let mut stops = Lanes::of(network, &wanted)
+        let mut stops = Lanes::of(network, &wanted, nodes)
             .add(network, &mut builder, &mut roads)
             .map_err(invalid)?;
         for (level, grid) in grids {
@@ -99,6 +120,7 @@ impl SiteMap {
             roadmap,
             stops,
             roads: Arc::new(roads),
+            has_whole_edges: !nodes.is_empty(),
         })
     }
 }

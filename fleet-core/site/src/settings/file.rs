@@ -72,7 +72,7 @@ pub struct SettingsFile {
     update: Option<IgnoredAny>,
     reports: Option<IgnoredAny>,
     webhook: Option<IgnoredAny>,
-    vda5050: Option<IgnoredAny>,
+    pub(super) vda5050: Option<IgnoredAny>,
     /// Bays, doors, lifts, zones, docks and chargers that robots take turns at.
     pub resources: Vec<ResourceTable>,
     /// Traffic control. Without this table, robots do not avoid each other.

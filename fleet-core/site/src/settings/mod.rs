@@ -88,7 +88,7 @@ impl Settings {
     ///
     /// # Errors
     /// Names the field that is wrong.
-    pub fn of(file: SettingsFile) -> Result<Self, Wrong> {
+    pub fn of(mut file: SettingsFile) -> Result<Self, Wrong> {
         let config = config(&file)?;
         if !file.round.is_empty() && file.zone.is_none() {
             // Machines in different zones would run each round once for each zone.
@@ -100,8 +100,9 @@ impl Settings {
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
-        if let Some(traffic) = &file.traffic {
+        if let Some(traffic) = &mut file.traffic {
             traffic.check()?;
+            traffic.whole_edges = traffic.whole_edges.or(file.vda5050.map(|_| true));
         }
         let zone = moment::zone(file.zone.as_deref()).map_err(|error| Wrong::new("zone", error))?;
         let assumed = file.link.assumed.filter(|_| file.timing.lease.is_none());
