@@ -58,6 +58,11 @@ impl Wish {
         })
     }
 
+    /// Whether the standard says that the action changes the vehicle's `loads`.
+    pub(crate) fn handles_a_load(&self) -> bool {
+        ["pick", "drop"].contains(&self.name.as_str())
+    }
+
     /// The action that a station requires of each vehicle that stops there, unless that changes the load.
     pub(crate) fn required(offered: &[TrackAction]) -> Option<Self> {
         Some(Wish::new(&name_of(

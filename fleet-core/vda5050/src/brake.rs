@@ -1,5 +1,7 @@
 //! Brings a vehicle to a stand: by a pause where that must be at once, and by a cancel to end its base.
 
+use std::time::Duration;
+
 use crate::ids::{Id, Kind};
 use crate::link::{Link, Sent};
 use crate::orders::Orders;
@@ -7,6 +9,8 @@ use crate::state::{ActionState, State, Status};
 
 /// So many requests for a pause stay without effect before the order is cancelled instead.
 const PAUSES: u32 = 2;
+/// A vehicle may list the first node of its order for this long. Some list it until they leave it, and need a cancel.
+const FIRST_NODE: Duration = Duration::from_secs(2);
 
 #[derive(Default, Debug)]
 pub(crate) struct Brake {
@@ -49,8 +53,9 @@ impl Brake {
 
     /// Returns whether the vehicle stands, and nothing that it has been sent can move it.
     pub(crate) fn stop(&mut self, state: &State, leave: Leave, orders: &mut Orders, link: &mut Link) -> bool {
-        orders.take_back(link);
-        let is_active = state.has_base() || orders.is_working() || acts(state);
+        orders.close(link.now);
+        let (is_working, shows_order) = (orders.record.is_working(), state.has_base() || acts(state));
+        let is_active = shows_order || is_working;
         if !state.is_automatic() {
             if !state.is_paused && link.is_due(self.pause) {
                 self.forget_pause();
@@ -63,12 +68,12 @@ impl Brake {
             self.pause = link.repeat_instant(self.pause, Kind::StartPause, "startPause");
             self.has_paused = true;
         }
+        let keeps_work = is_working && !leave.ends_work && (can_pause || !leave.must_pause);
+        if shows_order && !keeps_work && (!pauses || state.is_paused) {
+            self.cancel(state, link);
+        }
         if orders.is_unsure() {
             return false;
-        }
-        let keeps_work = orders.is_working() && !leave.ends_work && (can_pause || !leave.must_pause);
-        if is_active && !keeps_work && (!pauses || state.is_paused) {
-            self.cancel(state, orders, link);
         }
         if !is_active || leave.may_move {
             self.end_pause(state, link);
@@ -77,9 +82,11 @@ impl Brake {
     }
 
     /// Returns whether the vehicle, which stands, can take a new order. Ends the order or the charge that is in the way.
-    pub(crate) fn clear(&mut self, state: &State, orders: &mut Orders, link: &mut Link) -> bool {
+    pub(crate) fn clear(&mut self, state: &State, orders: &Orders, link: &mut Link) -> bool {
         if !state.nodes.is_empty() || acts(state) {
-            self.cancel(state, orders, link);
+            if link.has_heard(orders.confirmed, FIRST_NODE) {
+                self.cancel(state, link);
+            }
             return false;
         }
         if state.is_charging {
@@ -102,10 +109,11 @@ impl Brake {
         has_refused
     }
 
-    fn cancel(&mut self, state: &State, orders: &mut Orders, link: &mut Link) {
-        orders.close(link);
+    fn cancel(&mut self, state: &State, link: &mut Link) {
         if !self.is_cancelling(state, link) {
             self.cancel = link.repeat_instant(self.cancel, Kind::Cancel, "cancelOrder");
+            // A vehicle that ends its order only at a node cannot get there while it is paused.
+            self.cancel.times *= u32::from(!state.is_paused);
         }
     }
 

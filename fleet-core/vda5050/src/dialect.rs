@@ -1,9 +1,10 @@
 //! How a vehicle is addressed, and how it speaks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::Duration;
 
+use fleet_maps::SiteMap;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -116,6 +117,17 @@ pub struct Dialect {
     pub aliases: Option<bool>,
     /// Whether the vehicle obeys `startPause`. Without it, a halt cancels the order.
     pub pause: bool,
+    /// Whether the base of an order may grow by updates. Otherwise each base is an order, and the vehicle stops at its end.
+    pub updates: bool,
+    /// Whether an update may begin at a node that has actions. Otherwise a new order follows there. By default it may from 2.1 on,
+    /// because vehicles of 2.0 may run these actions again.
+    pub stitch_actions: Option<bool>,
+    /// Whether the values of all parameters of actions are written as texts.
+    pub text_parameters: bool,
+    /// Whether the `loads` of the vehicle are compared with what its robot has picked up.
+    pub loads: bool,
+    /// The [required keys](Self::REQUIRED) that the vehicle leaves out of a state while they have their harmless value.
+    pub omits: Vec<String>,
     /// Whether edges have the curves of the layout.
     pub trajectories: bool,
     /// The time without a state after which the vehicle gets a `stateRequest`. With 0 it gets none.
@@ -126,9 +138,10 @@ pub struct Dialect {
     pub order_interval: f64,
     /// The `allowedDeviationXY` of nodes.
     pub deviation: f64,
-    /// Without traffic control, the base grows when it ends within this time of driving.
+    /// Without traffic control, the base grows when it ends within this time of driving. The factsheet can only raise it.
     pub ahead: f64,
-    /// The `vehicleTypeId` in the LIF layout. By default each node and edge has the rules of its first type.
+    /// The `vehicleTypeId` in the LIF layout, or the routing group of openTCS. By default the vehicle takes all edges, with the
+    /// rules of their first type.
     pub layout_type: Option<String>,
     /// How the vehicle calls the actions of tasks, by their names in the fleet.
     pub actions: BTreeMap<String, ActionSettings>,
@@ -153,6 +166,11 @@ impl Default for Dialect {
             prefix: None,
             aliases: None,
             pause: true,
+            updates: true,
+            stitch_actions: None,
+            text_parameters: false,
+            loads: true,
+            omits: Vec::new(),
             trajectories: true,
             poll: 1.0,
             silence: 5.0,
@@ -166,6 +184,15 @@ impl Default for Dialect {
 }
 
 impl Dialect {
+    /// The keys of a state without which nobody knows whether the vehicle stands, works, or may move. They have the names of 2.x.
+    pub const REQUIRED: &[&str] = &[
+        "nodeStates",
+        "actionStates",
+        "driving",
+        "eStop",
+        "positionInitialized",
+    ];
+
     /// Checks all values.
     ///
     /// # Errors
@@ -182,6 +209,13 @@ impl Dialect {
                 return Err(format!("{key}: must be from {least} to {most}, but is {value}"));
             }
         }
+        if let Some(key) = self
+            .omits
+            .iter()
+            .find(|key| !Self::REQUIRED.contains(&key.as_str()))
+        {
+            return Err(format!("omits: {key:?} is none of {}", Self::REQUIRED.join(", ")));
+        }
         for name in self.actions.keys() {
             fleet_core::Action::new(name)
                 .map_err(|invalid| format!("actions.{name}: {}", invalid.problem))?;
@@ -194,6 +228,30 @@ impl Dialect {
     pub fn topic(&self, address: &Address, name: &str) -> String {
         let prefix = self.prefix.as_deref().unwrap_or(self.version.prefix());
         format!("{prefix}/{address}/{name}")
+    }
+
+    /// Checks that `map` knows the `layout_type`, if its layout has types.
+    ///
+    /// # Errors
+    /// Names the types that it has.
+    pub fn check_type(&self, map: &SiteMap) -> Result<(), String> {
+        let rules = map.track().edges.iter().flat_map(|edge| &edge.types);
+        let types = BTreeSet::from_iter(
+            rules
+                .map(|it| it.vehicle_type.as_str())
+                .filter(|it| !it.is_empty()),
+        );
+        match &self.layout_type {
+            Some(chosen) if !types.is_empty() && !types.contains(chosen.as_str()) => Err(format!(
+                "layout_type: the layout has no edge for {chosen:?}, but for {:?}",
+                Vec::from_iter(types.into_iter().take(10))
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn stitches_actions(&self) -> bool {
+        self.stitch_actions.unwrap_or(self.version != Version::V2_0)
     }
 
     pub(crate) fn has_aliases(&self) -> bool {

@@ -6,23 +6,30 @@ use fleet_core::Point;
 use fleet_core::planted::{self, Bug};
 
 use crate::actions;
-use crate::layout::{Layout, is_same};
+use crate::layout::Layout;
 use crate::link::Link;
-use crate::message::Hop;
-use crate::orders::Open;
+use crate::message::{Hop, Node};
 use crate::state::State;
 
-/// The most nodes of an order, if the factsheet allows as many.
+/// The most nodes that a vehicle has ahead, if its factsheet allows as many.
 const NODES: usize = 40;
-/// The most of these that are in the horizon.
-const HORIZON: usize = 10;
+/// The speed of a vehicle whose factsheet has none, in metres a second.
+const SPEED: f64 = 2.0;
+/// The seconds that an update may take to reach a vehicle that should not brake for it.
+const LEAD: f64 = 1.0;
+/// A vehicle that asks for more gets up to this many times the usual base.
+const ON_REQUEST: f64 = 4.0;
 
 #[derive(Default, Debug)]
 pub(crate) struct Drive {
     /// The end of a drive that finds its own way. Under traffic control there is none.
     pub(crate) goal: Option<Point>,
+    /// Where the vehicle was when it got that goal.
+    pub(crate) asked: Option<Point>,
     /// The points that are not released yet. `None` until the way to the goal is found.
     pub(crate) points: Option<VecDeque<Point>>,
+    /// Whether each edge comes in a message of its own, to try updates.
+    pub(crate) is_stepwise: bool,
     /// The sequence id, the point and the length of each released hop that the vehicle has not finished.
     released: VecDeque<(u32, Point, f64)>,
     /// The ids of the released actions.
@@ -30,22 +37,25 @@ pub(crate) struct Drive {
     pub(crate) has_begun: bool,
 }
 
-/// How fast the vehicle can and may drive, in metres a second.
+/// What the edges of a drive depend on, beside the layout.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Speed {
-    pub(crate) top: f64,
-    pub(crate) limit: Option<f64>,
+pub(crate) struct Terms {
+    /// In metres a second.
+    pub(crate) speed_limit: Option<f64>,
+    pub(crate) is_loaded: Option<bool>,
 }
 
-/// The base and the horizon of an update.
-type Update = (Vec<Hop>, Vec<Hop>);
-
 impl Drive {
-    pub(crate) fn to(goal: Point) -> Self {
+    pub(crate) fn to(goal: Point, asked: Option<Point>) -> Self {
         Drive {
             goal: Some(goal),
+            asked,
             ..Drive::default()
         }
+    }
+
+    pub(crate) fn stepwise(self, is_stepwise: bool) -> Self {
+        Drive { is_stepwise, ..self }
     }
 
     pub(crate) fn along(first: Point) -> Self {
@@ -59,79 +69,74 @@ impl Drive {
         self.points.as_ref().is_some_and(VecDeque::is_empty)
     }
 
-    /// The update that is due, if any.
+    /// The hops that are due after the node `start`, which has this `sequence` id.
     ///
     /// # Errors
-    /// If the vehicle has no way.
+    /// If the vehicle may not take the first edge.
     pub(crate) fn next(
         &mut self,
-        open: &Open,
+        (start, sequence): (&Node, u32),
         state: &State,
-        speed: Speed,
+        terms: Terms,
         layout: &Layout,
         link: &mut Link,
-    ) -> Result<Option<Update>, String> {
-        if let (None, Some(goal)) = (&self.points, self.goal) {
-            self.points = Some(
-                layout
-                    .route(open.end.point, goal)
-                    .ok_or("the map has no way to the goal")?,
-            );
-        }
-        self.released.retain(|(sequence, ..)| *sequence > state.last.1);
-        let (mut ahead, enough) = (self.metres_ahead(state), link.dialect.ahead * speed.top);
-        let Some(points) = self.points.as_mut() else {
-            return Ok(None);
+    ) -> Result<Vec<Hop>, String> {
+        self.released
+            .retain(|(released, ..)| sequence > 0 && *released > state.last.1);
+        let (mut ahead, enough) = (self.metres_ahead(state), enough(link));
+        let [due, most] = match self.goal {
+            // All that is granted is released.
+            None => [f64::INFINITY; 2],
+            Some(_) if self.is_stepwise => [f64::INFINITY, 0.0],
+            Some(_) if state.wants_base => [ON_REQUEST * enough, ahead + enough],
+            // Twice as much, so that not each node takes an update.
+            Some(_) => [enough, 2.0 * enough],
         };
-        if self.goal.is_some() && ahead > enough {
-            return Ok(None);
-        }
+        let nodes = link.factsheet.as_ref().and_then(|it| it.order_nodes);
+        let nodes = if self.is_stepwise { Some(3) } else { nodes };
+        // The first node counts too.
+        let room = (nodes.unwrap_or(NODES).clamp(2, NODES) - 1).saturating_sub(self.released.len());
+        let Some(points) = self.points.as_mut().filter(|_| ahead <= due) else {
+            return Ok(Vec::new());
+        };
         if planted::is(Bug::BaseBeyondGrant) && self.goal.is_none() {
             points.extend(points.back().and_then(|last| layout.beyond(*last)));
         }
-        let most = link.factsheet.as_ref().and_then(|it| it.order_nodes);
-        // The first node and the second one at the end count too.
-        let room = most.unwrap_or(NODES).clamp(3, NODES) - 2;
-        let (mut base, mut horizon): Update = Default::default();
-        let (mut from, mut rest, mut taken) = (open.end.clone(), &*points.make_contiguous(), 0);
-        let count = rest.len();
-        while !rest.is_empty() && base.len() + horizon.len() < room && horizon.len() < HORIZON {
-            if is_same(rest[0], from.point) {
-                rest = &rest[1..];
-            } else {
-                // A vehicle that has nothing else to drive would wait for ever for the rest of a curve.
-                let may_split = self.goal.is_some() || (base.is_empty() && !state.has_base());
-                let Some((mut hop, used, [on_edge, on_node])) =
-                    layout.hop(&from, rest, may_split, &mut link.ids)?
-                else {
-                    break;
-                };
-                hop.rules.max_speed = [hop.rules.max_speed, speed.limit]
-                    .into_iter()
-                    .flatten()
-                    .reduce(f64::min);
-                (from, rest) = (hop.to.clone(), &rest[used..]);
-                // Twice as much, so that not each node takes an update.
-                if self.goal.is_some() && !base.is_empty() && ahead > 2.0 * enough {
-                    horizon.push(hop);
-                } else {
-                    hop.on_edge = actions::in_passing(on_edge, &mut link.ids);
-                    hop.on_node = actions::in_passing(on_node, &mut link.ids);
-                    self.actions
-                        .extend(hop.on_edge.iter().chain(&hop.on_node).map(|it| it.id.clone()));
-                    ahead += hop.metres;
-                    let sequence = open.sequence.saturating_add(2 * (base.len() as u32 + 1));
-                    self.released.push_back((sequence, hop.to.point, hop.metres));
-                    base.push(hop);
-                }
+        let mut base: Vec<Hop> = Vec::new();
+        while !points.is_empty() && base.len() < room && (base.is_empty() || ahead <= most) {
+            let from = base.last().map_or(start, |hop| &hop.to);
+            if layout.is_at(from, points[0]) {
+                points.pop_front();
+                continue;
             }
-            if horizon.is_empty() {
-                taken = count - rest.len();
-            }
+            // A vehicle that has nothing else to drive would wait for ever for the rest of a curve.
+            let may_split = self.goal.is_some() || (base.is_empty() && sequence == 0);
+            let found = layout.hop(
+                (from, points.make_contiguous()),
+                may_split,
+                terms.is_loaded,
+                &mut link.ids,
+            )?;
+            // Some vehicles refuse a message that has one edge twice.
+            let Some((mut hop, used, [on_edge, on_node])) =
+                found.filter(|(hop, ..)| base.iter().all(|earlier| earlier.edge != hop.edge))
+            else {
+                break;
+            };
+            let limits = [hop.rules.max_speed, terms.speed_limit];
+            hop.rules.max_speed = limits.into_iter().flatten().reduce(f64::min);
+            hop.actions = actions::in_passing(on_edge, &mut link.ids);
+            hop.to.actions = actions::in_passing(on_node, &mut link.ids);
+            self.actions
+                .extend(hop.actions.iter().chain(&hop.to.actions).map(|it| it.id.clone()));
+            ahead += hop.metres;
+            let sequence = sequence.saturating_add(2 * (base.len() as u32 + 1));
+            self.released.push_back((sequence, hop.to.point, hop.metres));
+            points.drain(..used);
+            base.push(hop);
         }
-        points.drain(..taken);
         self.has_begun |= !base.is_empty();
-        Ok((!base.is_empty()).then_some((base, horizon)))
+        Ok(base)
     }
 
     fn metres_ahead(&self, state: &State) -> f64 {
@@ -141,4 +146,13 @@ impl Drive {
         let to_next = state.position.as_ref().map(|here| here.point.distance(*next));
         to_next.unwrap_or(*metres) + self.released.iter().skip(1).map(|hop| hop.2).sum::<f64>()
     }
+}
+
+/// The metres of base with which the vehicle need not brake.
+fn enough(link: &Link) -> f64 {
+    let sheet = link.factsheet.as_ref();
+    let speed = sheet.and_then(|it| it.speed).unwrap_or(SPEED);
+    let braking = sheet.and_then(|it| it.braking);
+    let seconds = braking.map_or(0.0, |braking| LEAD + speed / (2.0 * braking));
+    speed * link.dialect.ahead.max(seconds)
 }

@@ -11,6 +11,10 @@ const ACTIONS: usize = 200;
 pub struct Factsheet {
     /// The highest speed, in metres a second.
     pub speed: Option<f64>,
+    /// The radius of the disc in which the vehicle turns with its largest load, in metres.
+    pub radius: Option<f64>,
+    /// How hard it brakes, in m/s².
+    pub braking: Option<f64>,
     /// The heaviest load, in kilograms.
     pub load_mass: Option<f64>,
     /// The number of places for loads.
@@ -51,11 +55,15 @@ impl Factsheet {
             kinds.take(ACTIONS).collect()
         };
         let positions = root.get("loadSpecification").get("loadPositions").items().count();
+        let physical = root.get("physicalParameters");
+        let braking = physical.either("decelerationMax", "maximumDeceleration").number();
+        let arrays = limits.either("maxArrayLens", "maximumArrayLengths");
+        let nodes = [("order.nodes", 0), ("order.edges", 1), ("state.nodeStates", 0)];
+        let nodes = nodes.map(|(key, more)| Some(count(arrays.get(key))? + more));
         Ok(Factsheet {
-            speed: within(
-                root.get("physicalParameters").either("speedMax", "maximumSpeed"),
-                100.0,
-            ),
+            radius: radius(root),
+            braking: braking.map(f64::abs).filter(|it| (0.05..=50.0).contains(it)),
+            speed: within(physical.either("speedMax", "maximumSpeed"), 100.0),
             load_mass: within(
                 root.get("typeSpecification")
                     .either("maxLoadMass", "maximumLoadMass"),
@@ -70,12 +78,34 @@ impl Factsheet {
                     .either("minOrderInterval", "minimumOrderInterval"),
                 60.0,
             ),
-            order_nodes: count(
-                limits
-                    .either("maxArrayLens", "maximumArrayLengths")
-                    .get("order.nodes"),
-            ),
+            order_nodes: nodes.into_iter().flatten().min(),
             id_length: count(strings.either("idLen", "maximumIdLength")),
         })
     }
+}
+
+/// Only envelopes say where the vehicle's origin is. Without one, that is taken for the middle.
+fn radius(root: Json<'_>) -> Option<f64> {
+    let corner =
+        |it: Json<'_>, [a, b]: [&str; 2]| Some(libm::hypot(it.get(a).number()?, it.get(b).number()?));
+    let half_diagonal = |it: Json<'_>| Some(corner(it, ["length", "width"])? / 2.0);
+    let envelopes = root
+        .either("agvGeometry", "mobileRobotGeometry")
+        .get("envelopes2d");
+    let corners = envelopes
+        .items()
+        .flat_map(|it| it.either("polygonPoints", "vertices").items());
+    let body = corners.filter_map(|it| corner(it, ["x", "y"]));
+    let body = body.chain(half_diagonal(root.get("physicalParameters")));
+    let body = body.reduce(f64::max).filter(|metres| *metres > 0.0)?;
+    let load = |set: Json<'_>| {
+        let offset = corner(set.get("boundingBoxReference"), ["x", "y"]).unwrap_or(0.0);
+        Some(offset + half_diagonal(set.get("loadDimensions"))?)
+    };
+    let loads = root
+        .get("loadSpecification")
+        .get("loadSets")
+        .items()
+        .filter_map(load);
+    Some(loads.fold(body, f64::max)).filter(|metres| (0.01..=50.0).contains(metres))
 }

@@ -37,6 +37,12 @@ impl<'a> Json<'a> {
             .unwrap_or_else(|| self.get(other))
     }
 
+    /// Whether an object has this key, also if its value is `null`.
+    pub(crate) fn has(self, key: &str) -> bool {
+        let mut keys = self.0.as_object().into_iter().flat_map(|object| object.keys());
+        keys.any(|other| other.eq_ignore_ascii_case(key))
+    }
+
     pub(crate) fn is_there(self) -> bool {
         !self.0.is_null()
     }

@@ -19,10 +19,11 @@
 //! # Why work is not done twice
 //! A vehicle carries out the released part of its order, the *base*, also when its link is lost. So:
 //!
-//! - A new order has only the node at which the vehicle stands. Each drive and each action comes as an update.
-//! - Only one message waits for its confirmation. If it is not wanted any more, a *barrier* follows: an update that
-//!   releases nothing. The vehicle can accept only one of the two, and its state tells which.
-//! - The id of an action names the work, and the id of each order tells how the latest work has ended. So another
+//! - Work is an order of its own: one node with one action. It is sent only when a majority has stored the commitment.
+//! - Only one message waits for its confirmation. If it is not wanted any more, or another process may have sent one, a *barrier*
+//!   follows: an order that asks nothing. When the state shows that, no earlier message can come. Before a barrier that could follow
+//!   work, the states of five seconds are read.
+//! - The id of an action names the work, and the id of each other order says how the latest work has ended. So another
 //!   process can read from the vehicle's state what has happened.
 //!
 //! This needs one connection for each vehicle, with a fixed client id and a clean session. Nobody else may publish

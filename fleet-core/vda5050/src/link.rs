@@ -63,6 +63,8 @@ pub(crate) struct Link {
     is_connected: bool,
     /// The latest state over the present connection, and when it came.
     state: Option<(Arc<State>, Time)>,
+    /// Since when states have come without a silence.
+    heard_since: Time,
     /// What the vehicle has sent since in place of a state.
     complaint: Option<String>,
     is_offline: bool,
@@ -85,6 +87,7 @@ impl Link {
             outbox: VecDeque::new(),
             is_connected: false,
             state: None,
+            heard_since: Time::ZERO,
             complaint: None,
             is_offline: false,
             headers: BTreeMap::new(),
@@ -112,8 +115,11 @@ impl Link {
                 self.complaint = Some(format!("its {name} has more than {MESSAGE_BYTES} bytes"));
             }
             // A retained state may be of any age.
-            "state" if !is_retained => match State::read(payload) {
+            "state" if !is_retained => match State::read(payload).and_then(|state| self.complete(state)) {
                 Ok(state) => {
+                    if self.state().is_none() {
+                        self.heard_since = self.now;
+                    }
                     let state = Arc::new(state);
                     self.state = Some((state.clone(), self.now));
                     (self.complaint, self.is_offline) = (None, false);
@@ -134,6 +140,22 @@ impl Link {
             _ => {}
         }
         None
+    }
+
+    /// What a state does not say is unknown, and so is the whole vehicle.
+    fn complete(&self, state: State) -> Result<State, String> {
+        let mut lacks = state.lacks().to_vec();
+        lacks.retain(|key| !self.dialect.omits.iter().any(|omitted| omitted == key));
+        match lacks.is_empty() {
+            true => Ok(state),
+            false => Err(format!("it lacks {} (see dialect.omits)", lacks.join(", "))),
+        }
+    }
+
+    /// Whether states have come for this `span` without a silence, all of it after `since`.
+    pub(crate) fn has_heard(&self, since: Time, span: Duration) -> bool {
+        let latest = self.state.as_ref().map(|(_, at)| *at);
+        latest.is_some_and(|latest| latest >= since.max(self.heard_since) + span)
     }
 
     /// The latest state, unless the vehicle is out of reach.
@@ -208,11 +230,15 @@ impl Link {
     }
 
     pub(crate) fn send_instant(&mut self, kind: Kind, name: &str) {
+        self.send_instant_with(kind, name, BTreeMap::new());
+    }
+
+    pub(crate) fn send_instant_with(&mut self, kind: Kind, name: &str, parameters: BTreeMap<String, Value>) {
         let action = Action {
             id: self.ids.next(kind),
             kind: name.to_owned(),
             blocking: "NONE",
-            parameters: BTreeMap::new(),
+            parameters,
         };
         self.publish("instantActions", write::instant(&action, &self.dialect), false);
     }

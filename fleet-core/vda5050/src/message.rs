@@ -6,15 +6,15 @@ use fleet_core::Point;
 use fleet_maps::VehicleRules;
 use serde_json::Value;
 
+/// All of it is released: no order has a horizon.
 #[derive(Clone, Debug)]
 pub(crate) struct Order {
     pub(crate) id: String,
     pub(crate) update: u32,
-    /// The first node, and its sequence id. It is always released.
+    /// The first node, and its sequence id.
     pub(crate) start: Node,
     pub(crate) sequence: u32,
     pub(crate) base: Vec<Hop>,
-    pub(crate) horizon: Vec<Hop>,
 }
 
 #[derive(Clone, Debug)]
@@ -24,6 +24,7 @@ pub(crate) struct Node {
     pub(crate) heading: Option<f64>,
     pub(crate) map: String,
     pub(crate) deviation: f64,
+    pub(crate) actions: Vec<Action>,
 }
 
 /// An edge, and the node at its end.
@@ -32,9 +33,8 @@ pub(crate) struct Hop {
     pub(crate) edge: String,
     pub(crate) rules: VehicleRules,
     pub(crate) metres: f64,
-    pub(crate) on_edge: Vec<Action>,
+    pub(crate) actions: Vec<Action>,
     pub(crate) to: Node,
-    pub(crate) on_node: Vec<Action>,
 }
 
 #[derive(Clone, Debug)]
@@ -53,19 +53,5 @@ impl Order {
             node.clone(),
             self.sequence.saturating_add(2 * self.base.len() as u32),
         )
-    }
-}
-
-impl Hop {
-    /// A second node where the vehicle stands. It keeps an order open, and takes the action of a stop.
-    pub(crate) fn stay(edge: String, at: &Node) -> Self {
-        Hop {
-            edge,
-            rules: VehicleRules::default(),
-            metres: 0.0,
-            on_edge: Vec::new(),
-            to: at.clone(),
-            on_node: Vec::new(),
-        }
     }
 }

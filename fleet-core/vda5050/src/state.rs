@@ -4,6 +4,9 @@ use fleet_core::{Point, limits};
 
 use crate::json::{self, Json};
 
+/// The most errors that people are shown.
+const WORDS: usize = 3;
+
 /// The parts of a message `state` that fleet control uses, from any version.
 #[derive(Clone, Debug)]
 pub struct State {
@@ -26,14 +29,14 @@ pub struct State {
     pub(crate) is_field_violated: bool,
     pub(crate) charge: Option<f64>,
     pub(crate) loads: Option<usize>,
+    pub(crate) wants_base: bool,
+    lacks: Vec<&'static str>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct NodeState {
-    pub(crate) id: String,
     pub(crate) sequence: u32,
     pub(crate) is_released: bool,
-    pub(crate) point: Option<Point>,
 }
 
 #[derive(Clone, Debug)]
@@ -69,7 +72,7 @@ pub(crate) struct Position {
 }
 
 impl State {
-    /// Reads a message. A missing list counts as empty.
+    /// Reads a message. A missing key has its harmless value here, so ask what the state [`lacks`](Self::lacks).
     ///
     /// # Errors
     /// If it is no JSON object, has no `operatingMode`, or has something else in place of a list.
@@ -91,7 +94,19 @@ impl State {
         );
         let stop = safety.either("eStop", "activeEmergencyStop").constant();
         let percent = power.either("batteryCharge", "stateOfCharge").number();
+        let at = root.either("agvPosition", "mobileRobotPosition");
+        let is_localized = at.either("positionInitialized", "localized").flag();
+        let required = [
+            // Some languages write an empty list as `null`.
+            ("nodeStates", root.has("nodeStates")),
+            ("actionStates", root.has("actionStates")),
+            ("driving", root.get("driving").flag().is_some()),
+            ("eStop", !stop.is_empty()),
+            ("positionInitialized", is_localized.is_some() || !at.is_there()),
+        ];
         Ok(State {
+            lacks: Vec::from_iter(required.iter().filter(|(_, has)| !has).map(|(key, _)| *key)),
+            wants_base: root.get("newBaseRequest").flag() == Some(true),
             order: root.get("orderId").id(),
             update: root.get("orderUpdateId").count(),
             last: (
@@ -102,7 +117,7 @@ impl State {
             actions: root.get("actionStates").items().map(action).collect(),
             instant: root.get("instantActionStates").items().map(action).collect(),
             errors: root.get("errors").items().map(error).collect(),
-            position: position(root.either("agvPosition", "mobileRobotPosition")),
+            position: position(at, is_localized),
             mode,
             is_driving: root.get("driving").flag() == Some(true),
             is_paused: root.get("paused").flag() == Some(true),
@@ -112,6 +127,31 @@ impl State {
             charge: percent.map(|percent| (percent / 100.0).clamp(0.0, 1.0)),
             loads: root.get("loads").0.as_array().map(Vec::len),
         })
+    }
+
+    /// Returns the [required keys](crate::Dialect::REQUIRED) that the message did not have.
+    pub fn lacks(&self) -> &[&'static str] {
+        &self.lacks
+    }
+
+    /// Returns the latest errors and warnings in the vehicle's own words, if it has any.
+    pub fn words(&self) -> Option<String> {
+        // Fleet control causes this one itself, when a cancel comes just too late.
+        let is_news = |text: &&str| {
+            !text
+                .replace('_', "")
+                .to_lowercase()
+                .starts_with("noordertocancel")
+        };
+        let texts = self.errors.iter().rev().map(|error| error.text.as_str());
+        let field = self.is_field_violated.then_some("fieldViolation");
+        let words = Vec::from_iter(texts.filter(is_news).take(WORDS).chain(field));
+        Some(words.join("; ")).filter(|words| !words.is_empty())
+    }
+
+    /// Returns whether the vehicle charges.
+    pub const fn is_charging(&self) -> bool {
+        self.is_charging
     }
 
     /// Returns the `mapId` of the vehicle's position, if it has one.
@@ -179,21 +219,19 @@ fn point(position: Json<'_>) -> Option<Point> {
     Some(Point::new(read("x")?, read("y")?))
 }
 
-fn position(position: Json<'_>) -> Option<Position> {
+fn position(position: Json<'_>, is_localized: Option<bool>) -> Option<Position> {
     Some(Position {
         point: point(position)?,
         heading: position.get("theta").number().unwrap_or(0.0),
         map: position.get("mapId").id(),
-        is_localized: position.either("positionInitialized", "localized").flag() != Some(false),
+        is_localized: is_localized != Some(false),
     })
 }
 
 fn node(node: Json<'_>) -> NodeState {
     NodeState {
-        id: node.get("nodeId").id(),
         sequence: node.get("sequenceId").count(),
         is_released: node.get("released").flag() != Some(false),
-        point: point(node.get("nodePosition")),
     }
 }
 

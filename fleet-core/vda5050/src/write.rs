@@ -33,19 +33,18 @@ pub(crate) fn with_header(
 }
 
 pub(crate) fn order(order: &Order, dialect: &Dialect) -> Value {
-    let mut nodes = vec![node(&order.start, order.sequence.into(), true, &[], dialect)];
-    let (mut edges, mut from, mut sequence) = (Vec::new(), &order.start, u64::from(order.sequence));
-    for (k, hop) in order.base.iter().chain(&order.horizon).enumerate() {
-        let is_released = k < order.base.len();
-        edges.push(edge(from, hop, sequence + 1, is_released, dialect));
+    let (mut from, mut sequence) = (&order.start, u64::from(order.sequence));
+    let (mut nodes, mut edges) = (vec![node(from, sequence, dialect)], Vec::new());
+    for hop in &order.base {
+        edges.push(edge(from, hop, sequence + 1, dialect));
         (from, sequence) = (&hop.to, sequence + 2);
-        nodes.push(node(from, sequence, is_released, &hop.on_node, dialect));
+        nodes.push(node(from, sequence, dialect));
     }
     json!({ "orderId": order.id, "orderUpdateId": order.update, "nodes": nodes, "edges": edges })
 }
 
 pub(crate) fn instant(instant: &Action, dialect: &Dialect) -> Value {
-    let mut message = json!({ "actions": [action(instant)] });
+    let mut message = json!({ "actions": [action(instant, dialect)] });
     if dialect.has_aliases() {
         message["actions"][0]["actionName"] = json!(instant.kind);
         message["instantActions"] = message["actions"].clone();
@@ -53,23 +52,24 @@ pub(crate) fn instant(instant: &Action, dialect: &Dialect) -> Value {
     message
 }
 
-/// An action is written only when it is released, so that no horizon can start it.
-fn actions(actions: &[Action], is_released: bool) -> Value {
-    actions.iter().filter(|_| is_released).map(action).collect()
+fn actions(actions: &[Action], dialect: &Dialect) -> Value {
+    actions.iter().map(|it| action(it, dialect)).collect()
 }
 
-fn action(action: &Action) -> Value {
-    let parameters = action.parameters.iter();
-    let parameters = Value::from_iter(parameters.map(|(key, value)| json!({ "key": key, "value": value })));
+fn action(action: &Action, dialect: &Dialect) -> Value {
+    let parameter = |(key, value): (&String, &Value)| match dialect.text_parameters && !value.is_string() {
+        true => json!({ "key": key, "value": value.to_string() }),
+        false => json!({ "key": key, "value": value }),
+    };
     json!({
         "actionId": action.id,
         "actionType": action.kind,
         "blockingType": action.blocking,
-        "actionParameters": parameters,
+        "actionParameters": Value::from_iter(action.parameters.iter().map(parameter)),
     })
 }
 
-fn node(node: &Node, sequence: u64, is_released: bool, on_node: &[Action], dialect: &Dialect) -> Value {
+fn node(node: &Node, sequence: u64, dialect: &Dialect) -> Value {
     let mut position = json!({ "x": node.point.x(), "y": node.point.y(), "mapId": node.map });
     position["allowedDeviationXY"] = match dialect.version {
         Version::V3_0 => json!({ "a": node.deviation, "b": node.deviation, "theta": 0.0 }),
@@ -84,19 +84,19 @@ fn node(node: &Node, sequence: u64, is_released: bool, on_node: &[Action], diale
     json!({
         "nodeId": node.id,
         "sequenceId": sequence,
-        "released": is_released,
+        "released": true,
         "nodePosition": position,
-        "actions": actions(on_node, is_released),
+        "actions": actions(&node.actions, dialect),
     })
 }
 
-fn edge(from: &Node, hop: &Hop, sequence: u64, is_released: bool, dialect: &Dialect) -> Value {
+fn edge(from: &Node, hop: &Hop, sequence: u64, dialect: &Dialect) -> Value {
     let (rules, version) = (&hop.rules, dialect.version);
     let mut edge = json!({
         "edgeId": hop.edge,
         "sequenceId": sequence,
-        "released": is_released,
-        "actions": actions(&hop.on_edge, is_released),
+        "released": true,
+        "actions": actions(&hop.actions, dialect),
     });
     if version != Version::V3_0 {
         (edge["startNodeId"], edge["endNodeId"]) = (json!(from.id), json!(hop.to.id));
@@ -161,6 +161,6 @@ fn trajectory(curve: Json<'_>, from: &Node, hop: &Hop) -> Option<Value> {
 }
 
 /// The same angle from -π to π.
-fn angle(radians: f64) -> Value {
+pub(crate) fn angle(radians: f64) -> Value {
     json!((radians - TAU * (radians / TAU).round_ties_even()).clamp(-PI, PI))
 }

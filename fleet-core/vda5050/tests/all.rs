@@ -1,5 +1,6 @@
 //! The tests of the crate, in one program.
 
+mod cases;
 mod layouts;
 #[path = "../../tests/shared/left_out.rs"]
 mod left_out;
@@ -9,5 +10,6 @@ mod planted_search;
 mod reading;
 mod rig;
 mod schemas;
+mod site;
 mod storms;
 mod work;

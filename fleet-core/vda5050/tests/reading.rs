@@ -2,11 +2,21 @@
 
 use fleet_core::{Body, Place, Time};
 use fleet_vda5050::{Dialect, Factsheet, MESSAGE_BYTES, Vehicle};
+use serde_json::json;
 
 use crate::rig::{address, layout};
 
+/// The vehicle may leave out all keys.
 fn after(topic: &str, message: &str, is_retained: bool) -> Vehicle {
-    let mut vehicle = Vehicle::new(address(), Dialect::default(), 1).unwrap();
+    let mut dialect = Dialect::default();
+    dialect
+        .omits
+        .extend(Dialect::REQUIRED.iter().map(|key| (*key).to_owned()));
+    in_dialect(dialect, topic, message, is_retained)
+}
+
+fn in_dialect(dialect: Dialect, topic: &str, message: &str, is_retained: bool) -> Vehicle {
+    let mut vehicle = Vehicle::new(address(), dialect, 1).unwrap();
     vehicle.set_map(Some(layout()), None);
     vehicle.handle_connected();
     vehicle.handle_message(
@@ -99,4 +109,43 @@ fn factsheets_of_both_versions_say_the_same() {
     );
     assert_eq!(Factsheet::read(third.as_bytes()).unwrap(), read);
     assert_eq!(after("factsheet", second, true).actions(), ["fine-positioning"]);
+}
+
+#[test]
+fn a_missing_key_is_unknown() {
+    let whole = json!({
+        "operatingMode": "AUTOMATIC", "nodeStates": null, "actionStates": [], "driving": false,
+        "safetyState": { "eStop": "NONE" }, "agvPosition": { "x": 0, "y": 0, "mapId": "hall", "positionInitialized": true },
+    });
+    let read = |state: &str| in_dialect(Dialect::default(), "state", state, false);
+    let vehicle = read(&whole.to_string());
+    assert_eq!(
+        (vehicle.trouble(), vehicle.load(), vehicle.battery()),
+        (None, None, None)
+    );
+    for key in Dialect::REQUIRED {
+        let trouble = read(&whole.to_string().replace(key, "other"))
+            .trouble()
+            .expect(key);
+        assert!(trouble.to_string().contains(&format!("lacks {key}")), "{trouble}");
+    }
+}
+
+#[test]
+fn the_factsheet_gives_the_footprint() {
+    let mut sheet = json!({ "physicalParameters": { "length": 0.8, "width": 0.6, "decelerationMax": -0.7 } });
+    let footprint = |sheet: &serde_json::Value| after("factsheet", &sheet.to_string(), true).footprint();
+    assert_eq!(
+        (footprint(&sheet).radius(), footprint(&sheet).braking()),
+        (Some(0.5), Some(0.7))
+    );
+    sheet["mobileRobotGeometry"] = json!({ "envelopes2d": [{ "vertices": [{ "x": -0.6, "y": 0.8 }] }] });
+    assert_eq!(footprint(&sheet).radius(), Some(1.0));
+    let set = json!({ "boundingBoxReference": { "x": 1, "y": 0 }, "loadDimensions": { "length": 1.2, "width": 0.5 } });
+    sheet["loadSpecification"] = json!({ "loadSets": [set] });
+    assert_eq!(footprint(&sheet).radius(), Some(1.65));
+    assert_eq!(
+        footprint(&json!({ "physicalParameters": { "length": 0, "width": 0 } })).radius(),
+        None
+    );
 }

@@ -16,6 +16,8 @@ pub(crate) struct Rig {
     pub(crate) may_move: bool,
     /// Whether the vehicle's states are lost.
     pub(crate) is_deaf: bool,
+    /// Whether its states have `newBaseRequest`.
+    pub(crate) asks_for_base: bool,
     /// While this is set, orders wait in it.
     pub(crate) held: Option<Vec<Publish>>,
     pub(crate) sent: Vec<Publish>,
@@ -50,6 +52,7 @@ impl Rig {
             now: Time::ZERO,
             may_move: true,
             is_deaf: false,
+            asks_for_base: false,
             held: None,
             sent: Vec::new(),
             dialect,
@@ -80,7 +83,10 @@ impl Rig {
             }
         }
         self.vehicle.step(self.now);
-        while let Some(message) = self.vehicle.poll_output() {
+        while let Some(mut message) = self.vehicle.poll_output() {
+            if self.asks_for_base {
+                message.payload.splice(..1, *br#"{"newBaseRequest":true,"#);
+            }
             if !self.is_deaf {
                 self.control
                     .handle_message(self.now, &message.topic, &message.payload, false);

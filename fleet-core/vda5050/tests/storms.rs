@@ -1,5 +1,11 @@
 //! Storms keep the promises, and find known mistakes.
 
+use std::io::Write;
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
+use std::{env, thread};
+
+use fleet_core::Strategy;
 use fleet_core::sim::Scale;
 use fleet_core::sim::trial::Case;
 use fleet_vda5050::sim::{VehicleStorm, storm};
@@ -52,4 +58,65 @@ fn storms_find_each_planted_bug() {
     ] {
         crate::planted_search::search(bug, promises, |seed| storm(seed, SCALE).0);
     }
+}
+
+/// Runs storms, and gives all their orders to the checker that was written from the standard's text.
+fn check_storms(seeds: &[u64]) {
+    let folder = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../fleet-zenoh/programs/tests/vehicles"
+    );
+    let mut command = Command::new(env::var_os("FLEET_PYTHON").expect("FLEET_PYTHON names a Python"));
+    command.args(["-B", "-m", "checker"]).current_dir(folder);
+    let mut checker = command.stdin(Stdio::piped()).spawn().unwrap();
+    let (input, next, broken) = (
+        Mutex::new(checker.stdin.take().unwrap()),
+        Mutex::new(seeds.iter()),
+        Mutex::new(Vec::new()),
+    );
+    let run = |&seed: &u64| {
+        let strategy = [Strategy::Distributed, Strategy::Hybrid]
+            .get(seed as usize % 5)
+            .copied();
+        let strategy = strategy.unwrap_or(SCALE.strategy);
+        let storm = VehicleStorm::draw(seed, Scale { strategy, ..SCALE });
+        let (verdict, messages) = storm.run_with_messages();
+        broken.lock().unwrap().extend(
+            verdict
+                .violation
+                .map(|it| format!("seed {seed}, {strategy:?}: {it:?}")),
+        );
+        let types = r#"{"1": "truck", "2": "truck", "3": "truck"}"#;
+        let mut lines = format!("layout {}\ntypes {types}\n", storm.layout().unwrap_or("null"));
+        lines.extend(
+            messages
+                .iter()
+                .map(|it| format!("{} {}\n", it.topic, String::from_utf8_lossy(&it.payload))),
+        );
+        input.lock().unwrap().write_all(lines.as_bytes()).unwrap();
+    };
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().unwrap().get() {
+            scope.spawn(|| std::iter::from_fn(|| next.lock().unwrap().next()).for_each(run));
+        }
+    });
+    drop(input);
+    let (has_passed, broken) = (checker.wait().unwrap().success(), broken.into_inner().unwrap());
+    println!("{} storms, {} broke a promise", seeds.len(), broken.len());
+    assert!(has_passed && broken.is_empty(), "{}", broken.join("\n"));
+}
+
+#[test]
+fn the_orders_of_storms_keep_to_the_standard() {
+    if env::var_os("FLEET_PYTHON").is_none() {
+        return crate::left_out::say("FLEET_PYTHON must name a Python");
+    }
+    check_storms(&Vec::from_iter(8..28));
+}
+
+#[test]
+#[ignore = "runs in `.ci/release vehicles`: it takes minutes"]
+fn five_thousand_storms_keep_the_promises_and_the_standard() {
+    let count = env::var("FLEET_SEEDS").map_or(5000, |count| count.parse().unwrap());
+    check_storms(&Vec::from_iter(0..count));
 }

@@ -2,7 +2,9 @@
 
 use fleet_core::drive::Outcome;
 use fleet_core::{Body, Place, Progress};
+use fleet_vda5050::sim::Quirks;
 use fleet_vda5050::{Dialect, Version};
+use serde_json::json;
 
 use crate::rig::{Rig, dialect};
 
@@ -177,4 +179,90 @@ fn a_vehicle_that_takes_no_order_is_set_aside() {
     );
     rig.held = None;
     assert_eq!(rig.finish(), Progress::Finished);
+}
+
+#[test]
+fn a_release_that_is_lost_is_undone_only_when_a_later_order_has_arrived() {
+    for mut rig in rigs() {
+        rig.control.drive(Place::at(1.0, 0.0));
+        rig.finish();
+        rig.held = Some(Vec::new());
+        rig.work(5);
+        rig.step();
+        rig.control.halt();
+        assert_eq!((rig.run(60), rig.control.outcome(5)), (Progress::Busy, None));
+        rig.held = None;
+        rig.finish();
+        assert_eq!((rig.control.outcome(5), rig.begun()), (Some(Outcome::NotDone), 0));
+    }
+}
+
+#[test]
+fn another_process_waits_for_a_release_that_is_late() {
+    for mut rig in rigs() {
+        rig.work(4);
+        rig.finish();
+        rig.vehicle.set_loaded(false);
+        rig.held = Some(Vec::new());
+        rig.work(5);
+        rig.step();
+        rig.replace_control();
+        rig.run(20);
+        assert_eq!(
+            [4, 5].map(|it| rig.control.outcome(it)),
+            [Some(Outcome::Done), None]
+        );
+        rig.deliver_held();
+        rig.finish();
+        assert_eq!(rig.control.outcome(5), Some(Outcome::Done));
+    }
+}
+
+#[test]
+fn a_vehicle_that_clears_its_actions_unseen_proves_nothing() {
+    for mut rig in rigs() {
+        let mut quirks = Quirks::default();
+        quirks.forgets_actions = true;
+        rig.vehicle = rig.vehicle.with_quirks(quirks);
+        rig.work(4);
+        rig.finish();
+        rig.work(5);
+        rig.is_deaf = true;
+        rig.run(4);
+        rig.vehicle.set_manual(true);
+        rig.vehicle.set_manual(false);
+        rig.replace_control();
+        rig.is_deaf = false;
+        rig.finish();
+        assert_eq!(rig.control.outcome(5), Some(Outcome::Unknown));
+    }
+}
+
+/// The ids are those that builds with a horizon wrote: the work 5 is done, and no other was released.
+#[test]
+fn the_order_of_an_earlier_build_is_read_while_it_has_its_horizon() {
+    let number = 100_000_000_050_007_u64;
+    let id = format!("{number}{:03}", number % 997);
+    for (has_horizon, outcome) in [(true, Outcome::Done), (false, Outcome::Unknown)] {
+        let mut rig = Rig::new(Dialect::default(), None);
+        let position = json!({ "x": 0, "y": 0, "mapId": "hall" });
+        let node = |sequence: u32| json!({ "nodeId": "n", "sequenceId": sequence, "released": sequence == 0, "nodePosition": position });
+        let edge = json!({ "edgeId": "e", "sequenceId": 1, "released": false });
+        let order =
+            json!({ "orderId": id, "orderUpdateId": 0, "nodes": [node(0), node(2)], "edges": [edge] });
+        rig.vehicle
+            .handle_message("uagv/v2/acme/a1/order", order.to_string().as_bytes());
+        if !has_horizon {
+            rig.vehicle.set_manual(true);
+            rig.vehicle.set_manual(false);
+        }
+        rig.replace_control();
+        rig.finish();
+        assert_eq!(rig.control.outcome(5), Some(outcome));
+        rig.control.drive(Place::at(2.0, 0.0));
+        assert_eq!(
+            (rig.finish(), rig.vehicle.position().x()),
+            (Progress::Finished, 2.0)
+        );
+    }
 }

@@ -8,7 +8,7 @@ use rand::{RngExt, SeedableRng};
 use super::broker::Broker;
 use super::site::Random;
 use super::vehicle::SimulatedVehicle;
-use crate::Vehicle;
+use crate::{Publish, Vehicle};
 
 /// A [`SimulatedVehicle`] behind a simulated broker, for [`Sim::set_hardware`](fleet_core::sim::Sim::set_hardware). The
 /// robot's process is the gateway, and commands it through a [`Vehicle`].
@@ -45,6 +45,17 @@ impl ConnectedVehicle {
     pub fn with_map(mut self, map: SiteMap) -> Self {
         self.map = Some(map);
         self
+    }
+
+    /// Returns the vehicle.
+    pub const fn vehicle_mut(&mut self) -> &mut SimulatedVehicle {
+        &mut self.vehicle
+    }
+
+    /// Returns the orders and instant actions that gateways have sent since the last call, without the requests for a state or a factsheet. The
+    /// first call begins to keep them.
+    pub fn take_sent(&mut self) -> Vec<Publish> {
+        self.broker.sent.replace(Vec::new()).unwrap_or_default()
     }
 
     /// Lets the link lose this share of the messages, and delay each by up to `delay` seconds.

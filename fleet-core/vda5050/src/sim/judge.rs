@@ -38,6 +38,9 @@ pub(super) fn pallet_of(task: TaskId) -> usize {
 impl Judge<'_> {
     pub(super) fn look(&mut self, fleet: &mut Fleet<'_>) -> Result<(), Broken> {
         for unit in 0..fleet.units {
+            if let Some(why) = fleet.unit(unit).vehicle.take_refusals().pop() {
+                return Err(("F3", format!("vehicle {unit} refuses an order: {why}")));
+            }
             for deed in fleet.unit(unit).vehicle.take_deeds() {
                 self.follow(unit, &deed, fleet)?;
             }

@@ -7,12 +7,15 @@ mod fleet;
 mod judge;
 mod order;
 mod person;
+mod quirks;
 mod report;
 mod site;
 mod storm;
+mod unit;
 mod vehicle;
 
 pub use connected::ConnectedVehicle;
 pub use faults::COVERED;
+pub use quirks::Quirks;
 pub use storm::{VehicleStorm, storm};
-pub use vehicle::{Deed, Quirks, SimulatedVehicle};
+pub use vehicle::{Deed, SimulatedVehicle};

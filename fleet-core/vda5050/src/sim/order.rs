@@ -17,8 +17,11 @@ pub(super) struct Node {
     pub(super) is_released: bool,
     pub(super) point: Point,
     pub(super) deviation: f64,
-    /// The speed limit of the edge that leads here.
+    /// The id and the speed limit of the edge that leads here.
+    pub(super) edge: String,
     pub(super) speed: f64,
+    /// The node as the message has it.
+    pub(super) sent: Value,
     pub(super) actions: Vec<Action>,
 }
 
@@ -50,6 +53,8 @@ impl Order {
                 is_released: node["released"].as_bool()?,
                 point: Point::new(position["x"].as_f64()?, position["y"].as_f64()?),
                 deviation: deviation.as_f64().or(deviation["a"].as_f64()).unwrap_or(0.0),
+                edge: edge.map_or(Some(""), |edge| edge["edgeId"].as_str())?.to_owned(),
+                sent: node.clone(),
                 speed: speed.unwrap_or(f64::INFINITY),
                 actions: actions.map(Action::read).collect::<Option<_>>()?,
             };

@@ -23,10 +23,12 @@ impl SimulatedVehicle {
         let nodes = memory.nodes.iter();
         let nodes =
             nodes.map(|it| json!({ "nodeId": it.id, "sequenceId": it.sequence, "released": it.is_released }));
-        let errors = memory.error.iter().map(|(kind, order)| {
+        let errors = memory.error.iter().map(|((kind, description), order)| {
             let references = [json!({ "referenceKey": "orderId", "referenceValue": order })];
-            json!({ "errorType": kind, "errorLevel": "WARNING", "errorReferences": references })
+            json!({ "errorType": kind, "errorLevel": "WARNING", "errorDescription": description, "errorReferences": references })
         });
+        let obstacle = |words| json!({ "errorType": "noRouteError", "errorLevel": "WARNING", "errorDescription": words });
+        let errors = errors.chain(self.obstacle.iter().map(obstacle));
         let stop = if self.is_stopped { "MANUAL" } else { "NONE" };
         let mut state = json!({
             "orderId": memory.order.0,
@@ -43,7 +45,7 @@ impl SimulatedVehicle {
                 "y": self.at.y(),
                 "theta": self.heading,
                 "mapId": self.map_id,
-                version.word("positionInitialized", "localized"): true,
+                version.word("positionInitialized", "localized"): self.is_localized,
             },
             version.word("batteryState", "powerSupply"): {
                 version.word("batteryCharge", "stateOfCharge"): 100.0 * self.charge,

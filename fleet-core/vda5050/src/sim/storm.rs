@@ -13,9 +13,11 @@ use super::faults::Fault;
 use super::fleet::{Fleet, robot_of};
 use super::judge::{Broken, Judge, Pallet};
 use super::person::Person;
-use super::site::{MAP_ID, Random, Site};
-use super::vehicle::{Quirks, SimulatedVehicle};
-use crate::{Address, Dialect, Version};
+use super::quirks::Quirks;
+use super::site::{MAP_ID, Random, Site, TYPE};
+use super::unit::Unit;
+use super::vehicle::SimulatedVehicle;
+use crate::{Address, Publish};
 
 const STEP: Duration = Duration::from_millis(100);
 /// The steps between two looks of the person.
@@ -33,7 +35,7 @@ pub fn storm(seed: u64, scale: Scale) -> (Option<Violation>, Coverage) {
 }
 
 /// A storm in which vehicles deliver pallets while they, their links, their gateways, the broker and the witnesses fail.
-/// It checks F1, F2, T1 or B2, and L3.
+/// It checks F1 to F3, T1 or B2, and L3.
 #[derive(Clone, Debug)]
 pub struct VehicleStorm {
     site: Site,
@@ -45,38 +47,6 @@ pub struct VehicleStorm {
     seed: u64,
 }
 
-/// What is drawn for one vehicle.
-#[derive(Clone, Debug)]
-struct Unit {
-    dialect: Dialect,
-    quirks: Quirks,
-    /// Of its link to the broker.
-    loss: f64,
-    delay: f64,
-    seed: u64,
-}
-
-impl Unit {
-    fn draw(random: &mut Random) -> Self {
-        Unit {
-            dialect: Dialect {
-                version: [Version::V2_0, Version::V2_1, Version::V3_0][random.random_range(0..3)],
-                pause: random.random_bool(0.8),
-                order_interval: [0.0, 0.0, 1.0][random.random_range(0..3)],
-                ..Dialect::default()
-            },
-            quirks: Quirks {
-                stops_only_at_nodes: random.random(),
-                finishes_actions: random.random(),
-                hides_instant_actions: random.random_bool(0.3),
-            },
-            loss: [0.0, 0.0, 0.03, 0.1][random.random_range(0..4)],
-            delay: [0.0, 0.2, 0.5][random.random_range(0..3)],
-            seed: random.random(),
-        }
-    }
-}
-
 impl VehicleStorm {
     /// Draws a storm of this size from a seed. The scale's teams, and witnesses among the robots, are not used.
     pub fn draw(seed: u64, scale: Scale) -> Self {
@@ -84,7 +54,11 @@ impl VehicleStorm {
         let site = Site::draw(scale, &mut random);
         VehicleStorm {
             faults: Fault::draw(site.starts.len(), LAST[0], &mut random),
-            units: site.starts.iter().map(|_| Unit::draw(&mut random)).collect(),
+            units: site
+                .starts
+                .iter()
+                .map(|_| Unit::draw(&site, &mut random))
+                .collect(),
             network: Faults {
                 loss: [0.0, 0.0, 0.02, 0.1][random.random_range(0..4)],
                 delay_max: Duration::from_millis([10, 100, 200][random.random_range(0..3)]),
@@ -96,6 +70,33 @@ impl VehicleStorm {
         }
     }
 
+    /// Returns the LIF layout of a storm with traffic control. In other storms, ways end between nodes too.
+    pub fn layout(&self) -> Option<&str> {
+        self.site.rules.as_ref().map(|_| self.site.lif.as_str())
+    }
+
+    /// Runs the storm, and also returns [what each vehicle was sent](ConnectedVehicle::take_sent).
+    pub fn run_with_messages(&self) -> (Verdict, Vec<Publish>) {
+        self.run_with(&mut (), true)
+    }
+
+    fn run_with(&self, observer: &mut dyn Observer, keeps_messages: bool) -> (Verdict, Vec<Publish>) {
+        let (units, sim) = match self.sim() {
+            Ok(sim) => (self.units.len(), sim),
+            Err(error) => {
+                let broken = Some(("setup", error.to_string()));
+                return (Verdict::new(broken, Coverage::default(), Time::ZERO), Vec::new());
+            }
+        };
+        let mut run = Run::new(self, Fleet { sim, observer, units });
+        let take = |run: &mut Run<'_>| {
+            let kept = (0..units).filter(|_| keeps_messages);
+            Vec::from_iter(kept.flat_map(|unit| run.fleet.unit(unit).take_sent()))
+        };
+        take(&mut run);
+        (run.finish(), take(&mut run))
+    }
+
     fn sim(&self) -> Result<Sim, Box<dyn std::error::Error>> {
         let (site, mut robots, mut vehicles) = (&self.site, Vec::new(), Vec::new());
         for (number, (unit, at)) in self.units.iter().zip(&site.starts).enumerate() {
@@ -105,8 +106,10 @@ impl VehicleStorm {
             (spec.speed, spec.capacity) = (vehicle.speed, vec![1.0]);
             spec.abilities
                 .extend([Ability::of_action("pick")?, Ability::of_action("drop")?]);
+            spec.abilities.extend(site.map.ability_of(TYPE).cloned());
             robots.push(Robot::new(spec)?);
-            let vehicle = ConnectedVehicle::new(vehicle.with_quirks(unit.quirks), unit.seed)?;
+            let vehicle = vehicle.with_quirks(unit.quirks).with_layout(site.map.clone());
+            let vehicle = ConnectedVehicle::new(vehicle, unit.seed)?;
             vehicles.push(
                 vehicle
                     .with_map(site.map.clone())
@@ -152,15 +155,7 @@ impl Case for VehicleStorm {
     }
 
     fn run(&self, observer: &mut dyn Observer) -> Verdict {
-        let units = self.units.len();
-        match self.sim() {
-            Ok(sim) => Run::new(self, Fleet { sim, observer, units }).finish(),
-            Err(error) => Verdict::new(
-                Some(("setup", error.to_string())),
-                Coverage::default(),
-                Time::ZERO,
-            ),
-        }
+        self.run_with(observer, false).0
     }
 }
 
@@ -200,7 +195,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn finish(mut self) -> Verdict {
+    fn finish(&mut self) -> Verdict {
         let broken = self.go().err();
         let kind = match self.judge.site.rules {
             Some(_) => "site: traffic control",
@@ -209,7 +204,7 @@ impl<'a> Run<'a> {
         let delivered = self.judge.pallets.iter().filter(|it| **it == Pallet::Delivered);
         self.coverage.count("task: done", delivered.count() as u64);
         self.coverage.count(kind, 1);
-        Verdict::new(broken, self.coverage, self.fleet.sim.now())
+        Verdict::new(broken, std::mem::take(&mut self.coverage), self.fleet.sim.now())
     }
 
     fn go(&mut self) -> Result<(), Broken> {

@@ -4,9 +4,11 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use fleet_core::{Point, Time};
+use fleet_maps::SiteMap;
 use serde_json::Value;
 
 use super::order::{Action, Node, Order};
+use super::quirks::{Quirks, Standards};
 use crate::{Address, Dialect, Publish, Version};
 
 /// The least time of an action that has no parameter `duration`.
@@ -15,18 +17,6 @@ const ACTION: Duration = Duration::from_secs(2);
 const CHARGE: [f64; 2] = [0.02, 1e-4];
 /// The longest time between two states, while the vehicle drives and otherwise.
 const REPORT: [Duration; 2] = [Duration::from_millis(500), Duration::from_secs(30)];
-
-/// Where a vehicle departs from the simplest reading of the standard.
-#[derive(Clone, Copy, Default, Debug)]
-#[non_exhaustive]
-pub struct Quirks {
-    /// After a cancel it drives on to its next node.
-    pub stops_only_at_nodes: bool,
-    /// A cancel does not end an action that runs.
-    pub finishes_actions: bool,
-    /// Its states list no instant actions.
-    pub hides_instant_actions: bool,
-}
 
 /// What a [`SimulatedVehicle`] has really done with an action of an order.
 #[derive(Clone, Debug)]
@@ -46,6 +36,12 @@ pub struct SimulatedVehicle {
     pub(super) address: Address,
     pub(super) dialect: Dialect,
     pub(super) quirks: Quirks,
+    layout: Option<SiteMap>,
+    /// Why its quirks have made it refuse orders.
+    refusals: Vec<&'static str>,
+    /// The warning of a vehicle that stands before an obstacle.
+    pub(super) obstacle: Option<String>,
+    pub(super) is_localized: bool,
     pub(super) map_id: String,
     pub(super) at: Point,
     pub(super) heading: f64,
@@ -65,6 +61,9 @@ pub struct SimulatedVehicle {
     has_news: bool,
 }
 
+/// The type and the description of an error.
+pub(super) type Refusal = (&'static str, &'static str);
+
 /// What a restart loses.
 #[derive(Default, Debug)]
 pub(super) struct Memory {
@@ -73,8 +72,10 @@ pub(super) struct Memory {
     pub(super) nodes: VecDeque<Node>,
     pub(super) actions: Vec<Action>,
     pub(super) instant: Vec<Action>,
-    /// The type of the latest refusal, and the order that it refers to.
-    pub(super) error: Option<(&'static str, String)>,
+    /// The last node of the base, as it was sent.
+    end: Value,
+    /// The type and the description of the latest refusal, and the order that it refers to.
+    pub(super) error: Option<(Refusal, String)>,
     pub(super) is_paused: bool,
     pub(super) is_driving: bool,
     pub(super) is_charging: bool,
@@ -93,6 +94,10 @@ impl SimulatedVehicle {
             address,
             dialect,
             quirks: Quirks::default(),
+            layout: None,
+            refusals: Vec::new(),
+            obstacle: None,
+            is_localized: true,
             map_id: map_id.to_owned(),
             at,
             heading: 0.0,
@@ -118,6 +123,13 @@ impl SimulatedVehicle {
         SimulatedVehicle { quirks, ..self }
     }
 
+    /// Returns the vehicle with the track of `map` as the layout that its quirks compare orders with.
+    #[must_use]
+    pub fn with_layout(mut self, map: SiteMap) -> Self {
+        self.layout = Some(map);
+        self
+    }
+
     /// Returns the vehicle with this speed, in metres a second.
     #[must_use]
     pub fn with_speed(self, speed: f64) -> Self {
@@ -139,6 +151,11 @@ impl SimulatedVehicle {
         std::mem::take(&mut self.deeds)
     }
 
+    /// Returns why its [quirks](Quirks) have made the vehicle refuse orders since the last call.
+    pub fn take_refusals(&mut self) -> Vec<&'static str> {
+        std::mem::take(&mut self.refusals)
+    }
+
     /// The vehicle forgets its order. It keeps its place and its load.
     pub fn restart(&mut self) {
         self.drop_order(true);
@@ -150,6 +167,7 @@ impl SimulatedVehicle {
         if is_manual {
             self.drop_order(true);
             self.memory.nodes.clear();
+            self.memory.actions.retain(|_| !self.quirks.forgets_actions);
         }
         (self.is_manual, self.has_news) = (is_manual, true);
     }
@@ -169,6 +187,26 @@ impl SimulatedVehicle {
         self.charge = charge;
     }
 
+    /// A person puts a load on, or takes it off.
+    pub const fn set_loaded(&mut self, is_loaded: bool) {
+        (self.is_loaded, self.has_news) = (is_loaded, true);
+    }
+
+    /// The vehicle begins to charge by itself, or ends that.
+    pub const fn set_charging(&mut self, is_charging: bool) {
+        (self.memory.is_charging, self.has_news) = (is_charging, true);
+    }
+
+    /// The vehicle stands before an obstacle, with the warning `noRouteError` and this `description`. `None` clears its way.
+    pub fn set_obstacle(&mut self, description: Option<&str>) {
+        (self.obstacle, self.has_news) = (description.map(str::to_owned), true);
+    }
+
+    /// The vehicle does not know its position until fleet control sends it one.
+    pub const fn lose_position(&mut self) {
+        (self.is_localized, self.has_news) = (false, true);
+    }
+
     /// The next action of an order fails.
     pub const fn fail_next_action(&mut self) {
         self.fails_next = true;
@@ -179,7 +217,7 @@ impl SimulatedVehicle {
         let message: Value = serde_json::from_slice(payload).unwrap_or_default();
         if topic == self.dialect.topic(&self.address, "order") {
             let taken = Order::read(&message)
-                .ok_or("validationError")
+                .ok_or(("validationError", ""))
                 .and_then(|it| self.take_order(it));
             let id = message["orderId"].as_str().unwrap_or_default().to_owned();
             self.memory.error = taken.err().map(|kind| (kind, id));
@@ -199,7 +237,8 @@ impl SimulatedVehicle {
         if self.memory.is_charging {
             self.charge = (self.charge + CHARGE[0] * passed.as_secs_f64()).min(1.0);
         }
-        if !(self.is_stopped || self.is_manual || self.memory.is_paused || self.act(passed)) {
+        let stands = self.is_stopped || self.is_manual || self.memory.is_paused;
+        if !(stands || self.act(passed) || self.obstacle.is_some()) {
             self.drive(passed.as_secs_f64());
         }
         let memory = &mut self.memory;
@@ -228,44 +267,70 @@ impl SimulatedVehicle {
     }
 
     pub(super) fn is_busy(&self) -> bool {
-        !self.memory.nodes.is_empty() || !self.memory.due.is_empty()
+        !self.memory.nodes.is_empty() || self.memory.actions.iter().any(|action| !action.has_ended())
     }
 
-    fn take_order(&mut self, order: Order) -> Result<(), &'static str> {
-        let (is_third, is_busy) = (self.dialect.version == Version::V3_0, self.is_busy());
-        let (memory, first) = (&mut self.memory, &order.nodes[0]);
-        let is_update = order.id == memory.order.0;
-        if self.is_manual || memory.is_cancelling || memory.is_charging {
-            return Err("orderError");
-        } else if is_update && order.update == memory.order.1 {
+    fn take_order(&mut self, order: Order) -> Result<(), Refusal> {
+        let is_update = order.id == self.memory.order.0;
+        if is_update && (order.update == self.memory.order.1 || self.quirks.ignores_updates) {
             return Ok(());
-        } else if is_update {
-            let base = memory.nodes.iter().rfind(|node| node.is_released);
-            let end = base.map_or((&memory.last.0, memory.last.1), |node| (&node.id, node.sequence));
-            if order.update < memory.order.1
-                || end != (&first.id, first.sequence)
-                || is_third && memory.is_cancelled
-            {
-                return Err("orderUpdateError");
-            }
+        }
+        self.check_by_standard(&order, is_update)
+            .map_err(|kind| (kind, ""))?;
+        self.check_by_quirks(&order, is_update)?;
+        let (memory, first) = (&mut self.memory, &order.nodes[0]);
+        if is_update {
             memory.nodes.retain(|node| node.is_released);
-        } else if is_busy || is_third && order.update != 0 {
-            return Err("orderError");
-        } else if first.point.distance(self.at) > first.deviation {
-            return Err("noRouteError");
+            let repeated = first
+                .actions
+                .iter()
+                .filter(|_| self.quirks.repeats_stitching_actions);
+            memory.actions.extend(repeated.cloned());
         } else {
             (memory.last, memory.is_cancelled) = ((first.id.clone(), first.sequence), false);
-            memory.actions.clear();
-            memory.instant.retain(|_| is_third);
+            memory.actions.clone_from(&first.actions);
+            memory.due = first.actions.iter().map(|action| action.id.clone()).collect();
+            memory.instant.retain(|_| self.dialect.version == Version::V3_0);
         }
         memory.order = (order.id, order.update);
+        memory.end = first.sent.clone();
         for node in order.nodes.into_iter().skip(1) {
-            memory
-                .actions
-                .extend(node.actions.iter().filter(|_| node.is_released).cloned());
+            if node.is_released {
+                memory.actions.extend(node.actions.iter().cloned());
+                memory.end = node.sent.clone();
+            }
             memory.nodes.push_back(node);
         }
         Ok(())
+    }
+
+    fn check_by_standard(&self, order: &Order, is_update: bool) -> Result<(), &'static str> {
+        let (memory, first) = (&self.memory, &order.nodes[0]);
+        let is_third = self.dialect.version == Version::V3_0;
+        let base = memory.nodes.iter().rfind(|node| node.is_released);
+        let end = base.map_or((&memory.last.0, memory.last.1), |node| (&node.id, node.sequence));
+        let is_stitched = order.update > memory.order.1 && end == (&first.id, first.sequence);
+        match is_update {
+            _ if self.is_manual || memory.is_cancelling || memory.is_charging => Err("orderError"),
+            true if !is_stitched || is_third && memory.is_cancelled => Err("orderUpdateError"),
+            false if self.is_busy() || is_third && order.update != 0 => Err("orderError"),
+            false if first.point.distance(self.at) > first.deviation => Err("noRouteError"),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_by_quirks(&mut self, order: &Order, is_update: bool) -> Result<(), Refusal> {
+        let has_horizon = self.memory.nodes.iter().any(|node| !node.is_released);
+        let none = fleet_maps::Track::default();
+        let standards = Standards {
+            track: self.layout.as_ref().map_or(&none, SiteMap::track),
+            vehicle_type: self.dialect.layout_type.as_deref(),
+            is_loaded: self.is_loaded,
+            before: is_update.then_some((&self.memory.end, has_horizon)),
+        };
+        let refusal = self.quirks.refusal(order, &standards);
+        self.refusals.extend(refusal);
+        refusal.map_or(Ok(()), |why| Err(("orderError", why)))
     }
 
     fn take_instant(&mut self, mut action: Action) {
@@ -283,6 +348,18 @@ impl SimulatedVehicle {
             "factsheetRequest" => self.report_factsheet(),
             "clearInstantActions" => self.memory.instant.retain(|action| !action.has_ended()),
             "stateRequest" => {}
+            kind if kind == self.dialect.version.word("initPosition", "initializePosition") => {
+                let [x, y] = ["x", "y"].map(|key| action.parameters[key].as_f64());
+                self.at = x.zip(y).map_or(self.at, |(x, y)| Point::new(x, y));
+                self.memory.last = (
+                    action.parameters["lastNodeId"]
+                        .as_str()
+                        .unwrap_or_default()
+                        .to_owned(),
+                    0,
+                );
+                self.is_localized = true;
+            }
             _ => action.status = "FAILED",
         }
         self.memory.instant.push(action);

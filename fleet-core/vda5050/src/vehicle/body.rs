@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
+use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
 use fleet_core::{Body, Load, Place, Point, Pose, Progress, StopReason, Task, Time};
 
@@ -12,12 +13,14 @@ use super::commands::{Charge, Command, Work};
 use crate::actions::Wish;
 use crate::drive::Drive;
 use crate::ids;
+use crate::state::State;
 
 /// The longest time for which one call of `renew` allows orders. The robot loop calls it far more often.
 const PERMIT: Duration = Duration::from_secs(1);
 
 impl Body for Vehicle {
     fn drive(&mut self, to: Place) {
+        let here = self.pose().place.point().filter(|here| here.x().is_finite());
         let numbered = || {
             Command::End(Progress::Failed(
                 "a vehicle drives only to coordinates".to_owned(),
@@ -25,7 +28,7 @@ impl Body for Vehicle {
         };
         self.give(
             to.point()
-                .map_or_else(numbered, |to| Command::Drive(Drive::to(to))),
+                .map_or_else(numbered, |to| Command::Drive(Drive::to(to, here))),
         );
     }
 
@@ -51,10 +54,12 @@ impl Body for Vehicle {
 
     fn work(&mut self, task: &Task, stop: usize) {
         self.orders.announce(ids::tag(self.number));
+        let (wish, changes_load) = (Wish::of_stop(task, stop), task.stops()[stop].load != Load::ZERO);
+        self.are_loads_stated &= wish.as_ref().is_some_and(Wish::handles_a_load) == changes_load;
         self.give(Command::Work(Work {
             tag: ids::tag(self.number),
-            wish: Wish::of_stop(task, stop),
-            changes_load: task.stops()[stop].load != Load::ZERO,
+            wish,
+            changes_load,
             until: self.link.now + task.stops()[stop].service,
             is_released: false,
         }));
@@ -99,12 +104,33 @@ impl Body for Vehicle {
     }
 
     fn result(&mut self) -> Option<String> {
-        let is_of_work = self.orders.is_latest(ids::tag(self.number));
-        Some(self.orders.report.clone()).filter(|report| is_of_work && !report.is_empty())
+        let is_of_work = self.orders.record.is_latest(ids::tag(self.number));
+        Some(self.orders.record.report.clone()).filter(|report| is_of_work && !report.is_empty())
     }
 
     fn battery(&self) -> Option<f64> {
         self.state()?.charge
+    }
+
+    fn load(&self) -> Option<f64> {
+        let loads = self.state()?.loads;
+        loads
+            .filter(|_| self.link.dialect.loads && self.are_loads_stated)
+            .map(|count| count as f64)
+    }
+
+    fn footprint(&self) -> Footprint {
+        let (mut footprint, sheet) = (Footprint::new(), self.factsheet());
+        if let Some(radius) = sheet.and_then(|it| it.radius) {
+            footprint = footprint.with_radius(radius).unwrap_or(footprint);
+        }
+        if let Some(braking) = sheet.and_then(|it| it.braking) {
+            footprint = footprint.with_braking(braking).unwrap_or(footprint);
+        }
+        match self.layout.has_load_limits {
+            true => footprint.with_load_limits(),
+            false => footprint,
+        }
     }
 
     fn configure(&mut self, parameters: &Parameters) {
@@ -119,7 +145,9 @@ impl Body for Vehicle {
                     why: Some(StopReason::Cancelled),
                     ..
                 }
-        ) && self.orders.is_working();
+        ) && self.orders.record.is_working();
+        self.are_loads_stated |=
+            *notice == Notice::Done && self.state().is_some_and(|state| state.loads == Some(0));
     }
 
     fn time_left(&self) -> Option<Duration> {
@@ -131,9 +159,13 @@ impl Body for Vehicle {
     }
 
     fn health(&mut self) -> Vec<Status> {
-        vec![match self.trouble() {
-            Some(trouble) => Status::new("safety", Level::Error, trouble.to_string()),
-            None => Status::new("safety", Level::Ok, ""),
-        }]
+        let status = |name, level, words: Option<String>| match words {
+            Some(words) => Status::new(name, level, words),
+            None => Status::new(name, Level::Ok, ""),
+        };
+        vec![
+            status("safety", Level::Error, self.trouble().map(|it| it.to_string())),
+            status("vehicle", Level::Warn, self.state().and_then(State::words)),
+        ]
     }
 }

@@ -3,15 +3,17 @@
 use std::time::Duration;
 
 use fleet_core::drive::Outcome;
-use fleet_core::{Point, Progress, Time};
+use fleet_core::{Progress, Time};
 
 use super::Vehicle;
 use crate::actions::{CHARGE, Wish};
 use crate::brake::{Leave, acts};
-use crate::drive::{Drive, Speed};
-use crate::layout::NEAR;
+use crate::drive::{Drive, Terms};
+use crate::ids::{Id, Kind};
+use crate::link::Link;
+use crate::message::Hop;
 use crate::orders::{Open, Purpose, listed_work};
-use crate::state::{State, Status};
+use crate::state::{ActionState, Position, State, Status};
 use crate::trouble::Trouble;
 
 /// After so many orders that the vehicle has refused or dropped, the command fails.
@@ -28,8 +30,6 @@ const DOCKING: Duration = Duration::from_secs(120);
 const ALMOST: f64 = 0.02;
 /// A vehicle of 2.x lists each instant action until its next order. With more than these, an idle one gets a new order.
 const LISTED: usize = 50;
-/// The speed of a vehicle whose factsheet has none, in metres a second.
-const SPEED: f64 = 2.0;
 
 #[derive(Debug)]
 pub(super) enum Command {
@@ -61,7 +61,7 @@ pub(super) struct Charge {
 
 impl Vehicle {
     pub(super) fn give(&mut self, command: Command) {
-        self.orders.take_back(&mut self.link);
+        self.orders.close(self.link.now);
         (self.command, self.must_stop, self.has_news) = (command, true, true);
     }
 
@@ -74,7 +74,6 @@ impl Vehicle {
             return Progress::Busy;
         };
         if !state.is_automatic() && self.orders.open().is_some() {
-            self.orders.close(&mut self.link);
             self.start_over();
         }
         let may_move = is_fit && now < self.permit;
@@ -87,6 +86,7 @@ impl Vehicle {
         };
         self.must_stop = self.must_stop && !self.brake.stop(&state, leave, &mut self.orders, &mut self.link);
         self.ends_work &= self.must_stop;
+        self.clear_doubt(&state);
         let progress = match self.must_stop {
             true => Progress::Busy,
             false => self.obey(&state, may_move),
@@ -96,15 +96,28 @@ impl Vehicle {
         }
         let may_order = is_fit && !state.is_field_violated && (may_move || !self.orders.is_unsure());
         match self.orders.send(&state, may_order, &mut self.link) {
-            Some((Purpose::Opening, reason)) => {
+            Some((Purpose::Stay | Purpose::Barrier, reason)) => {
                 self.set_aside(format!("does not take a new order: {reason}"))
             }
-            Some((Purpose::Drive | Purpose::Act, reason)) => {
+            Some((Purpose::Drive | Purpose::Update | Purpose::Act, reason)) => {
                 self.suffer(format!("the vehicle refuses its order: {reason}"))
             }
-            Some((Purpose::Barrier, _)) | None => {}
+            None => {}
         }
         progress
+    }
+
+    fn clear_doubt(&mut self, state: &State) {
+        if !self.orders.has_doubt() {
+            return;
+        }
+        let is_fit = Trouble::find(&self.link, &self.layout, self.brake.has_paused).is_none();
+        let is_idle = is_fit && !state.is_charging && !state.has_base() && !acts(state);
+        let here = self.layout.position(state);
+        let here = here.filter(|_| is_idle && self.brake.clear(state, &self.orders, &mut self.link));
+        let layout = &self.layout;
+        let start = here.map(|here| move |link: &mut Link| layout.start_to_stay(state, &here, &mut link.ids));
+        self.orders.clear_doubt(start, &mut self.link);
     }
 
     fn obey(&mut self, state: &State, may_move: bool) -> Progress {
@@ -127,7 +140,6 @@ impl Vehicle {
 
     /// Tries the command again with a new order, a few times.
     fn suffer(&mut self, reason: String) {
-        self.orders.close(&mut self.link);
         self.setbacks = (self.setbacks + 1) % SETBACKS;
         match (self.setbacks, &mut self.command) {
             (0, _) => return self.give(Command::End(Progress::Failed(reason))),
@@ -142,107 +154,111 @@ impl Vehicle {
     }
 
     fn stand(&mut self, state: &State) -> Progress {
-        if state.has_base() || self.orders.is_working() {
+        if state.has_base() || self.orders.record.is_working() {
             self.must_stop = true;
             return Progress::Busy;
         }
         // Some vehicles keep their list over a new order, so its length alone must not cause the next one.
         let is_crowded = state.actions.len() > self.listed + LISTED;
-        if is_crowded && self.orders.open().is_some() {
-            self.orders.close(&mut self.link);
-        }
         self.listed = self.listed.min(state.actions.len());
-        if (is_crowded || self.orders.is_record_hidden(state)) && self.trouble().is_none() {
-            self.has_order(state, Next::Drive(None));
+        // An order would end the charge.
+        let is_free = !state.is_charging && self.trouble().is_none();
+        if is_free
+            && (is_crowded || self.orders.record.is_hidden(state))
+            && let Some(here) = self.make_ready(state)
+        {
+            self.stay(state, &here);
         }
         Progress::Finished
     }
 
-    /// Returns whether the vehicle has an order that can take an update. Otherwise takes the next step to one.
-    fn has_order(&mut self, state: &State, next: Next) -> bool {
-        let Some(here) = self.layout.position(state).filter(|_| !self.orders.is_waiting()) else {
-            return false;
-        };
-        let is_at_end = |open: &Open| open.end.point.distance(here.point) <= NEAR + open.end.deviation;
-        // The parameters of an action belong to the station's node, and so does the action for the vehicle.
-        let station = self.layout.station(&here).filter(|_| matches!(next, Next::Act));
-        let is_at_station = |open: &Open| {
-            let has_driven_to_node = open.sequence > 0 && self.layout.has_node(&open.end.id);
-            has_driven_to_node || station.is_none_or(|station| station.id == open.end.id)
-        };
-        match self
-            .orders
-            .open()
-            .map(|open| is_at_end(open) && is_at_station(open))
-        {
-            Some(true) => return true,
-            // People have moved the vehicle, or it was halted on its last centimetres.
-            Some(false) => self.orders.close(&mut self.link),
-            None if self.brake.clear(state, &mut self.orders, &mut self.link) => {
-                let ids = &mut self.link.ids;
-                let start = match next {
-                    Next::Act if station.is_some() => self.layout.start_at(station, &here, ids),
-                    Next::Act => self.layout.start(state, &here, None, ids),
-                    Next::Drive(first) => self.layout.start(state, &here, first, ids),
-                };
-                self.orders.begin(start, &mut self.link);
-                self.listed = state.actions.len();
-            }
-            None => {}
+    /// Returns where the vehicle is, if it can take a new order that moves it. Otherwise takes the next step to that.
+    fn make_ready(&mut self, state: &State) -> Option<Position> {
+        let here = self.layout.position(state)?;
+        if self.orders.is_waiting() || !self.brake.clear(state, &self.orders, &mut self.link) {
+            return None;
         }
-        false
+        // Only from an order of ours does the next process learn that another may be on its way, and that the vehicle has not restarted.
+        if Id::read(&state.order).is_none() {
+            self.stay(state, &here);
+            return None;
+        }
+        Some(here)
+    }
+
+    fn stay(&mut self, state: &State, here: &Position) {
+        let start = self.layout.start_to_stay(state, here, &mut self.link.ids);
+        self.orders.stay(start);
+        self.listed = state.actions.len();
     }
 
     fn go(&mut self, drive: &mut Drive, state: &State, may_move: bool) -> Result<Progress, Problem> {
-        let next = drive.points.as_ref().and_then(|points| points.front().copied());
-        if self.orders.is_waiting()
-            || !(drive.has_begun || may_move && self.has_order(state, Next::Drive(next)))
-        {
+        if self.orders.is_waiting() {
             return Ok(Progress::Busy);
         }
-        let error = || {
-            state
-                .errors
-                .last()
-                .map_or("it gives no reason", |error| &error.text)
-        };
-        let dropped = || Problem::Setback(format!("the vehicle has dropped its order: {}", error()));
-        let open = self.orders.open().ok_or_else(dropped)?;
-        let is_at_end = open.sequence == 0 || state.last.1 == open.sequence || state.last.0 == open.end.id;
-        if drive.has_begun && (state.error_of_level("CRITICAL").is_some() || !state.has_base() && !is_at_end)
-        {
-            return Err(dropped());
+        if let Some(open) = self.orders.open() {
+            check_drive(drive, open, state)?;
         }
-        if let Some(failed) = state
-            .actions
-            .iter()
-            .find(|it| it.status == Status::Failed && drive.actions.contains(&it.id))
-        {
-            let reason = state.error_about(&failed.id).unwrap_or(&failed.result);
-            return Err(Problem::Failure(format!(
-                "an action that the layout requires has failed: {reason}"
-            )));
+        let terms = Terms {
+            speed_limit: self.speed_limit,
+            is_loaded: self.is_loaded(),
+        };
+        let (layout, dialect) = (&self.layout, &self.link.dialect);
+        if state.has_base() || acts(state) {
+            let takes_update = |open: &&Open| {
+                may_move && dialect.updates && (open.end.actions.is_empty() || dialect.stitches_actions())
+            };
+            self.must_stop = self.orders.open().is_none();
+            if let Some(open) = self.orders.open().filter(takes_update) {
+                let base = drive.next((&open.end, open.sequence), state, terms, layout, &mut self.link);
+                let base = base.map_err(Problem::Failure)?;
+                if !base.is_empty() {
+                    self.note_nodes(&base);
+                    self.orders.extend(base);
+                }
+            }
+            return Ok(Progress::Busy);
         }
-        let speed = Speed {
-            top: self.factsheet().and_then(|it| it.speed).unwrap_or(SPEED),
-            limit: self.speed_limit,
-        };
-        let update = match may_move {
-            true => drive.next(open, state, speed, &self.layout, &mut self.link),
-            false => Ok(None),
-        };
-        if let Some((base, horizon)) = update.map_err(Problem::Failure)? {
-            self.orders.drive(base, horizon, &mut self.link);
-        } else if drive.is_all_released() && !state.has_base() && !acts(state) {
+        self.orders.close(self.link.now);
+        if drive.is_all_released() {
             self.setbacks *= u32::from(!drive.has_begun);
             return Ok(Progress::Finished);
+        }
+        let Some(here) = may_move.then(|| self.make_ready(state)).flatten() else {
+            return Ok(Progress::Busy);
+        };
+        if let (None, Some(goal)) = (&drive.points, drive.goal) {
+            let lacks_way = || Problem::Failure("the map has no way to the goal".to_owned());
+            let way = self
+                .layout
+                .route(drive.asked.unwrap_or(here.point), here.point, goal);
+            drive.points = Some(way.ok_or_else(lacks_way)?);
+        }
+        let points = drive.points.get_or_insert_default();
+        if let Some(start) = self
+            .layout
+            .start_to_drive(state, &here, points, &mut self.link.ids)
+        {
+            let base = drive.next((&start, 0), state, terms, &self.layout, &mut self.link);
+            let base = base.map_err(Problem::Failure)?;
+            if !base.is_empty() {
+                self.note_nodes(&base);
+                self.orders.drive(start, base);
+            }
         }
         Ok(Progress::Busy)
     }
 
+    fn note_nodes(&mut self, base: &[Hop]) {
+        self.has_left_layout |= base.iter().any(|hop| self.layout.lacks(&hop.to.id));
+    }
+
     fn work_at_stop(&mut self, work: &mut Work, state: &State, may_move: bool) -> Result<Progress, Problem> {
-        let report = &self.orders.report;
-        match (self.orders.outcome(work.tag), self.orders.is_latest(work.tag)) {
+        let report = &self.orders.record.report;
+        match (
+            self.orders.outcome(work.tag),
+            self.orders.record.is_latest(work.tag),
+        ) {
             (None, _) => return Ok(Progress::Busy),
             (Some(Outcome::Done), _) => {
                 self.setbacks = 0;
@@ -264,14 +280,11 @@ impl Vehicle {
             }
             _ => {}
         }
-        if !may_move || !self.has_order(state, Next::Act) {
+        let Some(here) = self.layout.position(state).filter(|_| may_move) else {
             return Ok(Progress::Busy);
-        }
-        let (offered, is_station) = self
-            .orders
-            .open()
-            .map(|open| self.layout.actions_at(&open.end))
-            .unwrap_or_default();
+        };
+        let at = self.layout.start_to_act(state, &here, &mut self.link.ids);
+        let (offered, is_station) = self.layout.actions_at(&at);
         let Some(wish) = work
             .wish
             .clone()
@@ -284,8 +297,10 @@ impl Vehicle {
             });
         };
         let action = wish.for_vehicle(offered, &self.link.dialect, self.factsheet());
-        self.orders.act(action, Some(work.tag), state, &mut self.link);
-        work.is_released = true;
+        if self.make_ready(state).is_some() {
+            self.orders.work(at, action, work.tag, state);
+            work.is_released = true;
+        }
         Ok(Progress::Busy)
     }
 
@@ -309,17 +324,16 @@ impl Vehicle {
                 return fail(state.error_about(id).unwrap_or("its action has failed"));
             }
             Some((_, since)) if self.link.now > *since + DOCKING => return fail("it has not begun in time"),
-            None if may_move && self.has_order(state, Next::Act) => {
-                let (offered, _) = self
-                    .orders
-                    .open()
-                    .map(|open| self.layout.actions_at(&open.end))
-                    .unwrap_or_default();
-                let action = Wish::new(CHARGE).for_vehicle(offered, &self.link.dialect, self.factsheet());
-                charge.action = Some((
-                    self.orders.act(action, None, state, &mut self.link),
-                    self.link.now,
-                ));
+            None if may_move => {
+                if let Some(here) = self.make_ready(state) {
+                    let at = self.layout.start_to_act(state, &here, &mut self.link.ids);
+                    let (offered, _) = self.layout.actions_at(&at);
+                    let mut action =
+                        Wish::new(CHARGE).for_vehicle(offered, &self.link.dialect, self.factsheet());
+                    action.id = self.link.ids.next(Kind::Part);
+                    charge.action = Some((action.id.clone(), self.link.now));
+                    self.orders.act(at, action);
+                }
             }
             _ => {}
         }
@@ -327,12 +341,25 @@ impl Vehicle {
     }
 }
 
-/// What an order is needed for.
-#[derive(Clone, Copy)]
-enum Next {
-    /// With the first point of a granted way.
-    Drive(Option<Point>),
-    Act,
+/// Checks that the vehicle still carries out its `open` order.
+fn check_drive(drive: &Drive, open: &Open, state: &State) -> Result<(), Problem> {
+    let is_at_end = state.last.1 == open.sequence || state.last.0 == open.end.id;
+    if state.error_of_level("CRITICAL").is_some() || !state.has_base() && !is_at_end {
+        let error = state
+            .errors
+            .last()
+            .map_or("it gives no reason", |error| &error.text);
+        return Err(Problem::Setback(format!(
+            "the vehicle has dropped its order: {error}"
+        )));
+    }
+    let has_failed = |it: &&ActionState| it.status == Status::Failed && drive.actions.contains(&it.id);
+    state.actions.iter().find(has_failed).map_or(Ok(()), |failed| {
+        let reason = state.error_about(&failed.id).unwrap_or(&failed.result);
+        Err(Problem::Failure(format!(
+            "an action that the layout requires has failed: {reason}"
+        )))
+    })
 }
 
 /// Why a command cannot go on.

@@ -5,8 +5,9 @@ mod commands;
 
 use std::time::Duration;
 
-use fleet_core::{Progress, Time, UtcTime};
+use fleet_core::{Ability, Point, Progress, Time, UtcTime};
 use fleet_maps::SiteMap;
+use serde_json::json;
 
 use crate::actions;
 use crate::brake::Brake;
@@ -19,6 +20,7 @@ use crate::link::{Link, Publish};
 use crate::orders::Orders;
 use crate::state::State;
 use crate::trouble::Trouble;
+use crate::write;
 use commands::Command;
 
 /// Carries out the commands of a [`Body`](fleet_core::Body) with a VDA 5050 vehicle.
@@ -49,6 +51,10 @@ pub struct Vehicle {
     listed: usize,
     number: u64,
     speed_limit: Option<f64>,
+    /// Whether the tasks have stated each load that the vehicle has picked or dropped. Otherwise its `loads` cannot be compared.
+    are_loads_stated: bool,
+    /// Whether it has got a node that its layout lacks.
+    has_left_layout: bool,
     has_news: bool,
 }
 
@@ -62,7 +68,7 @@ impl Vehicle {
         Ok(Vehicle {
             layout: Layout::new(None, None, &dialect),
             link: Link::new(address, dialect, seed),
-            orders: Orders::default(),
+            orders: Orders::new(seed),
             brake: Brake::default(),
             command: Command::Stand,
             must_stop: true,
@@ -75,6 +81,8 @@ impl Vehicle {
             listed: 0,
             number: 0,
             speed_limit: None,
+            are_loads_stated: true,
+            has_left_layout: false,
             has_news: false,
         })
     }
@@ -112,7 +120,7 @@ impl Vehicle {
         let Some(state) = self.link.receive(topic, payload, is_retained) else {
             return;
         };
-        if self.orders.handle_state(&state, &self.layout, &mut self.link) {
+        if self.orders.handle_state(&state, &mut self.link) {
             self.brake.adopt(&state);
             self.start_over();
         }
@@ -134,9 +142,63 @@ impl Vehicle {
     /// Cancels the order of a vehicle that may still drive, because the program ends. Publish the output once more.
     pub fn shut_down(&mut self) {
         let drives = self.state().is_none_or(State::has_base) || self.orders.is_unsure();
-        if drives && !self.orders.is_working() {
+        if drives && !self.orders.record.is_working() {
             self.link.send_instant(Kind::Cancel, "cancelOrder");
         }
+    }
+
+    /// Like [`drive`](fleet_core::Body::drive), but each edge comes in a message of its own. So a short way tries updates too.
+    pub fn drive_stepwise(&mut self, to: Point) {
+        self.give(Command::Drive(Drive::to(to, None).stepwise(true)));
+    }
+
+    /// Sends the vehicle its position: it stands on the node at `point`, with this `heading` in radians. Only a person who has seen
+    /// it there may say so. Publish the output.
+    ///
+    /// # Errors
+    /// If the vehicle is silent or drives, or its layout has no node there.
+    pub fn init_position(&mut self, point: Point, heading: f64) -> Result<(), String> {
+        let state = self.state().ok_or_else(|| self.link.silence())?;
+        if state.has_base() {
+            return Err("the vehicle drives, or has an order: halt it first".to_owned());
+        }
+        let node = self.layout.node_at(point, self.link.dialect.deviation);
+        let id = node.map_or("", |node| &node.id);
+        if self.layout.lacks(id) {
+            return Err("the layout has no node there: put the vehicle on one".to_owned());
+        }
+        let map = node.map(|node| node.map_id.as_str()).filter(|id| !id.is_empty());
+        let parameters = [
+            ("x", json!(point.x())),
+            ("y", json!(point.y())),
+            ("theta", write::angle(heading)),
+            ("mapId", json!(map.or(state.map_id()).unwrap_or_default())),
+            ("lastNodeId", json!(id)),
+        ];
+        let name = self
+            .link
+            .dialect
+            .version
+            .word("initPosition", "initializePosition");
+        let parameters = parameters.map(|(key, value)| (key.to_owned(), value));
+        self.link
+            .send_instant_with(Kind::Instant, name, parameters.into());
+        Ok(())
+    }
+
+    /// Returns the dialect. Its `updates` end when the vehicle refuses one, or drops its base for one.
+    pub const fn dialect(&self) -> &Dialect {
+        &self.link.dialect
+    }
+
+    /// Returns the ability that keeps the robot to the edges of its `layout_type`, if the map has edges for others. Give it to the robot.
+    pub const fn ability(&self) -> Option<&Ability> {
+        self.layout.ability.as_ref()
+    }
+
+    /// Returns whether the vehicle has got a node that its layout lacks, because a way has ended between two.
+    pub const fn has_left_layout(&self) -> bool {
+        self.has_left_layout
     }
 
     /// Returns why the vehicle is set aside, if it is.
@@ -174,12 +236,17 @@ impl Vehicle {
         }
     }
 
+    fn is_loaded(&self) -> Option<bool> {
+        fleet_core::Body::load(self).map(|loads| loads > 0.0)
+    }
+
     /// The vehicle has lost the order of the command, or part of it.
     fn start_over(&mut self) {
         self.must_stop = true;
+        self.orders.close(self.link.now);
         match &mut self.command {
             Command::Drive(drive) => match drive.goal {
-                Some(goal) => *drive = Drive::to(goal),
+                Some(goal) => *drive = Drive::to(goal, drive.asked).stepwise(drive.is_stepwise),
                 // Only the robot loop knows which of the granted points are still ahead.
                 None => self.command = Command::End(Progress::Finished),
             },
