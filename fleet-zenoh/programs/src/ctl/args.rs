@@ -56,7 +56,7 @@ pub(crate) enum Command {
     /// Check a map, without a running fleet
     #[command(subcommand)]
     Map(super::map::Map),
-    /// Try a VDA 5050 vehicle, without a running fleet
+    /// Try a VDA 5050 vehicle, or send it its position
     #[command(subcommand)]
     Vda(super::vda::Vda),
     /// Reads event logs.

@@ -7,23 +7,33 @@ use std::time::{Duration, Instant};
 
 use fleet_core::drive::{Notice, Outcome};
 use fleet_core::health::{Level, Status};
+use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
 use fleet_core::{Body as _, Place, Point, Pose, Progress, Stop, Task};
+use fleet_vda5050::State;
 use tracing::{info, warn};
 
 use super::line::Line;
 use super::survey::{Facts, Survey};
 use crate::body::{self, Doing, Membership};
 use crate::map::RobotMap;
-use crate::setup::{BODY_LINK, POSE};
+use crate::setup::{BODY_LINK, POSE, VEHICLE};
+
+/// What the threads of a gateway know of one robot.
+#[derive(Default)]
+pub(super) struct Signals {
+    /// Ends the robot: for good, or to start it again.
+    pub(super) ends: AtomicBool,
+    pub(super) has_joined: AtomicBool,
+}
 
 pub(super) struct VehicleBody {
     line: Line,
     /// `None` once the facts are known.
     survey: Option<Survey>,
-    /// What the robot was started with. If the vehicle tells other facts, `restart` is set.
+    /// What the robot was started with. If the vehicle reports other facts, the robot starts again.
     facts: Facts,
-    restart: Arc<AtomicBool>,
+    signals: Arc<Signals>,
     client: String,
     membership: Membership,
     map: RobotMap,
@@ -32,6 +42,10 @@ pub(super) struct VehicleBody {
     followed: Option<u64>,
     had_trouble: bool,
     had_failed: bool,
+    /// What the log has of the vehicle's words, and of the two things below.
+    words: Option<String>,
+    took_updates: bool,
+    had_left_layout: bool,
 }
 
 impl VehicleBody {
@@ -40,15 +54,18 @@ impl VehicleBody {
         survey: Survey,
         facts: Facts,
         map: &RobotMap,
-        restart: Arc<AtomicBool>,
+        signals: Arc<Signals>,
     ) -> Self {
         let own = map.get().filter(|map| !map.track().nodes.is_empty());
         VehicleBody {
             client: survey.client_of_control(),
+            words: None,
+            took_updates: line.vehicle.dialect().updates,
+            had_left_layout: false,
             line,
             survey: Some(survey),
             facts,
-            restart,
+            signals,
             membership: Membership::Outside,
             map: map.clone(),
             own_map: own.map(|map| map.hash()),
@@ -68,7 +85,7 @@ impl VehicleBody {
                 None
             }
             Ok(_) => {
-                self.restart.store(true, Ordering::Relaxed);
+                self.signals.ends.store(true, Ordering::Relaxed);
                 Some("the robot starts again with what its vehicle has told".to_owned())
             }
             Err(reason) => Some(reason),
@@ -81,6 +98,27 @@ impl VehicleBody {
             self.line
                 .vehicle
                 .set_map(self.map.get(), self.facts.level.as_deref());
+        }
+    }
+
+    /// Logs what is new about the vehicle.
+    fn log_news(&mut self) {
+        let vehicle = &self.line.vehicle;
+        let words = vehicle.state().and_then(State::words);
+        if let Some(new) = words.as_ref().filter(|_| words != self.words) {
+            warn!("the vehicle reports: {}", new.escape_debug());
+        }
+        self.words = words;
+        if std::mem::replace(&mut self.took_updates, vehicle.dialect().updates) && !self.took_updates {
+            warn!(
+                "the vehicle does not take updates, so each base is now an order: set dialect.updates = false"
+            );
+        }
+        if !std::mem::replace(&mut self.had_left_layout, vehicle.has_left_layout()) && self.had_left_layout {
+            warn!(
+                "a way ends between two nodes, so the vehicle gets a node that its layout lacks: \
+                 give the orchestrators traffic.whole_edges = true, and put all stops on nodes"
+            );
         }
     }
 
@@ -172,11 +210,21 @@ impl body::Body for VehicleBody {
             Some((_, reason)) => Status::new(name, Level::Error, reason),
             None => Status::new(name, Level::Ok, ""),
         };
-        [POSE, BODY_LINK, "safety"].map(status).into()
+        self.log_news();
+        let level = self.words.as_ref().map_or(Level::Ok, |_| Level::Warn);
+        let words = Status::new(VEHICLE, level, self.words.clone().unwrap_or_default());
+        [POSE, BODY_LINK, "safety"]
+            .map(status)
+            .into_iter()
+            .chain([words])
+            .collect()
     }
 
     fn set_membership(&mut self, membership: Membership) {
         self.membership = membership;
+        self.signals
+            .has_joined
+            .fetch_or(membership == Membership::Inside, Ordering::Relaxed);
         if self.survey.is_none() {
             self.line
                 .set_client((membership != Membership::Outside).then(|| self.client.clone()));
@@ -213,6 +261,14 @@ impl body::Body for VehicleBody {
 
     fn battery(&self) -> Option<f64> {
         self.line.vehicle.battery()
+    }
+
+    fn load(&self) -> Option<f64> {
+        self.line.vehicle.load()
+    }
+
+    fn footprint(&self) -> Footprint {
+        self.line.vehicle.footprint()
     }
 
     fn stops_by_itself(&self) -> bool {

@@ -4,8 +4,8 @@ mod body;
 mod line;
 mod survey;
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -19,7 +19,7 @@ use crate::map::RobotMap;
 use crate::mqtt::Broker;
 use crate::setup::{Settings, VehicleSettings};
 use crate::{Wrong, node, robot, say};
-use body::VehicleBody;
+use body::{Signals, VehicleBody};
 use line::{End, Line};
 use survey::Survey;
 
@@ -27,36 +27,46 @@ use survey::Survey;
 const LOOK: Duration = Duration::from_millis(50);
 /// How long a robot waits for its vehicle before it tells the orchestrators what is missing.
 const SURVEY: Duration = Duration::from_secs(5);
+/// The time before a robot that has failed starts again. It doubles with each failure that follows soon.
+const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(60)];
 
 /// Runs the vehicles of the table `[vda5050]` until `stop`, or only the one that `robot.id` names. Each then drains as in
-/// [`robot::serve`]. A robot that fails does not end the others.
+/// [`robot::serve`]. A robot that fails starts again, and does not end the others.
 ///
 /// # Errors
-/// Names the setting that is wrong, or the first robot that has failed.
+/// Names the setting that is wrong, or the first error if all robots fail before any has joined its fleet.
 pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let (broker, vehicles) = (settings.vda5050.broker()?, chosen(settings)?);
     let map = settings.open_map()?;
     let robots = vehicles.iter().enumerate().map(|(number, vehicle)| {
+        let wrong = |error| Wrong::new("vda5050.vehicles.dialect", error);
+        map.iter()
+            .try_for_each(|map| vehicle.dialect.check_type(map))
+            .map_err(wrong)?;
         Ok(Robot {
             settings: settings_of(vehicle, settings, vehicles.len())?,
             start: start(settings, map.as_ref(), number)?,
             vehicle,
             broker: broker.as_ref(),
             map: map.as_ref(),
-            ends: Arc::default(),
+            signals: Arc::default(),
+            first_error: OnceLock::new(),
         })
     });
     let robots = robots.collect::<Result<Vec<_>, Wrong>>()?;
+    let ends = &AtomicBool::new(false);
     thread::scope(|scope| {
-        let spawn = |robot| thread::Builder::new().spawn_scoped(scope, move || Robot::serve(robot, stop));
+        let spawn = |robot| thread::Builder::new().spawn_scoped(scope, move || Robot::serve(robot, ends));
         let threads = Vec::from_iter(robots.iter().map(spawn));
         while threads.iter().flatten().any(|thread| !thread.is_finished()) {
             thread::sleep(LOOK);
-            if stop.load(Ordering::Relaxed) {
+            // A mistake in the settings must end the program, or nobody would notice it.
+            if stop.load(Ordering::Relaxed) || robots.iter().all(Robot::has_never_worked) {
+                ends.store(true, Ordering::Relaxed);
                 robots
                     .iter()
-                    .for_each(|robot| robot.ends.store(true, Ordering::Relaxed));
+                    .for_each(|robot| robot.signals.ends.store(true, Ordering::Relaxed));
             }
         }
         threads.into_iter().try_for_each(|thread| {
@@ -75,21 +85,41 @@ struct Robot<'a> {
     broker: Option<&'a Broker>,
     start: Point,
     map: Option<&'a SiteMap>,
-    /// Ends the robot: for good, or to start it again.
-    ends: Arc<AtomicBool>,
+    signals: Arc<Signals>,
+    first_error: OnceLock<String>,
 }
 
 impl Robot<'_> {
+    fn has_never_worked(&self) -> bool {
+        self.first_error.get().is_some() && !self.signals.has_joined.load(Ordering::Relaxed)
+    }
+
+    /// Runs the robot until `stop`, and returns the result of its last run.
     fn serve(&self, stop: &AtomicBool) -> Result<(), String> {
         let _span = error_span!("vehicle", name = %self.vehicle.name).entered();
+        let (mut result, mut pause) = (Ok(()), Duration::ZERO);
         while !stop.load(Ordering::Relaxed) {
-            self.ends.store(false, Ordering::Relaxed);
-            let served = self
-                .run(stop)
-                .inspect_err(|reason| error!("the robot has ended: {reason}"));
-            served.map_err(|reason| format!("{}: {reason}", self.vehicle.name))?;
+            self.signals.ends.store(false, Ordering::Relaxed);
+            let began = Instant::now();
+            result = self.run(stop);
+            let Err(reason) = &result else { continue };
+            self.first_error.get_or_init(|| reason.clone());
+            pause = match began.elapsed() < PAUSES[1] {
+                true => (2 * pause).clamp(PAUSES[0], PAUSES[1]),
+                false => PAUSES[0],
+            };
+            error!(
+                "the robot has ended, and starts again in {} s: {reason}",
+                pause.as_secs()
+            );
+            let failed = Instant::now();
+            while failed.elapsed() < pause && !stop.load(Ordering::Relaxed) {
+                thread::sleep(LOOK);
+            }
         }
-        Ok(())
+        let first = self.first_error.get().filter(|_| self.has_never_worked());
+        let result = first.map_or(result, |reason| Err(reason.clone()));
+        result.map_err(|reason| format!("{}: {reason}", self.vehicle.name))
     }
 
     fn run(&self, stop: &AtomicBool) -> Result<(), String> {
@@ -103,8 +133,8 @@ impl Robot<'_> {
         let (facts, mut settings) = (facts.unwrap_or_default(), self.settings.clone());
         facts.describe(self.vehicle, &mut settings);
         let map = RobotMap::of(&settings)?;
-        let body = |_| VehicleBody::new(line, survey, facts, &map, self.ends.clone());
-        robot::serve(&settings, &map, body, None, &self.ends)
+        let body = |_| VehicleBody::new(line, survey, facts, &map, self.signals.clone());
+        robot::serve(&settings, &map, body, None, &self.signals.ends)
     }
 
     fn line(&self) -> Result<Line, String> {

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use fleet_core::{Body, Point};
+use fleet_core::{Ability, Body, Point};
 use fleet_maps::SiteMap;
 
 use super::line::Line;
@@ -28,6 +28,8 @@ pub(super) struct Facts {
     /// The places for loads, and then their mass, if the vehicle tells it.
     capacity: Vec<f64>,
     actions: Vec<String>,
+    /// That of its type in the layout.
+    ability: Option<Ability>,
 }
 
 impl Survey {
@@ -102,6 +104,7 @@ impl Survey {
             speed: factsheet.speed,
             capacity: [places].into_iter().chain(factsheet.load_mass).collect(),
             actions: vehicle.actions(),
+            ability: vehicle.ability().cloned(),
         })
     }
 }
@@ -127,6 +130,8 @@ impl Facts {
             .or(written)
             .unwrap_or_else(|| self.capacity.clone());
         robot.actions.extend(self.actions.iter().cloned());
+        robot.abilities.extend(self.ability.clone());
+        robot.radius = vehicle.radius.or(robot.radius);
         robot.level = self.level.clone().or(robot.level.take());
         (robot.at, robot.site) = (self.at.map(|at| [at.x(), at.y()]), None);
     }

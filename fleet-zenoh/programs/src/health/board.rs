@@ -11,6 +11,7 @@ use fleet_site::protocol::{Health, NodeHealth, to_json};
 use super::Report;
 use super::checks::rounded;
 use super::threads::lock;
+use crate::setup::VEHICLE;
 use crate::{names, node};
 
 /// The board lists at most this many programs.
@@ -126,6 +127,20 @@ impl Board {
         failed
             .map(|check| check.name.replace(char::is_control, " "))
             .collect()
+    }
+
+    /// The errors and warnings of the vehicle that `robot` stands for, if its report is current.
+    pub(crate) fn words_of_vehicle(&self, robot: &str) -> Option<String> {
+        let report = lock(&self.entries).get(robot).map(Latest::current)?;
+        let is_it = |check: &&Status| check.name == VEHICLE && check.level == Level::Warn;
+        Some(
+            report
+                .checks
+                .iter()
+                .find(is_it)?
+                .message
+                .replace(char::is_control, " "),
+        )
     }
 
     pub(crate) fn snapshot(&self) -> Snapshot {

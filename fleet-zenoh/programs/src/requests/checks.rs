@@ -1,6 +1,6 @@
-//! Names the failed checks behind a reason. The node knows only that a robot is unfit; its health report says why.
+//! Names the failed checks and the words of a vehicle behind a reason. The node knows only that a robot is unfit; its health report says why.
 
-use fleet_core::{Condition, RobotId, Unfit, Waiting};
+use fleet_core::{Blockage, Condition, RobotId, Unfit, Waiting};
 
 use crate::health::Board;
 use crate::names;
@@ -22,6 +22,7 @@ pub(super) fn add_to_task(reason: &mut Option<String>, waits: &Waiting, health: 
     };
     for robot in robots {
         add_to_robot(reason, &names::robot(robot), health);
+        add_words(reason, &names::robot(robot), health);
     }
 }
 
@@ -32,6 +33,26 @@ pub(super) fn add_to_robot(reason: &mut Option<String>, robot: &str, health: &Bo
         [check] => format!("{robot} fails the check {check}"),
         checks => format!("{robot} fails the checks {}", checks.join(", ")),
     };
+    add(reason, words);
+}
+
+/// Adds to a `reason` what the vehicle of `robot` reports, unless it has that already.
+pub(super) fn add_words(reason: &mut Option<String>, robot: &str, health: &Board) {
+    let Some(words) = health.words_of_vehicle(robot) else {
+        return;
+    };
+    // The leader knows only that no other robot is in the way.
+    let stalled = Blockage::Stalled.describe(&|_| String::new());
+    *reason = reason
+        .take()
+        .map(|reason| reason.replace(&stalled, "does not get on"));
+    let words = format!("{robot} reports: {words}");
+    if !reason.as_ref().is_some_and(|reason| reason.contains(&words)) {
+        add(reason, words);
+    }
+}
+
+fn add(reason: &mut Option<String>, words: String) {
     *reason = Some(match reason.take() {
         Some(reason) => format!("{reason}; {words}"),
         None => words,

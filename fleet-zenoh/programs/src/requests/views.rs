@@ -103,6 +103,7 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
         if robot.state.word() == Condition::Unhealthy.name() {
             checks::add_to_robot(&mut robot.state.waits, &robot.robot, health);
         }
+        checks::add_words(&mut robot.state.waits, &robot.robot, health);
     }
     (status.fleet, status.size) = (context.me.fleet.to_string(), context.me.size);
     status.health = question.health.then(|| health.answer(|_, _| true));
@@ -178,6 +179,13 @@ fn described(
     state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
     if let Some(waits) = waits {
         checks::add_to_task(&mut state.waits, waits, health);
+    }
+    if let Some(robot) = state
+        .robot
+        .as_ref()
+        .filter(|_| ["held", "running"].contains(&record.state.phase.name()))
+    {
+        checks::add_words(&mut state.waits, robot, health);
     }
     state.results.clone_from(results);
     state

@@ -1,5 +1,6 @@
 //! The program `robot`: what [`fleet_zenoh::site`] does, and health, metrics, logs, ROS 2 topics and updates.
 
+mod load_check;
 mod membership;
 mod notices;
 mod readings;
@@ -182,7 +183,9 @@ fn take_part<B: Body>(
         && !settings.config.is_witness(id.node());
     let (mut notices, mut is_ready) = (Notices::new(noticed, log, monitoring.counters()), false);
     let mut standing = membership::Watch::default();
+    let mut load = load_check::LoadCheck::default();
     while let Some(events) = robot.step() {
+        load.follow(&mut robot, monitoring.checks());
         notices.write(&robot);
         notices.warn_of_fault(&robot, monitoring.checks());
         if let Some(membership) = standing.follow(&events, node.clone()) {

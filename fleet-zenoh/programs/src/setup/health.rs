@@ -22,6 +22,10 @@ const CELL: usize = 64;
 pub(crate) const POSE: &str = "pose";
 pub(crate) const BATTERY_READING: &str = "battery-reading";
 pub(crate) const NAVIGATION: &str = "navigation";
+/// The check that has the errors and warnings of a VDA 5050 vehicle, in its own words.
+pub(crate) const VEHICLE: &str = "vehicle";
+/// The check that warns while the load of a body is not what the fleet knows. The robot loop itself stops the body.
+pub(crate) const LOAD: &str = "load";
 /// A body behind a socket reports the first two of those, and these: whether it answers, and whether it can take tasks.
 pub(crate) const BODY_LINK: &str = "body-link";
 pub(crate) const AVAILABILITY: &str = "availability";
@@ -160,6 +164,8 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         (BATTERY_READING, of_body()),
         (NAVIGATION, of_body()),
         (AVAILABILITY, of_body()),
+        (VEHICLE, with(Effect::None, of_body())),
+        (LOAD, with(Effect::None, of_body())),
         (BODY_LINK, with(Effect::Abort, of_body())),
         ("safety", with(Effect::Abort, plain())),
     ])

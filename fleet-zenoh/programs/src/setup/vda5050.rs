@@ -36,6 +36,7 @@ struct Group {
     names: Option<Vec<String>>,
     speed: Option<f64>,
     capacity: Option<Vec<f64>>,
+    radius: Option<f64>,
     #[serde(default)]
     dialect: Dialect,
 }
@@ -48,6 +49,7 @@ pub(crate) struct VehicleSettings {
     pub(crate) dialect: Dialect,
     pub(crate) speed: Option<f64>,
     pub(crate) capacity: Option<Vec<f64>>,
+    pub(crate) radius: Option<f64>,
 }
 
 impl super::Settings {
@@ -112,6 +114,7 @@ impl Vda5050Table {
                     dialect: group.dialect.clone(),
                     speed: group.speed,
                     capacity: group.capacity.clone(),
+                    radius: group.radius,
                 });
             }
         }

@@ -1,6 +1,6 @@
 //! A connection to one vehicle, and all that it has sent.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::task::Waker;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -14,6 +14,8 @@ use crate::ctl::Failure;
 use crate::mqtt::{Broker, Connection, Heard};
 use crate::node;
 
+/// The most levels of a prefix that is found.
+const LEVELS: usize = 4;
 const LOOK: Duration = Duration::from_millis(20);
 /// How long the broker may take to accept the connection.
 const CONNECT: Duration = Duration::from_secs(10);
@@ -35,7 +37,12 @@ pub(super) struct Probe {
 #[derive(Default)]
 pub(super) struct Messages {
     pub(super) latest: BTreeMap<String, Message>,
-    states: usize,
+    pub(super) states: usize,
+    /// Whether a state has shown an update that the probe has sent, and whether that began at a node with actions.
+    pub(super) has_updated: bool,
+    pub(super) has_stitched_actions: bool,
+    /// Whether a state has listed one action twice.
+    pub(super) has_repeated_action: bool,
 }
 
 pub(super) struct Message {
@@ -46,6 +53,27 @@ pub(super) struct Message {
 }
 
 impl Messages {
+    fn note_state(&mut self, payload: &[u8]) {
+        self.states += 1;
+        let read = |payload| serde_json::from_slice::<Value>(payload).unwrap_or_default();
+        let (state, order) = (
+            read(payload),
+            read(self.latest.get("order").map_or(&[], |it| &it.payload)),
+        );
+        let is_shown = ["orderId", "orderUpdateId"]
+            .iter()
+            .all(|key| state[key] == order[key]);
+        if is_shown && order["orderUpdateId"].as_u64() > Some(0) {
+            self.has_updated = true;
+            self.has_stitched_actions |= order["nodes"][0]["actions"].get(0).is_some();
+        }
+        let ids = state["actionStates"].as_array().into_iter().flatten();
+        let mut seen = BTreeSet::new();
+        self.has_repeated_action |= !ids
+            .filter_map(|it| it["actionId"].as_str())
+            .all(|id| seen.insert(id));
+    }
+
     pub(super) fn has_state(&self) -> bool {
         self.latest.contains_key("state")
     }
@@ -69,13 +97,13 @@ impl Probe {
         map: Option<SiteMap>,
         timeout: Option<Duration>,
     ) -> Result<Self, Failure> {
-        let topic = match dialect.prefix {
-            Some(_) => dialect.topic(&address, "+"),
-            None => format!("+/+/{address}/+"),
+        let topics = match dialect.prefix {
+            Some(_) => vec![dialect.topic(&address, "+")],
+            None => Vec::from_iter((1..=LEVELS).map(|levels| format!("{}{address}/+", "+/".repeat(levels)))),
         };
         let connection = broker.connect(
             format!("fleet{:016x}", node::process()),
-            &[topic],
+            &topics,
             Waker::noop().clone(),
         );
         let mut probe = Probe {
@@ -119,19 +147,19 @@ impl Probe {
     }
 
     /// Speaks this dialect from now on, and waits for a state in it.
-    pub(super) fn use_dialect(&mut self, dialect: Dialect) -> Result<Dialect, Failure> {
+    pub(super) fn use_dialect(&mut self, dialect: Dialect) -> Result<(), Failure> {
         self.dialect = dialect.clone();
         self.speak(dialect.clone())?;
         let patience = Duration::from_secs_f64(dialect.silence);
         self.wait(patience, |probe| probe.vehicle.state().is_some())
             .map_err(Failure::Silence)?;
         match self.heard.has_state() {
-            true => Ok(dialect),
+            true => Ok(()),
             false => Err(Failure::Silence(self.silence())),
         }
     }
 
-    fn silence(&self) -> String {
+    pub(super) fn silence(&self) -> String {
         let topic = self.dialect.topic(&self.address, "state");
         format!("no state has come on {topic}: check the name, and that the vehicle is on")
     }
@@ -200,7 +228,9 @@ impl Probe {
                 } => {
                     self.vehicle.handle_message(now, &topic, &payload, is_retained);
                     let name = topic.rsplit('/').next().unwrap_or_default().to_owned();
-                    self.heard.states += usize::from(name == "state" && !is_retained);
+                    if name == "state" && !is_retained {
+                        self.heard.note_state(&payload);
+                    }
                     let was_retained =
                         is_retained || self.heard.latest.get(&name).is_some_and(|it| it.was_retained);
                     if ["state", "connection", "factsheet", "order"].contains(&name.as_str()) {

@@ -1,0 +1,101 @@
+//! Finds how a vehicle speaks, and writes that as settings.
+
+use std::time::Duration;
+
+use fleet_vda5050::{Dialect, Version};
+
+use super::probe::Probe;
+use crate::ctl::Failure;
+
+/// How long the vehicle is heard before it is asked anything, and while it is asked in one way.
+const LISTEN: Duration = Duration::from_secs(2);
+/// Seconds between two requests for the state, meanwhile.
+const ASK: f64 = 0.25;
+/// The standard wants a state each 30 s.
+const LONGEST_SILENCE: Duration = Duration::from_secs(35);
+
+/// Finds the topics, the version and the spelling to which the vehicle answers, and leaves the probe with them. Returns whether
+/// it answers `stateRequest`.
+pub(super) fn find(probe: &mut Probe) -> Result<bool, Failure> {
+    let mut dialect = probe.dialect.clone();
+    let mut unasked = probe.count_states(&dialect, 0.0, LISTEN)?;
+    if probe.heard.told().is_none() {
+        wait_for_a_message(probe)?;
+        unasked = probe.count_states(&dialect, 0.0, LISTEN)?;
+    }
+    if let Some((prefix, version)) = probe.heard.told() {
+        dialect.version = version.unwrap_or(dialect.version);
+        dialect.prefix = Some(prefix).filter(|prefix| prefix != dialect.version.prefix());
+    }
+    for aliases in [dialect.aliases, Some(dialect.version != Version::V2_0)] {
+        let mut tried = dialect.clone();
+        tried.aliases = aliases;
+        if probe.count_states(&tried, ASK, LISTEN)? >= unasked + 3 {
+            return probe.use_dialect(tried).map(|()| true);
+        }
+    }
+    dialect.poll = 0.0;
+    if unasked < 2 {
+        dialect.silence = dialect.silence.max(LONGEST_SILENCE.as_secs_f64());
+    }
+    probe.use_dialect(dialect).map(|()| false)
+}
+
+/// Asks on the usual topics. A vehicle on others is heard when it sends its next state.
+fn wait_for_a_message(probe: &mut Probe) -> Result<(), Failure> {
+    let mut asking = probe.dialect.clone();
+    asking.aliases = Some(true);
+    for version in [Version::V2_1, Version::V3_0] {
+        asking.version = version;
+        probe.count_states(&asking, ASK, LISTEN / 2)?;
+    }
+    if probe.heard.told().is_none() {
+        eprintln!(
+            "the vehicle has sent nothing yet: waits for up to {} s",
+            LONGEST_SILENCE.as_secs()
+        );
+    }
+    let is_heard = probe.wait(LONGEST_SILENCE, |probe| probe.heard.told().is_some());
+    match is_heard.map_err(Failure::Silence)? {
+        true => Ok(()),
+        false => Err(Failure::Silence(probe.silence())),
+    }
+}
+
+/// The table for the settings file. It has the version, and what is not as usual.
+pub(super) fn as_settings((manufacturer, serial): (&str, &str), dialect: &Dialect) -> String {
+    let usual = Dialect::default();
+    let unless = |is_usual: bool, value: toml::Value| (!is_usual).then_some(value);
+    let keys = [
+        ("version", Some(dialect.version.to_string().into())),
+        ("prefix", dialect.prefix.clone().map(toml::Value::from)),
+        ("aliases", dialect.aliases.map(toml::Value::from)),
+        ("pause", unless(dialect.pause, false.into())),
+        ("updates", unless(dialect.updates, false.into())),
+        ("stitch_actions", dialect.stitch_actions.map(toml::Value::from)),
+        ("text_parameters", unless(!dialect.text_parameters, true.into())),
+        ("loads", unless(dialect.loads, false.into())),
+        (
+            "omits",
+            unless(dialect.omits.is_empty(), dialect.omits.clone().into()),
+        ),
+        ("poll", unless(dialect.poll == usual.poll, dialect.poll.into())),
+        (
+            "silence",
+            unless(dialect.silence == usual.silence, dialect.silence.into()),
+        ),
+        ("layout_type", dialect.layout_type.clone().map(toml::Value::from)),
+    ];
+    let keys = keys
+        .into_iter()
+        .filter_map(|(key, value)| Some(format!("dialect.{key} = {}\n", value?)));
+    format!(
+        "[[vda5050.vehicles]]\nmanufacturer = {}\nserials = [{}]\n{}\
+         # Many vehicles refuse an action without parameters. Give those that the layout lacks:\n\
+         # dialect.actions.pick.parameters = {{ stationType = \"floor\", loadType = \"EPAL\" }}\n\
+         # dialect.actions.drop.parameters = {{ stationType = \"floor\", loadType = \"EPAL\" }}",
+        toml::Value::from(manufacturer),
+        toml::Value::from(serial),
+        String::from_iter(keys)
+    )
+}
