@@ -174,7 +174,7 @@ impl Query {
             is_still: self.is_still,
             footprint: self
                 .footprint
-                .at_present(reply.carries.1, [self.task.is_some(), self.has_charger]),
+                .at_present(reply.carries, [self.task.is_some(), self.has_charger]),
         };
         reply.way = turn.node.way(turn.now, posture, turn.travel);
         reply.is_goal_taken = turn.node.is_goal_taken();

@@ -34,7 +34,7 @@ pub(crate) struct Size {
     /// In a report, these two are only there while the robot needs room for them at its goal.
     pub(super) dock: u16,
     pub(super) loaded_radius: Option<u16>,
-    /// Whether the robot may carry a load, if its lanes depend on that.
+    /// Whether the robot carries a load, if its lanes depend on that.
     pub(super) is_loaded: Option<bool>,
 }
 
@@ -126,10 +126,11 @@ impl Footprint {
         Ok(self)
     }
 
-    /// Makes the robot keep to the [lanes for its load](super::Rules::with_lanes_by_load).
+    /// Makes the robot keep to the [lanes for its load](super::Rules::with_lanes_by_load). It counts as loaded if its body
+    /// `is_loaded`, or if it has [committed](crate::ledger::Commitment) to a load and picked that up.
     #[must_use]
-    pub const fn with_load_limits(mut self) -> Self {
-        self.size.is_loaded = Some(false);
+    pub const fn with_load_limits(mut self, is_loaded: bool) -> Self {
+        self.size.is_loaded = Some(is_loaded);
         self
     }
 
@@ -163,12 +164,16 @@ impl Footprint {
         self.braking.map(metres)
     }
 
-    /// What counts of it for a robot that `may_carry` a load, and is on its way to a stop of a task, or to a charger.
-    pub(crate) fn at_present(mut self, may_carry: bool, [has_task, has_charger]: [bool; 2]) -> Self {
+    /// What counts of it for a robot that `carries` a load or `may_carry` one, and is on its way to a stop of a task, or to a charger.
+    pub(crate) fn at_present(
+        mut self,
+        (carries, may_carry): (bool, bool),
+        [has_task, has_charger]: [bool; 2],
+    ) -> Self {
         let size = &mut self.size;
         size.radius = size.loaded_radius.take_if(|_| may_carry).max(size.radius);
         size.loaded_radius.take_if(|_| !has_task);
-        size.is_loaded = size.is_loaded.and(Some(may_carry));
+        size.is_loaded = size.is_loaded.map(|is_loaded| is_loaded || carries);
         size.dock *= u16::from(has_task || has_charger);
         self
     }

@@ -220,7 +220,7 @@ impl Rules {
     }
 
     /// Narrows the [lanes of a type](Self::with_lanes_for) to those for `empty` and those for `loaded` robots. That holds for bodies
-    /// that [ask for it](super::Footprint::with_load_limits). A robot counts as loaded from when it may carry a load.
+    /// that [ask for it](super::Footprint::with_load_limits).
     ///
     /// # Errors
     /// If the roadmap lacks a lane.

@@ -82,8 +82,11 @@ impl Planning<'_> {
             self.horizon.set_kinds(kinds.with(unusual));
         }
         let (kinds, mut has_changed) = (&self.horizon.kinds, false);
-        for (tracked, build) in self.robots.values_mut().zip(&builds) {
-            if core::mem::replace(&mut tracked.kind, kinds.of(build)) != tracked.kind || is_new {
+        for ((robot, tracked), build) in self.robots.iter_mut().zip(&builds) {
+            // A witness that has just started can hear a robot's report before its abilities, which name its lanes.
+            let knows_lanes = kinds.rules.typed_lanes.is_empty() || (roster.robot)(*robot).is_some();
+            let kind = kinds.of(build).filter(|_| knows_lanes);
+            if core::mem::replace(&mut tracked.kind, kind) != kind || is_new {
                 tracked.find_stop(tracked.intent(), kinds);
                 has_changed = true;
             }
