@@ -63,13 +63,17 @@ impl Brake {
             return !is_active && !orders.is_unsure();
         }
         let can_pause = link.dialect.pause && (self.pause.times <= PAUSES || state.is_paused);
-        let pauses = leave.must_pause && can_pause && (is_active || orders.is_unsure());
+        // A gateway that dies during its pause leaves that to a person, so a takeover alone causes none.
+        let pauses =
+            leave.must_pause && can_pause && (is_active || orders.has_own_doubt() && !state.is_charging);
         if pauses && !state.is_paused {
             self.pause = link.repeat_instant(self.pause, Kind::StartPause, "startPause");
             self.has_paused = true;
         }
         let keeps_work = is_working && !leave.ends_work && (can_pause || !leave.must_pause);
-        if shows_order && !keeps_work && (!pauses || state.is_paused) {
+        // A vehicle that reports only nodes must drive on to one, or nobody would know where it stands.
+        let keeps_base = state.position.is_none() && state.has_base();
+        if shows_order && !keeps_work && !keeps_base && (!pauses || state.is_paused) {
             self.cancel(state, link);
         }
         if orders.is_unsure() {

@@ -184,10 +184,13 @@ impl Default for Dialect {
 }
 
 impl Dialect {
-    /// The keys of a state without which nobody knows whether the vehicle stands, works, or may move. They have the names of 2.x.
+    /// The keys of a state without which nobody knows whether the vehicle stands, works, charges or may move. They have the names of 2.x.
     pub const REQUIRED: &[&str] = &[
         "nodeStates",
         "actionStates",
+        "errors",
+        "charging",
+        "fieldViolation",
         "driving",
         "eStop",
         "positionInitialized",

@@ -72,7 +72,7 @@ impl Drive {
     /// The hops that are due after the node `start`, which has this `sequence` id.
     ///
     /// # Errors
-    /// If the vehicle may not take the first edge.
+    /// If the layout closes an edge to the vehicle.
     pub(crate) fn next(
         &mut self,
         (start, sequence): (&Node, u32),
@@ -116,7 +116,10 @@ impl Drive {
                 may_split,
                 terms.is_loaded,
                 &mut link.ids,
-            )?;
+            );
+            // On a granted way, the vehicle first drives up to a closed edge. Its robot reports the spot from there.
+            let is_further = self.goal.is_none() && (sequence > 0 || !base.is_empty());
+            let found = if is_further { found.unwrap_or(None) } else { found? };
             // Some vehicles refuse a message that has one edge twice.
             let Some((mut hop, used, [on_edge, on_node])) =
                 found.filter(|(hop, ..)| base.iter().all(|earlier| earlier.edge != hop.edge))

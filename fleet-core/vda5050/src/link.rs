@@ -63,6 +63,8 @@ pub(crate) struct Link {
     is_connected: bool,
     /// The latest state over the present connection, and when it came.
     state: Option<(Arc<State>, Time)>,
+    /// The latest state over any connection.
+    before: Option<Arc<State>>,
     /// Since when states have come without a silence.
     heard_since: Time,
     /// What the vehicle has sent since in place of a state.
@@ -87,6 +89,7 @@ impl Link {
             outbox: VecDeque::new(),
             is_connected: false,
             state: None,
+            before: None,
             heard_since: Time::ZERO,
             complaint: None,
             is_offline: false,
@@ -116,12 +119,13 @@ impl Link {
             }
             // A retained state may be of any age.
             "state" if !is_retained => match State::read(payload).and_then(|state| self.complete(state)) {
-                Ok(state) => {
+                Ok(mut state) => {
+                    state.follow(self.before.as_deref());
                     if self.state().is_none() {
                         self.heard_since = self.now;
                     }
                     let state = Arc::new(state);
-                    self.state = Some((state.clone(), self.now));
+                    (self.state, self.before) = (Some((state.clone(), self.now)), Some(state.clone()));
                     (self.complaint, self.is_offline) = (None, false);
                     self.next_poll = self.now + span(self.dialect.poll);
                     return Some(state);

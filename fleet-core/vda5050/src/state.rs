@@ -1,11 +1,15 @@
 //! What a vehicle says of itself.
 
+use std::collections::BTreeSet;
+
 use fleet_core::{Point, limits};
 
 use crate::json::{self, Json};
 
 /// The most errors that people are shown.
 const WORDS: usize = 3;
+/// A vehicle that has driven this many metres since its last node does not stand on it.
+const OFF_NODE: f64 = 0.1;
 
 /// The parts of a message `state` that fleet control uses, from any version.
 #[derive(Clone, Debug)]
@@ -30,6 +34,8 @@ pub struct State {
     pub(crate) charge: Option<f64>,
     pub(crate) loads: Option<usize>,
     pub(crate) wants_base: bool,
+    /// Whether the vehicle has set out from its last node. Only the states before this one can show that.
+    pub(crate) has_left_node: bool,
     lacks: Vec<&'static str>,
 }
 
@@ -43,11 +49,13 @@ pub(crate) struct NodeState {
 pub(crate) struct ActionState {
     pub(crate) id: String,
     pub(crate) status: Status,
+    sets_position: bool,
     pub(crate) result: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Status {
+    Waiting,
     /// Also for a status that the standard does not have: it may still change the load.
     Open,
     /// The action has failed, and waits for an order to try again.
@@ -100,12 +108,19 @@ impl State {
             // Some languages write an empty list as `null`.
             ("nodeStates", root.has("nodeStates")),
             ("actionStates", root.has("actionStates")),
+            ("errors", root.has("errors")),
+            (
+                "charging",
+                power.get("charging").flag().is_some() || !power.is_there(),
+            ),
+            ("fieldViolation", safety.get("fieldViolation").flag().is_some()),
             ("driving", root.get("driving").flag().is_some()),
             ("eStop", !stop.is_empty()),
             ("positionInitialized", is_localized.is_some() || !at.is_there()),
         ];
         Ok(State {
             lacks: Vec::from_iter(required.iter().filter(|(_, has)| !has).map(|(key, _)| *key)),
+            has_left_node: root.get("distanceSinceLastNode").number() > Some(OFF_NODE),
             wants_base: root.get("newBaseRequest").flag() == Some(true),
             order: root.get("orderId").id(),
             update: root.get("orderUpdateId").count(),
@@ -145,7 +160,9 @@ impl State {
         };
         let texts = self.errors.iter().rev().map(|error| error.text.as_str());
         let field = self.is_field_violated.then_some("fieldViolation");
-        let words = Vec::from_iter(texts.filter(is_news).take(WORDS).chain(field));
+        let mut seen = BTreeSet::new();
+        let texts = texts.filter(|text| is_news(text) && seen.insert(*text));
+        let words = Vec::from_iter(texts.take(WORDS).chain(field));
         Some(words.join("; ")).filter(|words| !words.is_empty())
     }
 
@@ -182,6 +199,19 @@ impl State {
                 .nodes
                 .iter()
                 .any(|node| node.is_released && node.sequence > 0)
+    }
+
+    /// Notes whether the vehicle has left its last node, now or in the states `before`. A person may have put it back there.
+    pub(crate) fn follow(&mut self, before: Option<&State>) {
+        let is_new = |action: &ActionState| {
+            let is_same = |it: &ActionState| (&it.id, it.status) == (&action.id, action.status);
+            before.is_some_and(|before| !before.all_actions().any(is_same))
+        };
+        let is_put_back = self
+            .all_actions()
+            .any(|it| it.sets_position && it.status == Status::Finished && is_new(it));
+        let had_left = before.is_some_and(|it| it.has_left_node && it.last.0 == self.last.0) && !is_put_back;
+        self.has_left_node |= had_left || self.is_driving && self.nodes.iter().any(|node| node.sequence > 0);
     }
 
     pub(crate) fn is_automatic(&self) -> bool {
@@ -239,11 +269,14 @@ fn action(action: Json<'_>) -> ActionState {
     ActionState {
         id: action.get("actionId").id(),
         status: match action.get("actionStatus").constant().as_str() {
+            "WAITING" => Status::Waiting,
             "FINISHED" => Status::Finished,
             "FAILED" => Status::Failed,
             "RETRIABLE" => Status::Retriable,
             _ => Status::Open,
         },
+        sets_position: ["INITPOSITION", "INITIALIZEPOSITION"]
+            .contains(&action.get("actionType").constant().as_str()),
         result: action.either("resultDescription", "actionResult").words(),
     }
 }

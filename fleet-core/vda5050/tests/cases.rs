@@ -199,3 +199,73 @@ fn a_person_gives_a_vehicle_its_position() {
     site.gateway().init_position(Point::new(0.0, 5.0), 0.0).unwrap();
     site.finish();
 }
+
+#[test]
+fn a_required_action_that_a_halt_has_ended_is_done_again() {
+    let mut layout = ladder(5.0, &[1]);
+    rules(&mut layout, "c1r1")["actions"] =
+        json!([{ "actionType": "door", "requirementType": "REQUIRED", "blockingType": "HARD" }]);
+    let mut site = delivering(&layout);
+    assert!(site.within(60, |site| {
+        site.vehicle(0)
+            .take_deeds()
+            .iter()
+            .any(|deed| deed.kind == "door")
+    }));
+    site.order(|turn| drop(turn.halt(robot(0), true)));
+    site.run(10);
+    site.order(|turn| drop(turn.halt(robot(0), false)));
+    site.finish();
+    let doors = site
+        .vehicle(0)
+        .take_deeds()
+        .into_iter()
+        .filter(|deed| deed.kind == "door");
+    assert_eq!(
+        Vec::from_iter(doors.map(|deed| deed.status)),
+        ["FAILED", "RUNNING", "FINISHED"]
+    );
+}
+
+#[test]
+fn a_vehicle_is_empty_again_between_two_loads_of_one_task() {
+    let mut layout = ladder(5.0, &[1]);
+    rules(&mut layout, "c1r0.c1r1")["loadRestriction"] = json!({ "unloaded": true, "loaded": false });
+    let mut site = Site::new(&layout);
+    site.deliver(1, ["c0r0", "c1r0", "c1r2", "c0r2"]);
+    site.finish();
+}
+
+#[test]
+fn a_vehicle_that_reports_only_nodes_keeps_its_edge_until_it_is_on_one() {
+    for loses_order in [false, true] {
+        let mut quirks = strict();
+        quirks.hides_position = true;
+        let mut site = Site::with(&ladder(5.0, &[1]), &["c0r1"], quirks, 2.0);
+        site.run(1);
+        site.gateway().init_position(Point::new(0.0, 5.0), 0.0).unwrap();
+        site.deliver(1, ["c0r0", "c1r0"]);
+        until_between_nodes(&mut site);
+        site.order(|turn| drop(turn.halt(robot(0), true)));
+        site.run(5);
+        if loses_order {
+            site.vehicle(0).set_manual(true);
+            site.vehicle(0).set_manual(false);
+        }
+        site.run(20);
+        assert!(site.vehicle(0).position().x() < 4.0 && !site.was_sent("cancelOrder"));
+        assert!(site.held().contains(&Point::new(5.0, 5.0)), "{:?}", site.held());
+        site.order(|turn| drop(turn.halt(robot(0), false)));
+        if loses_order {
+            assert!(
+                site.gateway()
+                    .trouble()
+                    .unwrap()
+                    .to_string()
+                    .contains("does not know its position")
+            );
+            site.gateway().init_position(Point::new(0.0, 5.0), 0.0).unwrap();
+        }
+        site.finish();
+    }
+}

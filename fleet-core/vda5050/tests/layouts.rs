@@ -198,3 +198,19 @@ fn a_curve_is_one_lane_and_one_edge_also_after_a_halt_within_it() {
     assert_eq!(all(&rig.released("edges"), "edgeId"), json!(["curve"]));
     assert!(!rig.control.has_left_layout());
 }
+
+#[test]
+fn a_granted_way_is_blocked_at_an_edge_of_another_type() {
+    let mut dialect = Dialect::default();
+    dialect.layout_type = Some("cart".into());
+    let (map, mut rig) = (layout(), Rig::new(dialect, Some(layout())));
+    let mut way = map.track().edges[0]
+        .curve
+        .iter()
+        .copied()
+        .chain([4.0, 10.0].map(|y| Point::new(4.0, y)));
+    rig.control.follow(way.next().unwrap());
+    way.for_each(|point| assert!(rig.control.extend(point)));
+    assert!(matches!(rig.finish(), Progress::Blocked(reason) if reason.contains("closes the edge slow")));
+    assert_eq!(rig.vehicle.position(), Point::new(4.0, 4.0));
+}

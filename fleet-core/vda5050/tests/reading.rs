@@ -114,8 +114,8 @@ fn factsheets_of_both_versions_say_the_same() {
 #[test]
 fn a_missing_key_is_unknown() {
     let whole = json!({
-        "operatingMode": "AUTOMATIC", "nodeStates": null, "actionStates": [], "driving": false,
-        "safetyState": { "eStop": "NONE" }, "agvPosition": { "x": 0, "y": 0, "mapId": "hall", "positionInitialized": true },
+        "operatingMode": "AUTOMATIC", "nodeStates": null, "actionStates": [], "driving": false, "errors": [], "batteryState": { "charging": false },
+        "safetyState": { "eStop": "NONE", "fieldViolation": false }, "agvPosition": { "x": 0, "y": 0, "mapId": "hall", "positionInitialized": true },
     });
     let read = |state: &str| in_dialect(Dialect::default(), "state", state, false);
     let vehicle = read(&whole.to_string());

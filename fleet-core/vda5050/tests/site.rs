@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use fleet_core::sim::{Arrivals, Setup, Sim};
 use fleet_core::{
-    Condition, Load, Node, Phase, Place, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Turn,
+    Condition, Load, Node, Phase, Place, Point, Robot, RobotId, RobotSpec, Stop, Task, TaskId, TaskSpec, Turn,
 };
 use fleet_maps::SiteMap;
 use fleet_site::settings::{Settings, SettingsFile};
@@ -143,12 +143,16 @@ impl Site {
             .unwrap()
     }
 
-    /// Submits the task with this `number`.
-    pub(crate) fn deliver(&mut self, number: u128, places: [&str; 2]) {
+    /// Submits the task with this `number`, which picks and drops in turn.
+    pub(crate) fn deliver<const N: usize>(&mut self, number: u128, places: [&str; N]) {
         let stop = |(name, load): (&str, f64)| {
             Stop::at(self.map.place(name).unwrap().into()).loading(Load::new(&[load]).unwrap())
         };
-        let stops = places.into_iter().zip([1.0, -1.0]).map(stop).collect();
+        let stops = places
+            .into_iter()
+            .zip([1.0, -1.0].into_iter().cycle())
+            .map(stop)
+            .collect();
         let task = Task::new(TaskSpec::new(TaskId::from_u128(number), stops)).unwrap();
         self.sim.add_task(task, &mut ());
     }
@@ -189,6 +193,16 @@ impl Site {
         node.condition(self.sim.clock_of(node.id()), robot(0))
     }
 
+    /// The points of the way that the first vehicle holds.
+    pub(crate) fn held(&self) -> Vec<Point> {
+        let node = self.orchestrator();
+        node.floor(self.sim.clock_of(node.id()))
+            .unwrap()
+            .holders
+            .remove(0)
+            .way
+    }
+
     /// Waits until the task 1 is done, without a refusal by the first vehicle.
     #[track_caller]
     pub(crate) fn finish(&mut self) {
@@ -197,7 +211,7 @@ impl Site {
         assert!(is_done, "{:?}, {:?}", self.phase(1), self.condition());
     }
 
-    /// All messages to the first vehicle so far, without the requests for a state.
+    /// All messages to the first vehicle so far.
     pub(crate) fn sent(&mut self) -> &[Value] {
         let new = self
             .sim

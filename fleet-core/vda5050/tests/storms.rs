@@ -88,11 +88,13 @@ fn check_storms(seeds: &[u64]) {
         );
         let types = r#"{"1": "truck", "2": "truck", "3": "truck"}"#;
         let mut lines = format!("layout {}\ntypes {types}\n", storm.layout().unwrap_or("null"));
-        lines.extend(
-            messages
-                .iter()
-                .map(|it| format!("{} {}\n", it.topic, String::from_utf8_lossy(&it.payload))),
-        );
+        for message in &messages {
+            // Most messages only ask for a state. The first one shows that a gateway has started again.
+            let text = String::from_utf8_lossy(&message.payload);
+            if !text.contains("stateRequest") || text.contains(r#""headerId":1,"#) {
+                lines += &format!("{} {text}\n", message.topic);
+            }
+        }
         input.lock().unwrap().write_all(lines.as_bytes()).unwrap();
     };
     thread::scope(|scope| {

@@ -3,7 +3,7 @@
 use fleet_core::drive::Outcome;
 use fleet_core::{Body, Place, Progress};
 use fleet_vda5050::sim::Quirks;
-use fleet_vda5050::{Dialect, Version};
+use fleet_vda5050::{Dialect, State, Version};
 use serde_json::json;
 
 use crate::rig::{Rig, dialect};
@@ -265,4 +265,46 @@ fn the_order_of_an_earlier_build_is_read_while_it_has_its_horizon() {
             (Progress::Finished, 2.0)
         );
     }
+}
+
+#[test]
+fn a_vehicle_that_begins_to_charge_while_its_order_is_lost_goes_on() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.control.drive(Place::at(1.0, 0.0));
+    rig.finish();
+    rig.held = Some(Vec::new());
+    rig.work(5);
+    rig.step();
+    rig.held = None;
+    rig.vehicle.set_charging(true);
+    assert_eq!((rig.finish(), rig.begun()), (Progress::Finished, 1));
+}
+
+#[test]
+fn a_vehicle_that_takes_no_order_while_it_is_paused_is_not_left_paused() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.control.drive(Place::at(1.0, 0.0));
+    rig.finish();
+    rig.held = Some(Vec::new());
+    rig.control.drive(Place::at(2.0, 0.0));
+    rig.step();
+    rig.may_move = false;
+    rig.control.halt();
+    rig.run(3);
+    assert!(rig.control.state().unwrap().is_paused());
+    assert_eq!(rig.finish(), Progress::Finished);
+    assert!(!rig.control.state().unwrap().is_paused());
+}
+
+#[test]
+fn a_takeover_pauses_no_idle_vehicle() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.control.drive(Place::at(1.0, 0.0));
+    rig.finish();
+    rig.may_move = false;
+    rig.replace_control();
+    assert!((0..100).all(|_| {
+        rig.step();
+        !rig.control.state().is_some_and(State::is_paused)
+    }));
 }

@@ -61,10 +61,13 @@ impl Layout {
         layout
     }
 
-    /// Where the vehicle is. One that follows lines may report only its last node.
+    /// Where the vehicle is. One that follows lines may report only its last node. If it has lost its order after that,
+    /// it is somewhere on an edge.
     pub(crate) fn position(&self, state: &State) -> Option<Position> {
         let at_node = || {
-            let node = self.named(&state.last.0)?;
+            let node = self
+                .named(&state.last.0)
+                .filter(|_| state.has_base() || !state.has_left_node)?;
             Some(Position {
                 point: node.point,
                 heading: 0.0,

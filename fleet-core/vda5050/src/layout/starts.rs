@@ -113,6 +113,11 @@ impl Layout {
         })
     }
 
+    /// Whether the vehicle stands at this first node, and not further along an edge.
+    pub(crate) fn is_at_start(&self, start: &Node) -> bool {
+        start.deviation <= self.leeway() + NEAR
+    }
+
     fn start_at(&self, known: Option<&TrackNode>, here: &Position, ids: &mut Ids) -> Node {
         let mut node = self.node(known, here.point, &here.map, ids);
         node.deviation += node.point.distance(here.point) + ON_NODE;

@@ -70,6 +70,8 @@ struct Doubt {
     since: Time,
     /// Whether it may hold an action. A barrier that follows at once could then erase the state of that unseen.
     may_act: bool,
+    /// Whether this process has sent it. Another one has seldom sent any.
+    is_own: bool,
 }
 
 /// Reading states.
@@ -97,17 +99,16 @@ impl Orders {
             self.confirm(pending, state, link);
         }
         if is_strange {
-            self.close(now);
-            self.pending = None;
+            self.abandon(now);
         }
         if is_strange && has_changed {
             self.record.follow_other_order(state, is_link_new);
         }
-        // No process moves a vehicle before that has an order of ours, or while it charges.
-        if let Some(id) = Id::read(&state.order).filter(|_| is_link_new && !state.is_charging) {
+        // No process moves a vehicle before that has an order of ours.
+        if let Some(id) = Id::read(&state.order).filter(|_| is_link_new) {
             // The ids that follow may be used already.
             self.count = id.count + 100 + link.ids.count() % 1000;
-            self.begin_doubt(now, !state.has_base());
+            self.begin_doubt(now, !state.has_base(), false);
         }
         self.record.read(state, now);
         // Nothing is sent to a vehicle while it works.
@@ -154,6 +155,11 @@ impl Orders {
         self.doubt.is_some() || self.pending.as_ref().is_some_and(Pending::moves)
     }
 
+    /// Whether this process has sent an order that it does not want any more.
+    pub(crate) fn has_own_doubt(&self) -> bool {
+        self.doubt.is_some_and(|doubt| doubt.is_own)
+    }
+
     pub(crate) const fn has_doubt(&self) -> bool {
         self.doubt.is_some()
     }
@@ -175,11 +181,17 @@ impl Orders {
             return;
         };
         if pending.sent.times > 0 {
-            self.begin_doubt(now, pending.purpose == Purpose::Act);
+            self.begin_doubt(now, pending.purpose == Purpose::Act, true);
         }
         if self.doubt.is_none() {
             self.record.drop_unaccepted();
         }
+    }
+
+    /// The same, also for a message that asks nothing.
+    pub(crate) fn abandon(&mut self, now: Time) {
+        self.close(now);
+        self.pending = None;
     }
 
     /// The robot has committed to this work, and the witnesses know how all earlier work has ended.
@@ -259,12 +271,11 @@ impl Orders {
             return None;
         }
         let (purpose, refusal) = (pending.purpose, state.error_about(&pending.order.id));
-        self.close(link.now);
-        self.pending = None;
+        self.abandon(link.now);
         match purpose {
             Purpose::Update => link.dialect.updates = false,
-            // The barrier has arrived, and so has all that was sent before it.
-            Purpose::Barrier if refusal.is_some() => self.end_doubt(),
+            // The vehicle hears us, and takes no order now. Without such a sign, all that was sent may still be on its way.
+            Purpose::Barrier if state.is_paused || !state.errors.is_empty() => self.end_doubt(),
             _ => {}
         }
         let last = state.errors.last().map(|it| it.text.as_str());
@@ -287,9 +298,15 @@ impl Orders {
         (self.open, self.pending) = (None, Some(Pending::new(order, purpose)));
     }
 
-    fn begin_doubt(&mut self, since: Time, may_act: bool) {
+    fn begin_doubt(&mut self, since: Time, may_act: bool, is_own: bool) {
         let may_act = may_act || self.doubt.is_some_and(|doubt| doubt.may_act);
-        self.doubt = Some(Doubt { since, may_act }).filter(|_| !planted::is(Bug::NoBarrier));
+        let is_own = is_own || self.has_own_doubt();
+        self.doubt = Some(Doubt {
+            since,
+            may_act,
+            is_own,
+        })
+        .filter(|_| !planted::is(Bug::NoBarrier));
     }
 
     fn end_doubt(&mut self) {

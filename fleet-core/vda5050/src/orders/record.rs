@@ -146,7 +146,7 @@ impl Record {
                     .as_ref()
                     .map_or(Outcome::Unknown, |_| Outcome::NotDone)
             }
-            Status::Open | Status::Retriable => {
+            Status::Waiting | Status::Open | Status::Retriable => {
                 let (order, shown) = (state.order.clone(), Some(now));
                 (self.work, self.latest.tag) = (Some(Work { order, shown, loads }), tag);
                 return;
@@ -164,7 +164,9 @@ impl Record {
 pub(crate) fn listed_work(state: &State) -> Option<(u64, &ActionState)> {
     let order = Id::read(&state.order).filter(|id| matches!(id.kind, Kind::Order(_)))?;
     state.actions.iter().find_map(|action| {
-        let id = Id::read(&action.id).filter(|id| id.kind == Kind::Work && id.count == order.count)?;
+        // Counts repeat. Only earlier builds have another tag in the order, since they add the work by an update.
+        let is_its = |id: &Id| id.count == order.count && (id.tag == order.tag || state.update > 0);
+        let id = Id::read(&action.id).filter(|id| id.kind == Kind::Work && is_its(id))?;
         Some((id.tag, action))
     })
 }

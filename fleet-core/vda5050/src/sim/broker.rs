@@ -19,7 +19,7 @@ pub(super) struct Broker {
     pub(super) down: Time,
     /// Messages to the vehicle are held back until then.
     pub(super) stalled: Time,
-    /// While this is set, it gets each order and each instant action that is no request.
+    /// While this is set, it gets all that gateways publish.
     pub(super) sent: Option<Vec<Publish>>,
     was_down: bool,
     to_vehicle: BTreeMap<String, VecDeque<(Time, Publish)>>,
@@ -53,9 +53,7 @@ impl Broker {
             queue.extend((is_up && !random.random_bool(loss)).then_some((at, message)));
         };
         while let Some(message) = gateway.as_mut().and_then(|gateway| gateway.poll_output()) {
-            if let Some(sent) = &mut self.sent
-                && !String::from_utf8_lossy(&message.payload).contains("Request\"")
-            {
+            if let Some(sent) = &mut self.sent {
                 sent.push(message.clone());
             }
             if message.retain {

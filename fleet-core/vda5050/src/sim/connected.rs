@@ -52,8 +52,7 @@ impl ConnectedVehicle {
         &mut self.vehicle
     }
 
-    /// Returns the orders and instant actions that gateways have sent since the last call, without the requests for a state or a factsheet. The
-    /// first call begins to keep them.
+    /// Returns the orders and instant actions that gateways have sent since the last call. The first call begins to keep them.
     pub fn take_sent(&mut self) -> Vec<Publish> {
         self.broker.sent.replace(Vec::new()).unwrap_or_default()
     }

@@ -52,6 +52,9 @@ impl SimulatedVehicle {
                 "charging": memory.is_charging,
             },
         });
+        if let Some(keys) = state.as_object_mut().filter(|_| self.quirks.hides_position) {
+            keys.remove(version.word("agvPosition", "mobileRobotPosition"));
+        }
         match version {
             Version::V3_0 => state["instantActionStates"] = instant.collect(),
             _ => actions.extend(instant),

@@ -24,6 +24,8 @@ impl Unit {
             stops_only_at_nodes: random.random(),
             finishes_actions: random.random(),
             hides_instant_actions: random.random_bool(0.3),
+            // The person of a storm puts no vehicle back on a node.
+            hides_position: false,
             forgets_actions: random.random_bool(0.3),
             refuses_unknown_nodes: random.random_bool(0.7) && keeps_to_layout,
             refuses_unknown_edges: random.random_bool(0.7) && keeps_to_layout,

@@ -54,12 +54,12 @@ impl Body for Vehicle {
 
     fn work(&mut self, task: &Task, stop: usize) {
         self.orders.announce(ids::tag(self.number));
-        let (wish, changes_load) = (Wish::of_stop(task, stop), task.stops()[stop].load != Load::ZERO);
-        self.are_loads_stated &= wish.as_ref().is_some_and(Wish::handles_a_load) == changes_load;
+        let wish = Wish::of_stop(task, stop);
+        self.cargo.note_work(task, stop, wish.as_ref());
         self.give(Command::Work(Work {
             tag: ids::tag(self.number),
             wish,
-            changes_load,
+            changes_load: task.stops()[stop].load != Load::ZERO,
             until: self.link.now + task.stops()[stop].service,
             is_released: false,
         }));
@@ -113,10 +113,7 @@ impl Body for Vehicle {
     }
 
     fn load(&self) -> Option<f64> {
-        let loads = self.state()?.loads;
-        loads
-            .filter(|_| self.link.dialect.loads && self.are_loads_stated)
-            .map(|count| count as f64)
+        self.cargo.comparable(self.loads()).map(|count| count as f64)
     }
 
     fn footprint(&self) -> Footprint {
@@ -128,7 +125,7 @@ impl Body for Vehicle {
             footprint = footprint.with_braking(braking).unwrap_or(footprint);
         }
         match self.layout.has_load_limits {
-            true => footprint.with_load_limits(),
+            true => footprint.with_load_limits(self.loads().is_some_and(|count| count > 0)),
             false => footprint,
         }
     }
@@ -146,8 +143,11 @@ impl Body for Vehicle {
                     ..
                 }
         ) && self.orders.record.is_working();
-        self.are_loads_stated |=
-            *notice == Notice::Done && self.state().is_some_and(|state| state.loads == Some(0));
+        match notice {
+            Notice::Done => self.cargo.note_end(self.loads()),
+            Notice::Stopped { .. } | Notice::Failed(_) | Notice::GivenBack => self.cargo.forget_task(),
+            _ => {}
+        }
     }
 
     fn time_left(&self) -> Option<Duration> {

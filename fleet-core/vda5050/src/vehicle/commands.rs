@@ -8,12 +8,11 @@ use fleet_core::{Progress, Time};
 use super::Vehicle;
 use crate::actions::{CHARGE, Wish};
 use crate::brake::{Leave, acts};
-use crate::drive::{Drive, Terms};
+use crate::drive::Drive;
 use crate::ids::{Id, Kind};
 use crate::link::Link;
-use crate::message::Hop;
-use crate::orders::{Open, Purpose, listed_work};
-use crate::state::{ActionState, Position, State, Status};
+use crate::orders::{Purpose, listed_work};
+use crate::state::{Position, State, Status};
 use crate::trouble::Trouble;
 
 /// After so many orders that the vehicle has refused or dropped, the command fails.
@@ -26,6 +25,8 @@ const ASIDE: Duration = Duration::from_secs(30);
 const RECOVERY: Duration = Duration::from_millis(500);
 /// How long a vehicle may take to begin a charge.
 const DOCKING: Duration = Duration::from_secs(120);
+/// Work that a vehicle leaves `WAITING` for this long is cancelled.
+const HESITATION: Duration = Duration::from_secs(60);
 /// Many chargers stop so far short of the level.
 const ALMOST: f64 = 0.02;
 /// A vehicle of 2.x lists each instant action until its next order. With more than these, an idle one gets a new order.
@@ -76,8 +77,17 @@ impl Vehicle {
         if !state.is_automatic() && self.orders.open().is_some() {
             self.start_over();
         }
+        // The vehicle has begun to charge by itself, and must be stopped before it takes the message.
+        if state.is_charging && self.orders.is_waiting() {
+            self.orders.abandon(now);
+            self.start_over();
+        }
         let may_move = is_fit && now < self.permit;
-        let is_stuck = listed_work(&state).is_some_and(|(_, work)| work.status == Status::Retriable);
+        let status = listed_work(&state).map(|(_, work)| work.status);
+        let could_begin = status == Some(Status::Waiting) && may_move && !state.is_paused;
+        self.hesitates = could_begin.then(|| self.hesitates.unwrap_or(now));
+        let is_stuck =
+            status == Some(Status::Retriable) || self.hesitates.is_some_and(|since| now > since + HESITATION);
         self.must_stop |= is_stuck;
         let leave = Leave {
             may_move,
@@ -133,6 +143,7 @@ impl Vehicle {
         match result {
             Ok(progress) => return progress,
             Err(Problem::Setback(reason)) => self.suffer(reason),
+            Err(Problem::Blocked(reason)) => self.give(Command::End(Progress::Blocked(reason))),
             Err(Problem::Failure(reason)) => self.give(Command::End(Progress::Failed(reason))),
         }
         Progress::Busy
@@ -173,9 +184,12 @@ impl Vehicle {
     }
 
     /// Returns where the vehicle is, if it can take a new order that moves it. Otherwise takes the next step to that.
-    fn make_ready(&mut self, state: &State) -> Option<Position> {
+    pub(super) fn make_ready(&mut self, state: &State) -> Option<Position> {
         let here = self.layout.position(state)?;
-        if self.orders.is_waiting() || !self.brake.clear(state, &self.orders, &mut self.link) {
+        if self.orders.is_waiting()
+            || self.orders.is_unsure()
+            || !self.brake.clear(state, &self.orders, &mut self.link)
+        {
             return None;
         }
         // Only from an order of ours does the next process learn that another may be on its way, and that the vehicle has not restarted.
@@ -190,67 +204,6 @@ impl Vehicle {
         let start = self.layout.start_to_stay(state, here, &mut self.link.ids);
         self.orders.stay(start);
         self.listed = state.actions.len();
-    }
-
-    fn go(&mut self, drive: &mut Drive, state: &State, may_move: bool) -> Result<Progress, Problem> {
-        if self.orders.is_waiting() {
-            return Ok(Progress::Busy);
-        }
-        if let Some(open) = self.orders.open() {
-            check_drive(drive, open, state)?;
-        }
-        let terms = Terms {
-            speed_limit: self.speed_limit,
-            is_loaded: self.is_loaded(),
-        };
-        let (layout, dialect) = (&self.layout, &self.link.dialect);
-        if state.has_base() || acts(state) {
-            let takes_update = |open: &&Open| {
-                may_move && dialect.updates && (open.end.actions.is_empty() || dialect.stitches_actions())
-            };
-            self.must_stop = self.orders.open().is_none();
-            if let Some(open) = self.orders.open().filter(takes_update) {
-                let base = drive.next((&open.end, open.sequence), state, terms, layout, &mut self.link);
-                let base = base.map_err(Problem::Failure)?;
-                if !base.is_empty() {
-                    self.note_nodes(&base);
-                    self.orders.extend(base);
-                }
-            }
-            return Ok(Progress::Busy);
-        }
-        self.orders.close(self.link.now);
-        if drive.is_all_released() {
-            self.setbacks *= u32::from(!drive.has_begun);
-            return Ok(Progress::Finished);
-        }
-        let Some(here) = may_move.then(|| self.make_ready(state)).flatten() else {
-            return Ok(Progress::Busy);
-        };
-        if let (None, Some(goal)) = (&drive.points, drive.goal) {
-            let lacks_way = || Problem::Failure("the map has no way to the goal".to_owned());
-            let way = self
-                .layout
-                .route(drive.asked.unwrap_or(here.point), here.point, goal);
-            drive.points = Some(way.ok_or_else(lacks_way)?);
-        }
-        let points = drive.points.get_or_insert_default();
-        if let Some(start) = self
-            .layout
-            .start_to_drive(state, &here, points, &mut self.link.ids)
-        {
-            let base = drive.next((&start, 0), state, terms, &self.layout, &mut self.link);
-            let base = base.map_err(Problem::Failure)?;
-            if !base.is_empty() {
-                self.note_nodes(&base);
-                self.orders.drive(start, base);
-            }
-        }
-        Ok(Progress::Busy)
-    }
-
-    fn note_nodes(&mut self, base: &[Hop]) {
-        self.has_left_layout |= base.iter().any(|hop| self.layout.lacks(&hop.to.id));
     }
 
     fn work_at_stop(&mut self, work: &mut Work, state: &State, may_move: bool) -> Result<Progress, Problem> {
@@ -341,30 +294,11 @@ impl Vehicle {
     }
 }
 
-/// Checks that the vehicle still carries out its `open` order.
-fn check_drive(drive: &Drive, open: &Open, state: &State) -> Result<(), Problem> {
-    let is_at_end = state.last.1 == open.sequence || state.last.0 == open.end.id;
-    if state.error_of_level("CRITICAL").is_some() || !state.has_base() && !is_at_end {
-        let error = state
-            .errors
-            .last()
-            .map_or("it gives no reason", |error| &error.text);
-        return Err(Problem::Setback(format!(
-            "the vehicle has dropped its order: {error}"
-        )));
-    }
-    let has_failed = |it: &&ActionState| it.status == Status::Failed && drive.actions.contains(&it.id);
-    state.actions.iter().find(has_failed).map_or(Ok(()), |failed| {
-        let reason = state.error_about(&failed.id).unwrap_or(&failed.result);
-        Err(Problem::Failure(format!(
-            "an action that the layout requires has failed: {reason}"
-        )))
-    })
-}
-
 /// Why a command cannot go on.
-enum Problem {
+pub(super) enum Problem {
     /// A new order may help.
     Setback(String),
+    /// Another way may help.
+    Blocked(String),
     Failure(String),
 }

@@ -1,8 +1,11 @@
 //! Fleet control for one vehicle: [`Vehicle`].
 
 mod body;
+mod cargo;
 mod commands;
+mod driving;
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fleet_core::{Ability, Point, Progress, Time, UtcTime};
@@ -21,6 +24,7 @@ use crate::orders::Orders;
 use crate::state::State;
 use crate::trouble::Trouble;
 use crate::write;
+use cargo::Cargo;
 use commands::Command;
 
 /// Carries out the commands of a [`Body`](fleet_core::Body) with a VDA 5050 vehicle.
@@ -51,8 +55,12 @@ pub struct Vehicle {
     listed: usize,
     number: u64,
     speed_limit: Option<f64>,
-    /// Whether the tasks have stated each load that the vehicle has picked or dropped. Otherwise its `loads` cannot be compared.
-    are_loads_stated: bool,
+    cargo: Cargo,
+    /// The node of each action that the layout requires in the present drive, and one whose action has not finished.
+    passing: BTreeMap<String, String>,
+    owed: Option<String>,
+    /// Since when the vehicle could have begun its work, and has not.
+    hesitates: Option<Time>,
     /// Whether it has got a node that its layout lacks.
     has_left_layout: bool,
     has_news: bool,
@@ -81,7 +89,10 @@ impl Vehicle {
             listed: 0,
             number: 0,
             speed_limit: None,
-            are_loads_stated: true,
+            cargo: Cargo::default(),
+            passing: BTreeMap::new(),
+            owed: None,
+            hesitates: None,
             has_left_layout: false,
             has_news: false,
         })
@@ -125,6 +136,7 @@ impl Vehicle {
             self.start_over();
         }
         self.brake.handle_state(&state);
+        self.note_passing(&state);
     }
 
     /// Returns the next message to publish.
@@ -142,7 +154,8 @@ impl Vehicle {
     /// Cancels the order of a vehicle that may still drive, because the program ends. Publish the output once more.
     pub fn shut_down(&mut self) {
         let drives = self.state().is_none_or(State::has_base) || self.orders.is_unsure();
-        if drives && !self.orders.record.is_working() {
+        let reports_only_nodes = self.state().is_some_and(|state| state.position.is_none());
+        if drives && !reports_only_nodes && !self.orders.record.is_working() {
             self.link.send_instant(Kind::Cancel, "cancelOrder");
         }
     }
@@ -236,8 +249,9 @@ impl Vehicle {
         }
     }
 
-    fn is_loaded(&self) -> Option<bool> {
-        fleet_core::Body::load(self).map(|loads| loads > 0.0)
+    /// The number of the vehicle's loads, if it reports that and is believed.
+    fn loads(&self) -> Option<usize> {
+        self.state()?.loads.filter(|_| self.link.dialect.loads)
     }
 
     /// The vehicle has lost the order of the command, or part of it.
