@@ -42,6 +42,8 @@ pub(super) struct VehicleBody {
     followed: Option<u64>,
     had_trouble: bool,
     had_failed: bool,
+    /// Whether another way may help after the latest failure.
+    is_blocked: bool,
     /// What the log has of the vehicle's words, and of the two things below.
     words: Option<String>,
     took_updates: bool,
@@ -72,6 +74,7 @@ impl VehicleBody {
             followed: None,
             had_trouble: false,
             had_failed: false,
+            is_blocked: false,
         }
     }
 
@@ -177,8 +180,10 @@ impl body::Body for VehicleBody {
         let progress = self.line.vehicle.look(now);
         self.line.send();
         let had_failed = std::mem::replace(&mut self.had_failed, matches!(progress, Progress::Failed(_)));
+        self.is_blocked = matches!(progress, Progress::Blocked(_));
         match progress {
             Progress::Finished => Doing::Finished,
+            Progress::Blocked(reason) => Doing::Failed(reason),
             Progress::Failed(reason) => {
                 // The fleet keeps only the beginning of a long reason.
                 if !had_failed {
@@ -192,7 +197,10 @@ impl body::Body for VehicleBody {
 
     /// The vehicle waits for obstacles by itself, and a refused order has been sent again already.
     fn classify(&self, reason: String) -> Progress {
-        Progress::Impossible(reason)
+        match self.is_blocked {
+            true => Progress::Blocked(reason),
+            false => Progress::Impossible(reason),
+        }
     }
 
     /// Each step begins with this call, so the messages are read here.
@@ -212,7 +220,11 @@ impl body::Body for VehicleBody {
         };
         self.log_news();
         let level = self.words.as_ref().map_or(Level::Ok, |_| Level::Warn);
-        let words = Status::new(VEHICLE, level, self.words.clone().unwrap_or_default());
+        let mut words = self.words.clone().unwrap_or_default();
+        if self.had_left_layout && level == Level::Warn {
+            words = format!("after a node that its layout lacks (see traffic.whole_edges): {words}");
+        }
+        let words = Status::new(VEHICLE, level, words);
         [POSE, BODY_LINK, "safety"]
             .map(status)
             .into_iter()

@@ -13,7 +13,7 @@ use fleet_core::Point;
 use fleet_maps::SiteMap;
 use fleet_vda5050::Vehicle;
 use fleet_vda5050::sim::SimulatedVehicle;
-use tracing::{error, error_span, info};
+use tracing::{error, error_span, info, warn};
 
 use crate::map::RobotMap;
 use crate::mqtt::Broker;
@@ -39,6 +39,16 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     say::begin();
     let (broker, vehicles) = (settings.vda5050.broker()?, chosen(settings)?);
     let map = settings.open_map()?;
+    let has_types = map.as_ref().is_some_and(|map| map.abilities().len() > 1);
+    if let Some(vehicle) = vehicles
+        .iter()
+        .find(|it| has_types && it.dialect.layout_type.is_none())
+    {
+        warn!(
+            "the layout has edges for several types, and {} is sent over all: set dialect.layout_type",
+            vehicle.name
+        );
+    }
     let robots = vehicles.iter().enumerate().map(|(number, vehicle)| {
         let wrong = |error| Wrong::new("vda5050.vehicles.dialect", error);
         map.iter()

@@ -1,4 +1,7 @@
-"""A vehicle of vda5050-sdk. The library judges each order, runs it and writes the states. SIGUSR1 puts a box in its way, or takes it."""
+"""A vehicle of vda5050-sdk. The library judges each order, runs it and writes the states.
+
+SIGUSR1 puts a box in its way, or takes that away.
+"""
 
 import argparse
 import asyncio
@@ -85,7 +88,8 @@ async def main(given: argparse.Namespace) -> None:
         if client.publisher.errors:
             client.publisher.clear_errors()
         else:
-            client.add_error(Error(error_type="noRouteError", error_level=ErrorLevel.WARNING, error_description="a <box> is in the way"))
+            words = "a <box> is in the way"
+            client.add_error(Error(error_type="noRouteError", error_level=ErrorLevel.WARNING, error_description=words))
 
     client.on_order(lambda order: runs.append(asyncio.create_task(run(order, runs[-1:]))))
     client.on_instant_actions(take_instant)

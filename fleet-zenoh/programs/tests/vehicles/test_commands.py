@@ -45,13 +45,22 @@ class Commands(unittest.TestCase):
         self.assertEqual(answer.returncode, 1)
         self.assertIn("traffic.whole_edges is false", answer.stdout)
 
+    def test_a_position_elsewhere_needs_force(self) -> None:
+        """A vehicle that knows its position must not be given a wrong one by a slip."""
+        yard = self.yard("v")
+        yard.start_vehicle("v")
+        locate = ["vda", "locate", "sdk/v", "n3-2", "--heading"]
+        self.assertEqual(yard.ctl(*locate, "90").returncode, 2)
+        self.assertIn("reports that it is at (7.0, 4.0)", yard.ctl(*locate, "1.57").stderr)
+        self.assertIn("is at (27, 4)", yard.must(*locate, "1.57", "--force"))
+
     def test_a_load_from_the_start_gets_no_pick(self) -> None:
         """The commands say why."""
         yard = self.yard("v")
         yard.start_vehicle("v", "--loaded")
         self.submit(yard)
         for command in ("status", "health"):
-            until(f"{command} names the load", lambda command=command: "a load that no task explains" in yard.ctl(command).stdout, 40)
+            until(f"{command} names the load", lambda command=command: "no task explains" in yard.ctl(command).stdout, 40)
         self.assertNotIn("pick", json.dumps(yard.passed("order")))
 
     def test_the_words_of_a_vehicle_reach_people(self) -> None:

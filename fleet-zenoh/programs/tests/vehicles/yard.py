@@ -67,7 +67,8 @@ class Yard(Site):
         """What a person knows of a vehicle before the check."""
         maker = self.vehicles[name][0]
         texts = "dialect.text_parameters = true\n" * (maker == "core")
-        return f'[[vda5050.vehicles]]\nmanufacturer = "{maker}"\nserials = ["{name}"]\ndialect.layout_type = "{TYPES[maker]}"\n{texts}'
+        names = f'manufacturer = "{maker}"\nserials = ["{name}"]'
+        return f'[[vda5050.vehicles]]\n{names}\ndialect.layout_type = "{TYPES[maker]}"\n{texts}'
 
     def write_settings(self, tables: list[str]) -> None:
         """Writes the one file of all programs."""

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use fleet_core::Action;
-use fleet_vda5050::Factsheet;
+use fleet_vda5050::{Factsheet, State};
 use serde::Serialize;
 
 use super::{Target, departures, dialects, motion, place};
@@ -18,7 +18,7 @@ pub(crate) struct Check {
     /// THIS MOVES THE VEHICLE: to a place of --map, or to X,Y, with a halt on the way, and back. Stop its gateway first
     #[arg(long = "move", value_name = "PLACE", allow_hyphen_values = true)]
     goal: Option<String>,
-    /// THE VEHICLE DOES THESE ACTIONS at that place, one after the other, such as pick,drop
+    /// THE VEHICLE DOES THESE ACTIONS at the place of --move, one after the other, such as pick,drop
     #[arg(long, value_name = "NAMES", value_delimiter = ',', requires = "goal")]
     actions: Vec<String>,
 }
@@ -55,6 +55,7 @@ pub(super) fn run(
         .is_some_and(|it| it.whole_edges == Some(false));
 
     let mut probe = check.target.open(settings, map, timeout)?;
+    probe.level = goal.as_ref().and_then(|goal| goal.level.clone());
     let mut report = Report {
         vehicle: check.target.vehicle.clone(),
         ..Report::default()
@@ -78,16 +79,32 @@ pub(super) fn run(
         let problem = "traffic.whole_edges is false, so it would get nodes that its layout lacks, which this check does not try";
         report.problems.push(problem.to_owned());
     }
+    if probe.map.as_ref().is_some_and(|map| map.abilities().len() > 1) && probe.dialect.layout_type.is_none()
+    {
+        let problem = "the layout has edges for several types: name its own as dialect.layout_type, in the file of --config";
+        report.problems.push(problem.to_owned());
+    }
     describe(probe.factsheet().unwrap_or_default(), found);
     match goal {
-        Some((goal, _)) if report.problems.is_empty() => {
+        Some(goal) if report.problems.is_empty() => {
             report
                 .problems
-                .extend(motion::try_out(&mut probe, goal, &actions, found).err());
+                .extend(motion::try_out(&mut probe, goal.point, &actions, found).err());
         }
         _ => found.untried.push("orders: give --move".to_owned()),
     }
     report.settings = dialects::as_settings(check.target.parts()?, &probe.dialect);
+    let state = probe
+        .heard
+        .latest
+        .get("state")
+        .and_then(|it| State::read(&it.payload).ok());
+    if let Some(state) = state.filter(|it| probe.vehicle.state().is_none() && !it.lacks().is_empty()) {
+        report.settings += &format!(
+            "\n# Only if its maker says that these keys are harmless when missing:\n# dialect.omits = {:?}",
+            state.lacks()
+        );
+    }
     if has_nodes {
         report.settings += "\n# Orchestrators whose file lacks [vda5050] need traffic.whole_edges = true.";
     }

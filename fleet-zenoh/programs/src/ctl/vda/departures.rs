@@ -58,6 +58,12 @@ pub(super) fn find(heard: &Messages, version: Version) -> Vec<String> {
         } else {
             "batteryState"
         };
+        if ["agvPosition", "mobileRobotPosition"]
+            .iter()
+            .all(|key| state[key].is_null())
+        {
+            found.push("it reports no position, only its last node: a halt then pauses it, and it drives its base to the end afterwards".to_owned());
+        }
         for (key, fits) in KEYS.into_iter().chain([(power, Value::is_object as Fits)]) {
             match state.get(key) {
                 None => found.push(format!("its state lacks `{key}`")),

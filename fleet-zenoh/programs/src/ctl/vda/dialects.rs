@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_vda5050::{Dialect, Version};
+use fleet_vda5050::{ActionSettings, Dialect, Version};
 
 use super::probe::Probe;
 use crate::ctl::Failure;
@@ -84,18 +84,45 @@ pub(super) fn as_settings((manufacturer, serial): (&str, &str), dialect: &Dialec
             "silence",
             unless(dialect.silence == usual.silence, dialect.silence.into()),
         ),
+        ("trajectories", unless(dialect.trajectories, false.into())),
+        (
+            "deviation",
+            unless(dialect.deviation == usual.deviation, dialect.deviation.into()),
+        ),
+        (
+            "order_interval",
+            unless(
+                dialect.order_interval == usual.order_interval,
+                dialect.order_interval.into(),
+            ),
+        ),
+        (
+            "ahead",
+            unless(dialect.ahead == usual.ahead, dialect.ahead.into()),
+        ),
         ("layout_type", dialect.layout_type.clone().map(toml::Value::from)),
     ];
     let keys = keys
         .into_iter()
         .filter_map(|(key, value)| Some(format!("dialect.{key} = {}\n", value?)));
-    format!(
-        "[[vda5050.vehicles]]\nmanufacturer = {}\nserials = [{}]\n{}\
-         # Many vehicles refuse an action without parameters. Give those that the layout lacks:\n\
-         # dialect.actions.pick.parameters = {{ stationType = \"floor\", loadType = \"EPAL\" }}\n\
-         # dialect.actions.drop.parameters = {{ stationType = \"floor\", loadType = \"EPAL\" }}",
-        toml::Value::from(manufacturer),
-        toml::Value::from(serial),
-        String::from_iter(keys)
-    )
+    let action = |(name, set): (&String, &ActionSettings)| {
+        let table = serde_json::json!({ "parameters": set.parameters });
+        let mut table = toml::Table::try_from(table).unwrap_or_default();
+        table.extend(set.kind.clone().map(|kind| ("type".to_owned(), kind.into())));
+        format!(
+            "dialect.actions.{} = {}\n",
+            toml::Value::from(name.as_str()),
+            toml::Value::from(table)
+        )
+    };
+    let hints = ["pick", "drop"]
+        .into_iter()
+        .filter(|name| !dialect.actions.contains_key(*name));
+    let hints = hints.map(|name| {
+        format!("# dialect.actions.{name}.parameters = {{ stationType = \"floor\", loadType = \"EPAL\" }}\n")
+    });
+    let (manufacturer, serial) = (toml::Value::from(manufacturer), toml::Value::from(serial));
+    let mut text = format!("[[vda5050.vehicles]]\nmanufacturer = {manufacturer}\nserials = [{serial}]\n");
+    text.extend(keys.chain(dialect.actions.iter().map(action)).chain(hints));
+    text + "# Many vehicles refuse an action without parameters. Give those that the layout lacks."
 }

@@ -22,12 +22,12 @@ use probe::Probe;
 pub(crate) enum Vda {
     /// Try one vehicle: what it supports, where it departs from the standard, and the settings that suit it
     ///
-    /// The vehicle is only asked for its state and its factsheet, unless you give --move. Exit codes: 0 it can work in a
+    /// The vehicle is only asked for its state and its factsheet, unless you give --move. A silent one gets about 40 s, or --timeout. Exit codes: 0 it can work in a
     /// fleet; 1 it cannot; 2 wrong input; 3 no answer.
     Check(check::Check),
     /// Send a vehicle its position, with initPosition. Look first that it really stands there
     ///
-    /// Its gateway may run meanwhile. Exit codes: 0 it reports that position; 1 it does not; 2 wrong input; 3 no answer.
+    /// Its gateway may run meanwhile, and THE VEHICLE MAY THEN DRIVE OFF AT ONCE. Exit codes: 0 it reports that position; 1 it does not; 2 wrong input; 3 no answer.
     Locate(locate::Locate),
 }
 
@@ -87,17 +87,33 @@ impl Target {
     }
 }
 
-/// Reads `X,Y`, or the name of a place. Returns the point on its level, and the heading that the map has there.
-fn place(text: &str, map: Option<&SiteMap>) -> Result<(Point, Option<f64>), String> {
+/// A place that a person has named.
+struct Spot {
+    /// In the coordinates of its level.
+    point: Point,
+    level: Option<String>,
+    heading: Option<f64>,
+}
+
+/// Reads `X,Y`, or the name of a place.
+fn place(text: &str, map: Option<&SiteMap>) -> Result<Spot, String> {
     let number = |part: &str| part.trim().parse().ok().filter(|it: &f64| it.is_finite());
     let point = text
         .split_once(',')
         .and_then(|(x, y)| Some(Point::new(number(x)?, number(y)?)));
     match (point, map) {
-        (Some(point), _) => Ok((point, None)),
+        (Some(point), _) => Ok(Spot {
+            point,
+            level: None,
+            heading: None,
+        }),
         (None, Some(map)) => {
             let location = map.locate(map.place(text)?);
-            Ok((location.point, location.heading))
+            Ok(Spot {
+                point: location.point,
+                level: location.level.map(str::to_owned),
+                heading: location.heading,
+            })
         }
         (None, None) => Err("give two numbers, as 1.5,-2, or a place and --map".to_owned()),
     }

@@ -63,6 +63,10 @@ impl Trial<'_> {
             here(probe).distance(home) >= UNDER_WAY
         })?;
         self.halt();
+        // One that has rolled on to a node may have to come back by its way.
+        if self.probe.vehicle.state().is_some_and(|state| !state.has_base()) {
+            self.resume(home, goal)?;
+        }
         self.drive(goal)?;
         actions.iter().try_for_each(|action| self.act(action))?;
         self.drive(home)?;
@@ -107,6 +111,19 @@ impl Trial<'_> {
         } else if was_driving && self.probe.dialect.pause {
             departures.push("it does not show a pause".to_owned());
             self.probe.dialect.pause = false;
+        }
+    }
+
+    /// The order after a halt begins at the node behind the vehicle, which must count that as reached.
+    fn resume(&mut self, home: Point, goal: Point) -> Result<(), String> {
+        let halted_at = here(self.probe);
+        self.probe.vehicle.drive_stepwise(goal);
+        self.until("go on", true, DRIVE, |probe| {
+            here(probe).distance(halted_at) >= UNDER_WAY / 2.0
+        })?;
+        match here(self.probe).distance(home) < halted_at.distance(home) - UNDER_WAY / 3.0 {
+            true => Err("after a halt, the vehicle drives back to the first node of its order, although it is within its deviation".to_owned()),
+            false => Ok(()),
         }
     }
 

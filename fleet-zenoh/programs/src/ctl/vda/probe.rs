@@ -25,6 +25,8 @@ pub(super) struct Probe {
     pub(super) dialect: Dialect,
     pub(super) heard: Messages,
     pub(super) map: Option<SiteMap>,
+    /// The level of the map that the vehicle is on, if a person has named a place there.
+    pub(super) level: Option<String>,
     address: Address,
     connection: Connection,
     is_ready: bool,
@@ -111,6 +113,7 @@ impl Probe {
             dialect,
             heard: Messages::default(),
             map,
+            level: None,
             address,
             connection: connection.map_err(Failure::Input)?,
             is_ready: false,
@@ -204,7 +207,7 @@ impl Probe {
     fn speak(&mut self, dialect: Dialect) -> Result<(), Failure> {
         self.vehicle =
             Vehicle::new(self.address.clone(), dialect, node::process()).map_err(Failure::Input)?;
-        self.vehicle.set_map(self.map.clone(), None);
+        self.vehicle.set_map(self.map.clone(), self.level.as_deref());
         self.vehicle.handle_connected();
         Ok(())
     }
