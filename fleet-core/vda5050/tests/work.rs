@@ -308,3 +308,20 @@ fn a_takeover_pauses_no_idle_vehicle() {
         !rig.control.state().is_some_and(State::is_paused)
     }));
 }
+
+#[test]
+fn a_drive_that_is_halted_as_it_is_sent_needs_no_barrier() {
+    let mut rig = Rig::new(Dialect::default(), None);
+    rig.control.drive(Place::at(1.0, 0.0));
+    rig.finish();
+    rig.held = Some(Vec::new());
+    rig.control.drive(Place::at(9.0, 0.0));
+    rig.step();
+    rig.control.halt();
+    rig.sent.clear();
+    rig.step();
+    rig.deliver_held();
+    assert_eq!(rig.finish(), Progress::Finished);
+    assert!(rig.sent.iter().all(|message| !message.topic.ends_with("order")));
+    assert!(rig.vehicle.position().x() < 1.5);
+}

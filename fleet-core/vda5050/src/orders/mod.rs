@@ -19,6 +19,8 @@ pub(crate) use record::listed_work;
 const REPEATS: u32 = 5;
 /// While states arrive, an order shows in them within this time, or never.
 const UNDER_WAY: Duration = Duration::from_secs(5);
+/// Most show within this time. A vehicle that has just accepted one would refuse a barrier.
+const USUALLY: Duration = Duration::from_secs(1);
 
 #[derive(Default, Debug)]
 pub(crate) struct Orders {
@@ -65,13 +67,15 @@ pub(crate) enum Purpose {
 }
 
 /// An order may be on its way that nobody wants any more.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Doubt {
     since: Time,
     /// Whether it may hold an action. A barrier that follows at once could then erase the state of that unseen.
     may_act: bool,
     /// Whether this process has sent it. Another one has seldom sent any.
     is_own: bool,
+    /// Its id and its update, if it was sent once and no other is in doubt. A state that shows it ends the doubt.
+    only: Option<(String, u32)>,
 }
 
 /// Reading states.
@@ -91,6 +95,8 @@ impl Orders {
     pub(crate) fn handle_state(&mut self, state: &State, link: &mut Link) -> bool {
         let (now, is_link_new) = (link.now, std::mem::take(&mut self.is_link_new));
         let has_changed = self.seen.replace(state.order.clone()).as_ref() != Some(&state.order);
+        let is_it = |(id, update): &(String, u32)| (id, *update) == (&state.order, state.update);
+        self.doubt.take_if(|doubt| doubt.only.as_ref().is_some_and(is_it));
         let is_accepted = self.record.note_acceptance(state, now);
         let is_shown = |it: &mut Pending| (&it.order.id, it.order.update) == (&state.order, state.update);
         let confirmed = self.pending.take_if(is_shown);
@@ -157,7 +163,7 @@ impl Orders {
 
     /// Whether this process has sent an order that it does not want any more.
     pub(crate) fn has_own_doubt(&self) -> bool {
-        self.doubt.is_some_and(|doubt| doubt.is_own)
+        self.doubt.as_ref().is_some_and(|doubt| doubt.is_own)
     }
 
     pub(crate) const fn has_doubt(&self) -> bool {
@@ -181,7 +187,11 @@ impl Orders {
             return;
         };
         if pending.sent.times > 0 {
+            let is_only = self.doubt.is_none() && pending.sent.times == 1;
             self.begin_doubt(now, pending.purpose == Purpose::Act, true);
+            if let Some(doubt) = self.doubt.as_mut().filter(|_| is_only) {
+                doubt.only = Some((pending.order.id, pending.order.update));
+            }
         }
         if self.doubt.is_none() {
             self.record.drop_unaccepted();
@@ -203,10 +213,11 @@ impl Orders {
 
     /// Goes on with the doubt. `start` gives the node for a barrier, and is `None` if the vehicle can take no order.
     pub(crate) fn clear_doubt(&mut self, start: Option<impl FnOnce(&mut Link) -> Node>, link: &mut Link) {
-        let Some(doubt) = self.doubt else { return };
+        let Some(doubt) = &self.doubt else { return };
         let is_late = link.has_heard(doubt.since, UNDER_WAY);
+        let is_due = is_late || !doubt.may_act && link.has_heard(doubt.since, USUALLY);
         match start {
-            Some(start) if self.pending.is_none() && (is_late || !doubt.may_act) => {
+            Some(start) if self.pending.is_none() && is_due => {
                 self.begin(start(link), Vec::new(), Purpose::Barrier);
             }
             None if is_late => {
@@ -299,12 +310,13 @@ impl Orders {
     }
 
     fn begin_doubt(&mut self, since: Time, may_act: bool, is_own: bool) {
-        let may_act = may_act || self.doubt.is_some_and(|doubt| doubt.may_act);
+        let may_act = may_act || self.doubt.as_ref().is_some_and(|doubt| doubt.may_act);
         let is_own = is_own || self.has_own_doubt();
         self.doubt = Some(Doubt {
             since,
             may_act,
             is_own,
+            only: None,
         })
         .filter(|_| !planted::is(Bug::NoBarrier));
     }
