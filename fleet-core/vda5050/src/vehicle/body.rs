@@ -18,6 +18,13 @@ use crate::state::State;
 /// The longest time for which one call of `renew` allows orders. The robot loop calls it far more often.
 const PERMIT: Duration = Duration::from_secs(1);
 
+impl Vehicle {
+    /// Like [`drive`](fleet_core::Body::drive), but each edge comes in a message of its own. So a short way tries updates too.
+    pub fn drive_stepwise(&mut self, to: Point) {
+        self.give(Command::Drive(Drive::to(to, None).stepwise(true)));
+    }
+}
+
 impl Body for Vehicle {
     fn drive(&mut self, to: Place) {
         let here = self.pose().place.point().filter(|here| here.x().is_finite());

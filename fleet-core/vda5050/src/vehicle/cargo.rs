@@ -2,6 +2,7 @@
 
 use fleet_core::{Load, Task};
 
+use super::Vehicle;
 use crate::actions::Wish;
 
 #[derive(Default, Debug)]
@@ -43,5 +44,12 @@ impl Cargo {
     /// The best guess for a vehicle that reports this many `loads`, or none.
     pub(super) fn is_loaded(&self, loads: Option<usize>) -> Option<bool> {
         loads.map(|count| count > 0).or(self.is_booked)
+    }
+}
+
+impl Vehicle {
+    /// The number of the vehicle's loads, if it reports that and is believed.
+    pub(super) fn loads(&self) -> Option<usize> {
+        self.link.state()?.loads.filter(|_| self.link.dialect.loads)
     }
 }

@@ -6,13 +6,14 @@ use fleet_core::drive::Outcome;
 use fleet_core::{Progress, Time};
 
 use super::Vehicle;
+use super::ready::Problem;
 use crate::actions::{CHARGE, Wish};
 use crate::brake::{Leave, acts};
 use crate::drive::Drive;
-use crate::ids::{Id, Kind};
+use crate::ids::Kind;
 use crate::link::Link;
 use crate::orders::{Purpose, listed_work};
-use crate::state::{Position, State, Status};
+use crate::state::{State, Status};
 use crate::trouble::Trouble;
 
 /// After so many orders that the vehicle has refused or dropped, the command fails.
@@ -183,29 +184,6 @@ impl Vehicle {
         Progress::Finished
     }
 
-    /// Returns where the vehicle is, if it can take a new order that moves it. Otherwise takes the next step to that.
-    pub(super) fn make_ready(&mut self, state: &State) -> Option<Position> {
-        let here = self.layout.position(state)?;
-        if self.orders.is_waiting()
-            || self.orders.is_unsure()
-            || !self.brake.clear(state, &self.orders, &mut self.link)
-        {
-            return None;
-        }
-        // Only from an order of ours does the next process learn that another may be on its way, and that the vehicle has not restarted.
-        if Id::read(&state.order).is_none() {
-            self.stay(state, &here);
-            return None;
-        }
-        Some(here)
-    }
-
-    fn stay(&mut self, state: &State, here: &Position) {
-        let start = self.layout.start_to_stay(state, here, &mut self.link.ids);
-        self.orders.stay(start);
-        self.listed = state.actions.len();
-    }
-
     fn work_at_stop(&mut self, work: &mut Work, state: &State, may_move: bool) -> Result<Progress, Problem> {
         let report = &self.orders.record.report;
         match (
@@ -292,13 +270,4 @@ impl Vehicle {
         }
         Ok(Progress::Busy)
     }
-}
-
-/// Why a command cannot go on.
-pub(super) enum Problem {
-    /// A new order may help.
-    Setback(String),
-    /// Another way may help.
-    Blocked(String),
-    Failure(String),
 }

@@ -3,7 +3,7 @@
 use fleet_core::Progress;
 
 use super::Vehicle;
-use super::commands::Problem;
+use super::ready::Problem;
 use crate::actions;
 use crate::brake::acts;
 use crate::drive::{Drive, Terms};

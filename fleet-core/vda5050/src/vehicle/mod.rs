@@ -4,6 +4,7 @@ mod body;
 mod cargo;
 mod commands;
 mod driving;
+mod ready;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -160,11 +161,6 @@ impl Vehicle {
         }
     }
 
-    /// Like [`drive`](fleet_core::Body::drive), but each edge comes in a message of its own. So a short way tries updates too.
-    pub fn drive_stepwise(&mut self, to: Point) {
-        self.give(Command::Drive(Drive::to(to, None).stepwise(true)));
-    }
-
     /// Sends the vehicle its position: it stands on the node at `point`, with this `heading` in radians. Only a person who has seen
     /// it there may say so. Publish the output.
     ///
@@ -247,11 +243,6 @@ impl Vehicle {
             Command::Charge(charge) => charge.has_begun.then_some(Duration::ZERO),
             _ => None,
         }
-    }
-
-    /// The number of the vehicle's loads, if it reports that and is believed.
-    fn loads(&self) -> Option<usize> {
-        self.state()?.loads.filter(|_| self.link.dialect.loads)
     }
 
     /// The vehicle has lost the order of the command, or part of it.

@@ -6,7 +6,8 @@ use fleet_core::Action;
 use fleet_vda5050::{Factsheet, State};
 use serde::Serialize;
 
-use super::{Target, departures, dialects, motion, place};
+use super::target::{Target, place};
+use super::{departures, dialects, motion};
 use crate::ctl::{Failure, show};
 use crate::out::outln;
 use crate::setup::Settings;

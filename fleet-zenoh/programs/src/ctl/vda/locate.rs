@@ -6,8 +6,9 @@ use std::time::Duration;
 use fleet_core::Body;
 use serde_json::json;
 
+use super::dialects;
 use super::probe::Probe;
-use super::{Spot, Target, dialects, place};
+use super::target::{Spot, Target, place};
 use crate::ctl::{Failure, show};
 use crate::out::outln;
 use crate::setup::Settings;
