@@ -59,7 +59,7 @@ pub(super) enum Control {
     /// It counts how often bodies of this radius overlap.
     Count(f64),
     /// Witnesses grant floor by these rules, and a person removes broken robots after this time.
-    Grant(Rules, Option<Duration>),
+    Grant(Box<Rules>, Option<Duration>),
 }
 
 impl Control {
@@ -143,7 +143,7 @@ impl Control {
             .notes
             .extend(said.map(|words| format!("traffic: {words}")));
         let removal = table.remove_after.filter(|_| !args.no_removal);
-        Ok(Control::Grant(rules, removal))
+        Ok(Control::Grant(Box::new(rules), removal))
     }
 
     pub(super) const fn is_on(&self) -> bool {
@@ -165,7 +165,7 @@ impl Control {
             Control::None => {}
             Control::Count(radius) => sim.count_overlaps(*radius),
             Control::Grant(rules, removal) => {
-                sim = sim.with_movement(rules.clone())?;
+                sim = sim.with_movement(Rules::clone(rules))?;
                 if let Some(after) = removal {
                     sim.remove_broken_after(*after);
                 }
