@@ -90,6 +90,20 @@ def check_work(yard: Yard, began: float) -> None:
     print(f"each pallet was picked once and dropped once: {dict(by_maker)}; the closest two vehicles were {closest:.2f} m apart")
 
 
+def ended_by_cancel(yard: Yard) -> set[str]:
+    """The actions in passing that a `cancelOrder` has interrupted. The standard makes the vehicle report them as failed."""
+    ended, before = set(), defaultdict(dict)
+    for _, state in yard.passed("state"):
+        actions, statuses = state["actionStates"], before[state["serialNumber"]]
+        is_cancelling = any(it.get("actionType") == "cancelOrder" and it["actionStatus"] == "RUNNING" for it in actions)
+        for action in actions:
+            step = (statuses.get(action["actionId"]), action["actionStatus"])
+            if is_cancelling and action.get("actionType") == "noop" and step == ("RUNNING", "FAILED"):
+                ended.add(action["actionId"])
+            statuses[action["actionId"]] = action["actionStatus"]
+    return ended
+
+
 def check_messages(yard: Yard) -> None:
     """All orders keep to the standard and the layout, and no vehicle has refused one."""
     checker = Checker(layout(), {name: TYPES[maker] for name, (maker, _) in VEHICLES.items()})
@@ -100,7 +114,10 @@ def check_messages(yard: Yard) -> None:
     errors = {(state["serialNumber"], json.dumps(error)) for _, state in yard.passed("state") for error in state["errors"]}
     # A cancel can cross the end of its order.
     refusals = [error for error in errors if "cancelOrder" not in error[1] and "noOrderToCancel" not in error[1]]
+    interrupted = ended_by_cancel(yard)
+    refusals = [error for error in refusals if not any(f'"{action}"' in error[1] for action in interrupted)]
     assert not refusals, refusals[:10]
+    print(f"a cancel has interrupted {len(interrupted)} actions in passing")
     orders = [order for _, order in yard.passed("order")]
     assert {node["nodeId"] for order in orders for node in order["nodes"]} <= set(NODES)
     wide = sum(order["nodes"][0]["nodePosition"]["allowedDeviationXY"] > 1 for order in orders)
