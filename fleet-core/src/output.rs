@@ -283,6 +283,15 @@ pub enum Event {
         /// What the floor has added for each robot.
         robots: Vec<(RobotId, Holdup)>,
     },
+    /// This witness has learned that a robot has finished a stop of a commitment, that its load has changed, or that a
+    /// person has cleared it. A witness can skip stops.
+    #[non_exhaustive]
+    Carried {
+        /// The commitment as it is now.
+        commitment: Box<crate::ledger::Commitment>,
+        /// How the last finished stop has changed the load, if the witness knew that this work was under way.
+        change: Option<crate::load::Load>,
+    },
 }
 
 /// Why a node is kept out of the fleet.

@@ -99,6 +99,9 @@ impl<'a> Line<'a> {
             Event::Together(task) => Line::debug("the team is complete").task(*task).robot(me),
             Event::Committed(task) => Line::debug("the commitment is stored").task(*task).robot(me),
             Event::Stranded(load) => Line::warn("a load is stranded").robot(load.robot()).detail(load),
+            Event::Carried { commitment, .. } => Line::debug("what the robot carries may have changed")
+                .robot(commitment.robot())
+                .detail(commitment),
             Event::Charge { at } => Line::debug("go and charge").robot(me).detail(at),
             Event::Resource { change, .. } => {
                 Line::debug("a request for resources has changed").detail(change)

@@ -134,6 +134,46 @@ impl Commitment {
         }
     }
 
+    /// Returns what the finished stops have left on the robot, as the robot has last reported it. Unlike
+    /// [`load`](Self::load), it is below zero if the task has put down what earlier tasks had left.
+    pub const fn reported_load(&self) -> Load {
+        self.report.load
+    }
+
+    /// Returns when the robot began. With the task and the robot, that names the commitment.
+    pub const fn began(&self) -> UtcTime {
+        self.key.2
+    }
+
+    /// Returns whether a person has [cleared](crate::Node::clear_load) the load.
+    pub const fn is_cleared(&self) -> bool {
+        self.is_cleared
+    }
+
+    /// Returns whether the task still counts on this load: it waits for this robot, or the robot will go on with it.
+    pub fn is_awaited(&self) -> bool {
+        self.bars() || self.goes_on()
+    }
+
+    /// Returns the ids of the tasks that may put this load down when it is stranded: one for each try. No other task may.
+    ///
+    /// Submit the first id that is unused, for this robot, with one stop that puts down [`load`](Self::load). The robot
+    /// takes that task if the load is [certain](Self::is_certain) and no longer [awaited](Self::is_awaited).
+    pub fn unloading_tasks(&self) -> impl Iterator<Item = TaskId> + use<> {
+        const DIGITS: &[u8; 16] = b"0123456789abcdef";
+        let task = self.task().map_or(0, TaskId::scrambled);
+        let hash = scramble(task ^ scramble(self.robot().scrambled() ^ self.began().as_micros() as u64));
+        // Programs show an id of such bytes as a name.
+        let mut name = *b"unload-00000000\0";
+        for (k, byte) in name[7..14].iter_mut().enumerate() {
+            *byte = DIGITS[(hash >> (4 * k)) as usize % 16];
+        }
+        DIGITS.iter().map(move |digit| {
+            name[14] = *digit;
+            TaskId::from_u128(u128::from_be_bytes(name))
+        })
+    }
+
     /// Returns whether the robot carries exactly [`load`](Self::load). That is not known from just before it picks up
     /// or puts down until it has reported the end of that work.
     pub fn is_certain(&self) -> bool {
@@ -161,6 +201,10 @@ impl Commitment {
             self.key.2.as_micros() as u64,
             self.stops_done(),
         ))
+    }
+
+    pub(crate) fn is_unloaded_by(&self, task: TaskId) -> bool {
+        self.unloading_tasks().any(|id| id == task)
     }
 
     pub(crate) fn has_load(&self) -> bool {

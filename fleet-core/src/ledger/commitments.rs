@@ -59,8 +59,13 @@ impl Commitments {
     }
 
     pub(crate) fn memory(&self) -> impl Iterator<Item = Entry> + '_ {
-        let all = self.over.values().chain(self.iter());
-        all.map(|commitment| Entry::Commitment(commitment.clone().into()))
+        self.all()
+            .map(|commitment| Entry::Commitment(commitment.clone().into()))
+    }
+
+    /// Those that are over, and then the others.
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Commitment> {
+        self.over.values().chain(self.iter())
     }
 
     pub(crate) fn len(&self) -> usize {

@@ -43,6 +43,13 @@ impl Node {
         }
     }
 
+    /// Returns all commitments that this witness has stored. One that is over stays for
+    /// [`Config::remember`](crate::Config::remember).
+    pub fn stored_commitments(&self) -> impl Iterator<Item = &Commitment> {
+        let coordinator = self.coordinator.iter();
+        coordinator.flat_map(|witness| witness.stored_commitments().all())
+    }
+
     /// Whether the robot on this node has begun to pick up or put down for `task`, and has not reported the end.
     pub(crate) fn is_load_open(&self, task: TaskId) -> bool {
         let mut own = self.robot.iter().flat_map(|robot| robot.commitments());
@@ -105,9 +112,39 @@ impl Node {
             }
         })
     }
+
+    /// Tells the fleet that a person has taken the [stranded load](Self::stranded_loads) of `task` off `robot`, and has
+    /// done the rest of the task. This [clears](Self::clear_load) the load, and the task ends as done by `robot`.
+    ///
+    /// Returns `false`, and changes nothing, if this node does not lead, `robot` has no stranded or cleared load of the
+    /// task, the task has ended, or a robot works on it.
+    ///
+    /// # Errors
+    /// If this node is no witness.
+    pub fn deliver_load(
+        &mut self,
+        now: Time,
+        robot: RobotId,
+        task: TaskId,
+        travel: &mut dyn Travel,
+    ) -> Result<bool, SubmitError> {
+        self.note(|| Input::DeliverLoad(now, robot, task));
+        self.with(now, travel, |parts, cx| {
+            let coordinator = parts.coordinator.as_mut().ok_or(SubmitError::NotCoordinator)?;
+            Ok(coordinator.deliver_load(robot, task, cx))
+        })
+    }
 }
 
 impl Turn<'_> {
+    /// Tells the fleet that a person has delivered a stranded load. See [`Node::deliver_load`].
+    ///
+    /// # Errors
+    /// If this node is no witness.
+    pub fn deliver_load(&mut self, robot: RobotId, task: TaskId) -> Result<bool, SubmitError> {
+        self.node.deliver_load(self.now, robot, task, self.travel)
+    }
+
     /// Tells the fleet that a stranded load is off `robot`. See [`Node::clear_load`].
     ///
     /// # Errors

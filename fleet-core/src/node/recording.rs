@@ -56,6 +56,7 @@ pub(super) enum Input<'a> {
     Change(Time, TaskId, crate::task::TaskChange),
     Confirm(Time, Vec<super::Subject>),
     Places([Vec<crate::place::Point>; 2]),
+    DeliverLoad(Time, RobotId, TaskId),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -142,6 +142,7 @@ impl Replay {
             Input::Drain(now, robot, drain) => _ = node.as_mut()?.drain(now, robot, drain, travel),
             Input::Halt(now, robot, halt) => _ = node.as_mut()?.halt(now, robot, halt, travel),
             Input::ClearLoad(now, robot, task) => _ = node.as_mut()?.clear_load(now, robot, task, travel),
+            Input::DeliverLoad(now, robot, task) => _ = node.as_mut()?.deliver_load(now, robot, task, travel),
             Input::Charge(now, robot) => _ = node.as_mut()?.send_to_charge(now, robot, travel),
             Input::Change(now, task, change) => _ = node.as_mut()?.change_task(now, task, change, travel),
             Input::Confirm(now, subjects) => _ = node.as_mut()?.confirm_orders(now, &subjects, travel),

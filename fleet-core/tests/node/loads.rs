@@ -6,7 +6,7 @@ use fleet_core::message::{Message, Refusal};
 use fleet_core::travel::Euclidean;
 use fleet_core::{
     Assurance, Event, Load, Node, OnLoss, Place, Pose, Priority, Report, ReportError, Robot, RobotSpec, Stop,
-    Strategy, TaskSpec, Waiting,
+    Strategy, TaskId, TaskSpec, Waiting,
 };
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
@@ -327,6 +327,70 @@ fn a_load_takes_its_room_until_it_is_cleared() {
         assert!(clear(&mut fleet));
         fleet.wait(10.0, |fleet| fleet.owner(2) == Some(1));
     }
+}
+
+/// A task that only puts a full load down, at 9 metres.
+fn putting_down(id: TaskId) -> TaskSpec {
+    TaskSpec::new(id, vec![Stop::at(Place::at(9.0, 0.0)).loading(load(-10.0))])
+}
+
+#[test]
+fn only_the_task_that_is_made_for_a_stranded_load_puts_it_down_and_only_once() {
+    let mut fleet = loaded(OnLoss::Ask);
+    fleet.exclusive.clear();
+    fleet.cancel(1);
+    fleet.submit(putting_down(task_id(2)));
+    fleet.run(20.0);
+    assert_eq!(fleet.owner(2), None);
+
+    let ids = Vec::from_iter(fleet.chief().stranded_loads()[0].unloading_tasks());
+    let [first, second] = [ids[0], ids[1]].map(|id| id.uuid().as_u128());
+    fleet.submit(putting_down(ids[0]));
+    fleet.wait(10.0, |fleet| fleet.owner(first) == Some(1));
+    fleet.run(1.0);
+    assert_eq!(stranded(&mut fleet), []);
+    fleet.work(1, first);
+    fleet.submit(putting_down(ids[1]));
+    fleet.run(20.0);
+    assert_eq!(fleet.phase(first), Phase::Done);
+    assert_eq!((fleet.owner(2), fleet.owner(second)), (None, None));
+    assert_eq!(fleet.chief().commitments(), []);
+
+    fleet.submit(delivery(3, OnLoss::Ask));
+    fleet.wait(10.0, |fleet| fleet.owner(3) == Some(1));
+}
+
+#[test]
+fn a_task_whose_load_a_person_has_delivered_is_done_and_no_robot_repeats_it() {
+    let deliver = |fleet: &mut Fleet| {
+        let now = fleet.now;
+        let result = fleet
+            .chief()
+            .deliver_load(now, robot_id(1), task_id(1), &mut Euclidean);
+        fleet.settle();
+        result.unwrap()
+    };
+    let mut fleet = loaded(OnLoss::Ask);
+    assert!(!deliver(&mut fleet), "its robot works on it");
+    fleet.crash(robot_id(1).node());
+    fleet.run(10.0);
+    assert!(deliver(&mut fleet));
+    fleet.run(2.0);
+    assert_eq!((fleet.phase(1), fleet.state(1).settled), (Phase::Done, true));
+    restart_robot(&mut fleet, true);
+    fleet.run(20.0);
+    assert_eq!((starts(&fleet, 1), starts(&fleet, 2)), (vec![0], vec![]));
+    assert_eq!(fleet.robot(1).commitments(), []);
+    assert!(!deliver(&mut fleet), "it has ended");
+
+    let carried = |(_, node, event): &(_, _, Event)| match event {
+        Event::Carried {
+            commitment, change, ..
+        } if *node == witness(2) => Some((commitment.stops_done(), commitment.is_cleared(), *change)),
+        _ => None,
+    };
+    let carried = Vec::from_iter(fleet.told.iter().filter_map(carried));
+    assert_eq!(carried, [(1, false, Some(load(10.0))), (1, true, None)]);
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::ledger::{Commitment, Commitments, Entry, Phase};
 use crate::membership::Member;
 use crate::message::News;
 use crate::output::Event;
+use crate::record::TaskState;
 use crate::task::Assurance;
 use crate::transport::{Class, Destination};
 
@@ -89,10 +90,19 @@ impl Coordinator {
     fn store_commitment(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {
         let facts = &mut self.facts;
         let was_barred = commitment.task().is_some_and(|task| facts.is_committed(task));
+        let state = |one: &Commitment| (one.stops_done(), one.report.load, one.is_cleared);
+        let known = facts.commitments.get(commitment.key);
+        let (before, work) = known.map_or_else(Default::default, |one| (state(one), one.report.work));
         let Some(joined) = facts.commitments.join(commitment, cx.now.time) else {
             return;
         };
         cx.out.store(Entry::Commitment(joined.clone().into()));
+        if state(&joined) != before {
+            cx.out.event(Event::Carried {
+                change: work.filter(|_| joined.stops_done().checked_sub(1) == Some(before.0)),
+                commitment: joined.clone().into(),
+            });
+        }
         self.timers
             .repeat(cx.now.time + cx.config.heartbeat, Timer::Commitments);
         let Some(task) = joined.task() else { return };
@@ -142,6 +152,29 @@ impl Coordinator {
         };
         let meant = facts.commitments.iter().filter(is_meant).cloned().collect();
         self.mark(meant, |one| one.is_cleared = true, cx)
+    }
+
+    /// A person has done the rest of `task` with the load of `robot`. Returns whether the task is to end as done.
+    pub(crate) fn deliver_load(&mut self, robot: RobotId, task: TaskId, cx: &mut Context<'_>) -> bool {
+        let facts = &self.facts;
+        // A cleared load counts too: an earlier leader may have come only that far.
+        let is_off = |one: &Commitment| one.is_cleared || facts.is_stranded(one);
+        let is_meant = |one: &Commitment| one.robot() == robot && one.task() == Some(task) && is_off(one);
+        let has_load = facts.commitments.all().any(is_meant);
+        let is_moved = |one: &Commitment| !is_off(one) && one.is_awaited();
+        let is_left = |state: &TaskState| match state.phase {
+            Phase::Running(_) => state.robot == Some(robot),
+            ref phase => !phase.is_terminal(),
+        };
+        let is_left = facts.record(task).is_some_and(|record| is_left(&record.state));
+        if !facts.leading || !has_load || !is_left || facts.commitments.of_task(task).any(is_moved) {
+            return false;
+        }
+        // The end comes first, or the task would be offered to other robots meanwhile.
+        self.decisions.push_back((task, Phase::Done, Some(robot)));
+        self.clear_load(robot, Some(task), cx);
+        self.catch_up(cx);
+        true
     }
 
     /// The commitments that are not over, with the places at which their robots were last heard.
@@ -196,7 +229,14 @@ impl Facts {
             let is_done = state.is_some_and(|state| state.robot == Some(robot) && state.phase == Phase::Done);
             commitment.report.left.is_none() && (owns || (is_done && !commitment.is_released))
         };
-        commitment.has_load() && !(self.is_there(robot) && commitment.task().is_none_or(is_moved))
+        let is_unloaded = || {
+            let mut states = commitment
+                .unloading_tasks()
+                .filter_map(|task| self.witness.ledger().state(task));
+            states.any(|state| state.robot == Some(robot) && state.phase.is_owned())
+        };
+        let is_in_work = || commitment.task().is_none_or(is_moved) || is_unloaded();
+        commitment.has_load() && !(self.is_there(robot) && is_in_work())
     }
 
     fn tell_if_stranded(&mut self, commitment: &Commitment, cx: &mut Context<'_>) {
@@ -241,7 +281,7 @@ impl Facts {
                 .is_some_and(|record| record.task.assurance() == Assurance::Exclusive)
         };
         if let Some(task) = commitment.task().filter(is_exclusive)
-            && (commitment.bars() || commitment.goes_on())
+            && commitment.is_awaited()
         {
             let (epoch, stops) = (commitment.report.epoch, Some(commitment.stops_done()));
             self.witness

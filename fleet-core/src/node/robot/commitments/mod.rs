@@ -5,6 +5,7 @@
 //! a majority has answered.
 
 mod outcome;
+mod stranded;
 mod witnesses;
 
 use alloc::string::ToString;
@@ -189,12 +190,14 @@ impl Commitments {
         self.own.iter().map(load).fold(Load::ZERO, |sum, load| sum + load)
     }
 
-    /// Whether the robot must not begin `task` at its first stop: it has begun it before, or too much waits.
+    /// Whether the robot must not begin `task` at its first stop: it has begun it before, too much waits, or the task
+    /// would put down a load that is not its own.
     pub(super) fn forbid(&self, task: &Task) -> bool {
         let waiting = || self.own.iter().filter(|own| own.waits());
         let has_begun = waiting().any(|own| own.commitment.task() == Some(task.id()));
         (has_begun && !planted::is(Bug::ForgetLoad))
             || (waiting().count() >= WAITING && Commitment::is_needed_for(task))
+            || self.lacks_load_for(task)
     }
 
     /// The tasks that the robot has begun and does not claim, for a witness that has lost its memory.
@@ -425,14 +428,14 @@ impl Commitments {
             }
         });
         if is_last {
-            self.keep_aboard(load, is_shared, here, cx);
+            self.keep_aboard(content.id(), load, is_shared, here, cx);
         }
         is_last.then_some((content, epoch))
     }
 
     /// A task that is over has changed the robot's load for good.
-    fn keep_aboard(&mut self, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
-        if load != Load::ZERO {
+    fn keep_aboard(&mut self, task: TaskId, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
+        if load != Load::ZERO && !self.unload(task, load, here, cx) {
             let is_it = |own: &Own| own.commitment.task().is_none() && !own.is_over();
             let index = self.own.iter().position(is_it);
             let index = index.unwrap_or_else(|| self.add(None, is_shared, here, cx));
@@ -480,7 +483,7 @@ impl Commitments {
 
     /// Whether the robot keeps `task` although it does not claim it, so that it must not give the task back.
     pub(super) fn keep(&self, task: TaskId) -> bool {
-        let keeps = |one: &Commitment| one.task() == Some(task) && (one.bars() || one.goes_on());
+        let keeps = |one: &Commitment| one.task() == Some(task) && one.is_awaited();
         self.iter().any(keeps)
     }
 
@@ -594,7 +597,7 @@ impl Commitments {
                 // The task has put down what earlier tasks had left on the robot.
                 let load = own.commitment.report.load;
                 self.change(index, here, cx, |report| report.load = Load::ZERO);
-                self.keep_aboard(load, true, here, cx);
+                self.keep_aboard(task, load, true, here, cx);
             }
         }
         self.trim(|own| own.is_noted);

@@ -62,6 +62,7 @@ impl Commitments {
                 own.stage = Stage::NotBegun;
                 self.change(index, here, cx, |report| {
                     let change = report.work.take().filter(|_| outcome == Outcome::Done);
+                    report.stops_done += u32::from(change.is_some());
                     report.load = report.load + change.unwrap_or_default();
                 });
                 None
