@@ -186,9 +186,14 @@ class Fleet:
         """Lets others have tasks that wait for their lost robot."""
         return self.ask("reopen", {"tasks": list(tasks)})
 
-    def clear(self, robot: str, task: str | None = None) -> Json:
-        """Tells the fleet that a stranded load is off `robot`: that of `task`, or all."""
-        return self.ask("clear", {"robot": robot, "task": task})
+    def clear(self, robot: str, task: str | None = None, *, delivered: bool = False) -> Json:
+        """Tells the fleet that a stranded load is off `robot`: that of `task`, or all. If it is `delivered`, `task` is done."""
+        return self.ask("clear", {"robot": robot, "task": task, **({"delivered": True} if delivered else {})})
+
+    def unload(self, robot: str, place: str | tuple[float, float], task: str | None = None) -> Json:
+        """Lets `robot` take its stranded load to a named place or a point. The answer names the `task` that does it."""
+        where: Json = {"site": place} if isinstance(place, str) else {"x": place[0], "y": place[1]}
+        return self.ask("unload", {"robot": robot, "task": task, **where})
 
     def drain(self, robots: Iterable[str] = (), *, everyone: bool = False, how: str = "reassign", undo: bool = False) -> Json:
         """Takes robots out of service, or back into it. `how` is `finish`, `reassign` or `cancel`."""

@@ -19,7 +19,7 @@
 //! |---|---|
 //! | `fleet/<fleet>/node/<node>/<class>/<sender>/*`, `.../robots/...`, `.../near/...` | frames, see [`key`](crate::key) |
 //! | `fleet/<fleet>/probe/<node>/<sender>/*` | [probes](crate::link), allowed like frames to one node |
-//! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `clear`, `pause`, `resume`, `halt`, `list`, `status`, `explain`, `settings`, `configure`, `traffic`, `floor`, `acknowledge`, `place` |
+//! | `fleet/<fleet>/ask/<verb>/<caller>` | a question: `submit`, `cancel`, `drain`, `reopen`, `clear`, `unload`, `pause`, `resume`, `halt`, `list`, `status`, `explain`, `settings`, `configure`, `traffic`, `floor`, `acknowledge`, `place` |
 //! | `fleet/<fleet>/news/<what>/<node>/*` | what a node reports to operators, observers and orchestrators |
 //! | `fleet/<fleet>/current/<robot>/*` | the task that a robot drives to, for orchestrators |
 //! | `fleet/<fleet>/page/**` | orchestrators ask each other for the live page, and pass on the orders of its users |

@@ -153,6 +153,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/update/{id}",
         "ask/reopen/{id}",
         "ask/clear/{id}",
+        "ask/unload/{id}",
         "ask/pause/{id}",
         "ask/resume/{id}",
         "ask/halt/{id}",

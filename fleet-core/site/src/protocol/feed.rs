@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::task::StopResult;
 use crate::tasks::json::Location;
 
-/// A robot has finished a stop of a task, the task has ended, or its load is stranded.
+/// Something has happened to a task, or to the load of a robot.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default)]
@@ -13,22 +13,22 @@ use crate::tasks::json::Location;
 pub struct TaskEvent {
     /// The same on all orchestrators. An event can come twice: skip an id that you have seen.
     pub id: String,
-    /// What has happened: `stop`, `done`, `failed`, `cancelled` or `stranded`. A webhook can also get `gap`. Skip
-    /// other words.
+    /// What has happened: `stop`, `done`, `failed`, `cancelled` or `stranded`. On request also `load`, `submitted`,
+    /// `awarded`, `started`, `reopened`, `impossible` and `order`. A webhook can also get `gap`. Skip other words.
     pub what: String,
     /// When an orchestrator learned of it, in seconds since 1970.
     pub at: f64,
-    /// The name of the task.
+    /// The name of the task. It is empty for the load that finished tasks have left on a robot.
     pub task: String,
     /// The robot that did the work, or has the load.
     pub robot: Option<String>,
-    /// The number of the stop, from 0.
+    /// The number of the stop, from 0. If a load is cleared, how many stops the robot had finished.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop: Option<usize>,
     /// Where the stop or the stranded load is.
     #[serde(flatten)]
     pub location: Location,
-    /// The action of the stop.
+    /// The action of the stop, or the verb of an `order`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub action: Option<String>,
     /// What the robot has picked up (above 0) or put down (below 0), or what is stranded.
@@ -40,7 +40,28 @@ pub struct TaskEvent {
     /// With an end: all that the bodies have said of their work.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub results: Vec<StopResult>,
-    /// Why the task has failed.
+    /// Why the task has failed, is open again, or is impossible. For a `load`: `stop`, `cleared`, `delivered` or `corrected`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// Who has given the order, or has taken the load off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub by: Option<String>,
+}
+
+impl TaskEvent {
+    /// The words in `what` that a reader can ask for.
+    pub const KINDS: &[&str] = &[
+        "submitted",
+        "awarded",
+        "started",
+        "stop",
+        "load",
+        "stranded",
+        "reopened",
+        "impossible",
+        "order",
+        "done",
+        "failed",
+        "cancelled",
+    ];
 }

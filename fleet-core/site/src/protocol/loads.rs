@@ -1,4 +1,4 @@
-//! Loads that are stranded on robots, and the order that clears them.
+//! Loads that are stranded on robots, and the orders that get them off.
 
 use std::fmt;
 
@@ -84,12 +84,19 @@ pub struct Clear {
     /// The task of the load. Without one, the order is for all stranded loads of the robot, and for what finished tasks
     /// have left on it.
     pub task: Option<String>,
+    /// The person has taken the load to the last stop of `task`. That task is done then, unless it had ended.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub delivered: bool,
 }
 
 impl Clear {
     /// Creates the order for the robot and the task of these names.
     pub fn new(robot: String, task: Option<String>) -> Self {
-        Clear { robot, task }
+        Clear {
+            robot,
+            task,
+            delivered: false,
+        }
     }
 
     /// Reads the order as an orchestrator does.
@@ -98,13 +105,21 @@ impl Clear {
     /// Names the first key that is unknown or wrong.
     pub fn read(value: &Value) -> Result<Self, Wrong> {
         let fields = Fields::of(value)?;
-        fields.only(&["robot", "task"])?;
+        fields.only(&["robot", "task", "delivered"])?;
         let name = |key: &str| match fields.text(key)?.map(|text| (text, names::id(text))) {
             Some((_, Err(error))) => Err(Wrong::new(key, error)),
             text => Ok(text.map(|(text, _)| text.to_owned())),
         };
         let robot = name("robot")?.ok_or_else(|| Wrong::new("robot", "is missing"))?;
-        Ok(Clear::new(robot, name("task")?))
+        let (task, delivered) = (name("task")?, fields.flag("delivered")?);
+        if delivered && task.is_none() {
+            return Err(Wrong::new("task", "is missing: name the task that was delivered"));
+        }
+        Ok(Clear {
+            robot,
+            task,
+            delivered,
+        })
     }
 }
 
@@ -116,7 +131,7 @@ impl Question for Clear {
     }
 
     fn is_best(answer: &Self::Answer) -> bool {
-        !answer.cleared.is_empty()
+        !answer.cleared.is_empty() || answer.delivered
     }
 }
 
@@ -128,4 +143,77 @@ impl Question for Clear {
 pub struct Cleared {
     /// The loads that are cleared. It is empty if the robot had none.
     pub cleared: Vec<StrandedLoad>,
+    /// Whether the load counts as delivered.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub delivered: bool,
+}
+
+/// Lets a robot take its stranded load to another place, by a new task. The task of the load is cancelled if it still waits for
+/// that robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Unload {
+    /// The name of the robot.
+    pub robot: String,
+    /// The task of the load. It is needed only if the robot has several loads.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub task: Option<String>,
+    /// The name of the place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub site: Option<Label>,
+    /// Metres, on its level.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub x: Option<f64>,
+    /// Metres.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub y: Option<f64>,
+    /// The level, if the map has levels.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<Label>,
+    /// What the robot does there. By default it is the action with which its task would have put the load down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub action: Option<String>,
+}
+
+impl Unload {
+    /// Creates the order for the robot and the task of these names. Set `site`, or `x` and `y`.
+    pub fn new(robot: String, task: Option<String>) -> Self {
+        Unload {
+            robot,
+            task,
+            ..Unload::default()
+        }
+    }
+
+    /// Returns where the load goes.
+    pub fn location(&self) -> Location {
+        Location {
+            x: self.x,
+            y: self.y,
+            level: self.level.clone(),
+            site: self.site.clone(),
+        }
+    }
+}
+
+impl Question for Unload {
+    type Answer = Unloading;
+
+    fn verb(&self) -> Verb {
+        Verb::Unload
+    }
+}
+
+/// The answer to [`Unload`].
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Unloading {
+    /// The name of the task that puts the load down.
+    pub task: String,
+    /// The load.
+    pub load: StrandedLoad,
 }

@@ -43,7 +43,7 @@ pub use charge::{Charge, Charging};
 pub use feed::TaskEvent;
 pub use health::{Health, HealthSummary, NodeHealth};
 pub use json::{Received, present, to_json};
-pub use loads::{Clear, Cleared, StrandedLoad};
+pub use loads::{Clear, Cleared, StrandedLoad, Unload, Unloading};
 pub use news::{News, reopening};
 pub use orders::{Cancel, Drain, Explain, Halt, List, Pause, Reopen, Submit, TASKS};
 pub use outcomes::{

@@ -72,10 +72,12 @@ pub enum Verb {
     Charge,
     /// Changes a task that has not begun.
     Change,
+    /// Lets a robot take its stranded load to another place.
+    Unload,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 23] = [
+    const ALL: [(Verb, &str); 24] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -99,6 +101,7 @@ impl Verb {
         (Verb::Acknowledge, "acknowledge"),
         (Verb::Charge, "charge"),
         (Verb::Change, "change"),
+        (Verb::Unload, "unload"),
     ];
 
     /// Returns all verbs.

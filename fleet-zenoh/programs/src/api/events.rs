@@ -16,14 +16,21 @@ use super::JSON;
 use super::refusal::failure;
 use super::request::Call;
 use super::shapes::{EventQuery, LIMIT};
-use crate::feed::{Cursor, Feed, Lost};
+use crate::feed::{Cursor, Feed, Feeds, Kinds, Lost};
 
 const STREAM: &str = "text/event-stream";
 /// A stream says its cursor after this long a silence. So the client knows that it lives, and the cursor stays fresh.
 const HEARTBEAT: Duration = Duration::from_secs(5);
 
-pub(super) async fn serve(feed: Feed, call: Call) -> Result<Response, Failure> {
-    let EventQuery { after, limit, wait } = call.query()?;
+pub(super) async fn serve(feeds: &Feeds, call: Call) -> Result<Response, Failure> {
+    let EventQuery {
+        after,
+        limit,
+        wait,
+        what,
+    } = call.query()?;
+    let kinds = Kinds::new(what).map_err(|wrong| Failure::new(StatusCode::BAD_REQUEST, wrong))?;
+    let feed = feeds.of(&kinds).clone();
     let header = |name| call.headers.get(name).and_then(|value| value.to_str().ok());
     if !feed.is_open() {
         let message = "this orchestrator has not joined the others yet, or cannot store events: ask again, or ask another one";
@@ -38,11 +45,14 @@ pub(super) async fn serve(feed: Feed, call: Call) -> Result<Response, Failure> {
             .map_err(|why| failure(StatusCode::CONFLICT, "after", why))?,
     };
     if header("accept").is_some_and(|accepted| accepted.starts_with(STREAM)) {
-        feed.read(&mut cursor, 0).map_err(lost)?;
-        let parts = stream::unfold((feed, call.caller, cursor), |(feed, caller, mut cursor)| async {
-            let part = next_part(&feed, &caller, &mut cursor).await?;
-            Some((Ok::<_, Infallible>(part), (feed, caller, cursor)))
-        });
+        feed.read(&mut cursor, &kinds, 0).map_err(lost)?;
+        let parts = stream::unfold(
+            (feed, kinds, call.caller, cursor),
+            |(feed, kinds, caller, mut cursor)| async {
+                let part = next_part(&feed, &kinds, &caller, &mut cursor).await?;
+                Some((Ok::<_, Infallible>(part), (feed, kinds, caller, cursor)))
+            },
+        );
         return Ok(([(JSON.0, STREAM)], Body::from_stream(parts)).into_response());
     }
     let (mut grown, end) = (
@@ -50,7 +60,9 @@ pub(super) async fn serve(feed: Feed, call: Call) -> Result<Response, Failure> {
         Instant::now() + Duration::from_secs(wait.unwrap_or(0)),
     );
     loop {
-        let events = feed.read(&mut cursor, limit.unwrap_or(LIMIT)).map_err(lost)?;
+        let events = feed
+            .read(&mut cursor, &kinds, limit.unwrap_or(LIMIT))
+            .map_err(lost)?;
         if !events.is_empty() || timeout_at(end, grown.changed()).await.is_err() {
             let events = Vec::from_iter(events.iter().map(|event| &**event));
             return Ok(([JSON], json!({ "events": events, "cursor": cursor }).to_string()).into_response());
@@ -59,10 +71,10 @@ pub(super) async fn serve(feed: Feed, call: Call) -> Result<Response, Failure> {
 }
 
 /// The next event, or a heartbeat. `None` ends the stream: the client learns why when it connects again.
-async fn next_part(feed: &Feed, caller: &Caller, cursor: &mut Cursor) -> Option<String> {
+async fn next_part(feed: &Feed, kinds: &Kinds, caller: &Caller, cursor: &mut Cursor) -> Option<String> {
     let (mut grown, end) = (feed.watch(), Instant::now() + HEARTBEAT);
     while caller.stays() && feed.is_open() {
-        if let Some(event) = feed.read(cursor, 1).ok()?.first() {
+        if let Some(event) = feed.read(cursor, kinds, 1).ok()?.first() {
             // JSON has no line break, so users' text cannot begin another field.
             return Some(format!("id: {cursor}\ndata: {}\n\n", to_json(&**event)));
         }
@@ -86,7 +98,9 @@ fn lost(why: Lost) -> Failure {
             failure(StatusCode::SERVICE_UNAVAILABLE, "after", message)
         }
         Lost::Foreign => {
-            let message = format_args!("is of another fleet, or of data that are lost. {advice}");
+            let message = format_args!(
+                "is of another fleet, of data that are lost, or of a request that differs in whether it has `what`. {advice}"
+            );
             failure(StatusCode::CONFLICT, "after", message)
         }
     }

@@ -3,7 +3,9 @@
 //! One table of [`operations`] gives the routes, the checks of requests, and the OpenAPI description.
 
 mod check;
+mod csv;
 mod events;
+mod history;
 mod openapi;
 mod operations;
 mod rate;
@@ -26,7 +28,7 @@ use fleet_live::v1::{self, Caller, Failure};
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
-use crate::feed::Feed;
+use crate::feed::Feeds;
 use crate::names;
 use crate::page::Views;
 use operations::{Handler, Operation};
@@ -44,7 +46,7 @@ const WORKERS: [usize; 2] = [24, 8];
 struct Api {
     backend: Arc<dyn Backend>,
     relay: Relay,
-    feed: Feed,
+    feeds: Feeds,
     /// The schemas that those of the operations refer to.
     schemas: Value,
     rate: Rate,
@@ -52,14 +54,14 @@ struct Api {
 }
 
 /// Returns the routes. Each user may send `rate` requests a second.
-pub(crate) fn router(backend: Arc<dyn Backend>, views: Views, feed: Feed, rate: u32) -> Router {
+pub(crate) fn router(backend: Arc<dyn Backend>, views: Views, feeds: Feeds, rate: u32) -> Router {
     let mut schemas = Schemas::new();
     let operations = operations::all(&mut schemas);
     let description = openapi::describe(&operations, schemas);
     let api = Arc::new(Api {
         backend,
         relay: Relay { views },
-        feed,
+        feeds,
         schemas: description["components"]["schemas"].clone(),
         rate: Rate::new(rate),
         workers: WORKERS.map(|workers| Arc::new(Semaphore::new(workers))),
@@ -103,7 +105,9 @@ impl Api {
             self.rate.take(call.caller.user())?;
         }
         let handler = match &operation.handler {
-            Handler::Events => return events::serve(self.feed.clone(), call).await,
+            Handler::Events => return events::serve(&self.feeds, call).await,
+            Handler::History => return history::page(self.feeds.history.clone(), call).await,
+            Handler::HistoryFile => return history::file(self.feeds.history.clone(), call).await,
             Handler::Blocking(handler) => handler.clone(),
         };
         // The work holds its permit until it ends, even if the client disconnects.

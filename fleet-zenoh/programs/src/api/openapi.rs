@@ -96,6 +96,9 @@ fn one(operation: &Operation) -> Value {
         response(description, &operation.answer)
     });
     responses["200"] = answer("Done.");
+    if matches!(operation.handler, Handler::HistoryFile) {
+        responses["200"]["content"] = json!({ "text/csv": { "schema": operation.answer } });
+    }
     if operation.method == Method::PUT {
         responses["201"] = answer("The task is accepted.");
         for next in ["get_task", "change_task", "cancel_task"] {

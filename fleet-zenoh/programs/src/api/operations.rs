@@ -8,6 +8,7 @@ use fleet_site::protocol::{self as typed, Question, Verb};
 use schemars::JsonSchema;
 use serde_json::{Value, json};
 
+use super::history::{History, HistoryFilter, HistoryQuery};
 use super::refusal::refused;
 use super::relay::{Answer, Relay};
 use super::request::Call;
@@ -39,6 +40,8 @@ pub(super) enum Handler {
     /// It waits for the fleet, so it runs on a thread of its own.
     Blocking(Arc<Work>),
     Events,
+    History,
+    HistoryFile,
 }
 
 type Work = dyn Fn(&Relay, Call) -> Answer + Send + Sync;
@@ -89,6 +92,13 @@ impl Table<'_> {
             "Read each stop and each end. With `Accept: text/event-stream` they come as server-sent events";
         self.add::<EventQuery, EventList>("/v1/events", "list_events", summary, tasks::list)
             .handler = Handler::Events;
+
+        let summary = "Find what has happened in the last 30 days, by task, robot and time";
+        self.add::<HistoryQuery, History>("/v1/history", "list_history", summary, tasks::list)
+            .handler = Handler::History;
+        let summary = "Export the history as CSV";
+        self.add::<HistoryFilter, String>("/v1/history.csv", "export_history", summary, tasks::list)
+            .handler = Handler::HistoryFile;
     }
 
     fn views(&mut self) {
@@ -123,6 +133,10 @@ impl Table<'_> {
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
         self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
         self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");
+        self.order::<typed::Unload>(
+            Verb::Unload,
+            "Let a robot take its stranded load to another place",
+        );
         self.order::<typed::Hold>(
             Verb::Hold,
             "Hold a resource for a vehicle or person outside the fleet",

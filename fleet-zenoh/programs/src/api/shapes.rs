@@ -4,6 +4,8 @@ use fleet_site::protocol::{Problem, ResourceUse, RobotStatus, TASKS, TaskCounts,
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::feed::Kinds;
+
 /// Items of a page, unless the query says otherwise.
 pub(super) const LIMIT: usize = 100;
 /// Many clients give up after 10 s.
@@ -41,6 +43,11 @@ pub(super) struct EventQuery {
     /// Seconds to wait if there is no event yet; 0 by default.
     #[schemars(range(max = LONGEST_WAIT))]
     pub(super) wait: Option<u64>,
+    /// Only these kinds, or `all`. Without any: stops, ends and stranded loads. A cursor from a request with `what` holds only
+    /// for requests with `what`.
+    #[serde(default)]
+    #[schemars(extend("items" = { "type": "string", "enum": ([&[Kinds::ALL][..], TaskEvent::KINDS].concat()) }))]
+    pub(super) what: Vec<String>,
 }
 
 /// Why a request was not carried out.

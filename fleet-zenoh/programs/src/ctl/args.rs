@@ -105,7 +105,14 @@ pub(crate) enum Command {
         /// The task of the load; by default all stranded loads of the robot, and what finished tasks have left on it
         #[arg(value_name = "TASK")]
         task: Option<String>,
+        /// You have taken the load to the last stop of its task, so the task is done
+        #[arg(long, requires = "task")]
+        delivered: bool,
     },
+    /// Let a robot take its stranded load to another place
+    ///
+    /// This cancels the task of the load if that still waits for the robot, and submits one that puts the load down.
+    Unload(super::loads::UnloadArgs),
     /// Let other robots have tasks that wait for their robot
     Reopen {
         /// The tasks to reopen

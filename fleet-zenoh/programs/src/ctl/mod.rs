@@ -119,7 +119,12 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Certs(command) => certs::run(command, args),
         Command::Change(change) => change::run(&change.order()?, &asker()?, json),
         Command::Charge { robots } => charge(&asker()?, robots, json),
-        Command::Clear { robot, task } => loads::clear(&asker()?, robot, task.as_deref(), json),
+        Command::Clear {
+            robot,
+            task,
+            delivered,
+        } => loads::clear(&asker()?, robot, task.as_deref(), *delivered, json),
+        Command::Unload(unload) => loads::unload(&asker()?, unload, json),
         Command::Completions { shell } => {
             args::completions(*shell);
             Ok(())

@@ -9,6 +9,7 @@ use fleet_site::protocol::TaskEvent;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::{Cursor, Origin};
+use super::kinds::Kinds;
 
 /// Bytes of a line besides its event, at most.
 const FRAME: usize = 48;
@@ -63,7 +64,9 @@ pub(super) struct Log {
     bytes: usize,
     most: usize,
     /// After this time, the id of a task can be that of a new one.
-    remember: Duration,
+    pub(super) remember: Duration,
+    /// The events that have had to make room, until they are archived. `None` if they are just gone.
+    dropped: Option<Vec<Arc<TaskEvent>>>,
 }
 
 impl Log {
@@ -76,7 +79,38 @@ impl Log {
             bytes: 0,
             most,
             remember,
+            dropped: None,
         }
+    }
+
+    /// Keeps the events that have to make room from now on, until they are [archived](Self::forget_dropped).
+    pub(super) fn keep_dropped(&mut self) {
+        self.dropped = Some(Vec::new());
+    }
+
+    pub(super) fn dropped(&self) -> &[Arc<TaskEvent>] {
+        self.dropped.as_deref().unwrap_or_default()
+    }
+
+    pub(super) fn forget_dropped(&mut self) {
+        self.dropped = self.dropped.as_ref().map(|_| Vec::new());
+    }
+
+    /// The `wanted` events that are not archived, in the order in which they came. Twins come twice.
+    pub(super) fn find(&self, wanted: impl Fn(&TaskEvent) -> bool) -> Vec<Arc<TaskEvent>> {
+        let entries = self.strands.values().flat_map(|strand| &strand.entries);
+        let mut entries = Vec::from_iter(entries.filter(|entry| wanted(&entry.event)));
+        entries.sort_by_key(|entry| entry.position);
+        let dropped = self.dropped().iter().filter(|event| wanted(event));
+        dropped
+            .chain(entries.iter().map(|entry| &entry.event))
+            .cloned()
+            .collect()
+    }
+
+    /// The newest event with this id.
+    pub(super) fn latest(&self, id: &str) -> Option<&Arc<TaskEvent>> {
+        self.by_id.get(id)?.last().map(|(.., event)| event)
     }
 
     /// The cursor before the oldest entry.
@@ -162,8 +196,13 @@ impl Log {
         floors.chain(entries.take(limit)).chain(delivered).collect()
     }
 
-    /// Returns up to `limit` events after `cursor`, and moves it past them.
-    pub(super) fn read(&self, cursor: &mut Cursor, limit: usize) -> Result<Vec<Arc<TaskEvent>>, Lost> {
+    /// Returns up to `limit` events of these `kinds` after `cursor`, and moves it past them.
+    pub(super) fn read(
+        &self,
+        cursor: &mut Cursor,
+        kinds: &Kinds,
+        limit: usize,
+    ) -> Result<Vec<Arc<TaskEvent>>, Lost> {
         if !cursor.origins().any(|origin| self.strands.contains_key(&origin)) {
             return Err(Lost::Foreign);
         }
@@ -176,8 +215,9 @@ impl Log {
         let mut events = Vec::new();
         while let Some((origin, entry)) = self.next(cursor) {
             let mut same_id = self.by_id.get(&entry.event.id).into_iter().flatten();
-            if !same_id
-                .any(|(by, number, event)| Arc::ptr_eq(event, &entry.event) && cursor.of(*by) >= *number)
+            if kinds.have(&entry.event)
+                && !same_id
+                    .any(|(by, number, event)| Arc::ptr_eq(event, &entry.event) && cursor.of(*by) >= *number)
             {
                 if events.len() == limit {
                     break;
@@ -216,6 +256,11 @@ impl Log {
         let same_id = self.by_id.get_mut(&event.id)?;
         same_id.retain(|(by, other, _)| (*by, *other) != (origin, number));
         self.bytes -= bytes;
+        if let Some(dropped) = &mut self.dropped
+            && !same_id.iter().any(|(.., twin)| Arc::ptr_eq(twin, &event))
+        {
+            dropped.push(event.clone());
+        }
         if same_id.is_empty() {
             self.by_id.remove(&event.id);
         }
@@ -289,7 +334,7 @@ mod tests {
         let (mut cursor, mut done, mut read) = (logs[0].start(), [0; TASKS], [0; TASKS]);
         let mut read_at = |log: &Log, limit| {
             cursor = cursor.to_string().parse().unwrap();
-            for event in log.read(&mut cursor, limit)? {
+            for event in log.read(&mut cursor, &Kinds::default(), limit)? {
                 let (next, step) = (
                     &mut read[event.task.parse::<usize>().unwrap()],
                     event.stop.unwrap(),
@@ -337,13 +382,36 @@ mod tests {
         (0..2).for_each(|at| note(&mut logs[at], at as Origin, event(0, 0)));
         pull(&mut logs, 0, 1, 10);
         let mut cursor = logs[0].start();
-        assert_eq!(logs[0].read(&mut cursor, 10).unwrap().len(), 1);
-        assert_eq!(logs[1].read(&mut cursor, 10), Ok(Vec::new()));
+        assert_eq!(logs[0].read(&mut cursor, &Kinds::default(), 10).unwrap().len(), 1);
+        assert_eq!(logs[1].read(&mut cursor, &Kinds::default(), 10), Ok(Vec::new()));
 
         let mut later = event(0, 0);
         later.at = DAY.as_secs_f64();
         note(&mut logs[0], 0, later);
-        assert_eq!(logs[0].read(&mut cursor, 10).unwrap().len(), 1);
-        assert_eq!(log(7, 10).read(&mut cursor, 10), Err(Lost::Foreign));
+        assert_eq!(logs[0].read(&mut cursor, &Kinds::default(), 10).unwrap().len(), 1);
+        assert_eq!(
+            log(7, 10).read(&mut cursor, &Kinds::default(), 10),
+            Err(Lost::Foreign)
+        );
+    }
+
+    #[test]
+    fn each_event_is_kept_or_handed_to_the_archive_once() {
+        let mut logs = [log(0, 2_000), log(1, usize::MAX)];
+        logs[0].keep_dropped();
+        for task in 0..50 {
+            (0..2).for_each(|at| note(&mut logs[at], at as Origin, event(task, 0)));
+            pull(&mut logs, 0, 1, 10);
+        }
+        let tasks = |events: &[Arc<TaskEvent>]| {
+            Vec::from_iter(events.iter().map(|it| it.task.parse::<usize>().unwrap()))
+        };
+        let mut all = tasks(logs[0].dropped());
+        assert!(all.len() > 30);
+        logs[0].forget_dropped();
+        let mut kept = tasks(&logs[0].find(|_| true));
+        kept.dedup();
+        all.extend(kept);
+        assert_eq!(all, Vec::from_iter(0..50));
     }
 }

@@ -1,137 +1,199 @@
-//! The feed: each stop and each end of a task, for readers that must miss none.
+//! The feeds: what happens to tasks and loads, for readers that must miss nothing.
 //!
 //! Every orchestrator derives the events from its own node, numbers them, and stores them. It also fetches the entries of
 //! the others, with their numbers. A [`Cursor`] has a number for each of them, so a reader can go on at any orchestrator.
 //! Nothing waits for a leader or a majority: an event only repeats what the ledger has decided.
 
+mod archive;
 mod cursor;
 mod file;
+mod kinds;
+mod loads;
 mod log;
 mod progress;
+mod search;
+mod seen;
 mod shared;
+mod steps;
 mod webhook;
 mod writer;
 
+use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::thread::{self, JoinHandle};
 
-use fleet_core::NodeId;
+use fleet_core::health::{Level, Status};
+use fleet_core::{Event, NodeId, Turn};
 use fleet_site::protocol::to_json;
 
 use crate::page::{Responder, Views};
-use crate::setup::Settings;
+use crate::setup::{Settings, WEBHOOK};
+use archive::Archive;
 pub(crate) use cursor::Cursor;
 use file::File;
+pub(crate) use kinds::Kinds;
+pub(crate) use loads::Clearing;
 pub(crate) use log::Lost;
 use log::{Line, Log};
-use progress::Progress;
+pub(crate) use progress::event_id;
+pub(crate) use search::Search;
+use seen::{Scope, Seen};
 pub(crate) use shared::Feed;
 use webhook::Webhook;
 use writer::{PAGE, Writer, topic};
 
-/// The feed keeps this many bytes of entries. Its file can be twice as long, and a journal ends at 128 MiB.
+/// A feed keeps this many bytes of entries. Its file can be twice as long, and a journal ends at 128 MiB.
 const KEEP: usize = 48 << 20;
 /// Changes of tasks that wait for the writer. If there are more, it lists all tasks.
 const ROOM: usize = 8_192;
 
-/// The feed of the orchestrator `name`, if it has one, is a copy. It must not give numbers again that readers have seen.
+fn path(settings: &Settings, name: &str, scope: Scope) -> PathBuf {
+    settings.data.join(format!("{name}.{}", scope.name()))
+}
+
+/// The feeds of the orchestrator `name` are copies. They must not give numbers again that readers have seen.
 pub(crate) fn take_new_origin(settings: &Settings, name: &str) -> Result<(), String> {
-    let path = settings.data.join(format!("{name}.feed"));
-    if !path.exists() {
-        return Ok(());
+    for scope in [Scope::Stops, Scope::History] {
+        let path = path(settings, name, scope);
+        if path.exists() {
+            let (mut file, lines) = File::open(&path, settings.keys()?, true)?;
+            file.replace(&lines)?;
+        }
     }
-    let (mut file, lines) = File::open(&path, settings.keys()?, true)?;
-    file.replace(&lines)
+    Ok(())
 }
 
-/// A feed that nobody writes yet.
+/// The feeds of an orchestrator.
+#[derive(Clone)]
+pub(crate) struct Feeds {
+    /// One that serves no HTTP and has no webhook has none.
+    stops: Option<Feed>,
+    /// Each one has this, since only the leader knows who has given an order.
+    pub(crate) history: Feed,
+}
+
+impl Feeds {
+    /// Takes an event of the node. Never blocks.
+    pub(crate) fn tell(&self, event: &Event, turn: &Turn<'_>) {
+        self.all().for_each(|feed| feed.tell(event, turn));
+    }
+
+    /// The feed for a reader of these kinds.
+    pub(crate) fn of(&self, kinds: &Kinds) -> &Feed {
+        let stops = self.stops.as_ref().filter(|_| !kinds.are_named());
+        stops.unwrap_or(&self.history)
+    }
+
+    fn all(&self) -> impl Iterator<Item = &Feed> {
+        self.stops.iter().chain([&self.history])
+    }
+}
+
+/// Feeds that nobody writes yet.
 pub(crate) struct Opened {
-    feed: Feed,
-    file: File,
-    seen: Receiver<Progress>,
-    webhooks: Vec<Webhook>,
+    feeds: Feeds,
+    unwritten: Vec<(Feed, File, Receiver<Seen>)>,
+    webhooks: Vec<Arc<Webhook>>,
 }
 
-/// Writes the feed, answers the other orchestrators and sends the webhooks, until it is dropped.
+/// Writes the feeds, answers the other orchestrators and sends the webhooks, until it is dropped.
 pub(crate) struct Running {
-    feed: Feed,
-    writer: Option<JoinHandle<()>>,
-    _answers: Responder,
+    feeds: Feeds,
+    writers: Vec<JoinHandle<()>>,
+    answers: Vec<Responder>,
+    webhooks: Vec<Arc<Webhook>>,
 }
 
 impl Opened {
-    /// Opens the feed of the orchestrator `name`. One that serves no HTTP and has no webhook has none.
-    pub(crate) fn open(settings: &Settings, name: &str, is_copy: bool) -> Result<Option<Opened>, String> {
-        if settings.page.http.is_none() && settings.webhooks.is_empty() {
-            return Ok(None);
-        }
-        let webhook =
-            |(k, table)| Webhook::new(table).map_err(|wrong| wrong.within(format_args!("webhook[{k}]")));
-        let webhooks = settings
-            .webhooks
-            .iter()
-            .enumerate()
-            .map(webhook)
-            .collect::<Result<_, _>>()?;
-        let (file, lines) = File::open(
-            &settings.data.join(format!("{name}.feed")),
-            settings.keys()?,
-            is_copy,
-        )?;
-        let mut log = Log::new(KEEP, settings.config.remember);
-        lines
-            .into_iter()
-            .chain([Line::Floor(file.origin, 0)])
-            .for_each(|line| log.take(line));
-        let (to, seen) = sync_channel(ROOM);
-        let feed = Feed::new(log, to);
-        Ok(Some(Opened {
-            feed,
-            file,
-            seen,
-            webhooks,
-        }))
-    }
-
-    pub(crate) fn feed(&self) -> Feed {
-        self.feed.clone()
-    }
-
-    pub(crate) fn start(self, views: Views, witnesses: &[NodeId]) -> Result<Running, String> {
-        let Opened {
-            feed,
-            file,
-            seen,
-            webhooks,
-        } = self;
-        let asked = feed.clone();
-        let answers = views.peers.serve(&topic(views.id), move |cursor| {
-            let lines = asked
-                .log()
-                .lines_after(&serde_json::from_slice(cursor).ok()?, PAGE);
-            Some(to_json(&lines))
-        })?;
-        let mut running = Running {
-            feed: feed.clone(),
-            writer: None,
-            _answers: answers,
+    /// Opens the feeds of the orchestrator `name`.
+    pub(crate) fn open(settings: &Settings, name: &str, is_copy: bool) -> Result<Opened, String> {
+        let webhook = |(k, table)| {
+            let webhook = Webhook::new(table).map(Arc::new);
+            webhook.map_err(|wrong| wrong.within(format_args!("webhook[{k}]")))
         };
-        for webhook in webhooks {
+        let webhooks = settings.webhooks.iter().enumerate().map(webhook);
+        let webhooks: Vec<_> = webhooks.collect::<Result<_, _>>()?;
+        let mut unwritten = Vec::new();
+        let mut open = |scope| {
+            let keys = settings.keys()?;
+            let (file, lines) = File::open(&path(settings, name, scope), keys.clone(), is_copy)?;
+            let mut log = Log::new(KEEP, settings.config.remember);
+            let archive = (scope == Scope::History).then(|| {
+                log.keep_dropped();
+                Archive::new(settings.data.join(format!("{name}.archive")), keys)
+            });
+            let lines = lines.into_iter().chain([Line::Floor(file.origin, 0)]);
+            lines.for_each(|line| log.take(line));
+            let (to, seen) = sync_channel(ROOM);
+            let feed = Feed::new(scope, log, archive, to);
+            unwritten.push((feed.clone(), file, seen));
+            Ok::<_, String>(feed)
+        };
+        let has_readers = settings.page.http.is_some() || !webhooks.is_empty();
+        let feeds = Feeds {
+            stops: has_readers.then(|| open(Scope::Stops)).transpose()?,
+            history: open(Scope::History)?,
+        };
+        Ok(Opened {
+            feeds,
+            unwritten,
+            webhooks,
+        })
+    }
+
+    pub(crate) fn feeds(&self) -> Feeds {
+        self.feeds.clone()
+    }
+
+    pub(crate) fn start(self, views: &Views, witnesses: &[NodeId]) -> Result<Running, String> {
+        let mut running = Running {
+            feeds: self.feeds,
+            writers: Vec::new(),
+            answers: Vec::new(),
+            webhooks: self.webhooks,
+        };
+        for (feed, file, seen) in self.unwritten {
+            let asked = feed.clone();
+            let answers = views.peers.serve(&topic(feed.0.scope, views.id), move |cursor| {
+                let cursor = serde_json::from_slice(cursor).ok()?;
+                let lines = asked.log().lines_after(&cursor, PAGE);
+                Some(to_json(&lines))
+            })?;
+            running.answers.push(answers);
+            let name = feed.0.scope.name();
+            let writer = Writer::new(feed, file, seen, views.clone(), witnesses);
+            running.writers.push(spawn(name, move || writer.work())?);
+        }
+        for webhook in running.webhooks.iter().cloned() {
             // Nobody waits for these threads: a receiver may be slow, and gets an event again whose answer was missed.
-            let (feed, node) = (feed.clone(), views.node.clone());
+            let (feed, node) = (running.feeds.of(&webhook.kinds).clone(), views.node.clone());
             spawn("webhook", move || webhook.work(&feed, &node))?;
         }
-        let writer = Writer::new(feed, file, seen, views, witnesses);
-        running.writer = Some(spawn("feed", move || writer.work())?);
         Ok(running)
+    }
+}
+
+impl Running {
+    /// Whether the webhooks deliver. `None` if there are none.
+    pub(crate) fn health(&self) -> Option<Status> {
+        let troubles = Vec::from_iter(self.webhooks.iter().filter_map(|webhook| webhook.trouble()));
+        let level = if troubles.is_empty() {
+            Level::Ok
+        } else {
+            Level::Warn
+        };
+        (!self.webhooks.is_empty()).then(|| Status::new(WEBHOOK, level, troubles.join("; ")))
     }
 }
 
 impl Drop for Running {
     fn drop(&mut self) {
-        self.feed.0.stops.store(true, Ordering::Relaxed);
-        if let Some(writer) = self.writer.take() {
+        for feed in self.feeds.all() {
+            feed.0.stops.store(true, Ordering::Relaxed);
+        }
+        for writer in self.writers.drain(..) {
             let _ = writer.join(); // a panic was reported when it happened
         }
     }

@@ -117,7 +117,7 @@ impl Progress {
 }
 
 /// A stop keeps the name of a place that has been moved or removed, unless another place is there now.
-fn named_stops(task: &Task, site: &Site) -> Vec<protocol::Stop> {
+pub(super) fn named_stops(task: &Task, site: &Site) -> Vec<protocol::Stop> {
     let [present, former] =
         [site.map(), site.map_of(task)].map(|map| protocol::Task::of(task, map.as_ref()).stops);
     let named = |(present, former): (protocol::Stop, _)| match present.location.site {
@@ -128,7 +128,7 @@ fn named_stops(task: &Task, site: &Site) -> Vec<protocol::Stop> {
 }
 
 /// The id depends only on what all orchestrators agree on. A second robot that repeats a stop makes a second event.
-fn new_event(
+pub(super) fn new_event(
     what: &str,
     task: TaskId,
     robot: Option<RobotId>,
@@ -148,6 +148,6 @@ fn new_event(
     event
 }
 
-pub(super) fn event_id(text: &str) -> String {
+pub(crate) fn event_id(text: &str) -> String {
     hex::encode(&digest(&SHA256, text.as_bytes()).as_ref()[..ID])
 }

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::sync::atomic::Ordering;
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -17,6 +18,7 @@ use ureq::tls::{PemItem, RootCerts, parse_pem};
 
 use super::Feed;
 use super::cursor::Cursor;
+use super::kinds::Kinds;
 use super::log::Line;
 use super::progress::event_id;
 use crate::setup::WebhookTable;
@@ -33,10 +35,13 @@ const SECRET: usize = 24;
 
 pub(super) struct Webhook {
     url: Uri,
-    /// Stands for the URL in the feed, since a URL can have a password.
+    /// Stands for the URL and the kinds in the feed, since a URL can have a password.
     key: String,
     secret: hmac::Key,
     agent: Agent,
+    pub(super) kinds: Kinds,
+    /// Why its events wait, while this orchestrator tries to send them.
+    trouble: Mutex<Option<String>>,
 }
 
 impl Webhook {
@@ -56,10 +61,23 @@ impl Webhook {
         let roots = table.authority.as_deref().map(read_roots).transpose()?;
         Ok(Webhook {
             url,
-            key: event_id(&table.url),
+            key: event_id(&(table.url.clone() + &table.what.join(" "))),
             secret,
             agent: http_client::agent(roots.unwrap_or(RootCerts::WebPki)),
+            kinds: Kinds::new(table.what.clone())?,
+            trouble: Mutex::default(),
         })
+    }
+
+    pub(super) fn trouble(&self) -> Option<String> {
+        self.trouble
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
+    }
+
+    fn set_trouble(&self, trouble: Option<String>) {
+        *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = trouble;
     }
 
     /// While this orchestrator leads, sends one event after the other. So the receiver gets them in their order.
@@ -73,22 +91,25 @@ impl Webhook {
                 led = leads.unwrap_or_default().then(Instant::now);
             }
             let Some((event, cursor)) = next.filter(|_| led.is_some()) else {
+                self.set_trouble(None);
                 thread::sleep(LOOK);
                 continue;
             };
             match self.post(&event) {
                 Ok(()) => {
-                    feed.log().take(Line::Delivered(self.key.clone(), cursor));
-                    feed.0.has_delivered.store(true, Ordering::Relaxed);
+                    self.note_delivered(feed, cursor);
+                    self.set_trouble(None);
                     if pause.take() > Some(LOOK) {
                         info!("webhook: {host} takes events again");
                     }
                 }
                 Err(why) => {
                     // One failure is no news: a receiver may close a connection at any time.
+                    let trouble = format!("{host}: {why}: its events wait until it answers with 2xx");
                     if pause == Some(LOOK) {
-                        warn!("webhook: {host}: {why}: its events wait until it answers with 2xx");
+                        warn!("webhook: {trouble}");
                     }
+                    self.set_trouble(pause.map(|_| trouble));
                     let longer = pause.map_or(LOOK, |pause| LONGEST_PAUSE.min(2 * pause));
                     thread::sleep(*pause.insert(longer));
                 }
@@ -102,9 +123,18 @@ impl Webhook {
             return None;
         }
         let log = feed.log();
-        let mut cursor = log.delivered(&self.key).cloned().unwrap_or_else(|| log.start());
-        match log.read(&mut cursor, 1) {
-            Ok(events) => events.first().map(|event| ((**event).clone(), cursor)),
+        let delivered = log.delivered(&self.key).cloned().unwrap_or_else(|| log.start());
+        let mut cursor = delivered.clone();
+        match log.read(&mut cursor, &self.kinds, 1).as_deref() {
+            Ok([event, ..]) => Some(((**event).clone(), cursor)),
+            Ok([]) => {
+                drop(log);
+                // Otherwise the events of other kinds would become a gap when they are dropped.
+                if self.kinds.are_named() && cursor != delivered {
+                    self.note_delivered(feed, cursor);
+                }
+                None
+            }
             Err(_) => {
                 let mut gap = TaskEvent::default();
                 (gap.id, gap.what) = (event_id(&format!("gap {cursor}")), "gap".to_owned());
@@ -114,6 +144,11 @@ impl Webhook {
                 Some((gap, log.start()))
             }
         }
+    }
+
+    fn note_delivered(&self, feed: &Feed, cursor: Cursor) {
+        feed.log().take(Line::Delivered(self.key.clone(), cursor));
+        feed.0.has_delivered.store(true, Ordering::Relaxed);
     }
 
     fn post(&self, event: &TaskEvent) -> Result<(), String> {

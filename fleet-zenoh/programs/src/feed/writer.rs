@@ -7,15 +7,16 @@ use std::sync::mpsc::Receiver;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use fleet_core::NodeId;
 use fleet_core::ledger::Order;
+use fleet_core::{NodeId, UtcTime};
 use fleet_site::protocol::TaskEvent;
 use tracing::{error, info};
 
 use super::cursor::Cursor;
 use super::file::File;
+use super::loads::Carried;
 use super::log::Line;
-use super::progress::Progress;
+use super::seen::{Scope, Seen};
 use super::shared::Feed;
 use crate::node;
 use crate::page::Views;
@@ -30,24 +31,28 @@ const IDLE: Duration = Duration::from_secs(1);
 const NODE: Duration = Duration::from_secs(2);
 /// An orchestrator that has not answered by then is taken to be down, or to have no feed.
 const OTHERS: Duration = Duration::from_secs(60);
+/// How long a cleared load waits for the event of the leader, which says who has cleared it.
+const AUTHOR: Duration = Duration::from_secs(3);
 
 pub(super) struct Writer {
     feed: Feed,
     file: File,
-    seen: Receiver<Progress>,
+    seen: Receiver<Seen>,
     views: Views,
     others: Vec<NodeId>,
     /// The others whose entries were never fetched to their end.
     unheard: Vec<NodeId>,
     /// Events that the node has seen, until they are written.
     waiting: VecDeque<TaskEvent>,
+    /// Cleared loads, each with when it was seen. Their events depend on those of the others.
+    cleared: VecDeque<(Instant, UtcTime, Box<Carried>)>,
 }
 
 impl Writer {
     pub(super) fn new(
         feed: Feed,
         file: File,
-        seen: Receiver<Progress>,
+        seen: Receiver<Seen>,
         views: Views,
         witnesses: &[NodeId],
     ) -> Self {
@@ -60,6 +65,7 @@ impl Writer {
             unheard: others.clone(),
             others,
             waiting: VecDeque::new(),
+            cleared: VecDeque::new(),
         }
     }
 
@@ -75,7 +81,7 @@ impl Writer {
             if is_last || !self.waiting.is_empty() || !self.feed.is_open() || asked.elapsed() >= IDLE {
                 asked = Instant::now();
                 let joined = shared.has_joined.load(Ordering::Relaxed);
-                let written = self.write();
+                let written = self.write(is_last);
                 match (&written, fails) {
                     (Err(why), false) => {
                         error!("{why}: read the events at another orchestrator until it works again")
@@ -99,29 +105,53 @@ impl Writer {
     fn look(&mut self) {
         let mut seen = Vec::from_iter(self.seen.try_iter());
         if self.feed.0.has_missed.swap(false, Ordering::Relaxed) {
-            match self.views.node.ask(|turn| Progress::all(turn)).wait(NODE) {
+            let scope = self.feed.0.scope;
+            match self.views.node.ask(move |turn| Seen::all(turn, scope)).wait(NODE) {
                 Ok(all) => seen.extend(all),
                 Err(_) => self.feed.0.has_missed.store(true, Ordering::Relaxed),
             }
         }
         let (site, at) = (&self.views.site, node::utc());
-        self.waiting
-            .extend(seen.into_iter().flat_map(|seen| seen.events(site, at)));
+        for seen in seen {
+            match seen {
+                Seen::Carried(load) if load.clearing.is_some() => {
+                    let events = load.events_after_clearing(&self.feed.log(), site, at);
+                    self.waiting.extend(events);
+                }
+                Seen::Carried(load) if load.is_cleared() => {
+                    self.cleared.push_back((Instant::now(), at, load))
+                }
+                seen => self.waiting.extend(seen.events(site, at)),
+            }
+        }
     }
 
-    fn write(&mut self) -> Result<(), String> {
+    fn write(&mut self, is_last: bool) -> Result<(), String> {
         self.compact_if_due()?;
         // The others go first: one of them may have seen a stop before the end that this node has seen.
         for other in self.others.clone() {
             while self.pull(other)? {}
         }
+        self.add_waiting()?;
+        while let Some((seen, at, load)) = self.cleared.front()
+            && (is_last || seen.elapsed() >= AUTHOR)
+        {
+            let events = load.events_after_clearing(&self.feed.log(), &self.views.site, *at);
+            self.waiting.extend(events);
+            self.cleared.pop_front();
+            self.add_waiting()?;
+        }
+        self.store_deliveries()
+    }
+
+    fn add_waiting(&mut self) -> Result<(), String> {
         // A journal takes only so much between two syncs.
         while !self.waiting.is_empty() {
             let count = self.waiting.len().min(PAGE);
             self.add(self.numbered(count))?;
             self.waiting.drain(..count);
         }
-        self.store_deliveries()
+        Ok(())
     }
 
     /// The entries for those of the first `count` waiting events that the feed lacks.
@@ -143,7 +173,11 @@ impl Writer {
     /// Takes a page of what `other` has. Returns whether there may be more.
     fn pull(&mut self, other: NodeId) -> Result<bool, String> {
         let end = self.feed.log().end();
-        let Some(mut lines) = self.views.peers.ask::<Vec<Line>>(&topic(other), &end) else {
+        let Some(mut lines) = self
+            .views
+            .peers
+            .ask::<Vec<Line>>(&topic(self.feed.0.scope, other), &end)
+        else {
             return Ok(false);
         };
         {
@@ -172,6 +206,12 @@ impl Writer {
         if !self.file.is_due(self.feed.log().bytes()) {
             return Ok(());
         }
+        // Until it is written anew, the file has the events that the log has dropped.
+        if let Some(archive) = &self.feed.0.archive {
+            let dropped = self.feed.log().dropped().to_vec();
+            archive.add(&dropped, node::utc().as_secs_f64())?;
+            self.feed.log().forget_dropped();
+        }
         let lines = self.feed.log().lines_after(&Cursor::default(), usize::MAX);
         self.file.replace(&lines)
     }
@@ -186,6 +226,6 @@ impl Writer {
 }
 
 /// Where an orchestrator answers with its entries.
-pub(super) fn topic(orchestrator: NodeId) -> String {
-    format!("page/feed/{orchestrator}")
+pub(super) fn topic(scope: Scope, orchestrator: NodeId) -> String {
+    format!("page/{}/{orchestrator}", scope.name())
 }

@@ -12,7 +12,7 @@ use crate::setup::Settings;
 use crate::{feed, names, node};
 
 /// The ends of the files that an orchestrator goes on from, beside its journal. The event log and the audit are history.
-const FILES: [&str; 4] = ["reading", "lease", "names", "feed"];
+const FILES: [&str; 5] = ["reading", "lease", "names", "feed", "history"];
 /// The end of the file with the published access list. It is named after the certificate.
 const ACCESS: &str = ".access.json";
 /// The start of 2025, in seconds since 1970.

@@ -22,7 +22,7 @@ use fleet_zenoh::{Presence, Runner, Seat, Tls, Turn, monotonic};
 
 #[allow(deprecated)]
 pub use crate::deprecated::entry::run_orchestrator as run;
-use crate::feed::{self, Feed};
+use crate::feed::{self, Feeds};
 use crate::health::{Monitoring, Program};
 use crate::map::{self, Planner, SiteMap};
 use crate::node::{Calendar, Running};
@@ -81,7 +81,7 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
     let stored = reading.store().and_then(|()| lease.store());
     let (mut restored, records) = storage::open(settings, id, map, tls, &clock)?;
     stored?;
-    let feed = feed::Opened::open(settings, &names::node(id), restored.folder.is_copy())?;
+    let feeds = feed::Opened::open(settings, &names::node(id), restored.folder.is_copy())?;
     rounds::agree(&mut restored.node, settings, &rounds)?;
     map.into_iter().for_each(map::announce);
     reading.announce();
@@ -106,12 +106,12 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
         monitoring,
         records,
         network,
-        feed: feed.as_ref().map(feed::Opened::feed),
+        feeds: feeds.feeds(),
     };
     let mut node = orchestrator.start_node(restored, clock)?;
     let _presence = orchestrator.watch(&node)?;
-    let feed = feed.map(|feed| feed.start(orchestrator.views(&node), &settings.config.witnesses));
-    let (feed, page) = (feed.transpose()?, orchestrator.start_page(&node)?);
+    let feeds = feeds.start(&orchestrator.views(&node), &settings.config.witnesses)?;
+    let page = orchestrator.start_page(&node)?;
     let (session, health) = (&orchestrator.network.session, orchestrator.monitoring.state());
     let topics = topics
         .map(|topics| topics.start(session, node.runner.handle(), health))
@@ -119,8 +119,8 @@ pub fn serve(settings: &Settings, stop: &AtomicBool) -> Result<(), String> {
 
     let handle = node.runner.handle();
     let must_yield = |has_joined| reading.keep(&handle, has_joined) || lease.keep(&handle);
-    let yields = orchestrator.work(&mut node, &page, rounds, must_yield, stop);
-    drop((page, feed, topics));
+    let yields = orchestrator.work(&mut node, (&page, &feeds), rounds, must_yield, stop);
+    drop((page, feeds, topics));
     orchestrator.end(node, yields, stop)
 }
 
@@ -136,7 +136,7 @@ struct Orchestrator<'a> {
     monitoring: Monitoring,
     network: Network,
     records: Records,
-    feed: Option<Feed>,
+    feeds: Feeds,
 }
 
 /// A node that runs on its own thread, and answers clients.
@@ -166,6 +166,7 @@ impl Orchestrator<'_> {
             .with_site(self.site.clone())
             .with_traffic(self.rules.clone())
             .with_on_loss(self.settings.on_loss_with_load)
+            .with_history(self.feeds.history.clone())
             .with_health(self.monitoring.board());
         let (teller, reader) = say::channel();
         let (plans, schedulers) = scheduler::client(session, fleet, map::hash(self.map));
@@ -178,7 +179,7 @@ impl Orchestrator<'_> {
             board: self.monitoring.board(),
             history: self.records.figures.history(),
             log: self.records.events.queue(),
-            feed: self.feed.clone(),
+            feeds: self.feeds.clone(),
             spans: self.records.tracer.clone().map(OrchestratorSpans::new),
             access,
             holds: holds.clone(),
@@ -245,7 +246,7 @@ impl Orchestrator<'_> {
         Page::start(
             self.settings,
             self.views(node),
-            self.feed.clone(),
+            self.feeds.clone(),
             self.tls,
             self.records.scribe.list.clone(),
             self.records.audit.clone(),
@@ -257,7 +258,7 @@ impl Orchestrator<'_> {
     fn work(
         &mut self,
         node: &mut Started,
-        page: &Page,
+        (page, feeds): (&Page, &feed::Running),
         mut rounds: Rounds,
         mut must_yield: impl FnMut(bool) -> bool,
         stop: &AtomicBool,
@@ -275,6 +276,9 @@ impl Orchestrator<'_> {
                 ));
             }
             page.keep();
+            if let Some(webhooks) = feeds.health() {
+                self.monitoring.checks().observe(webhooks);
+            }
             self.records.names.keep(&handle);
             self.records.events.tick_if_due(&handle, &self.monitoring.board());
             node.reader.say(&handle);

@@ -9,7 +9,7 @@ use fleet_core::{Event, Node, RobotId};
 use fleet_zenoh::Turn;
 
 use crate::access::AccessList;
-use crate::feed::Feed;
+use crate::feed::Feeds;
 use crate::folder::Folder;
 use crate::health::Board;
 use crate::metrics::Counters;
@@ -27,7 +27,7 @@ pub(super) struct Observers {
     pub(super) board: Board,
     pub(super) history: SharedHistory,
     pub(super) log: events::Queue,
-    pub(super) feed: Option<Feed>,
+    pub(super) feeds: Feeds,
     pub(super) spans: Option<OrchestratorSpans>,
     pub(super) access: AccessList,
     pub(super) holds: holds::Keeper,
@@ -54,9 +54,7 @@ impl Observers {
         if let Some(spans) = &mut self.spans {
             spans.tell(&event, turn);
         }
-        if let Some(feed) = &self.feed {
-            feed.tell(&event, turn.node);
-        }
+        self.feeds.tell(&event, turn);
         self.access.follow(&event, turn.node);
         self.holds.tell(&event, turn);
         match left {

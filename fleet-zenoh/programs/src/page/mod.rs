@@ -9,6 +9,7 @@
 //! | `page/urls/<orchestrator>/*` | where browsers find the orchestrators |
 //! | `page/ask/<verb>/<caller>` | an order from the page, for the request server |
 //! | `page/feed/<orchestrator>/*` | the entries of the feed after a cursor |
+//! | `page/history/<orchestrator>/*` | the same for the history |
 //! | `schedule/<robot>/*` | the schedule of a robot; with the id of a task, why the robot has it |
 
 mod backend;
@@ -29,7 +30,7 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::audit::Audit;
 use tracing::warn;
 
-use crate::feed::Feed;
+use crate::feed::Feeds;
 use crate::setup::Settings;
 use crate::{api, say};
 use backend::Orchestrator;
@@ -68,14 +69,14 @@ impl Page {
     pub(crate) fn start(
         settings: &Settings,
         views: Views,
-        feed: Option<Feed>,
+        feeds: Feeds,
         tls: Option<&Tls>,
         list: crate::access::AccessList,
         audit: Audit,
     ) -> Result<Self, String> {
         let (args, peers, id) = (&settings.page, views.peers.clone(), views.id);
         let _views = views.clone().serve()?;
-        let Some((address, feed)) = args.http.zip(feed) else {
+        let Some(address) = args.http else {
             return Ok(Page { server: None, _views });
         };
         let login = tls.map(|tls| Login::new(tls, list, audit)).transpose()?;
@@ -87,7 +88,7 @@ impl Page {
             login,
             directory.clone(),
         ));
-        let v1 = api::router(backend.clone(), views, feed, args.http_rate.unwrap_or(api::RATE));
+        let v1 = api::router(backend.clone(), views, feeds, args.http_rate.unwrap_or(api::RATE));
         let router = fleet_live::router_with(backend, v1);
         let (scheme, server) = match https {
             Some(config) => ("https", Server::start_tls(address, router, config)),

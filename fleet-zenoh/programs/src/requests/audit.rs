@@ -5,7 +5,7 @@
 use fleet_core::TaskId;
 use fleet_site::protocol::{
     Cancelled, ChangeTask, Charging, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, TaskChanged,
-    Verb, to_json,
+    Unloading, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -27,6 +27,7 @@ pub(super) enum Outcome {
     Drained(Drained),
     Reopened(Reopened),
     Cleared(Cleared),
+    Unloading(Box<Unloading>),
     Paused(Paused),
     Charging(Charging),
     /// `None` until the change is confirmed.
@@ -142,10 +143,16 @@ impl Scribe {
                 self.allowed(&who, verb, &answer.changed.id, &values.join(", "));
             }
             Outcome::Cleared(answer) => {
+                let how = if answer.delivered {
+                    ": delivered by hand"
+                } else {
+                    ""
+                };
                 for load in &answer.cleared {
-                    self.allowed_with(&who, verb, &load.to_string());
+                    self.allowed_with(&who, verb, &format!("{load}{how}"));
                 }
             }
+            Outcome::Unloading(answer) => self.allowed(&who, verb, &answer.task, &answer.load.to_string()),
             Outcome::Reopened(answer) => {
                 allowed(&answer.reopened);
                 refused(&answer.refused);

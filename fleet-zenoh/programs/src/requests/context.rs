@@ -12,6 +12,7 @@ use zenoh::query::Query;
 
 use super::audit::Scribe;
 use crate::ask::{self, Refusal};
+use crate::feed::Feed;
 use crate::links::Neighbours;
 use crate::site::Site;
 use crate::{Wrong, names, say};
@@ -47,6 +48,7 @@ pub(super) struct Context {
     pub(super) on_loss_with_load: fleet_core::OnLoss,
     pub(super) node: Handle,
     pub(super) scribe: Scribe,
+    pub(super) history: Option<Feed>,
 }
 
 impl Context {

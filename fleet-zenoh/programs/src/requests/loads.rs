@@ -1,31 +1,88 @@
-//! The order that clears a stranded load.
+//! The order that clears a stranded load, or says that a person has delivered it.
 
 use fleet_core::ledger::Commitment;
-use fleet_core::{RobotId, TaskId};
+use fleet_core::{Phase, RobotId, TaskId};
 use fleet_site::protocol::{Clear, Cleared, StrandedLoad};
+use fleet_zenoh::Turn;
 
 use super::context::Context;
 use crate::ask::{NOT_LEADING, Refusal};
+use crate::feed::Clearing;
 use crate::{Wrong, names};
 
-pub(super) fn clear(context: &Context, order: &Clear) -> Result<Cleared, Refusal> {
-    let id = |key, name: &str| names::id(name).map_err(|error| Wrong::new(key, error));
-    let robot = RobotId::from_u128(id("robot", &order.robot)?);
-    let task = order.task.as_deref().map(|name| id("task", name)).transpose()?;
+pub(super) fn clear(context: &Context, caller: &str, order: &Clear) -> Result<Cleared, Refusal> {
+    let (robot, task) = ids(&order.robot, order.task.as_deref())?;
+    let (history, is_delivered) = (context.history.clone(), order.delivered);
+    let clearing = Clearing {
+        by: caller.to_owned(),
+        is_delivered,
+    };
     let cleared = context.ask(move |turn| {
         // All orchestrators get the order. If the others took it too, the first could leave nothing for the leader.
-        turn.leads().then(|| {
-            let mut loads = turn.node.commitments();
+        if !turn.leads() {
+            return Err(Refusal::for_now(NOT_LEADING));
+        }
+        let mut loads = turn.node.commitments();
+        match task.filter(|_| is_delivered) {
+            Some(task) => deliver(turn, robot, task)?,
             // It is a witness: nothing is refused.
-            let _ = turn.clear_load(robot, task.map(TaskId::from_u128));
-            let left = turn.node.commitments();
-            loads.retain(|load| !load.load().amounts().is_empty() && !left.contains(load));
-            loads
-        })
-    })?;
-    let cleared = cleared.ok_or_else(|| Refusal::for_now(NOT_LEADING))?;
+            None => drop(turn.clear_load(robot, task)),
+        }
+        let left = turn.node.commitments();
+        loads.retain(|load| {
+            load.robot() == robot && !load.load().amounts().is_empty() && !left.contains(load)
+        });
+        for load in &loads {
+            if let Some(history) = &history {
+                history.note_clearing(load, turn.node, clearing.clone());
+            }
+            for unloading in load.unloading_tasks() {
+                // Such a task could never be done. Most of these ids are unknown, which is no fault.
+                let _ = turn.cancel(unloading);
+            }
+        }
+        Ok(loads)
+    })??;
     let describe = |load: &Commitment| StrandedLoad::of(load, context.site.map().as_ref());
     let mut answer = Cleared::default();
     answer.cleared = cleared.iter().map(describe).collect();
+    answer.delivered = is_delivered;
     Ok(answer)
+}
+
+pub(super) fn ids(robot: &str, task: Option<&str>) -> Result<(RobotId, Option<TaskId>), Wrong> {
+    let id = |key, name: &str| names::id(name).map_err(|error| Wrong::new(key, error));
+    let task = task.map(|name| id("task", name)).transpose()?;
+    Ok((
+        RobotId::from_u128(id("robot", robot)?),
+        task.map(TaskId::from_u128),
+    ))
+}
+
+fn deliver(turn: &mut Turn<'_>, robot: RobotId, task: TaskId) -> Result<(), Wrong> {
+    let state = turn
+        .node
+        .state(task)
+        .map(|state| (state.phase.clone(), state.robot));
+    let (robot_name, task_name) = (names::robot(robot), names::task(task));
+    let is_meant = |load: &Commitment| (load.robot(), load.task()) == (robot, Some(task));
+    let is_stranded = turn.node.stranded_loads().iter().any(is_meant);
+    let why = match state {
+        // An end is final, and the load's event still says where the load is.
+        None | Some((Phase::Done | Phase::Cancelled | Phase::Failed(_), _)) if is_stranded => {
+            let _ = turn.clear_load(robot, Some(task));
+            return Ok(());
+        }
+        // The order comes again.
+        Some((Phase::Done, by)) if by == Some(robot) => return Ok(()),
+        _ if turn.deliver_load(robot, task) == Ok(true) => return Ok(()),
+        Some((_, Some(other))) if is_stranded && other != robot => format!(
+            "{} has begun {task_name} anew: cancel the task first, or clear the load without `delivered`",
+            names::robot(other)
+        ),
+        _ => format!(
+            "{robot_name} has no stranded load of {task_name}: `fleetctl list` names those that there are"
+        ),
+    };
+    Err(Wrong::new("task", why))
 }

@@ -7,6 +7,7 @@ mod charge;
 mod checks;
 mod context;
 mod halts;
+mod history;
 mod loads;
 mod mistakes;
 mod news;
@@ -20,6 +21,7 @@ mod settings;
 mod site;
 mod subjects;
 mod traffic;
+mod unload;
 mod views;
 mod waiting;
 
@@ -41,6 +43,7 @@ use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
 
 use crate::ask::{self, QUESTION, Refusal};
+use crate::feed::Feed;
 use crate::health::Board;
 use crate::site::Site;
 use crate::{Wrong, node};
@@ -125,6 +128,7 @@ impl Inbox {
 pub struct Opening {
     inbox: Inbox,
     health: Board,
+    history: Option<Feed>,
     traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
@@ -173,6 +177,7 @@ pub fn opening(scribe: Scribe) -> Opening {
         traffic: None,
         on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
+        history: None,
     }
 }
 
@@ -206,6 +211,14 @@ impl Opening {
     /// Lets `status` answer with the health of the fleet.
     pub(crate) fn with_health(self, health: Board) -> Self {
         Opening { health, ..self }
+    }
+
+    /// Lets the server note in the history who has given which order.
+    pub(crate) fn with_history(self, history: Feed) -> Self {
+        Opening {
+            history: Some(history),
+            ..self
+        }
     }
 
     /// Returns the inbox through which the node's events reach the server.
@@ -244,6 +257,7 @@ impl Opening {
             on_loss_with_load: self.on_loss_with_load,
             node,
             scribe: self.inbox.scribe,
+            history: self.history,
         });
         let mut worker = Worker {
             context: context.clone(),
@@ -317,15 +331,15 @@ impl Worker {
         if verb == Verb::Configure {
             ask::long_names(query).for_each(crate::names::keep);
         }
-        let json = || read(query);
+        let (json, came) = (|| read(query), node::utc());
         match verb {
             Verb::Submit => {
                 let taken = orders::submit(context, Submit::read(&json()?)?)?;
-                self.waitlist.add(scribe, query, taken)?;
+                self.waitlist.add(context, query, came, taken)?;
             }
             Verb::Cancel => {
                 let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
-                self.waitlist.add(scribe, query, taken)?;
+                self.waitlist.add(context, query, came, taken)?;
             }
             Verb::List => reply(query, &views::list(context, List::read(&json()?)?, &self.health)?),
             Verb::Status => {
@@ -366,14 +380,22 @@ impl Worker {
         attempt: Try,
     ) -> Result<Option<Effect>, Refusal> {
         let (context, scribe, json) = (&self.context, &self.context.scribe, read(query)?);
+        let came = node::utc();
         let effect = |outcome: Outcome| {
             scribe.answered(query, &outcome);
+            history::note(context, query, came, &outcome);
             Effect::new(&outcome, subjects::of(&outcome))
         };
         Ok(Some(match verb {
             Verb::Change => {
                 let (task, begun) = change::change(context, &ChangeTask::read(&json)?)?;
-                self.waitlist.add(scribe, query, Taken::of_change(task, begun))?;
+                self.waitlist
+                    .add(context, query, came, Taken::of_change(task, begun))?;
+                return Ok(None);
+            }
+            Verb::Unload => {
+                let taken = unload::unload(context, &parse(json)?)?;
+                self.waitlist.add(context, query, came, taken)?;
                 return Ok(None);
             }
             Verb::Drain => effect(Outcome::Drained(orders::drain(context, Drain::read(&json)?)?)),
@@ -384,9 +406,16 @@ impl Worker {
             }
             Verb::Clear => {
                 let order = Clear::read(&json)?;
+                let cleared = Outcome::Cleared(loads::clear(context, caller, &order)?);
+                // The answer must not say that a task is done before a majority has decided that.
+                if let Some(task) = order.task.as_ref().filter(|_| order.delivered) {
+                    self.waitlist
+                        .add(context, query, came, Taken::of_delivery(task, cleared))?;
+                    return Ok(None);
+                }
                 Effect {
                     subjects: subjects::of_robot(&order.robot, Subject::Loads),
-                    ..effect(Outcome::Cleared(loads::clear(context, &order)?))
+                    ..effect(cleared)
                 }
             }
             Verb::Reopen => effect(Outcome::Reopened(rests::reopen(context, &Reopen::read(&json)?)?)),

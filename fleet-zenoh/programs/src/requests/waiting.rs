@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use fleet_core::{ChangeError, ChangeId, NodeId, Task, TaskId, ledger::Phase};
+use fleet_core::{ChangeError, ChangeId, NodeId, Subject, Task, TaskId, UtcTime, ledger::Phase};
 use fleet_site::protocol::{self, RefusedTask, TaskChanged};
 use zenoh::query::Query;
 
-use super::audit::{Outcome, Scribe};
-use super::change;
-use super::context::{Context, busy, deadline};
+use super::audit::Outcome;
+use super::context::{Context, busy, deadline, task_ids};
 use super::mistakes::name_in_use;
 use super::once::{Effect, Once};
+use super::{change, history, subjects};
 use crate::ask::Refusal;
 use crate::names;
 
@@ -28,6 +28,8 @@ pub(super) enum Want {
     Accepted(Arc<Task>),
     /// That the task has ended.
     Ended,
+    /// That the task has ended, or is forgotten.
+    Over,
     /// That this change of the task is confirmed.
     Changed(ChangeId),
 }
@@ -47,6 +49,15 @@ impl Taken {
             answer: Outcome::Changed(None),
         }
     }
+
+    /// A person has delivered the load of `task`.
+    pub(super) fn of_delivery(task: &str, answer: Outcome) -> Self {
+        let tasks = task_ids(&[task.to_owned()]).into_iter();
+        Taken {
+            left: tasks.map(|task| (task, Want::Over)).collect(),
+            answer,
+        }
+    }
 }
 
 /// A question, and what it still waits for.
@@ -56,6 +67,7 @@ struct Waiting {
     answer: Outcome,
     /// Why the order has failed as a whole.
     refusal: Option<Refusal>,
+    came: UtcTime,
     until: Instant,
 }
 
@@ -85,10 +97,16 @@ impl Waitlist {
     }
 
     /// Answers a question when nothing of its order is left to happen.
-    pub(super) fn add(&mut self, scribe: &Scribe, query: &Query, taken: Taken) -> Result<(), Refusal> {
+    pub(super) fn add(
+        &mut self,
+        context: &Context,
+        query: &Query,
+        came: UtcTime,
+        taken: Taken,
+    ) -> Result<(), Refusal> {
         let Taken { left, answer } = taken;
         if left.is_empty() {
-            scribe.answer(query, &answer);
+            context.scribe.answer(query, &answer);
             return Ok(());
         }
         if self.waiting.len() >= WAITING {
@@ -100,6 +118,7 @@ impl Waitlist {
             left,
             answer,
             refusal: None,
+            came,
             until,
         });
         Ok(())
@@ -134,9 +153,8 @@ impl Waitlist {
                 waiting.see(task, seen, context);
             }
         }
-        let scribe = &context.scribe;
         self.waiting
-            .retain(|waiting| !waiting.is_over(scribe, once, &silent));
+            .retain(|waiting| !waiting.is_over(context, once, &silent));
     }
 }
 
@@ -156,7 +174,8 @@ fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
         }
         (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
         (Want::Accepted(_), _) => Seen::Accepted, // one that is forgotten had ended long ago
-        (Want::Ended, Some(record)) if !record.state.settled => Seen::NotYet,
+        (Want::Ended | Want::Over, Some(record)) if !record.state.settled => Seen::NotYet,
+        (Want::Over, _) => Seen::Accepted,
         (Want::Ended, Some(record)) => Seen::Ended(record.state.phase.clone()),
         // Of a task that ended long ago, the node keeps only how it ended.
         (Want::Ended, None) => {
@@ -192,15 +211,27 @@ impl Waiting {
     }
 
     /// Answers if there is nothing left, or no time. `silent` are the orchestrators that this one does not hear, if it hears no majority.
-    fn is_over(&self, scribe: &Scribe, once: &Once, silent: &[NodeId]) -> bool {
+    fn is_over(&self, context: &Context, once: &Once, silent: &[NodeId]) -> bool {
+        let scribe = &context.scribe;
         if let Some(refusal) = &self.refusal {
             scribe.refuse(&self.query, refusal);
         } else if self.left.is_empty() {
-            if matches!(self.answer, Outcome::Changed(_)) {
+            history::note(context, &self.query, self.came, &self.answer);
+            if let Outcome::Cleared(answer) = &self.answer {
+                let subjects = answer
+                    .cleared
+                    .iter()
+                    .flat_map(|load| subjects::of_robot(&load.robot, Subject::Loads));
+                scribe.answered(&self.query, &self.answer);
+                once.answer_when_stored(&self.query, Effect::new(&self.answer, subjects.collect()));
+                return true;
+            }
+            if matches!(self.answer, Outcome::Changed(_) | Outcome::Unloading(_)) {
                 once.note_effect(&self.query, Effect::new(&self.answer, Vec::new()));
             }
             scribe.answer(&self.query, &self.answer);
         } else if Instant::now() >= self.until {
+            history::note(context, &self.query, self.came, &self.answer);
             scribe.answered(&self.query, &self.answer);
             scribe.late(&self.query, self.left.keys().copied());
             let message = no_majority(self.left.keys(), silent);

@@ -29,6 +29,8 @@ pub(crate) const LOAD: &str = "load";
 /// A body behind a socket reports the first two of those, and these: whether it answers, and whether it can take tasks.
 pub(crate) const BODY_LINK: &str = "body-link";
 pub(crate) const AVAILABILITY: &str = "availability";
+/// The check that warns while a webhook does not deliver.
+pub(crate) const WEBHOOK: &str = "webhook";
 
 /// The flags for health and metrics.
 #[derive(Args, Clone, Debug, Default)]
@@ -160,6 +162,7 @@ fn built_in() -> BTreeMap<&'static str, CheckTable> {
         ("security", high("refusals in 5 min", 10.0, None, 0.0)),
         ("certificate", low("days left", 30.0, 7.0, 0.0)),
         ("node", plain()),
+        (WEBHOOK, plain()),
         (POSE, of_body()),
         (BATTERY_READING, of_body()),
         (NAVIGATION, of_body()),

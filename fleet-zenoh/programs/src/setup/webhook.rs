@@ -13,4 +13,7 @@ pub(crate) struct WebhookTable {
     pub(crate) secret_file: PathBuf,
     /// The certificates to trust for HTTPS, in place of the public authorities.
     pub(crate) authority: Option<PathBuf>,
+    /// The kinds of event to send. Without any: stops, ends and stranded loads.
+    #[serde(default)]
+    pub(crate) what: Vec<String>,
 }

@@ -1,5 +1,7 @@
 //! `/v1`, as a warehouse system uses it. `tests/http` has the long run with a generated client, and the fuzzing.
 
+mod stock;
+
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};

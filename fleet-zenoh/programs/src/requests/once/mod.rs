@@ -124,12 +124,20 @@ impl Once {
             }
         }
         if let Some(effect) = act(attempt)? {
-            self.change(order, false, |pending| {
-                pending.effect = Some(effect);
-                pending.hold(query);
-            });
+            self.answer_when_stored(query, effect);
         }
         Ok(())
+    }
+
+    /// Answers `query` when a majority has its `effect`. An order without an id is answered at once.
+    pub(super) fn answer_when_stored(&self, query: &Query, effect: Effect) {
+        match Order::of(query) {
+            Some(order) => self.change(order, false, |pending| {
+                pending.effect = Some(effect);
+                pending.hold(query);
+            }),
+            None => reply(query, &effect.answer),
+        }
     }
 
     /// Keeps the effect of an order that has answered by itself, for its receipt.
