@@ -194,6 +194,10 @@ class Fleet:
         """Takes robots out of service, or back into it. `how` is `finish`, `reassign` or `cancel`."""
         return self.ask("drain", {"robots": list(robots), "all": everyone, "how": how, "undo": undo})
 
+    def retire(self, robot: str) -> Json:
+        """Retires a robot that is switched off, and off the floor. Its floor and its resources are free at once."""
+        return self.ask("retire", {"robot": robot})
+
     def charge(self, robots: Iterable[str]) -> Json:
         """Sends robots to charge. Each finishes the task that it has begun, charges, and then works again."""
         return self.ask("charge", {"robots": list(robots)})

@@ -222,6 +222,7 @@ fn an_observer_that_submits_and_an_operator_under_another_name_get_no_answer() {
         "resume",
         "halt",
         "free",
+        "retire",
         "clear",
         "floor",
         "place",

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::{Condition, Epoch, Node, Phase, TaskId, Time, UtcTime};
+use fleet_site::retirement::Roster;
 use serde::{Deserialize, Serialize};
 
 /// The seconds of one period.
@@ -123,7 +124,8 @@ impl Period {
 
     fn count_robots(&mut self, node: &Node, now: Time, seconds: f64) {
         self.seconds += seconds;
-        let robots = node.members().map(|member| member.robot().id());
+        let roster = Roster::of(node, now);
+        let robots = roster.members().map(|member| member.robot().id());
         for condition in robots.filter_map(|robot| node.condition(now, robot)) {
             *match condition {
                 Condition::Travelling | Condition::Working => &mut self.busy,

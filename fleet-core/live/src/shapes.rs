@@ -73,6 +73,9 @@ pub(crate) struct Fleet {
     /// The heading of each of the `robots`, in degrees.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) headings: Vec<i16>,
+    /// The names of the retired robots, which the fleet's size still counts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) retired: Vec<String>,
     /// The named places that the map's files lack. They change while the page is open.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) places: Vec<(String, Position)>,

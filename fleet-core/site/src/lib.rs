@@ -7,6 +7,7 @@ pub mod names;
 pub mod parts;
 pub mod protocol;
 pub mod resources;
+pub mod retirement;
 pub mod rounds;
 pub mod settings;
 pub mod tasks;

@@ -158,6 +158,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/halt/{id}",
         "ask/configure/{id}",
         "ask/free/{id}",
+        "ask/retire/{id}",
         "ask/floor/{id}",
         "ask/place/{id}",
         "ask/acknowledge/{id}",

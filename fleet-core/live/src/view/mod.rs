@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use fleet_core::ledger::TaskRecord;
 use fleet_core::{Condition, Node, NodeId, RobotId, Time, UtcTime};
 use fleet_site::protocol::ResourceUse;
+use fleet_site::retirement::Roster;
 use serde_json::Value;
 
 use crate::answer::{Answer, Shape};
@@ -21,6 +22,7 @@ use crate::{History, Names, Query};
 /// Answers the page's queries from one witness. An answer takes one pass over the tasks and robots, and changes nothing.
 pub struct View<'a> {
     node: &'a Node,
+    roster: Roster<'a>,
     now: Time,
     utc: UtcTime,
     history: &'a History,
@@ -32,6 +34,7 @@ impl<'a> View<'a> {
     pub fn new(node: &'a Node, now: Time, utc: UtcTime, history: &'a History, names: &'a dyn Names) -> Self {
         View {
             node,
+            roster: Roster::of(node, now),
             now,
             utc,
             history,
@@ -69,7 +72,7 @@ impl<'a> View<'a> {
             silent: self.node.silent_witnesses().any(|other| other == *node),
             link: None,
         };
-        let ids = self.node.members().map(|member| member.robot().id());
+        let ids = self.roster.members().map(|member| member.robot().id());
         let conditions: Vec<(RobotId, Condition)> = ids
             .filter_map(|robot| Some((robot, self.node.condition(self.now, robot)?)))
             .collect();
@@ -94,6 +97,7 @@ impl<'a> View<'a> {
             rollout: self.rollout(),
             robots: self.robots(&active),
             conditions: self.conditions(&conditions),
+            retired: Vec::from_iter(self.roster.retired().map(|(robot, _)| self.names.robot(robot))),
             headings: self.headings(),
             next_stops: self.next_stops(active),
             auctions: self.history.latest_auctions(self.names),

@@ -29,12 +29,12 @@ impl View<'_> {
                 self.node.halt_of(id).name().to_owned(),
             )
         };
-        self.node.members().map(row).collect()
+        self.roster.members().map(row).collect()
     }
 
     pub(super) fn headings(&self) -> Vec<i16> {
         let degrees = |member: &Member| member.robot().pose().heading().to_degrees().rem_euclid(360.0) as i16;
-        self.node.members().map(degrees).collect()
+        self.roster.members().map(degrees).collect()
     }
 
     /// The word and the sentence for each robot.
@@ -75,7 +75,7 @@ impl View<'_> {
     }
 
     pub(super) fn member(&self, robot: RobotId) -> Option<&Member> {
-        self.node.members().find(|member| member.robot().id() == robot)
+        self.roster.members().find(|member| member.robot().id() == robot)
     }
 
     /// Seconds since the last sign of a robot that does not answer.

@@ -28,6 +28,7 @@ mod orders;
 mod outcomes;
 mod question;
 mod resources;
+mod retire;
 mod robot;
 mod rollout;
 #[cfg(feature = "schema")]
@@ -51,6 +52,7 @@ pub use outcomes::{
 };
 pub use question::{Question, Verb};
 pub use resources::{Free, Freed, Held, Hold, Resource, ResourceUse, ResourceUser};
+pub use retire::{Retire, Retired};
 pub use robot::{Link, RobotState, RobotStatus};
 pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
 pub use settings::{AddPlace, Configure, GetSettings, SettingsState, Stored};

@@ -72,10 +72,12 @@ pub enum Verb {
     Charge,
     /// Changes a task that has not begun.
     Change,
+    /// Retires a robot.
+    Retire,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 23] = [
+    const ALL: [(Verb, &str); 24] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -99,6 +101,7 @@ impl Verb {
         (Verb::Acknowledge, "acknowledge"),
         (Verb::Charge, "charge"),
         (Verb::Change, "change"),
+        (Verb::Retire, "retire"),
     ];
 
     /// Returns all verbs.

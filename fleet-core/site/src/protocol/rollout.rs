@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::question::{Question, Verb};
 use crate::names;
+use crate::retirement::Roster;
 
 /// Asks for the state of the [`Rollout`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -83,7 +84,7 @@ impl Rollout {
     pub fn of(node: &Node, now: Time, leads: bool) -> Self {
         let (rollout, waits) = (node.rollout(), node.rollout_waits(now));
         let enrolled = rollout.iter().flat_map(|rollout| rollout.robots.keys().copied());
-        let robots: BTreeSet<_> = node
+        let robots: BTreeSet<_> = Roster::of(node, now)
             .members()
             .map(|member| member.robot().id())
             .chain(enrolled)

@@ -14,6 +14,7 @@ use super::question::{Question, Verb};
 use super::resources::ResourceUse;
 use super::robot::{Link, RobotState, RobotStatus};
 use crate::names;
+use crate::retirement::Roster;
 
 /// Asks for the [`Status`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -59,13 +60,13 @@ pub struct Status {
     /// How robots get their tasks.
     #[cfg_attr(feature = "schema", schemars(with = "super::schema::Strategy"))]
     pub strategy: Strategy,
-    /// How many robots belong to the fleet, if the settings say.
+    /// How many robots belong to the fleet, if the settings say. Retired robots do not count.
     pub size: Option<usize>,
     /// The hash of the map.
     pub map: Option<String>,
     /// How many tasks are in each phase.
     pub tasks: TaskCounts,
-    /// The robots that have reported. Then the others that hold a resource or have a commitment.
+    /// The robots that have reported. Then the others that hold a resource or have a commitment. None that is retired.
     pub robots: Vec<RobotStatus>,
     /// The links to the nodes that are no robots.
     pub links: BTreeMap<String, Link>,
@@ -108,7 +109,9 @@ impl Status {
             tasks: owned.get(&robot).copied().unwrap_or_default(),
             ..RobotStatus::default()
         };
-        let unheard = RobotState::of_unheard(now, node, map).into_iter().map(unheard);
+        let roster = Roster::of(node, now);
+        let others = RobotState::of_unheard(now, node, map).into_iter();
+        let unheard = others.filter(|(robot, _)| !roster.is_retired(*robot)).map(unheard);
         let dropped = |(cause, drops): (DropCause, Drops)| DroppedFrames {
             cause: cause.name().to_owned(),
             frames: drops.frames,
@@ -121,7 +124,7 @@ impl Status {
             strategy: node.regime().strategy,
             map: map.map(|map| format!("{:016x}", map.hash())),
             tasks,
-            robots: node.members().map(robot).chain(unheard).collect(),
+            robots: roster.members().map(robot).chain(unheard).collect(),
             resources: ResourceUse::all(node, now, names::node),
             stranded: StrandedLoad::all(node, map),
             frames_dropped: node.dropped(),

@@ -12,6 +12,7 @@ mod relay;
 mod request;
 mod schemas;
 mod shapes;
+mod site;
 mod tasks;
 
 use std::sync::Arc;

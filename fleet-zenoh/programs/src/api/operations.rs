@@ -13,9 +13,9 @@ use super::relay::{Answer, Relay};
 use super::request::Call;
 use super::schemas::Schemas;
 use super::shapes::{
-    Accepted, EventList, EventQuery, LIMIT, NoQuery, PageQuery, ResourceList, RobotList, TaskList, TaskQuery,
+    Accepted, ClosureList, PlaceList, EventList, EventQuery, LIMIT, NoQuery, PageQuery, ResourceList, RobotList, TaskList, TaskQuery,
 };
-use super::tasks;
+use super::{site, tasks};
 use crate::names;
 
 pub(super) struct Operation {
@@ -106,6 +106,9 @@ impl Table<'_> {
             summary,
             list("resources", "name"),
         );
+        self.add::<NoQuery, PlaceList>("/v1/places", "list_places", "List the named places", site::places);
+        let summary = "List the floor that is closed";
+        self.add::<NoQuery, ClosureList>("/v1/closures", "list_closures", summary, site::closures);
         self.question::<typed::GetStatus>("Show the whole fleet");
         self.question::<typed::GetTraffic>("Show who holds which floor");
         self.question::<typed::GetRollout>("Show the rollout of an update");
@@ -120,6 +123,7 @@ impl Table<'_> {
         self.order::<typed::Pause>(Verb::Resume, "Resume tasks and robots");
         self.order::<typed::Halt>(Verb::Halt, "Make robots stand still");
         self.order::<typed::Drain>(Verb::Drain, "Take robots out of service, or back into it");
+        self.order::<typed::Retire>(Verb::Retire, "Retire a robot that was taken off the floor");
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
         self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
         self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");

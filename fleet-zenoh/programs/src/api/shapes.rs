@@ -1,8 +1,8 @@
 //! The queries and answers that only the HTTP interface has.
 
-use fleet_site::protocol::{Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState};
+use fleet_site::protocol::{ClosedRegion, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 /// Items of a page, unless the query says otherwise.
 pub(super) const LIMIT: usize = 100;
@@ -56,6 +56,31 @@ pub(super) struct Refusal {
 pub(super) struct Accepted {
     /// The name of the task.
     id: String,
+}
+
+/// All named places, by name: those of the map, and those that were added to the site.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct PlaceList {
+    pub(super) places: Vec<NamedPlace>,
+}
+
+/// A place that a stop can name as its `site`.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct NamedPlace {
+    /// Its name.
+    pub(super) name: String,
+    /// Metres, on its level.
+    pub(super) x: f64,
+    /// Metres.
+    pub(super) y: f64,
+    /// The level; null if the map has no levels.
+    pub(super) level: Option<String>,
+}
+
+/// All closures, by name. A fleet without traffic control has none.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct ClosureList {
+    pub(super) closures: Vec<ClosedRegion>,
 }
 
 /// Declares the schema of a page of a list.

@@ -84,6 +84,15 @@ pub(crate) enum Command {
     Change(super::change::Change),
     /// Take robots out of service, or back into it
     Drain(Drain),
+    /// Retire a robot that you have switched off and taken off the floor
+    ///
+    /// Look first: its floor and its resources are free at once. It leaves the map, the counts and the alerts until it
+    /// reports again. A robot that is heard, that has a load, or for which a task waits is refused.
+    Retire {
+        /// The robot
+        #[arg(value_name = "ROBOT")]
+        robot: String,
+    },
     /// Send robots to charge
     ///
     /// Each finishes the task that it has begun, and gives back the others. It charges to `charge_to`, and then works again.

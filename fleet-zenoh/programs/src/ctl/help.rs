@@ -13,7 +13,7 @@ type Group = (&'static str, &'static [&'static str]);
 const GROUPS: &[Group] = &[
     ("Daily work", &["status", "list", "watch", "explain", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
     ("When something is stuck", &["health", "resources", "traffic", "reopen", "clear"]),
-    ("Change the fleet", &["settings", "drain", "rollout"]),
+    ("Change the fleet", &["settings", "drain", "retire", "rollout"]),
     ("Look back", &["report", "events", "replay"]),
     ("Access and encryption", &["token", "certs", "keys"]),
     ("Prepare a site", &["map", "vda", "rounds", "place", "manifests", "completions"]),

@@ -29,7 +29,7 @@ mod watch;
 use std::process::ExitCode;
 
 use clap::FromArgMatches;
-use fleet_site::protocol::{Cancel, Charge, Explain, GetStatus, Received};
+use fleet_site::protocol::{Cancel, Charge, Explain, GetStatus, Received, Retire};
 use serde_json::Value;
 
 use args::CommandLine;
@@ -138,6 +138,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Reopen { tasks } => rests::reopen(&asker()?, tasks, json),
         Command::Resources(command) => resources::run(&asker()?, command, json),
         Command::Resume(pause) => rests::pause(&asker()?, pause, true, json),
+        Command::Retire { robot } => retire(&asker()?, robot, json),
         Command::Rollout(command) => rollout::run(command, args),
         Command::Rounds { next } => rounds::run(*next, common, json),
         Command::Settings(command) => settings::run(asker()?, command, json),
@@ -179,6 +180,13 @@ fn charge(asker: &Asker, robots: &[String], json: bool) -> Result<(), Failure> {
             .robots
             .iter()
             .for_each(|robot| outln!("{robot} goes to charge"));
+    });
+    Ok(())
+}
+
+fn retire(asker: &Asker, robot: &str, json: bool) -> Result<(), Failure> {
+    show::answer(&asker.ask(&Retire::new(robot))?, json, |answer| {
+        outln!("{} is retired until it reports again", answer.robot);
     });
     Ok(())
 }

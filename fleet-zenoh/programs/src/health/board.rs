@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use fleet_core::Turn;
 use fleet_core::health::{Level, Status, Summary, Threshold};
 use fleet_site::protocol::{Health, NodeHealth, to_json};
+use fleet_site::retirement::Roster;
 
 use super::Report;
 use super::checks::rounded;
@@ -98,10 +99,23 @@ impl Board {
     pub(super) fn follow_node(&self, turn: &Turn<'_>) {
         let own = turn.node.own_utc(turn.now).filter(|own| *own != turn.utc());
         *lock(&self.own_error) = own.map(|own| own.as_secs_f64() - turn.utc().as_secs_f64());
+        self.forget_retired(turn);
         let mut entries = lock(&self.entries);
         for member in turn.node.members() {
             if let Some(entry) = entries.get_mut(&names::robot(member.robot().id())) {
                 entry.is_responsive = member.is_responsive(turn.now, turn.node.config());
+            }
+        }
+    }
+
+    /// Forgets what retired robots have reported before they were retired.
+    pub(crate) fn forget_retired(&self, turn: &Turn<'_>) {
+        let roster = Roster::of(turn.node, turn.now);
+        let mut entries = lock(&self.entries);
+        for (robot, at) in roster.retired() {
+            let name = names::robot(robot);
+            if entries.get(&name).is_some_and(|entry| entry.heard.elapsed() >= turn.utc().since(at)) {
+                entries.remove(&name);
             }
         }
     }

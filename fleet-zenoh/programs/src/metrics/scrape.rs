@@ -9,6 +9,7 @@ use fleet_core::health::{Effect, Level};
 use fleet_core::membership::{HaltState, Member};
 use fleet_core::{Phase, Priority, Turn};
 use fleet_site::protocol::TaskCounts;
+use fleet_site::retirement::Roster;
 use fleet_zenoh::link::LinkReport;
 use prometheus_client::encoding::text::{encode_eof, encode_registry};
 use prometheus_client::metrics::family::Family;
@@ -44,11 +45,17 @@ pub(super) fn text(state: &Arc<State>) -> Result<String, fmt::Error> {
     )([&state.name(), version], 1.0);
     gauges.one("ready", "1 if /readyz succeeds", state.readiness().is_ok());
     if let Some((node, links)) = state.node() {
-        gauges.links(&links.reports());
-        let state = state.clone();
-        if let Ok(of_node) = node.ask(move |turn| Gauges::of_node(&state, turn)).wait(PATIENCE) {
+        let (state, mut links) = (state.clone(), links.reports());
+        let answer = node.ask(move |turn| {
+            let roster = Roster::of(turn.node, turn.now);
+            let retired = Vec::from_iter(roster.retired().map(|(robot, _)| robot.node()));
+            (Gauges::of_node(&state, turn, &roster), retired)
+        });
+        if let Ok((of_node, retired)) = answer.wait(PATIENCE) {
             encode_registry(&mut text, &of_node.0)?;
+            links.retain(|link| !retired.contains(&link.node));
         }
+        gauges.links(&links);
     }
     match state.program {
         Program::Orchestrator => gauges.fleet_health(state),
@@ -91,7 +98,7 @@ impl Gauges {
         }
     }
 
-    fn of_node(state: &State, turn: &Turn<'_>) -> Self {
+    fn of_node(state: &State, turn: &Turn<'_>, roster: &Roster<'_>) -> Self {
         let mut gauges = Gauges::new(state);
         gauges.one(
             "hears_majority",
@@ -110,7 +117,7 @@ impl Gauges {
                 "Loads on robots that no task moves on",
                 turn.node.stranded_loads().len() as f64,
             );
-            gauges.robots(turn, state.size);
+            gauges.robots(turn, roster, state.size);
         } else {
             gauges.one(
                 "planned_stops",
@@ -155,9 +162,8 @@ impl Gauges {
         }
     }
 
-    fn robots(&mut self, turn: &Turn<'_>, size: Option<usize>) {
-        let states: Vec<&str> = turn
-            .node
+    fn robots(&mut self, turn: &Turn<'_>, roster: &Roster<'_>, size: Option<usize>) {
+        let states: Vec<&str> = roster
             .members()
             .map(|member| robot_state(turn, member))
             .collect();
@@ -169,7 +175,7 @@ impl Gauges {
             );
         }
         if let Some(size) = size {
-            self.one("robots_expected", "The setting `size`", size as f64);
+            self.one("robots_expected", "The setting `size`, less the retired robots", roster.expected(size) as f64);
         }
     }
 

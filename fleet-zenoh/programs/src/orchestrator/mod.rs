@@ -33,7 +33,7 @@ use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
-use crate::{alerts, holds, names, node, say, scheduler};
+use crate::{alerts, holds, names, node, retired, say, scheduler};
 pub use backup::{back_up, trust_copy};
 use lease::Lease;
 use network::Network;
@@ -265,6 +265,7 @@ impl Orchestrator<'_> {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
         let mut alerts = alerts::Keeper::new(self.monitoring.board());
+        let mut retired = retired::Keeper::new();
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
             thread::sleep(LOOK);
             let boot = node.joined.load(Ordering::Relaxed);
@@ -281,6 +282,7 @@ impl Orchestrator<'_> {
             node.holds.keep(&handle);
             alerts.keep(&handle);
             self.records.figures.keep(&handle);
+            retired.keep(&handle);
             calendar.keep(&handle);
             rounds.keep(&handle);
             self.site.keep(&handle);

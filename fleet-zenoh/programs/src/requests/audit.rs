@@ -185,6 +185,7 @@ impl Scribe {
             verb,
             Verb::Hold
                 | Verb::Free
+                | Verb::Retire
                 | Verb::Update
                 | Verb::Configure
                 | Verb::Floor

@@ -15,6 +15,7 @@ mod orders;
 mod overtaken;
 mod resources;
 mod rests;
+mod retire;
 mod rollout;
 mod settings;
 mod site;
@@ -400,6 +401,10 @@ impl Worker {
             Verb::Free => {
                 let freed = resources::free(context, caller, parse(json)?)?;
                 Effect::new(&freed, subjects::of_robot(&freed.robot, Subject::Resources))
+            }
+            Verb::Retire => {
+                let answer = retire::retire(context, caller, &parse(json)?, &self.health)?;
+                Effect::new(&answer, subjects::of_robot(&answer.robot, Subject::Resources))
             }
             Verb::Acknowledge => {
                 let answer = alerts::acknowledge(context, caller, parse(json)?, &self.health)?;

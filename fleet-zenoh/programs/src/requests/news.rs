@@ -11,6 +11,7 @@ use fleet_site::protocol::{News, RobotState, StopResult, to_json};
 use zenoh::pubsub::Publisher;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
+use fleet_site::retirement::Roster;
 
 use super::context::{Context, Identity};
 use crate::{names, node};
@@ -95,7 +96,8 @@ impl Publishers {
         }
         let map = context.site.map();
         let robots = context.ask(move |turn| {
-            let members = turn.leads().then(|| turn.node.members()).into_iter().flatten();
+            let roster = Roster::of(turn.node, turn.now);
+            let members = turn.leads().then(|| roster.members()).into_iter().flatten();
             let states = members.map(|member| {
                 (
                     member.robot().id(),

@@ -8,6 +8,7 @@ use fleet_core::{Node, RobotId, SubmitError, Task, TaskId};
 use fleet_files::moment::Calendar;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
+use fleet_site::retirement::Roster;
 use fleet_site::traffic::SiteRules;
 use serde_json::Value;
 
@@ -116,7 +117,8 @@ pub(super) fn drain(context: &Context, order: Drain) -> Result<Drained, Refusal>
         let known = turn.node.members().map(|member| member.robot().id());
         let known: Vec<RobotId> = known.collect();
         let robots = if order.all {
-            known.clone()
+            let roster = Roster::of(turn.node, turn.now);
+            roster.members().map(|member| member.robot().id()).collect()
         } else {
             robot_ids(&order.robots)
         };

@@ -6,6 +6,7 @@ use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
 use fleet_zenoh::Turn;
+use fleet_site::retirement::Roster;
 
 use super::context::{Context, robot_ids, task_ids};
 use super::mistakes::no_task;
@@ -33,8 +34,8 @@ pub(super) fn rest(
     let mut robots = robot_ids(&order.robots.unwrap_or_default());
     let (tasks, robots, knows_tasks) = context.ask_first(move |turn| {
         if let Some(group) = &group {
-            let members = turn
-                .node
+            let roster = Roster::of(turn.node, turn.now);
+            let members = roster
                 .members()
                 .filter(|member| group.has(member, map.as_ref()));
             robots.extend(members.map(|member| member.robot().id()));

@@ -4,6 +4,7 @@ use fleet_core::settings::{Change, FleetSettings, Key, Section, SettingsError};
 use fleet_core::store::{Document, MAX_VALUE, WriteError};
 use fleet_site::parts;
 use fleet_site::protocol::{AddPlace, Configure, SettingsState, Stored, Verb};
+use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 
 use super::context::{Context, leads};
@@ -19,7 +20,13 @@ enum Progress {
 }
 
 pub(super) fn state(context: &Context) -> Result<SettingsState, Refusal> {
-    context.ask(|turn| SettingsState::of(turn.node, leads(turn)))
+    context.ask(|turn| {
+        let mut state = SettingsState::of(turn.node, leads(turn));
+        for (robot, _) in Roster::of(turn.node, turn.now).retired() {
+            state.robots.remove(&names::robot(robot));
+        }
+        state
+    })
 }
 
 pub(super) fn configure(context: &Context, caller: &str, order: Configure) -> Result<Stored, Refusal> {

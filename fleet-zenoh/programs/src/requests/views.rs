@@ -9,6 +9,7 @@ use fleet_site::protocol::{
     Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
     TaskPage, TaskState,
 };
+use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 
 use super::checks;
@@ -84,7 +85,8 @@ pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<
 
 /// The fleet in one answer.
 pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) -> Result<Status, Refusal> {
-    let map = context.site.map();
+    let (map, size) = (context.site.map(), context.me.size);
+    let mut reports = context.me.neighbours.reports();
     let mut status = context.ask(move |turn| {
         let mut status = Status::of(turn.node, turn.now, map.as_ref());
         status.leads = leads(turn);
@@ -92,12 +94,15 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
             .node
             .kept_out()
             .map(|outside| say::kept_out(&status.orchestrator, outside));
+        let roster = Roster::of(turn.node, turn.now);
+        status.size = size.map(|size| roster.expected(size));
+        reports.retain(|report| !roster.is_retired(report.node.robot()));
+        status.links = reports
+            .iter()
+            .map(|report| (names::node(report.node), links::quality(report)))
+            .collect();
         status
     })?;
-    let reports = context.me.neighbours.reports().into_iter();
-    status.links = reports
-        .map(|report| (names::node(report.node), links::quality(&report)))
-        .collect();
     for robot in &mut status.robots {
         robot.link = status.links.remove(&robot.robot);
         if robot.state.word() == Condition::Unhealthy.name() {
@@ -105,7 +110,7 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
         }
         checks::add_words(&mut robot.state.waits, &robot.robot, health);
     }
-    (status.fleet, status.size) = (context.me.fleet.to_string(), context.me.size);
+    status.fleet = context.me.fleet.to_string();
     status.health = question.health.then(|| health.answer(|_, _| true));
     Ok(status)
 }

@@ -20,7 +20,7 @@ const CARRIES: &str = "robot.capacity = [1.0]";
 const NOTE: &str = "<b>\"x\"\n\ndata: \u{1b}[2J";
 
 #[derive(Clone)]
-struct Client {
+pub(crate) struct Client {
     agent: Agent,
     url: String,
     token: String,
@@ -30,7 +30,7 @@ struct Client {
 
 impl Client {
     /// Restarts the orchestrator with HTTP and these flags, and waits until it serves events.
-    fn of(fleet: &mut Fleet, flags: &[&str]) -> Self {
+    pub(crate) fn of(fleet: &mut Fleet, flags: &[&str]) -> Self {
         let (certs, is_secured) = (fleet.certs("orchestrator-1"), fleet.endpoint.starts_with("tls"));
         fleet.orchestrator = None;
         let address = format!("127.0.0.1:{}", free_port());
@@ -68,7 +68,12 @@ impl Client {
         client
     }
 
-    fn with(&self, token: String) -> Self {
+    /// The host and the port.
+    pub(crate) fn address(&self) -> &str {
+        self.url.split('/').nth(2).unwrap()
+    }
+
+    pub(crate) fn with(&self, token: String) -> Self {
         Client {
             token,
             ..self.clone()
@@ -92,14 +97,14 @@ impl Client {
     }
 
     /// Sends the request again while the answer says so.
-    fn answer(&self, method: &str, path: &str, body: &Value) -> (u16, Value) {
+    pub(crate) fn answer(&self, method: &str, path: &str, body: &Value) -> (u16, Value) {
         until_ok(path, || match self.send(method, path, body) {
             (_, answer) if answer["error"]["again"] == true => Err(answer),
             answer => Ok(answer),
         })
     }
 
-    fn get(&self, path: &str) -> Value {
+    pub(crate) fn get(&self, path: &str) -> Value {
         let (status, answer) = self.answer("GET", path, &Value::Null);
         assert_eq!(status, 200, "{path}: {answer}");
         answer
@@ -118,7 +123,7 @@ impl Client {
     }
 }
 
-fn token(fleet: &Fleet, holder: &str, hours: &str) -> String {
+pub(crate) fn token(fleet: &Fleet, holder: &str, hours: &str) -> String {
     let output = fleet.ctl(&["token", "--certs", &fleet.certs(holder), "--hours", hours]);
     assert!(output.status.success(), "{}", err(&output));
     out(&output).trim().to_owned()

@@ -47,6 +47,7 @@ mod recorded;
 mod relay;
 mod reports;
 mod resources;
+mod retire;
 mod ros2;
 mod rounds;
 mod safety;

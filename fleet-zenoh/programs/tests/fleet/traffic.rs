@@ -5,6 +5,7 @@ mod large;
 mod one_answer;
 mod open_floor;
 mod order_ids;
+mod shift;
 mod upgrade;
 
 use std::fs;
