@@ -48,6 +48,7 @@ static WORLD: LazyLock<World> = LazyLock::new(|| {
     fleet.issue_for(Role::Robot, &ELSEWHERE.to_string(), &["elsewhere"]);
     fleet.issue(Role::Operator, "anna");
     fleet.issue(Role::Observer, "eve");
+    fleet.issue(Role::Submitter, "wms");
     let mut request = Request::new(Role::Robot, &EXPIRED.to_string());
     request.validity = Some(MINUTE);
     let into = fleet.folder.path(&EXPIRED.to_string());
@@ -241,6 +242,22 @@ fn an_observer_that_submits_and_an_operator_under_another_name_get_no_answer() {
     // Nor does it hear what is not for it.
     let _ear = eve.declare_subscriber("fleet/blue/node/**").wait().unwrap();
     world.line("observer.eve.", "declare subscriber", "fleet/blue/node/**");
+}
+
+#[test]
+fn a_submitter_is_answered_only_about_tasks_and_when_it_reads() {
+    let world = &*WORLD;
+    let wms = world.lawless("wms");
+    for verb in Role::SUBMITTER_ORDERS
+        .iter()
+        .chain(&["list", "status", "traffic"])
+    {
+        until(verb, || answers(&wms, &format!("fleet/blue/ask/{verb}/wms")) == 1);
+    }
+    for key in ["resume/wms", "configure/wms", "submit/anna"].map(|end| format!("fleet/blue/ask/{end}")) {
+        assert_eq!(answers(&wms, &key), 0, "{key}");
+        world.line("submitter.wms.", "query", &key);
+    }
 }
 
 #[test]

@@ -21,13 +21,13 @@ pub trait Backend: Send + Sync + 'static {
     /// Why there is no answer now.
     fn view(&self, query: &Query) -> Result<Value, String>;
 
-    /// Carries out an order of the JSON interface. Called only for a user who [may](User::may_order).
+    /// Carries out an order of the JSON interface. Called only for a user who [may](User::check_order).
     ///
     /// # Errors
     /// Why the order was refused as a whole.
     fn order(&self, user: &User, verb: &str, order: &Value) -> Result<Value, String>;
 
-    /// Notes that the server refused an order, because the user may give none.
+    /// Notes that the server refused an order, because the user may not give it.
     fn forbidden(&self, _user: &User, _verb: &str) {}
 
     /// Returns the [URLs](crate::url) of all servers of this page. A page from one of them may use the others.
@@ -51,6 +51,9 @@ pub struct Credentials<'a> {
 pub struct User {
     name: Option<String>,
     may_order: bool,
+    /// The verbs of the orders that the user may give even so.
+    #[serde(skip)]
+    only: &'static [&'static str],
 }
 
 impl User {
@@ -58,6 +61,7 @@ impl User {
     pub const ANYBODY: User = User {
         name: None,
         may_order: true,
+        only: &[],
     };
 
     /// Creates a user who has proved this name.
@@ -65,6 +69,27 @@ impl User {
         User {
             name: Some(name.to_owned()),
             may_order,
+            only: &[],
+        }
+    }
+
+    /// Creates a user who has proved this name, and may give only the orders with these `verbs`.
+    pub fn limited(name: &str, verbs: &'static [&'static str]) -> Self {
+        User {
+            only: verbs,
+            ..User::new(name, false)
+        }
+    }
+
+    /// Checks that the user may give the order with this `verb`.
+    ///
+    /// # Errors
+    /// Says what the user may not do.
+    pub fn check_order(&self, verb: &str) -> Result<(), String> {
+        match self.only {
+            only if self.may_order || only.contains(&verb) => Ok(()),
+            [] => Err(format!("an observer may not {verb}")),
+            only => Err(format!("this user may not {verb}, but only {}", only.join(", "))),
         }
     }
 
@@ -73,7 +98,7 @@ impl User {
         self.name.as_deref()
     }
 
-    /// Returns whether the user may change anything.
+    /// Returns whether the user may give every order.
     pub fn may_order(&self) -> bool {
         self.may_order
     }

@@ -216,11 +216,11 @@ async fn order(
     if !app.backend.site().takes(&verb) {
         return Err(Refusal(StatusCode::NOT_FOUND, "there is no such order".into()));
     }
-    if !user.may_order() {
+    if let Err(why) = user.check_order(&verb) {
         app.backend.forbidden(&user, &verb);
         return Err(Refusal(
             StatusCode::FORBIDDEN,
-            format!("an observer may not {verb}: sign in as an operator"),
+            format!("{why}: sign in as an operator"),
         ));
     }
     let order: Value = read(&headers, &body)?;

@@ -59,7 +59,10 @@ impl Retirements {
             let robot = member.robot().id();
             let heard = || node.utc(now).map(|utc| utc - now.since(member.heard()));
             // The time tells of a robot that came and went while no majority could store that.
-            if self.get(robot).is_some_and(|at| member.is_alive() || heard() > Some(at)) {
+            if self
+                .get(robot)
+                .is_some_and(|at| member.is_alive() || heard() > Some(at))
+            {
                 self.0.remove(&robot);
             }
         }
@@ -88,7 +91,9 @@ impl Retirements {
         let robots = self.0.iter();
         let stored = Stored {
             format: FORMAT,
-            robots: robots.map(|(robot, at)| (names::robot(*robot), at.as_micros())).collect(),
+            robots: robots
+                .map(|(robot, at)| (names::robot(*robot), at.as_micros()))
+                .collect(),
         };
         serde_json::to_vec(&stored).expect("plain data")
     }
@@ -111,7 +116,9 @@ impl<'a> Roster<'a> {
         if !retired.0.is_empty() {
             let (holders, loads) = (holders(node, now), loads(node));
             let is_loaded = |robot: &RobotId| loads.iter().any(|load| load.robot() == *robot);
-            retired.0.retain(|robot, _| !holders.contains(robot) && !is_loaded(robot));
+            retired
+                .0
+                .retain(|robot, _| !holders.contains(robot) && !is_loaded(robot));
         }
         Roster { node, retired }
     }
@@ -143,7 +150,9 @@ impl<'a> Roster<'a> {
 pub fn holders(node: &Node, now: Time) -> BTreeSet<RobotId> {
     let on_floor = node.floor(now).into_iter().flat_map(|floor| floor.holders);
     let users = node.resource_usage(now).flat_map(|usage| usage.holders);
-    let inside = users.filter(|user| user.watched.is_none()).map(|user| user.node.robot());
+    let inside = users
+        .filter(|user| user.watched.is_none())
+        .map(|user| user.node.robot());
     on_floor.map(|holder| holder.robot).chain(inside).collect()
 }
 
@@ -171,7 +180,9 @@ mod tests {
 
     #[test]
     fn a_full_list_fits_into_a_document_and_forgets_the_earliest() {
-        let (mut list, robot) = (Retirements::default(), |k: i64| RobotId::from_u128(u128::MAX - k as u128));
+        let (mut list, robot) = (Retirements::default(), |k: i64| {
+            RobotId::from_u128(u128::MAX - k as u128)
+        });
         (0..=KEPT as i64).for_each(|k| list.insert(robot(k), UtcTime::from_micros((1 << 51) + k)));
         assert_eq!((list.0.len(), list.get(robot(0))), (KEPT, None));
         assert!(list.encode().len() <= MAX_VALUE);

@@ -9,10 +9,11 @@
 //! | robot | frames and news, under its own id | frames to itself, to all robots, and to its neighbours |
 //! | orchestrator | frames and news, under its own id; answers | frames to itself, and to its neighbours; news; questions |
 //! | operator | all questions, under its own id | answers to its own questions; news |
+//! | submitter | `submit`, `change`, `cancel` and what an observer sends, under its own id | answers to its own questions; news |
 //! | observer | `list`, `status`, `explain`, `settings` and `traffic`, under its own id | answers to its own questions; news |
 //! | router | everything | everything |
 //!
-//! Robots and orchestrators can declare only themselves alive, operators and observers nobody. All roles can see which
+//! Robots and orchestrators can declare only themselves alive, the other roles nobody. All roles can see which
 //! nodes are alive.
 //!
 //! | key | meaning |

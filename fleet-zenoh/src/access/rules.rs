@@ -167,6 +167,12 @@ const OPERATOR: &[Grant] = &[from_it(
     ],
 )];
 
+/// And a submitter.
+const SUBMITTER: &[Grant] = &[from_it(
+    QUERY,
+    &["ask/submit/{id}", "ask/change/{id}", "ask/cancel/{id}"],
+)];
+
 const ROUTER: &[Grant] = &[from_it(ALL, &["**"]), to_it(ALL, &["**"])];
 
 fn grants(role: Role) -> impl Iterator<Item = &'static Grant> {
@@ -175,6 +181,7 @@ fn grants(role: Role) -> impl Iterator<Item = &'static Grant> {
         Role::Orchestrator => (NODE, ORCHESTRATOR),
         Role::Router => (ROUTER, &[][..]),
         Role::Operator => (PEOPLE, OPERATOR),
+        Role::Submitter => (PEOPLE, SUBMITTER),
         Role::Observer => (PEOPLE, &[][..]),
     };
     common.iter().chain(own)
@@ -203,7 +210,7 @@ impl Grant {
 /// The `access_control` of Zenoh's configuration. Rules in which nobody is named are shared by all of a role.
 pub(super) fn of(fleet: &str, live: &[&Identity]) -> Value {
     let (mut rules, mut subjects, mut policies) = (Vec::new(), Vec::new(), Vec::new());
-    for role in Role::ALL {
+    for role in Role::all() {
         let of_role: Vec<&Identity> = live
             .iter()
             .copied()

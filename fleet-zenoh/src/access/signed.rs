@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::Access;
-use crate::certs::{CertsError, Identity};
+use crate::certs::{CertsError, Identity, Role};
 
 const FORMAT: &str = "fleet-access-1";
 
@@ -33,16 +33,22 @@ struct Body {
     micros: i64,
     next_serial: u32,
     live: Vec<Identity>,
+    /// An earlier build drops a list with a role in `live` that it does not know, and so would miss its revocations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    submitters: Vec<Identity>,
 }
 
 impl SignedAccess {
     pub(crate) fn sign(&self, key: &KeyPair) -> Result<String, CertsError> {
+        let is_submitter = |identity: &Identity| identity.role() == Role::Submitter;
+        let (submitters, live) = self.access.live().cloned().partition(is_submitter);
         let body = Body {
             format: FORMAT.into(),
             fleet: self.access.fleet().to_string(),
             micros: self.signed.as_micros(),
             next_serial: self.next_serial,
-            live: self.access.live().cloned().collect(),
+            live,
+            submitters,
         };
         let body = json!(body).to_string();
         Ok(format!("{}\n{body}", json!(key.sign(body.as_bytes())?)))
@@ -58,7 +64,10 @@ impl SignedAccess {
             .ok()
             .filter(|body| body.format == FORMAT)?;
         Some(SignedAccess {
-            access: Access::new(body.fleet.parse().ok()?, body.live),
+            access: Access::new(
+                body.fleet.parse().ok()?,
+                body.live.into_iter().chain(body.submitters),
+            ),
             signed: UtcTime::from_micros(body.micros),
             next_serial: body.next_serial,
         })
@@ -78,5 +87,39 @@ impl SignedAccess {
         admitted.live().filter(|identity| {
             identity.serial() >= self.next_serial || self.access.holder(&identity.to_string()).is_some()
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+
+    #[test]
+    fn an_earlier_build_finds_no_submitter_in_a_list_and_this_one_does() {
+        let key = KeyPair::generate().unwrap();
+        let body = |names: &[&str]| {
+            let list = SignedAccess {
+                access: Access::new(
+                    "blue".parse().unwrap(),
+                    names.iter().map(|name| name.parse().unwrap()),
+                ),
+                signed: UtcTime::from_micros(1),
+                next_serial: 3,
+            };
+            let text = list.sign(&key).unwrap();
+            assert_eq!(
+                SignedAccess::verify(text.as_bytes(), key.public_key_raw()),
+                Some(list)
+            );
+            serde_json::from_str::<Value>(text.split_once('\n').unwrap().1).unwrap()
+        };
+        let mut with = body(&["operator.anna.1", "submitter.wms.2"]);
+        let added = with.as_object_mut().unwrap().remove("submitters");
+        assert_eq!(
+            (with, added),
+            (body(&["operator.anna.1"]), Some(json!(["submitter.wms.2"])))
+        );
     }
 }

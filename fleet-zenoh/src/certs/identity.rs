@@ -18,7 +18,7 @@ const NAME: usize = 36;
 pub enum Role {
     /// The node of a robot.
     Robot,
-    /// The node of a coordinator or another witness. It also answers operators and observers.
+    /// The node of a coordinator or another witness. It also answers the [clients](Self::is_client).
     Orchestrator,
     /// A Zenoh router. It forwards the messages of all others, so it can send any message.
     Router,
@@ -26,10 +26,16 @@ pub enum Role {
     Operator,
     /// A person or program that may only read the state of the fleet.
     Observer,
+    /// A program, such as a warehouse system, that may read the state of the fleet, and submit, change and cancel tasks.
+    Submitter,
 }
 
 impl Role {
-    /// All roles.
+    /// The verbs of the orders that a [submitter](Self::Submitter) may give.
+    pub const SUBMITTER_ORDERS: &[&str] = &["submit", "change", "cancel"];
+
+    /// The first five roles.
+    #[deprecated(note = "use `Role::all`, which has the later roles too")]
     pub const ALL: [Role; 5] = [
         Role::Robot,
         Role::Orchestrator,
@@ -37,6 +43,12 @@ impl Role {
         Role::Operator,
         Role::Observer,
     ];
+
+    /// Returns all roles.
+    pub fn all() -> impl Iterator<Item = Role> {
+        use Role::{Observer, Operator, Orchestrator, Robot, Router, Submitter};
+        [Robot, Orchestrator, Router, Operator, Observer, Submitter].into_iter()
+    }
 
     /// Returns the name of the role, as common names spell it.
     pub const fn name(self) -> &'static str {
@@ -46,7 +58,18 @@ impl Role {
             Role::Router => "router",
             Role::Operator => "operator",
             Role::Observer => "observer",
+            Role::Submitter => "submitter",
         }
+    }
+
+    /// Returns whether the holder asks the orchestrators questions: an operator, a submitter or an observer.
+    pub const fn is_client(self) -> bool {
+        matches!(self, Role::Operator | Role::Submitter | Role::Observer)
+    }
+
+    /// Returns whether the holder may give the order with this `verb`.
+    pub fn may_order(self, verb: &str) -> bool {
+        self == Role::Operator || (self == Role::Submitter && Role::SUBMITTER_ORDERS.contains(&verb))
     }
 
     /// Returns whether the holder is a node, whose id is a UUID.
@@ -65,7 +88,7 @@ impl FromStr for Role {
     type Err = IdentityError;
 
     fn from_str(name: &str) -> Result<Self, IdentityError> {
-        let known = Role::ALL.into_iter().find(|role| role.name() == name);
+        let known = Role::all().find(|role| role.name() == name);
         known.ok_or_else(|| IdentityError::Role(name.to_owned()))
     }
 }
@@ -94,7 +117,7 @@ pub struct Identity {
 #[non_exhaustive]
 pub enum IdentityError {
     /// No role has this name.
-    #[error("`role` is robot, orchestrator, router, operator or observer, not `{0}`")]
+    #[error("`role` is robot, orchestrator, router, operator, submitter or observer, not `{0}`")]
     Role(String),
     /// The id of a robot or an orchestrator is not a UUID in lower case with hyphens.
     #[error("`id` of a robot or an orchestrator is a UUID in lower case with hyphens, not `{0}`")]
@@ -190,7 +213,7 @@ mod tests {
     #[test]
     fn a_common_name_is_read_as_it_was_written_and_fits_a_certificate() {
         let node = NodeId::from_u128(u128::MAX).to_string();
-        for role in Role::ALL {
+        for role in Role::all() {
             let longest = Identity::new(role, &node, u32::MAX).unwrap();
             assert_eq!(longest.to_string().parse(), Ok(longest.clone()));
             assert!(longest.to_string().len() <= 64, "{longest}");

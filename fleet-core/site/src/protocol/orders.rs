@@ -6,6 +6,7 @@ use fleet_core::Ability;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::change::Moment;
 use super::json::Received;
 use super::outcomes::{Cancelled, Drained, Paused, Reopened, Submitted};
 use super::question::{Question, Verb};
@@ -320,6 +321,15 @@ pub struct List {
     /// The most tasks in the answer, up to [`TASKS`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<usize>,
+    /// Only the tasks that this robot has, or had when they ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub robot: Option<String>,
+    /// Only the tasks that were submitted at this moment or later.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<Moment>,
+    /// Only the tasks that were submitted before this moment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<Moment>,
 }
 
 impl List {
@@ -329,7 +339,20 @@ impl List {
     /// Names the first key that is unknown or wrong.
     pub fn read(value: &Value) -> Result<Self, Wrong> {
         let fields = Fields::of(value)?;
-        keys!(fields, phases, after, limit);
+        keys!(fields, phases, after, limit, robot, since, until);
+        let moment = |key| {
+            let wrong = |_| {
+                Wrong::new(
+                    key,
+                    "must be seconds since 1970, or a moment as \"2026-12-18T14:00\"",
+                )
+            };
+            fields
+                .get(key)
+                .map(Moment::deserialize)
+                .transpose()
+                .map_err(wrong)
+        };
         let phase = |text: &str| match TaskCounts::PHASES.contains(&text) {
             true => Ok(text.to_owned()),
             false => {
@@ -355,6 +378,9 @@ impl List {
                 .collect::<Result<_, _>>()?,
             after: fields.text(after)?.map(|text| name(after, text)).transpose()?,
             limit: fields.number(limit)?.map(size).transpose()?,
+            robot: fields.text(robot)?.map(|text| name(robot, text)).transpose()?,
+            since: moment(since)?,
+            until: moment(until)?,
         })
     }
 }

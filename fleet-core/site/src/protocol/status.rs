@@ -111,7 +111,9 @@ impl Status {
         };
         let roster = Roster::of(node, now);
         let others = RobotState::of_unheard(now, node, map).into_iter();
-        let unheard = others.filter(|(robot, _)| !roster.is_retired(*robot)).map(unheard);
+        let unheard = others
+            .filter(|(robot, _)| !roster.is_retired(*robot))
+            .map(unheard);
         let dropped = |(cause, drops): (DropCause, Drops)| DroppedFrames {
             cause: cause.name().to_owned(),
             frames: drops.frames,

@@ -91,12 +91,11 @@ impl Api {
         if !may_halt {
             self.rate.take(caller.user())?;
         }
-        if let Some(verb) = verb.filter(|_| !caller.user().may_order()) {
+        if let Some(verb) = verb
+            && let Err(why) = caller.user().check_order(verb.name())
+        {
             self.backend.forbidden(caller.user(), verb.name());
-            let message = format_args!(
-                "an observer may not {}: use the token of an operator",
-                verb.name()
-            );
+            let message = format_args!("{why}: use the token of an operator");
             return Err(failure(StatusCode::FORBIDDEN, "", message));
         }
         let call = Call::read(caller, &operation, &self.schemas, request).await?;

@@ -21,7 +21,7 @@ const REFUSALS: [(u16, &str); 11] = [
     (401, "The token is missing, wrong, expired or revoked."),
     (
         403,
-        "The user may only observe, or a page of another site has sent the request.",
+        "The role of the user does not allow the order, or a page of another site has sent the request.",
     ),
     (404, "There is no such task, or it ended too long ago."),
     (409, "The fleet refuses. Do not send the same request again."),

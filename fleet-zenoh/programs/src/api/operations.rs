@@ -13,7 +13,8 @@ use super::relay::{Answer, Relay};
 use super::request::Call;
 use super::schemas::Schemas;
 use super::shapes::{
-    Accepted, ClosureList, PlaceList, EventList, EventQuery, LIMIT, NoQuery, PageQuery, ResourceList, RobotList, TaskList, TaskQuery,
+    Accepted, ClosureList, EventList, EventQuery, LIMIT, NoQuery, PageQuery, PlaceList, ResourceList,
+    RobotList, TaskList, TaskQuery,
 };
 use super::{site, tasks};
 use crate::names;
@@ -26,7 +27,7 @@ pub(super) struct Operation {
     /// What generated clients call it.
     pub(super) name: String,
     pub(super) summary: &'static str,
-    /// The order that it gives. Only operators may give one.
+    /// The order that it gives. The user's role must allow it.
     pub(super) verb: Option<Verb>,
     /// The schemas of its parameters, of its body and of its answer.
     pub(super) query: Value,
@@ -83,7 +84,12 @@ impl Table<'_> {
 
         let summary = "Show a task, and why it went to its robot or waits";
         self.add::<NoQuery, typed::Explanation>("/v1/tasks/{id}", "get_task", summary, tasks::show);
-        self.add::<TaskQuery, TaskList>("/v1/tasks", "list_tasks", "List the tasks", tasks::list);
+        self.add::<TaskQuery, TaskList>(
+            "/v1/tasks",
+            "list_tasks",
+            "List the tasks, by phase, by robot or by time",
+            tasks::list,
+        );
 
         let summary =
             "Read each stop and each end. With `Accept: text/event-stream` they come as server-sent events";

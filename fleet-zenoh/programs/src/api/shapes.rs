@@ -1,6 +1,8 @@
 //! The queries and answers that only the HTTP interface has.
 
-use fleet_site::protocol::{ClosedRegion, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState};
+use fleet_site::protocol::{
+    ClosedRegion, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -27,6 +29,12 @@ pub(super) struct TaskQuery {
     #[serde(default)]
     #[schemars(extend("items" = { "type": "string", "enum": TaskCounts::PHASES }))]
     pub(super) phase: Vec<String>,
+    /// Only tasks that this robot has, or had when they ended.
+    pub(super) robot: Option<String>,
+    /// Only tasks that were submitted at this moment or later: seconds since 1970, or as `2026-12-18T14:00:00Z`.
+    pub(super) since: Option<String>,
+    /// Only tasks that were submitted before this moment.
+    pub(super) until: Option<String>,
     #[serde(flatten)]
     pub(super) page: PageQuery,
 }

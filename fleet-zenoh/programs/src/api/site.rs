@@ -36,10 +36,16 @@ fn places_of(map: &SiteMap) -> Vec<NamedPlace> {
 
 pub(super) fn closures(relay: &Relay, call: Call) -> Answer {
     let has_control = relay.views.node.ask(|turn| turn.node.floor(turn.now).is_some());
-    let has_control = has_control.wait(NODE).map_err(|_| refused(AskError::Silence(NODE)))?;
+    let has_control = has_control
+        .wait(NODE)
+        .map_err(|_| refused(AskError::Silence(NODE)))?;
     let mut closures = Vec::new();
     if has_control {
-        closures = relay.ask(&call, &GetTraffic::default()).map_err(refused)?.into_inner().closures;
+        closures = relay
+            .ask(&call, &GetTraffic::default())
+            .map_err(refused)?
+            .into_inner()
+            .closures;
     }
     closures.sort_by(|one, other| one.name.cmp(&other.name));
     Ok((StatusCode::OK, to_json(&ClosureList { closures })))

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use fleet_core::TaskId;
 use fleet_live::v1::Failure;
-use fleet_site::protocol::{Explain, List, Refusals, Submit, Verb};
+use fleet_site::protocol::{Explain, List, Moment, Refusals, Submit, Verb};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -63,9 +63,17 @@ pub(super) fn change(relay: &Relay, mut call: Call) -> Answer {
 }
 
 pub(super) fn list(relay: &Relay, call: Call) -> Answer {
-    let TaskQuery { phase, page } = call.query()?;
+    let TaskQuery {
+        phase,
+        robot,
+        since,
+        until,
+        page,
+    } = call.query()?;
     let mut question = List::default();
     (question.phases, question.after, question.limit) = (phase, page.after, page.limit.or(Some(LIMIT)));
+    (question.robot, question.since, question.until) =
+        (robot, since.map(Moment::Text), until.map(Moment::Text));
     let page = relay.ask(&call, &question).map_err(refused)?;
     let next = page.tasks.last().filter(|_| page.more).map(|last| &last.task.id);
     Ok((StatusCode::OK, json!({ "tasks": page.tasks, "next": next })))

@@ -146,7 +146,6 @@ impl Asker {
 
     /// Asks in the time that is left, and keeps some of it to find out why nobody answers.
     fn within<T>(&self, verb: Verb, ask: impl FnOnce(&Client) -> Result<T, AskError>) -> Result<T, Failure> {
-        let (verb, is_order) = (verb.name(), verb.is_order());
         let left = match self.end {
             Some(end) => end.saturating_duration_since(Instant::now()),
             None => self.client.within,
@@ -161,28 +160,32 @@ impl Asker {
         let others = OTHERS.min(left / 3);
         let mut client = self.client.clone();
         client.within = left - others;
-        if self.may_not(is_order).is_some() {
+        if self.may_not(verb).is_some() {
             client.within = client.within.min(REFUSED);
         }
         ask(&client).map_err(|error| match error {
-            AskError::Silence(_) => Failure::Silence(self.silence(verb, is_order, others)),
+            AskError::Silence(_) => Failure::Silence(self.silence(verb, others)),
             AskError::NotYet(wrong, _) => Failure::NotYet(wrong.to_string()),
             error => Failure::Refused(error.to_string()),
         })
     }
 
     /// Who the caller is, if the role of its certificate does not allow the question.
-    fn may_not(&self, is_order: bool) -> Option<&Identity> {
+    fn may_not(&self, verb: Verb) -> Option<&Identity> {
         let holder = self.holder.as_ref()?;
-        (is_order && holder.role() == Role::Observer).then_some(holder)
+        (verb.is_order() && !holder.role().may_order(verb.name())).then_some(holder)
     }
 
     /// Why nobody answers, as far as that can be known.
-    fn silence(&self, verb: &str, is_order: bool, within: Duration) -> String {
-        if let Some(holder) = self.may_not(is_order) {
-            let name = holder.id();
+    fn silence(&self, verb: Verb, within: Duration) -> String {
+        if let Some(holder) = self.may_not(verb) {
+            let (name, verb) = (holder.id(), verb.name());
+            let role = match holder.role() {
+                Role::Submitter => "a submitter",
+                _ => "an observer",
+            };
             return format!(
-                "not allowed: {name} is an observer, who may not {verb}: use the certificate of an operator"
+                "not allowed: {name} is {role}, who may not {verb}: use the certificate of an operator"
             );
         }
         let info = self.client.session.info();

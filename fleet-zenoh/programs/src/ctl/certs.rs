@@ -94,7 +94,7 @@ pub enum Verb {
 /// The holder of a certificate.
 #[derive(clap::Args, Clone)]
 pub struct Whose {
-    /// robot, orchestrator, router, operator or observer
+    /// robot, orchestrator, router, operator, submitter or observer
     #[arg(value_name = "ROLE")]
     role: Role,
     /// The name or UUID of a node, or the name of somebody else

@@ -52,10 +52,10 @@ pub(super) fn run(args: &Token, common: &Common, json: bool) -> Result<(), Failu
     };
     let tls = Tls::open(&folder, node::utc()).map_err(|error| Wrong::new("--certs", error))?;
     let (role, name) = (tls.identity().role(), tls.identity().id());
-    if !matches!(role, Role::Operator | Role::Observer) {
+    if !role.is_client() {
         return Err(Wrong::new(
             "--certs",
-            format_args!("has the role {role}, but the page is for operators and observers"),
+            format_args!("has the role {role}, but tokens are for submitters, operators and observers"),
         )
         .into());
     }

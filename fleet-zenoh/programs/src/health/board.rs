@@ -114,7 +114,10 @@ impl Board {
         let mut entries = lock(&self.entries);
         for (robot, at) in roster.retired() {
             let name = names::robot(robot);
-            if entries.get(&name).is_some_and(|entry| entry.heard.elapsed() >= turn.utc().since(at)) {
+            if entries
+                .get(&name)
+                .is_some_and(|entry| entry.heard.elapsed() >= turn.utc().since(at))
+            {
                 entries.remove(&name);
             }
         }

@@ -163,10 +163,7 @@ impl Gauges {
     }
 
     fn robots(&mut self, turn: &Turn<'_>, roster: &Roster<'_>, size: Option<usize>) {
-        let states: Vec<&str> = roster
-            .members()
-            .map(|member| robot_state(turn, member))
-            .collect();
+        let states: Vec<&str> = roster.members().map(|member| robot_state(turn, member)).collect();
         let robots = self.by("robots", "Robots that this orchestrator knows", ["state"]);
         for state in ROBOT_STATES {
             robots(
@@ -175,7 +172,11 @@ impl Gauges {
             );
         }
         if let Some(size) = size {
-            self.one("robots_expected", "The setting `size`, less the retired robots", roster.expected(size) as f64);
+            self.one(
+                "robots_expected",
+                "The setting `size`, less the retired robots",
+                roster.expected(size) as f64,
+            );
         }
     }
 

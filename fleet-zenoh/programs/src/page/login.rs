@@ -95,8 +95,19 @@ impl Login {
     }
 
     pub(super) fn forbidden(&self, user: &User, verb: &str) {
-        let who = format!("{}.{}", Role::Observer, user.name().unwrap_or_default());
-        self.refused(&who, verb, "an observer may give no orders");
+        let name = user.name().unwrap_or_default();
+        let (role, why) = match self
+            .list
+            .holder(|holder| holder.id() == name)
+            .map(|holder| holder.role())
+        {
+            Some(Role::Submitter) => (
+                Role::Submitter,
+                "a submitter may only submit, change and cancel tasks",
+            ),
+            _ => (Role::Observer, "an observer may give no orders"),
+        };
+        self.refused(&format!("{role}.{name}"), verb, why);
     }
 
     /// A page sends four requests a second, and checking signatures would be a large part of their cost.
@@ -148,8 +159,9 @@ impl Login {
             holder.ok_or("the certificate is revoked, or newer than this orchestrator's access.json: see fleetctl certs publish")?;
         match holder.role() {
             Role::Operator => Ok(User::new(holder.id(), true)),
+            Role::Submitter => Ok(User::limited(holder.id(), Role::SUBMITTER_ORDERS)),
             Role::Observer => Ok(User::new(holder.id(), false)),
-            _ => Err("the page is for operators and observers"),
+            _ => Err("the page is for submitters, operators and observers"),
         }
     }
 

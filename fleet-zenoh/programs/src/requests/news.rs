@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use fleet_core::{Event, RobotId, UtcTime, Waiting};
 use fleet_site::protocol::{News, RobotState, StopResult, to_json};
+use fleet_site::retirement::Roster;
 use zenoh::pubsub::Publisher;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
-use fleet_site::retirement::Roster;
 
 use super::context::{Context, Identity};
 use crate::{names, node};

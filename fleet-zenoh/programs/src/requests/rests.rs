@@ -5,8 +5,8 @@ use fleet_core::membership::Member;
 use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
-use fleet_zenoh::Turn;
 use fleet_site::retirement::Roster;
+use fleet_zenoh::Turn;
 
 use super::context::{Context, robot_ids, task_ids};
 use super::mistakes::no_task;
@@ -35,9 +35,7 @@ pub(super) fn rest(
     let (tasks, robots, knows_tasks) = context.ask_first(move |turn| {
         if let Some(group) = &group {
             let roster = Roster::of(turn.node, turn.now);
-            let members = roster
-                .members()
-                .filter(|member| group.has(member, map.as_ref()));
+            let members = roster.members().filter(|member| group.has(member, map.as_ref()));
             robots.extend(members.map(|member| member.robot().id()));
         }
         robots.sort_unstable();

@@ -24,7 +24,12 @@ enum Progress {
 }
 
 /// Only the leader acts, so that one orchestrator answers and writes the audit.
-pub(super) fn retire(context: &Context, caller: &str, order: &Retire, health: &Board) -> Result<Retired, Refusal> {
+pub(super) fn retire(
+    context: &Context,
+    caller: &str,
+    order: &Retire,
+    health: &Board,
+) -> Result<Retired, Refusal> {
     let robot = RobotId::from_u128(names::id(&order.robot).map_err(|error| Wrong::new("robot", error))?);
     let (name, health) = (names::robot(robot), health.clone());
     match context.ask(move |turn| apply(robot, &health, turn))? {
@@ -42,7 +47,9 @@ pub(super) fn retire(context: &Context, caller: &str, order: &Retire, health: &B
         Ok(Progress::Storing) => {}
         Err(why) => {
             let wrong = Wrong::new("robot", why);
-            context.scribe.changed(caller, Verb::Retire, Err(&wrong.to_string()));
+            context
+                .scribe
+                .changed(caller, Verb::Retire, Err(&wrong.to_string()));
             return Err(wrong.into());
         }
     }
@@ -106,8 +113,13 @@ fn is_lost(robot: RobotId, turn: &Turn<'_>) -> Result<bool, String> {
 /// A load and a begun task need a decision of their own, which the order must not hide.
 fn check_work(robot: RobotId, turn: &Turn<'_>) -> Result<(), String> {
     let name = names::robot(robot);
-    if let Some(load) = retirement::loads(turn.node).iter().find(|load| load.robot() == robot) {
-        let task = load.task().map_or_else(|| "finished tasks".to_owned(), names::task);
+    if let Some(load) = retirement::loads(turn.node)
+        .iter()
+        .find(|load| load.robot() == robot)
+    {
+        let task = load
+            .task()
+            .map_or_else(|| "finished tasks".to_owned(), names::task);
         return Err(format!(
             "{name} still has the load of {task}: take it off and clear it first (fleetctl clear {name})"
         ));

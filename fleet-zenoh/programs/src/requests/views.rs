@@ -4,16 +4,17 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, Waiting};
+use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, UtcTime, Waiting};
 use fleet_site::protocol::{
-    Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
-    TaskPage, TaskState,
+    Award, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult, StrandedLoad, TASKS,
+    TaskPage, TaskState, to_json,
 };
 use fleet_site::retirement::Roster;
+use fleet_site::tasks::Context as _;
 use fleet_zenoh::Turn;
 
 use super::checks;
-use super::context::{Context, leads};
+use super::context::{Context, leads, robot_ids, today};
 use crate::ask::Refusal;
 use crate::health::Board;
 use crate::{Wrong, links, names, say};
@@ -58,12 +59,23 @@ impl Auctions {
 /// Tasks by id, a page at a time.
 pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<TaskPage, Refusal> {
     let List {
-        phases, after, limit, ..
+        phases,
+        after,
+        limit,
+        robot,
+        since,
+        until,
+        ..
     } = question;
+    let robot = robot_ids(robot.as_slice()).pop();
+    let (since, until) = (moment(context, "since", since)?, moment(context, "until", until)?);
     let (after, limit) = (after.as_deref().and_then(task_id), limit.unwrap_or(TASKS));
     let (found, leads) = context.ask(move |turn| {
         let fits = |record: &&TaskRecord| {
             after.is_none_or(|after| record.task.id() > after)
+                && robot.is_none_or(|robot| record.state.robot == Some(robot))
+                && since.is_none_or(|since| record.submitted >= since)
+                && until.is_none_or(|until| record.submitted < until)
                 && (phases.is_empty() || phases.iter().any(|phase| phase == record.state.phase.name()))
         };
         let records = turn.node.records().filter(fits).take(limit + 1);
@@ -81,6 +93,15 @@ pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<
         .collect();
     (page.more, page.leads) = (found.len() > limit, leads);
     Ok(page)
+}
+
+/// Reads a moment as those of tasks are read.
+fn moment(context: &Context, key: &str, moment: Option<Moment>) -> Result<Option<UtcTime>, Refusal> {
+    let Some(moment) = moment else {
+        return Ok(None);
+    };
+    let read = today(context)?.moment(key, &to_json(&moment));
+    Ok(Some(read.map_err(|error| Wrong::new(key, error))?))
 }
 
 /// The fleet in one answer.

@@ -18,14 +18,14 @@ impl Settings {
         session::of_robot(self, id)
     }
 
-    /// Returns the Zenoh settings for the client of an operator or an observer.
+    /// Returns the Zenoh settings for the client of an operator, a submitter or an observer.
     ///
     /// # Errors
     /// Names the field that is wrong.
     pub fn session_of_people(&self) -> Result<ZenohSettings, Wrong> {
         let tls = certificate(self)?;
         if let Some(tls) = &tls
-            && !matches!(tls.identity().role(), Role::Operator | Role::Observer)
+            && !tls.identity().role().is_client()
         {
             let message = format!(
                 "has the certificate of {}, and people need one of an operator or an observer: \

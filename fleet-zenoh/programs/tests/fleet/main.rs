@@ -67,4 +67,5 @@ mod updates;
 mod upgrade;
 mod used_ids;
 mod vehicles;
+mod warehouse;
 mod wifi;

@@ -13,7 +13,12 @@ const SITE: &str = "size = 2\nrobot.capacity = [1]\ntiming = { lease = 3.0, hear
     resources = [{ name = 'bay', kind = 'zone', regions = [[0, -1, 1.5, 1]] }]\n";
 
 fn names(robots: &Value) -> Value {
-    robots.as_array().unwrap().iter().map(|it| it["robot"].clone()).collect()
+    robots
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| it["robot"].clone())
+        .collect()
 }
 
 #[test]
@@ -23,7 +28,10 @@ fn a_dead_robot_is_retired_after_its_load_and_its_task_and_comes_back_when_it_re
     let client = Client::of(&mut fleet, &["--metrics", &metrics]);
     let scrape = || {
         let agent = ureq::Agent::from(ureq::Agent::config_builder().proxy(None).build());
-        let mut answer = agent.get(format!("http://127.0.0.1:{metrics}/metrics")).call().unwrap();
+        let mut answer = agent
+            .get(format!("http://127.0.0.1:{metrics}/metrics"))
+            .call()
+            .unwrap();
         answer.body_mut().read_to_string().unwrap()
     };
     let view = || {
@@ -54,22 +62,42 @@ fn a_dead_robot_is_retired_after_its_load_and_its_task_and_comes_back_when_it_re
     fleet.json(&["clear", "robot-1"]);
     refused("robot-1", "box waits for robot-1");
     fleet.json(&["cancel", "box"]);
-    assert_eq!(names(&client.get("resources")["resources"][0]["holders"]), json!(["robot-1"]));
+    assert_eq!(
+        names(&client.get("resources")["resources"][0]["holders"]),
+        json!(["robot-1"])
+    );
     assert!(view()["alerts"].to_string().contains("robot-1"));
 
     assert_eq!(retire("robot-1"), (200, json!({ "robot": "robot-1" })));
     let status = client.get("status?health=true");
     assert!(!status.to_string().contains("robot-1"), "{status}");
-    assert_eq!((names(&status["robots"]), &status["size"]), (json!(["robot-2"]), &json!(1)));
+    assert_eq!(
+        (names(&status["robots"]), &status["size"]),
+        (json!(["robot-2"]), &json!(1))
+    );
     let (view, text) = (view(), scrape());
-    assert_eq!((view["robots"].as_array().unwrap().len(), &view["retired"]), (1, &json!(["robot-1"])));
-    for shown in [&view["alerts"], &view["health"], &client.get("settings")["robots"]] {
+    assert_eq!(
+        (view["robots"].as_array().unwrap().len(), &view["retired"]),
+        (1, &json!(["robot-1"]))
+    );
+    for shown in [
+        &view["alerts"],
+        &view["health"],
+        &client.get("settings")["robots"],
+    ] {
         assert!(!shown.to_string().contains("robot-1"), "{shown}");
     }
-    let is_silent = |line: &str| line.starts_with("fleet_robots{") && line.contains("silent") && !line.ends_with(" 0.0");
-    assert!(!text.contains("robot-1") && !text.lines().any(is_silent), "{text}");
+    let is_silent =
+        |line: &str| line.starts_with("fleet_robots{") && line.contains("silent") && !line.ends_with(" 0.0");
+    assert!(
+        !text.contains("robot-1") && !text.lines().any(is_silent),
+        "{text}"
+    );
     // An order for all must not wait for a robot that has left.
-    assert_eq!(client.answer("POST", "orders/halt", &json!({ "all": true })).1["robots"], json!(["robot-2"]));
+    assert_eq!(
+        client.answer("POST", "orders/halt", &json!({ "all": true })).1["robots"],
+        json!(["robot-2"])
+    );
     let again = fleet.ctl(&["retire", "robot-1"]);
     assert!(again.status.success(), "{}", err(&again));
     until("the audit has the order once", || {
@@ -82,7 +110,10 @@ fn a_dead_robot_is_retired_after_its_load_and_its_task_and_comes_back_when_it_re
     until("it is back", || (fleet.alive() == 2).then_some(()));
     fleet.robots.pop();
     until("it is missed again", || (fleet.alive() == 1).then_some(()));
-    assert_eq!(names(&client.get("robots")["robots"]), json!(["robot-1", "robot-2"]));
+    assert_eq!(
+        names(&client.get("robots")["robots"]),
+        json!(["robot-1", "robot-2"])
+    );
     fleet.orchestrator = None;
     fleet.start_orchestrator();
     assert_eq!(fleet.status()["size"], 2);
