@@ -1,7 +1,8 @@
 //! What a site remembers of tasks: it refuses an id that another task has had.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
+use crate::http::Client;
 use crate::processes::{Fleet, err, out, until};
 
 #[test]
@@ -24,4 +25,22 @@ fn another_task_under_a_used_id_is_refused_also_when_the_content_is_gone() {
         fleet.orchestrator = None;
         fleet.start_orchestrator();
     }
+}
+
+#[test]
+fn over_http_that_is_a_conflict_and_the_first_task_is_still_taken() {
+    let mut fleet = Fleet::with("used-id-http", 1, "timing.keep = 1.0\n");
+    let client = Client::of(&mut fleet, &[]);
+    let put = |x: u32| client.answer("PUT", "tasks/PO-1", &json!({ "stops": [{ "x": x, "y": 1 }] }));
+    assert!([200, 201].contains(&put(1).0));
+    until("its details are gone", || {
+        (client.answer("GET", "tasks/PO-1", &Value::Null).0 == 404).then_some(())
+    });
+    let (status, answer) = put(2);
+    assert_eq!(
+        (status, &answer["error"]["field"]),
+        (409, &json!("id")),
+        "{answer}"
+    );
+    assert_eq!(put(1), (200, json!({ "id": "PO-1" })));
 }
