@@ -98,20 +98,15 @@ impl Table<'_> {
     }
 
     fn views(&mut self) {
-        let list = |list, key| move |relay: &Relay, call| page_of_status(relay, &call, list, key);
-        self.add::<PageQuery, RobotList>(
-            "/v1/robots",
-            "list_robots",
-            "List the robots",
-            list("robots", "robot"),
-        );
+        self.add::<PageQuery, RobotList>("/v1/robots", "list_robots", "List the robots", |relay, call| {
+            page_of_status(relay, &call, "robots", "robot")
+        });
         let summary = "List the resources, with who holds and who waits";
-        self.add::<PageQuery, ResourceList>(
-            "/v1/resources",
-            "list_resources",
-            summary,
-            list("resources", "name"),
-        );
+        self.add::<PageQuery, ResourceList>("/v1/resources", "list_resources", summary, |relay, call| {
+            let (status, mut page) = page_of_status(relay, &call, "resources", "name")?;
+            site::locate_resources(&mut page, relay.views.site.map().as_ref());
+            Ok((status, page))
+        });
         self.add::<NoQuery, PlaceList>("/v1/places", "list_places", "List the named places", site::places);
         let summary = "List the floor that is closed";
         self.add::<NoQuery, ClosureList>("/v1/closures", "list_closures", summary, site::closures);

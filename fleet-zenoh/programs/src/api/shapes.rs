@@ -85,6 +85,27 @@ pub(super) struct NamedPlace {
     pub(super) level: Option<String>,
 }
 
+/// A resource, who uses it, and where it is.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+struct SiteResource {
+    #[serde(flatten)]
+    usage: ResourceUse,
+    /// Its `areas`, each in the metres of its level.
+    regions: Vec<Rectangle>,
+    /// The names of the places that lie in it.
+    places: Vec<String>,
+}
+
+/// A rectangle on one level.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Rectangle {
+    /// Two corners: x, y, x, y.
+    pub(super) region: [f64; 4],
+    /// The level; null if the map has no levels.
+    pub(super) level: Option<String>,
+}
+
 /// All closures, by name. A fleet without traffic control has none.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct ClosureList {
@@ -108,7 +129,7 @@ macro_rules! pages {
 pages! {
     TaskList { tasks: TaskState }
     RobotList { robots: RobotStatus }
-    ResourceList { resources: ResourceUse }
+    ResourceList { resources: SiteResource }
 }
 
 /// Events, in their order for each task.

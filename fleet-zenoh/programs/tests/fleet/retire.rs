@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::http::Client;
 use crate::page::post;
-use crate::processes::{Fleet, err, free_port, until, until_ok};
+use crate::processes::{Fleet, Process, err, free_port, until, until_ok};
 
 /// Robot 1 starts in the bay.
 const SITE: &str = "size = 2\nrobot.capacity = [1]\ntiming = { lease = 3.0, heartbeat = 0.5 }\n\
@@ -106,7 +106,12 @@ fn a_dead_robot_is_retired_after_its_load_and_its_task_and_comes_back_when_it_re
         (audit.lines().filter(is_it).count() == 1).then_some(())
     });
 
-    fleet.robots.push(fleet.start_robot(1));
+    // Outside the bay, so that only its report brings it back.
+    let repaired = fleet
+        .command("robot")
+        .args(["--id", "robot-1", "--at", "9,0"])
+        .spawn();
+    fleet.robots.push(Process(repaired.unwrap()));
     until("it is back", || (fleet.alive() == 2).then_some(()));
     fleet.robots.pop();
     until("it is missed again", || (fleet.alive() == 1).then_some(()));

@@ -40,6 +40,33 @@ fn places_resources_and_closures_are_json() {
     );
 }
 
+/// Two levels with the same coordinates.
+const LEVELS: &str = "building_name: depot
+levels:
+  L1: { vertices: [[0, 0, {name: dock}], [4, 0, {}]], lanes: [[0, 1, {}]] }
+  L2: { vertices: [[0, 0, {name: shelf}], [4, 0, {}]], lanes: [[0, 1, {}]] }
+";
+
+#[test]
+fn places_and_resources_are_in_the_metres_of_their_level() {
+    let map = folder("warehouse-levels-map").join("depot.yaml");
+    fs::write(&map, LEVELS).unwrap();
+    let bay = "resources = [{ name = 'bay', kind = 'zone', stops = ['shelf'] }]";
+    let mut fleet = Fleet::with("warehouse-levels", 0, &format!("map = {map:?}\n{bay}"));
+    let client = Client::of(&mut fleet, &[]);
+    let place = |name, level| json!({ "name": name, "x": 0.0, "y": 0.0, "level": level });
+    assert_eq!(
+        client.get("places")["places"],
+        json!([place("dock", "L1"), place("shelf", "L2")])
+    );
+    let bay = client.get("resources")["resources"][0].take();
+    assert_eq!(bay["places"], json!(["shelf"]));
+    assert_eq!(
+        bay["regions"],
+        json!([{ "region": [-0.4, -0.4, 0.4, 0.4], "level": "L2" }])
+    );
+}
+
 #[test]
 fn tasks_are_listed_by_robot_and_by_time() {
     let mut fleet = Fleet::new("warehouse-tasks", 2);
