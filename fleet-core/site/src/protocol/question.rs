@@ -74,10 +74,12 @@ pub enum Verb {
     Change,
     /// Lets a robot take its stranded load to another place.
     Unload,
+    /// Retires a robot.
+    Retire,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 24] = [
+    const ALL: [(Verb, &str); 25] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -102,6 +104,7 @@ impl Verb {
         (Verb::Charge, "charge"),
         (Verb::Change, "change"),
         (Verb::Unload, "unload"),
+        (Verb::Retire, "retire"),
     ];
 
     /// Returns all verbs.

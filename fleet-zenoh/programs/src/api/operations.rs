@@ -14,9 +14,10 @@ use super::relay::{Answer, Relay};
 use super::request::Call;
 use super::schemas::Schemas;
 use super::shapes::{
-    Accepted, EventList, EventQuery, LIMIT, NoQuery, PageQuery, ResourceList, RobotList, TaskList, TaskQuery,
+    Accepted, ClosureList, EventList, EventQuery, LIMIT, NoQuery, PageQuery, PlaceList, ResourceList,
+    RobotList, TaskList, TaskQuery,
 };
-use super::tasks;
+use super::{site, tasks};
 use crate::names;
 
 pub(super) struct Operation {
@@ -27,7 +28,7 @@ pub(super) struct Operation {
     /// What generated clients call it.
     pub(super) name: String,
     pub(super) summary: &'static str,
-    /// The order that it gives. Only operators may give one.
+    /// The order that it gives. The user's role must allow it.
     pub(super) verb: Option<Verb>,
     /// The schemas of its parameters, of its body and of its answer.
     pub(super) query: Value,
@@ -86,7 +87,12 @@ impl Table<'_> {
 
         let summary = "Show a task, and why it went to its robot or waits";
         self.add::<NoQuery, typed::Explanation>("/v1/tasks/{id}", "get_task", summary, tasks::show);
-        self.add::<TaskQuery, TaskList>("/v1/tasks", "list_tasks", "List the tasks", tasks::list);
+        self.add::<TaskQuery, TaskList>(
+            "/v1/tasks",
+            "list_tasks",
+            "List the tasks, by phase, by robot or by time",
+            tasks::list,
+        );
 
         let summary =
             "Read each stop and each end. With `Accept: text/event-stream` they come as server-sent events";
@@ -102,20 +108,18 @@ impl Table<'_> {
     }
 
     fn views(&mut self) {
-        let list = |list, key| move |relay: &Relay, call| page_of_status(relay, &call, list, key);
-        self.add::<PageQuery, RobotList>(
-            "/v1/robots",
-            "list_robots",
-            "List the robots",
-            list("robots", "robot"),
-        );
+        self.add::<PageQuery, RobotList>("/v1/robots", "list_robots", "List the robots", |relay, call| {
+            page_of_status(relay, &call, "robots", "robot")
+        });
         let summary = "List the resources, with who holds and who waits";
-        self.add::<PageQuery, ResourceList>(
-            "/v1/resources",
-            "list_resources",
-            summary,
-            list("resources", "name"),
-        );
+        self.add::<PageQuery, ResourceList>("/v1/resources", "list_resources", summary, |relay, call| {
+            let (status, mut page) = page_of_status(relay, &call, "resources", "name")?;
+            site::locate_resources(&mut page, relay.views.site.map().as_ref());
+            Ok((status, page))
+        });
+        self.add::<NoQuery, PlaceList>("/v1/places", "list_places", "List the named places", site::places);
+        let summary = "List the floor that is closed";
+        self.add::<NoQuery, ClosureList>("/v1/closures", "list_closures", summary, site::closures);
         self.question::<typed::GetStatus>("Show the whole fleet");
         self.question::<typed::GetTraffic>("Show who holds which floor");
         self.question::<typed::GetRollout>("Show the rollout of an update");
@@ -130,6 +134,7 @@ impl Table<'_> {
         self.order::<typed::Pause>(Verb::Resume, "Resume tasks and robots");
         self.order::<typed::Halt>(Verb::Halt, "Make robots stand still");
         self.order::<typed::Drain>(Verb::Drain, "Take robots out of service, or back into it");
+        self.order::<typed::Retire>(Verb::Retire, "Retire a robot that was taken off the floor");
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
         self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
         self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");

@@ -1,8 +1,10 @@
 //! The queries and answers that only the HTTP interface has.
 
-use fleet_site::protocol::{Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState};
+use fleet_site::protocol::{
+    ClosedRegion, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState,
+};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use crate::feed::Kinds;
 
@@ -29,6 +31,12 @@ pub(super) struct TaskQuery {
     #[serde(default)]
     #[schemars(extend("items" = { "type": "string", "enum": TaskCounts::PHASES }))]
     pub(super) phase: Vec<String>,
+    /// Only tasks that this robot has, or had when they ended.
+    pub(super) robot: Option<String>,
+    /// Only tasks that were submitted at this moment or later: seconds since 1970, or as `2026-12-18T14:00:00Z`.
+    pub(super) since: Option<String>,
+    /// Only tasks that were submitted before this moment.
+    pub(super) until: Option<String>,
     #[serde(flatten)]
     pub(super) page: PageQuery,
 }
@@ -65,6 +73,52 @@ pub(super) struct Accepted {
     id: String,
 }
 
+/// All named places, by name: those of the map, and those that were added to the site.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct PlaceList {
+    pub(super) places: Vec<NamedPlace>,
+}
+
+/// A place that a stop can name as its `site`.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct NamedPlace {
+    /// Its name.
+    pub(super) name: String,
+    /// Metres, on its level.
+    pub(super) x: f64,
+    /// Metres.
+    pub(super) y: f64,
+    /// The level; null if the map has no levels.
+    pub(super) level: Option<String>,
+}
+
+/// A resource, who uses it, and where it is.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+struct SiteResource {
+    #[serde(flatten)]
+    usage: ResourceUse,
+    /// Its `areas`, each in the metres of its level.
+    regions: Vec<Rectangle>,
+    /// The names of the places that lie in it.
+    places: Vec<String>,
+}
+
+/// A rectangle on one level.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Rectangle {
+    /// Two corners: x, y, x, y.
+    pub(super) region: [f64; 4],
+    /// The level; null if the map has no levels.
+    pub(super) level: Option<String>,
+}
+
+/// All closures, by name. A fleet without traffic control has none.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct ClosureList {
+    pub(super) closures: Vec<ClosedRegion>,
+}
+
 /// Declares the schema of a page of a list.
 macro_rules! pages {
     ($($name:ident { $key:ident: $item:ty })+) => {$(
@@ -82,7 +136,7 @@ macro_rules! pages {
 pages! {
     TaskList { tasks: TaskState }
     RobotList { robots: RobotStatus }
-    ResourceList { resources: ResourceUse }
+    ResourceList { resources: SiteResource }
 }
 
 /// Events, in their order for each task.

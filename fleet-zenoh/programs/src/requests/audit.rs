@@ -192,6 +192,7 @@ impl Scribe {
             verb,
             Verb::Hold
                 | Verb::Free
+                | Verb::Retire
                 | Verb::Update
                 | Verb::Configure
                 | Verb::Floor

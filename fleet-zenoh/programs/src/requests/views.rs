@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 
 use fleet_core::ledger::TaskRecord;
 use fleet_core::output::Awarded;
-use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, Waiting};
+use fleet_core::{Condition, Decline, Event, Holdup, RobotId, TaskId, UtcTime, Waiting};
 use fleet_site::protocol::{
-    Award, Declined, Explain, Explanation, GetStatus, List, Status, StopResult, StrandedLoad, TASKS,
-    TaskPage, TaskState,
+    Award, Declined, Explain, Explanation, GetStatus, List, Moment, Status, StopResult, StrandedLoad, TASKS,
+    TaskPage, TaskState, to_json,
 };
+use fleet_site::retirement::Roster;
+use fleet_site::tasks::Context as _;
 use fleet_zenoh::Turn;
 
 use super::checks;
-use super::context::{Context, leads};
+use super::context::{Context, leads, robot_ids, today};
 use crate::ask::Refusal;
 use crate::health::Board;
 use crate::{Wrong, links, names, say};
@@ -57,12 +59,23 @@ impl Auctions {
 /// Tasks by id, a page at a time.
 pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<TaskPage, Refusal> {
     let List {
-        phases, after, limit, ..
+        phases,
+        after,
+        limit,
+        robot,
+        since,
+        until,
+        ..
     } = question;
+    let robot = robot_ids(robot.as_slice()).pop();
+    let (since, until) = (moment(context, "since", since)?, moment(context, "until", until)?);
     let (after, limit) = (after.as_deref().and_then(task_id), limit.unwrap_or(TASKS));
     let (found, leads) = context.ask(move |turn| {
         let fits = |record: &&TaskRecord| {
             after.is_none_or(|after| record.task.id() > after)
+                && robot.is_none_or(|robot| record.state.robot == Some(robot))
+                && since.is_none_or(|since| record.submitted >= since)
+                && until.is_none_or(|until| record.submitted < until)
                 && (phases.is_empty() || phases.iter().any(|phase| phase == record.state.phase.name()))
         };
         let records = turn.node.records().filter(fits).take(limit + 1);
@@ -82,9 +95,19 @@ pub(super) fn list(context: &Context, question: List, health: &Board) -> Result<
     Ok(page)
 }
 
+/// Reads a moment as those of tasks are read.
+fn moment(context: &Context, key: &str, moment: Option<Moment>) -> Result<Option<UtcTime>, Refusal> {
+    let Some(moment) = moment else {
+        return Ok(None);
+    };
+    let read = today(context)?.moment(key, &to_json(&moment));
+    Ok(Some(read.map_err(|error| Wrong::new(key, error))?))
+}
+
 /// The fleet in one answer.
 pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) -> Result<Status, Refusal> {
-    let map = context.site.map();
+    let (map, size) = (context.site.map(), context.me.size);
+    let mut reports = context.me.neighbours.reports();
     let mut status = context.ask(move |turn| {
         let mut status = Status::of(turn.node, turn.now, map.as_ref());
         status.leads = leads(turn);
@@ -92,12 +115,15 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
             .node
             .kept_out()
             .map(|outside| say::kept_out(&status.orchestrator, outside));
+        let roster = Roster::of(turn.node, turn.now);
+        status.size = size.map(|size| roster.expected(size));
+        reports.retain(|report| !roster.is_retired(report.node.robot()));
+        status.links = reports
+            .iter()
+            .map(|report| (names::node(report.node), links::quality(report)))
+            .collect();
         status
     })?;
-    let reports = context.me.neighbours.reports().into_iter();
-    status.links = reports
-        .map(|report| (names::node(report.node), links::quality(&report)))
-        .collect();
     for robot in &mut status.robots {
         robot.link = status.links.remove(&robot.robot);
         if robot.state.word() == Condition::Unhealthy.name() {
@@ -105,7 +131,7 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
         }
         checks::add_words(&mut robot.state.waits, &robot.robot, health);
     }
-    (status.fleet, status.size) = (context.me.fleet.to_string(), context.me.size);
+    status.fleet = context.me.fleet.to_string();
     status.health = question.health.then(|| health.answer(|_, _| true));
     Ok(status)
 }
