@@ -85,8 +85,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "fleet-core/live/src",
         &[
-            "acknowledgements assets http origin picture shapes",
-            "reasons site",
+            "acknowledgements assets http origin picture shapes troubles",
+            "incidents reasons site",
             "backend",
             "day history schedule routes report v1",
             "answer",

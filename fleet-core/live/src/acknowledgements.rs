@@ -17,12 +17,33 @@ pub(crate) const CAUSES: usize = 1_000;
 
 /// The robots, tasks or programs of each alert that a fleet has now.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Causes(BTreeMap<String, BTreeSet<u32>>);
+pub struct Causes {
+    alerts: Subjects,
+    /// The share that each incident has of them.
+    incidents: BTreeMap<String, Subjects>,
+}
+
+/// The fingerprints of robots, tasks or programs, by the id of their alert.
+type Subjects = BTreeMap<String, BTreeSet<u32>>;
 
 impl Causes {
-    pub(crate) fn add(&mut self, alert: &str, name: &str) {
-        let causes = self.0.entry(alert.to_owned()).or_default();
-        causes.extend((causes.len() < CAUSES).then(|| fingerprint(name)));
+    pub(crate) fn add_to_incident(&mut self, incident: &str, alert: &str, name: &str) {
+        let causes = self.alerts.entry(alert.to_owned()).or_default();
+        if causes.len() < CAUSES {
+            causes.insert(fingerprint(name));
+            let share = self.incidents.entry(incident.to_owned()).or_default();
+            share
+                .entry(alert.to_owned())
+                .or_default()
+                .insert(fingerprint(name));
+        }
+    }
+
+    /// All that the id of an alert or of an incident stands for.
+    fn of(&self, id: &str) -> Subjects {
+        let mut subjects = self.incidents.get(id).cloned().unwrap_or_default();
+        subjects.extend(self.alerts.get(id).map(|all| (id.to_owned(), all.clone())));
+        subjects
     }
 }
 
@@ -75,7 +96,7 @@ impl Acknowledgements {
     /// Carries out the order of the caller `by`. Nothing changes if all that it names is acknowledged already.
     ///
     /// # Errors
-    /// If the fleet has no such alert now.
+    /// If the fleet has no such alert or incident now.
     pub fn add(
         &mut self,
         order: &Acknowledge,
@@ -83,30 +104,49 @@ impl Acknowledgements {
         at: UtcTime,
         causes: &Causes,
     ) -> Result<Acknowledged, Wrong> {
-        let ended = || Wrong::new("alert", "the fleet has no such alert now");
-        let now = causes.0.get(&order.alert).ok_or_else(ended)?;
-        let seen = match &order.names {
-            Some(names) => now & &names.iter().map(|name| fingerprint(name)).collect(),
-            None => now.clone(),
-        };
+        let mut seen = causes.of(&order.alert);
         if seen.is_empty() {
-            return Err(Wrong::new("names", "the alert has none of them now"));
+            return Err(Wrong::new("alert", "the fleet has no such alert now"));
         }
-        let entry = self.alerts.entry(order.alert.clone()).or_default();
-        if !seen.is_subset(&entry.causes) {
-            *entry = Entry {
-                by: by.to_owned(),
-                at: at.as_secs_f64(),
-                causes: &(&entry.causes & now) | &seen,
-            };
+        if let Some(names) = &order.names {
+            let named: BTreeSet<u32> = names.iter().map(|name| fingerprint(name)).collect();
+            seen.retain(|_, subjects| {
+                subjects.retain(|subject| named.contains(subject));
+                !subjects.is_empty()
+            });
         }
-        Ok(entry.shown(&order.alert))
+        let mut answer = None;
+        for (alert, seen) in seen {
+            let entry = self.alerts.entry(alert.clone()).or_default();
+            if !seen.is_subset(&entry.causes) {
+                *entry = Entry {
+                    by: by.to_owned(),
+                    at: at.as_secs_f64(),
+                    causes: &(&entry.causes & &causes.alerts[&alert]) | &seen,
+                };
+            }
+            if answer.is_none() || alert == order.alert {
+                answer = Some(entry.shown(&order.alert));
+            }
+        }
+        answer.ok_or_else(|| Wrong::new("names", "the alert has none of them now"))
+    }
+
+    /// The acknowledgement of `alert`, if it holds for all these names.
+    pub(crate) fn of<'a>(
+        &self,
+        alert: &str,
+        mut names: impl Iterator<Item = &'a str>,
+    ) -> Option<Acknowledged> {
+        let entry = self.alerts.get(alert)?;
+        let is_full = entry.causes.len() >= CAUSES;
+        (is_full || names.all(|name| entry.causes.contains(&fingerprint(name)))).then(|| entry.shown(alert))
     }
 
     /// Forgets the causes that have ended. Call this about once a second, while there are acknowledgements.
     pub fn keep_only(&mut self, causes: &Causes) {
         self.alerts.retain(|alert, entry| {
-            let now = causes.0.get(alert);
+            let now = causes.alerts.get(alert);
             entry
                 .causes
                 .retain(|cause| now.is_some_and(|now| now.contains(cause)));
@@ -137,7 +177,9 @@ mod tests {
 
     fn halted(robots: &[&str]) -> Causes {
         let mut causes = Causes::default();
-        robots.iter().for_each(|robot| causes.add("halted", robot));
+        robots
+            .iter()
+            .for_each(|robot| causes.add_to_incident("halted", "halted", robot));
         causes
     }
 

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use fleet_core::health::{Level, Status};
 use fleet_core::{Point, Travel};
-use fleet_site::protocol::{Health, HealthSummary, Link, NodeHealth, to_json};
+use fleet_site::protocol::{Health, HealthSummary, Incident, Link, NodeHealth, to_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::reasons::Reason;
 use crate::schedule::{self, Visit};
 use crate::shapes::{Cell, Check, Fleet, Robot, RobotHealth, Task, TaskList, TaskRow, Unwell, position};
-use crate::{Acknowledgements, Causes, Day, Names, Query};
+use crate::{Acknowledgements, Causes, Day, Names, Query, incidents};
 
 /// The answer to a [`Query`]. Each method leaves an answer as it is that it does not concern.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -35,7 +35,12 @@ impl Answer {
     pub fn read(query: &Query, json: &Value) -> Option<Self> {
         let json = json.is_object().then_some(json)?;
         let shape = match query {
-            Query::Fleet => Deserialize::deserialize(json).map(Shape::Fleet),
+            Query::Fleet => Deserialize::deserialize(json).map(|mut fleet: Box<Fleet>| {
+                if fleet.incidents.is_none() {
+                    fleet.incidents = Some(incidents::all(&fleet, &Acknowledgements::default()));
+                }
+                Shape::Fleet(fleet)
+            }),
             Query::Tasks(_) => Deserialize::deserialize(json).map(Shape::Tasks),
             Query::Task(_) => Deserialize::deserialize(json).map(Shape::Task),
             Query::Robot(_) => Deserialize::deserialize(json).map(Shape::Robot),
@@ -79,6 +84,7 @@ impl Answer {
                 fleet.health = Some(nodes.map(unwell).collect());
                 fleet.cells = Some(health.cells.iter().map(cell).collect());
                 fleet.level = health.fleet.level;
+                fleet.incidents = Some(incidents::all(fleet, &Acknowledgements::default()));
             }
             Shape::Robot(robot) => {
                 let node = health.nodes.iter().find(|node| node.node == robot.name);
@@ -94,33 +100,27 @@ impl Answer {
 
     /// Returns the causes of the alerts, if this is an overview that this program has made. Add the health first.
     pub fn causes(&self) -> Causes {
-        let Shape::Fleet(fleet) = &self.0 else {
-            return Causes::default();
-        };
-        // The page makes the alerts of health and of updates itself, under the same ids.
-        let mut causes = fleet.causes.clone();
-        for program in fleet.health.iter().flatten() {
-            for check in &program.checks {
-                let level = to_json(&check.level);
-                let id = format!("check:{}:{}", check.name, level.as_str().unwrap_or_default());
-                causes.add(&id, &program.node);
-            }
+        match &self.0 {
+            Shape::Fleet(fleet) => incidents::causes(fleet),
+            _ => Causes::default(),
         }
-        if let Some(rollout) = &fleet.rollout {
-            if rollout.stage == "stopped" {
-                causes.add("update-stopped", &rollout.version);
-            }
-            let stuck = rollout.robots.iter().filter(|(_, state)| state == "stuck");
-            stuck.for_each(|(robot, _)| causes.add("update-stuck", robot));
+    }
+
+    /// Returns the incidents of an overview: errors first, and those that people have acknowledged last.
+    pub fn incidents(&self) -> &[Incident] {
+        match &self.0 {
+            Shape::Fleet(fleet) => fleet.incidents.as_deref().unwrap_or_default(),
+            _ => &[],
         }
-        causes
     }
 
     /// Adds who has acknowledged the alerts of an overview. Add the health first.
     pub fn add_acknowledgements(&mut self, acknowledgements: &Acknowledgements) {
-        let causes = self.causes();
-        if let Shape::Fleet(fleet) = &mut self.0 {
-            fleet.acknowledged = acknowledgements.shown(&causes);
+        if let Shape::Fleet(fleet) = &mut self.0
+            && !acknowledgements.is_empty()
+        {
+            fleet.acknowledged = acknowledgements.shown(&incidents::causes(fleet));
+            fleet.incidents = Some(incidents::all(fleet, acknowledgements));
         }
     }
 

@@ -32,6 +32,9 @@ pub(crate) const SCRIPT: &str = files!(
     "tables.js",
     "inspector.js",
     "orders.js",
+    "story.js",
     "forms.js",
+    "task-forms.js",
+    "floor-forms.js",
     "main.js"
 );

@@ -13,6 +13,7 @@ mod backend;
 mod day;
 mod history;
 pub mod http;
+mod incidents;
 mod origin;
 mod picture;
 mod reasons;
@@ -22,6 +23,7 @@ pub mod run;
 mod schedule;
 mod shapes;
 mod site;
+mod troubles;
 pub mod v1;
 mod view;
 

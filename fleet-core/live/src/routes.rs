@@ -11,6 +11,7 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router};
+use fleet_core::Point;
 use fleet_site::Wrong;
 use fleet_site::protocol::{Verb, to_json};
 use serde::Serialize;
@@ -18,6 +19,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
+use crate::shapes::position;
 use crate::v1::{self, Caller, Failure};
 use crate::{Backend, Query, User, assets, origin};
 
@@ -128,6 +130,7 @@ fn routes(backend: Arc<dyn Backend>, v1: Option<Router>) -> Router {
         .merge(v1.route_layer(from_fn_with_state(app.clone(), refresh)))
         .route("/api/site", get(site))
         .route("/api/view", post(view))
+        .route("/api/stop", post(stop))
         .route("/api/order/{verb}", post(order))
         // Before the next layer, so that a stranger is refused as such with any method.
         .method_not_allowed_fallback(wrong_method)
@@ -202,6 +205,19 @@ async fn view(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Res
     let query: Query = read(&headers, &body)?;
     let answer = blocking(app.views.clone(), move || app.view(query)).await;
     answer
+        .map(reply)
+        .map_err(|why| Refusal(StatusCode::SERVICE_UNAVAILABLE, why))
+}
+
+/// Answers a point of the map with the nearest one at which robots can stop.
+async fn stop(State(app): Shared, headers: HeaderMap, body: Bytes) -> Result<Response, Refusal> {
+    let [x, y]: [f64; 2] = read(&headers, &body)?;
+    let answer = blocking(app.views.clone(), move || {
+        let stop = app.backend.site().stop_near(Point::new(x, y));
+        Ok(to_json(&position(stop.into())).to_string().into())
+    });
+    answer
+        .await
         .map(reply)
         .map_err(|why| Refusal(StatusCode::SERVICE_UNAVAILABLE, why))
 }

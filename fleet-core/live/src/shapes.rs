@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use fleet_core::health::{Level, Restriction};
 use fleet_core::{Drain, Place, Priority, Strategy};
-use fleet_site::protocol::{Acknowledged, Link, ResourceUse, present};
+use fleet_site::protocol::{Acknowledged, Incident, Link, ResourceUse, present};
 use serde::{Deserialize, Serialize};
 
-use crate::Causes;
+use crate::troubles::Findings;
 
 /// x and y. A numbered place has none.
 pub(crate) type Position = Option<[f64; 2]>;
@@ -54,10 +54,13 @@ pub(crate) struct Fleet {
     /// Only with traffic control.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) floor: Option<Floor>,
+    /// For the servers and pages of earlier builds, which know no incidents.
     pub(crate) alerts: Vec<Alert>,
+    /// A leader of an earlier build sends none.
+    pub(crate) incidents: Option<Vec<Incident>>,
     /// All robots, tasks and programs of the alerts. Only the server that has made the view knows them.
     #[serde(skip)]
-    pub(crate) causes: Causes,
+    pub(crate) findings: Option<Findings>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) acknowledged: Vec<Acknowledged>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -140,6 +143,9 @@ pub(crate) struct Stranded {
     pub(crate) task: Option<String>,
     pub(crate) load: Vec<f64>,
     pub(crate) certain: bool,
+    /// Whether its task has ended.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) ended: bool,
     pub(crate) at: Option<[f64; 2]>,
 }
 

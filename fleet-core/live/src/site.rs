@@ -1,5 +1,6 @@
 //! What the page loads once: the floor, and what the server can do.
 
+use fleet_core::movement::Rules;
 use fleet_core::travel::GridMap;
 use fleet_core::{Config, Point, Terms};
 use fleet_maps::SiteMap;
@@ -28,6 +29,8 @@ pub struct Site {
     levels: Vec<Level>,
     #[serde(skip_serializing_if = "Option::is_none")]
     radius: Option<f64>,
+    #[serde(skip)]
+    traffic: Option<Rules>,
 }
 
 /// The picture of the floor, and where its lower left corner is.
@@ -106,6 +109,25 @@ impl Site {
     /// Sets the radius of the disc around a robot, in metres. The page draws it as the footprint.
     pub fn set_radius(&mut self, radius: f64) {
         self.radius = Some(radius);
+    }
+
+    /// Sets the rules of traffic control. The page then moves a click on the map to where robots can stop.
+    pub fn set_traffic(&mut self, rules: Rules) {
+        self.traffic = Some(rules);
+    }
+
+    /// Returns `point` if robots can stop there, and otherwise the nearest vertex of the roadmap.
+    pub(crate) fn stop_near(&self, point: Point) -> Point {
+        let rules = self
+            .traffic
+            .as_ref()
+            .filter(|rules| rules.vertex_for(point).is_none());
+        let Some(roadmap) = rules.map(Rules::roadmap) else {
+            return point;
+        };
+        let vertices = (0..roadmap.vertex_count() as u32).map(|vertex| roadmap.point(vertex));
+        let nearest = vertices.min_by(|a, b| a.distance(point).total_cmp(&b.distance(point)));
+        nearest.unwrap_or(point)
     }
 
     /// Sets the named places.

@@ -1,60 +1,54 @@
-// The alerts, and who has acknowledged them. The server knows those of health and updates under the same ids.
+// The alerts: one incident for each cause, with its steps. The server groups them.
 
-const NAMED = 5;
-// The server notes an acknowledgement for at most so many robots or tasks of one alert.
-const CAUSES = 1000;
+// For each verb of a step, its button.
+const STEP_BUTTONS = {
+  clear: (order) => (order.delivered ? deliveredButton(order) : clearButton(order)),
+  unload: (order) => unloadButton(order),
+  floor: ({ open, remove }) => (open === undefined ? removeButton(remove) : openButton(open)),
+  free: (order) => freeButton(order),
+  reopen: ({ tasks: [task] }) => reopenButton(task),
+  cancel: ({ tasks: [task] }) => cancelButton(task),
+  retire: ({ robot }) => retireButton(robot),
+  resume: ({ robots }) => resumeButton(robots),
+};
 
-// One alert for each check and level, however many programs have it. It names robots first.
-function healthAlerts() {
-  const alerts = new Map();
-  const programs = (state.fleet.health ?? []).toSorted((a, b) => state.robots.has(b.node) - state.robots.has(a.node));
-  for (const { node, checks } of programs) {
-    for (const { name, level, message } of checks) {
-      const id = `check:${name}:${level}`;
-      const text = name === "report" ? "Health reports have stopped" : `Check “${name}”`;
-      const alert = alerts.get(id) ?? alerts.set(id, { id, level, kind: "program", text, detail: message, names: [], total: 0 }).get(id);
-      alert.total = alert.names.push(node);
-    }
-  }
-  return alerts.values();
+function alertText({ text, kind, subjects, total, detail }) {
+  const isLink = (name) => kind === "task" || kind === "robot" || (kind === "program" && state.robots.has(name));
+  const linked = (name) => (isLink(name) ? linkTo(kind === "task" ? kind : "robot")(name) : name);
+  return [`${text}: `, names(subjects, total, linked), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : ""];
 }
 
-// Only an operator can end these two states.
-function rolloutAlerts() {
-  const { rollout } = state.fleet;
-  const alert = (id, text, kind, all) => ({ id, level: "ERROR", text, kind, names: all, total: all.length });
-  return [
-    alert("update-stopped", "An update has stopped", "node", rollout?.stage === "stopped" ? [rollout.version] : []),
-    alert("update-stuck", "Stuck in an update", "robot", robotsInUpdate("stuck")),
-  ].filter(({ total }) => total > 0);
+function stepItem({ text, waits, robot, task, orders }) {
+  const [kind, name] = robot === undefined ? ["task", task] : ["robot", robot];
+  const show = name === undefined ? null : el("button", { type: "button", "aria-label": `Show ${name}`, click: () => select(kind, name) }, "Show");
+  const buttons = orders.map(({ verb, body }) => STEP_BUTTONS[verb]?.(body)).filter(Boolean);
+  // The simulator lacks some orders. An observer, who has none, still reads the steps.
+  if (orders.length && !orders.some(({ verb }) => data.orders.includes(verb))) return null;
+  for (const button of buttons) button.disabled ||= waits;
+  const at = state.robots.get(robot)?.at;
+  return el("li", { class: waits && "waits", "data-key": text }, el("div", {}, el("span", {}, text, at ? ` It is at ${placeText(at)}.` : ""), actions(show, ...buttons)));
 }
 
-function allAlerts() {
-  const [load] = state.fleet.stranded ?? [];
-  const completed = (alert) => ({
-    ...alert,
-    ...(load && alert.text === "Robots with a stranded load" && { load, detail: loadText(load) }),
-    seen: state.fleet.acknowledged?.find((one) => one.alert === alert.id && one.total >= Math.min(alert.total, CAUSES)),
-  });
-  const alerts = [...state.fleet.alerts, ...healthAlerts(), ...rolloutAlerts()].map(completed);
-  return alerts.sort((a, b) => Boolean(a.seen) - Boolean(b.seen) || LEVELS[a.level].rank - LEVELS[b.level].rank);
-}
-
-function alertItem({ id, level, text, kind, names: subjects, total, detail, load, seen }) {
-  const linked = (name) => linkTo(kind !== "program" ? kind : state.robots.has(name) ? "robot" : "node")(name);
-  // With the names, the order spares a robot that has joined the alert since it was drawn.
-  const order = { alert: id, names: total <= NAMED ? subjects : undefined };
-  return el("li", { swatch: LEVELS[level].colour, class: seen && "seen", "data-key": id ?? text },
-    actions(id && !seen ? orderButton("Acknowledge", "acknowledge", order, undefined, `Acknowledge “${text}”`) : null, load ? clearButton(load) : null),
-    el("b", {}, `${LEVELS[level].text}. `), `${text}: `, names(subjects.slice(0, NAMED), total, linked), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : null,
+function incidentItem({ id, level, alerts, steps, acknowledged: seen }) {
+  const [cause, ...effects] = alerts;
+  // With the names, the order spares a robot that has joined the incident since it was drawn.
+  const order = { alert: id, names: alerts.every(({ subjects, total }) => subjects.length === total) ? alerts.flatMap(({ subjects }) => subjects) : undefined };
+  return el("li", { swatch: LEVELS[level].colour, class: seen && "seen", "data-key": id },
+    actions(seen ? null : orderButton("Acknowledge", "acknowledge", order, undefined, `Acknowledge “${cause.text}: ${cause.subjects[0]}”`)),
+    el("b", {}, `${LEVELS[level].text}. `), alertText(cause),
+    el("ul", { class: "effects" }, effects.map((effect) => el("li", { "data-key": effect.id }, alertText(effect)))),
+    el("ol", { class: "steps" }, steps.map(stepItem)),
     seen ? el("div", {}, el("small", {}, `Acknowledged by ${seen.by} at ${clock(seen.at)}`)) : null);
 }
 
+// While a fleet is upgraded, the page may have changed to a server of an earlier build. That has only plain alerts.
+const plainIncident = ({ level, names: subjects, ...alert }) => ({ id: alert.id, level, alerts: [{ ...alert, subjects }], steps: [] });
+
 function renderAlerts() {
-  const alerts = allAlerts();
-  const fresh = alerts.filter(({ seen }) => !seen).length;
-  const seen = alerts.length > fresh ? `, ${alerts.length - fresh} acknowledged` : "";
-  update($("alerts"), alerts.map(alertItem));
-  update($("alerts-title"), alerts.length ? `${plural(alerts.length, "alert")}${seen}` : mark("work", "round", "No alerts"));
+  const incidents = state.fleet.incidents ?? state.fleet.alerts.map(plainIncident);
+  const fresh = incidents.filter(({ acknowledged }) => !acknowledged).length;
+  const seen = incidents.length > fresh ? `, ${incidents.length - fresh} acknowledged` : "";
+  update($("alerts"), incidents.map(incidentItem));
+  update($("alerts-title"), incidents.length ? `${plural(incidents.length, "alert")}${seen}` : mark("work", "round", "No alerts"));
   document.title = `${fresh ? `(${fresh}) ` : ""}${data.fleet}`;
 }

@@ -19,16 +19,18 @@ function storedToken(token) {
 const problemText = ({ field, message }) => (field ? `${field}: ${message}` : message);
 
 // An error has a `status` if the server has answered.
-async function request(path, body, patience = LONGEST_PATIENCE) {
+async function respond(path, body, patience = LONGEST_PATIENCE) {
   const headers = { "content-type": "application/json" };
   if (connection.token) headers.authorization = `Bearer ${encodeURIComponent(connection.token)}`;
   const response = await fetch(`${connection.server}/${path}`, {
     method: body ? "POST" : "GET", body: JSON.stringify(body), headers, credentials: "include", signal: AbortSignal.timeout(patience),
   });
-  if (response.ok) return response.json();
+  if (response.ok) return response;
   const { error } = await response.json().catch(() => ({ error: response.statusText }));
   throw Object.assign(new Error(error.message ? problemText(error) : error), { status: response.status });
 }
+
+const request = async (...args) => (await respond(...args)).json();
 
 async function loadSite() {
   const { site, user } = await request("api/site", undefined, connection.patience);
@@ -82,7 +84,7 @@ function renderConnection() {
 
 // Shows nothing but the form, until there is another token.
 async function signIn(why) {
-  for (const id of ["fleet", "fleet-orders", "new-task", "sign-out", "outage"]) $(id).hidden = true;
+  for (const id of ["fleet", "fleet-orders", "new-task", "export", "sign-out", "outage"]) $(id).hidden = true;
   $("connection").className = "chip";
   update($("connection"), "Signed out");
   update($("login-error"), connection.token ? `${capital(why)}.` : "");
@@ -99,7 +101,7 @@ function useToken(token) {
 }
 
 // Returns a function that loads the answer to `query()` if the query is new or the answer is old, and drops late answers.
-function loader(query, take, fresh = 1.5 * PERIOD) {
+function loader(query, take, fresh = 1.5 * PERIOD, load = (asked) => request("api/view", asked)) {
   let last = { key: null };
   return async (force) => {
     const key = JSON.stringify([connection.server, query()]);
@@ -107,7 +109,7 @@ function loader(query, take, fresh = 1.5 * PERIOD) {
     const own = { key, freshUntil: Infinity };
     last = own;
     // `follow` notices a server that fails.
-    const answer = query() && await request("api/view", query()).catch(() => undefined);
+    const answer = query() && await load(query()).catch(() => undefined);
     own.freshUntil = performance.now() + fresh;
     if (own === last && answer !== undefined) take(answer);
   };

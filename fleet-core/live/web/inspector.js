@@ -13,13 +13,15 @@ const loadDetail = loader(() => (state.selected ? { [state.selected.kind]: state
 // Without arguments, this clears the selection.
 function select(kind, name) {
   if (!document.activeElement.closest(".inspector")) focusBefore = document.activeElement;
-  Object.assign(state, { selected: kind ? { kind, name } : null, detail: undefined });
+  Object.assign(state, { selected: kind ? { kind, name, asked: name } : null, detail: undefined, story: null });
   history.replaceState(null, "", kind ? `#${new URLSearchParams({ [kind]: name })}` : location.pathname);
-  form.hidden = placeForm.hidden = true;
+  closeForms();
   if (!state.fleet) return;
   loadDetail(true);
+  loadStory(true);
   render();
   $("side").scrollTop = 0;
+  if (kind) keepMapInSight();
   (kind ? $("inspector") : focusBefore)?.focus({ preventScroll: true });
   const at = (kind === "robot" ? state.robots.get(name) : state.stops.find((stop) => stop.name === name))?.at;
   if (at) bringIntoSight(at);
@@ -30,8 +32,9 @@ function renderInspector() {
   if (!state.selected) return update($("inspector"));
   const { selected: { kind, name }, detail } = state;
   const close = el("button", { type: "button", class: "close", "aria-label": "Close the details", click: () => select() }, "×");
-  const empty = el("p", { class: "empty" }, detail === null ? `The fleet knows no ${kind} of this name.` : "Loading…");
-  update($("inspector"), el("div", { class: "top" }, el("h2", {}, name), close), detail ? { task: taskDetails, robot: robotDetails }[kind](detail) : [empty, ...strandedLoads((load) => load[kind] === name)]);
+  const unknown = state.story?.events.length ? "The fleet has forgotten this task. Its story is kept." : `The fleet knows no ${kind} of this name.`;
+  const rest = () => [el("p", { class: "empty" }, detail === null ? unknown : "Loading…"), ...strandedLoads((load) => load[kind] === name), storyPart()];
+  update($("inspector"), el("div", { class: "top" }, el("h2", {}, name), close), detail ? { task: taskDetails, robot: robotDetails }[kind](detail) : rest());
 }
 
 const chips = (...contents) => el("div", { class: "chips" }, contents.map((content) => el("span", { class: "chip" }, content)));
@@ -64,6 +67,7 @@ function taskDetails(task) {
       After: taskLinks(task.after), Team: taskLinks(task.team), "Failed tries": task.failures, Note: task.note,
       ...Object.fromEntries(task.stops.flatMap(stop)),
     }),
+    storyPart(),
     task.robot && block("Why this robot", auctionPart(task)),
   ];
 }

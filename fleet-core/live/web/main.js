@@ -10,6 +10,8 @@ function render() {
   loadTasks();
   loadDay();
   loadDetail();
+  loadStory();
+  loadFound();
 }
 
 // The address: #task=NAME, #robot=NAME, #theme=dark, #token=TOKEN, joined by &. `select` takes the token out of it.
@@ -24,7 +26,7 @@ function readHash() {
 document.addEventListener("keydown", (event) => {
   if ($("confirm").open) return;
   if (event.key === "Escape") select();
-  if (event.key === "/" && !$("find").hidden && !event.target.closest("input, textarea")) {
+  if (event.key === "/" && !$("find").hidden && !event.target.closest("input, textarea, select")) {
     event.preventDefault();
     $("find").focus();
   }
@@ -33,6 +35,7 @@ window.addEventListener("hashchange", readHash);
 startTheme();
 startMap();
 startTables();
-startForms();
+startTaskForms();
+startFloorForms();
 readHash();
 startConnection();

@@ -171,13 +171,18 @@ function hoverMap(px, py) {
   return hit && `${hit.name}\n${hit.text}`;
 }
 
+const pointAt = (px, py) => [mapView.x + (px - mapView.width / 2) / mapView.scale, mapView.y - (py - mapView.height / 2) / mapView.scale];
+
 function clickMap(px, py) {
   const hit = mapHit(px, py);
   if (!isPicking()) return select(hit?.kind, hit?.name);
-  const point = [mapView.x + (px - mapView.width / 2) / mapView.scale, mapView.y - (py - mapView.height / 2) / mapView.scale];
-  if (!isShown(point)) return;
-  if (form.hidden) enter(placeForm.at, pointText(point));
-  else enter(form.stops, `${form.stops.value.trim()}\n${placeText(nearest(data.places, ([, at]) => at, px, py)?.[1] ?? point)}`.trim());
+  const point = pointAt(px, py);
+  if (isShown(point)) pickOnMap(point, nearest(data.places, ([, at]) => at, px, py)?.[0]);
+}
+
+// On a narrow screen the page is one column, and details and forms cover its lower half.
+function keepMapInSight() {
+  if (getComputedStyle($("side")).display === "contents") $("map-panel").scrollIntoView();
 }
 
 function startMap() {

@@ -34,11 +34,12 @@ async function send(verb, order) {
   } finally {
     loadDetail(true);
     loadTasks(true);
+    loadStory(true);
   }
 }
 
 // `confirm` resolves to more fields of the order, or to nothing if the operator goes back.
-function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${order.robot ?? (order.tasks ?? order.robots)[0]}`) {
+function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${order.robot ?? (order.tasks ?? order.robots)[0]}`, then = () => {}) {
   const click = async () => {
     const more = await confirm();
     if (!more) return;
@@ -46,6 +47,7 @@ function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${
     const problem = await send(verb, { ...order, ...more });
     toast(problem ? "" : `${what}: accepted.`);
     if (problem) ask(`${what}: not confirmed`, problem);
+    else then();
   };
   const isDrastic = verb === "cancel" || order.all;
   return mayOrder(verb) ? el("button", { type: "button", class: isDrastic && "danger", "data-key": what, disabled: connection.failures > 0, click }, text) : null;
@@ -54,14 +56,24 @@ function orderButton(text, verb, order, confirm = () => ({}), what = `${text} ${
 const sure = (question, consequence, yes) => async () => await ask(question, consequence, { yes }) && {};
 const actions = (...buttons) => el("div", { class: "actions" }, buttons);
 
+const formButton = (text, verb, click) => (mayOrder(verb) ? el("button", { type: "button", click }, text) : null);
+
+const cancelButton = (task) => orderButton("Cancel", "cancel", { tasks: [task] }, sure(`Cancel ${task}?`, "Its robot stops work on it. This cannot be undone.", "Cancel the task"));
+
+// Afterwards the task is selected, so that the operator sees another robot do it.
+function reopenButton(task) {
+  const confirm = sure(`Give ${task} to another robot?`, "Check first what its robot has done, and what it carries. The next robot begins at the first stop.", "Reopen");
+  return orderButton("Reopen", "reopen", { tasks: [task] }, confirm, undefined, () => select("task", task));
+}
+
 function taskButtons(task) {
   if (hasEnded(task)) return null;
   const order = { tasks: [task.name] };
-  const reopen = sure(`Give ${task.name} to another robot?`, `Check first what ${task.robot} has done, and what it carries.`, "Reopen");
   return actions(
+    task.phase === "running" ? null : formButton("Change…", "change", () => openChangeForm(task)),
     task.paused ? orderButton("Resume", "resume", order) : orderButton("Pause", "pause", order),
-    orderButton("Cancel", "cancel", order, sure(`Cancel ${task.name}?`, "Its robot stops work on it. This cannot be undone.", "Cancel the task")),
-    state.robots.get(task.robot)?.silence || state.fleet.committed?.includes(task.name) ? orderButton("Reopen", "reopen", order, reopen) : null);
+    cancelButton(task.name),
+    state.robots.get(task.robot)?.silence || state.fleet.committed?.includes(task.name) ? reopenButton(task.name) : null);
 }
 
 const loadText = ({ robot, task, load, certain, at }) =>
@@ -72,37 +84,59 @@ function clearButton({ robot, task }) {
   return orderButton("Clear load", "clear", { robot, task }, confirm);
 }
 
-// The stranded loads that `fit`, each with the button that clears it.
+function deliveredButton({ robot, task }) {
+  const confirm = sure(`Is the load of ${task} at its last stop?`, `${robot} gets its room back, and the task ends.`, "It is delivered");
+  return orderButton("Delivered by hand", "clear", { robot, task, delivered: true }, confirm, `Delivered by hand: ${task}`);
+}
+
+const unloadButton = (load) => formButton("Send load to…", "unload", () => openUnloadForm(load));
+
+// The stranded loads that `fit`, each with the buttons that take it off.
 function strandedLoads(fit) {
-  const row = (load) => el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`), actions(clearButton(load)));
+  const row = (load) => el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`), actions(
+    clearButton(load), load.task && !load.ended ? deliveredButton(load) : null, load.task && state.robots.get(load.robot)?.silence === null ? unloadButton(load) : null));
   return (state.fleet.stranded ?? []).filter(fit).map(row);
 }
 
 const isHalted = (robot) => robot.halt.startsWith("halt");
 
-// "Resume all" names its robots, so that it spares one that somebody halts meanwhile.
+// The order names its robots, so that it spares one that somebody halts meanwhile.
+function resumeButton(robots, text = "Resume") {
+  const confirm = robots.length === 1 && text === "Resume"
+    ? sure(`Let ${robots[0]} move again?`, "Check that nobody is in its way.", "Resume")
+    : sure(`Let ${plural(robots.length, "halted robot")} move again?`, "Check that nobody is in their way.", "Resume them");
+  return orderButton(text, "resume", { robots }, confirm, `Resume ${robots.length === 1 ? robots[0] : "all"}`);
+}
+
 function fleetButtons() {
   const robots = [...state.robots.values()].filter(isHalted).map(({ name }) => name);
   const halt = sure("Halt all robots?", "They stand still and keep their tasks. This is no emergency stop.", "Halt them");
-  const resume = sure(`Let ${plural(robots.length, "halted robot")} move again?`, "Check that nobody is in their way.", "Resume them");
-  return [
-    robots.length ? orderButton("Resume all", "resume", { robots }, resume, "Resume all") : null,
-    orderButton("Halt all", "halt", { all: true }, halt, "Halt all"),
-  ];
+  return [robots.length ? resumeButton(robots, "Resume all") : null, orderButton("Halt all", "halt", { all: true }, halt, "Halt all")];
 }
+
+const sureOut = (robot, resource) => sure(`Is ${robot} out of ${resource}?`, "The next robot drives in at once.", "It is out");
+const freeButton = ({ resource, robot }) => orderButton(`Free from ${robot}`, "free", { resource, robot }, sureOut(robot, resource), `Free ${resource} from ${robot}`);
 
 // A hold ends when a person says so. The place of a silent robot is kept until a person has looked.
 function resourceButtons({ name: resource, holders }) {
   const button = ({ robot, watched }) => {
-    const confirm = sure(`Is ${robot} out of ${resource}?`, "The next robot drives in at once.", "It is out");
-    if (watched) return orderButton(`Release for ${robot}`, "hold", { resource, robot, seconds: 0 }, confirm, `Release ${resource} for ${robot}`);
-    const answers = state.robots.get(robot)?.silence === null;
-    return answers ? null : orderButton(`Free from ${robot}`, "free", { resource, robot }, confirm, `Free ${resource} from ${robot}`);
+    if (watched) return orderButton(`Release for ${robot}`, "hold", { resource, robot, seconds: 0 }, sureOut(robot, resource), `Release ${resource} for ${robot}`);
+    return state.robots.get(robot)?.silence === null ? null : freeButton({ resource, robot });
   };
   return actions(...holders.map(button));
 }
 
 const openButton = (name) => orderButton("Open", "floor", { open: name }, sure(`Open ${name}?`, "Robots drive there again.", "Open it"), `Open ${name}`);
+
+function removeButton(robot) {
+  const confirm = sure(`Is ${robot} off the floor?`, "Other robots will drive through the place where it was.", "It is off the floor");
+  return orderButton("Free its floor", "floor", { remove: robot }, confirm, `Free the floor of ${robot}`);
+}
+
+function retireButton(robot) {
+  const confirm = sure(`Retire ${robot}?`, "It leaves the map, the counts and the alerts. It is back as soon as it reports again.", "Retire it");
+  return orderButton("Retire", "retire", { robot }, confirm, undefined, () => isSelected("robot", robot) && select());
+}
 
 function robotButtons(robot) {
   const order = { robots: [robot.name] };
@@ -111,14 +145,13 @@ function robotButtons(robot) {
       { reassign: "Give them to others", finish: "Finish them too" });
     return how && { how };
   };
-  const resume = sure(`Let ${robot.name} move again?`, "Check that nobody is in its way.", "Resume");
-  const remove = sure(`Is ${robot.name} off the floor?`, "Other robots will drive through the place where it was.", "It is off the floor");
   const answers = robot.silence === null;
   return actions(
-    answers && mayOrder("submit") ? el("button", { type: "button", click: () => openTaskForm(robot.name) }, "Send to…") : null,
+    answers ? formButton("Send to…", "submit", () => openTaskForm(robot.name)) : null,
     answers && robot.battery !== null ? orderButton("Charge", "charge", order) : null,
-    !answers && state.fleet.floor ? orderButton("Free its floor", "floor", { remove: robot.name }, remove, `Free the floor of ${robot.name}`) : null,
+    !answers && Object.hasOwn(state.fleet.floor?.rooms ?? {}, robot.name) ? removeButton(robot.name) : null,
+    answers ? null : retireButton(robot.name),
     robot.drain ? orderButton("Return to service", "drain", { ...order, undo: true }) : orderButton("Drain", "drain", order, drain),
-    isHalted(robot) ? orderButton("Resume", "resume", order, resume) : orderButton("Halt", "halt", order),
+    isHalted(robot) ? resumeButton([robot.name]) : orderButton("Halt", "halt", order),
     mayOrder("halt") ? note("Halt is no emergency stop.") : null);
 }

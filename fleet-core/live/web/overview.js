@@ -18,6 +18,8 @@ function renderHead() {
   $("sign-out").hidden = !connection.token;
   $("new-task").hidden = !mayOrder("submit");
   $("new-place").hidden = !mayOrder("place") || !data.map;
+  $("close-area").hidden = !mayOrder("floor") || !state.fleet.floor;
+  $("export").hidden = !hasHistory();
   $("fleet-orders").hidden = false;
   update($("fleet-orders"), fleetButtons());
 }
@@ -32,14 +34,13 @@ function renderFigures() {
     figure("Held", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
 }
 
-const robotsInUpdate = (step) => (state.fleet.rollout?.robots ?? []).filter(([, other]) => other === step).map(([name]) => name);
-
 function renderRollout() {
   const { rollout } = state.fleet;
   $("rollout-panel").hidden = !rollout;
   if (!rollout) return;
   const { version, stage, reason, group, groups, updated, total, robots } = rollout;
   const some = (all) => names(all.slice(0, 5), all.length);
+  const robotsInUpdate = (step) => robots.filter(([, other]) => other === step).map(([name]) => name);
   const steps = [...new Set(robots.map(([, step]) => step))].sort();
   update($("rollout"), facts({
     Version: version, State: `${capital(stage)}, group ${group} of ${groups}`, Reason: reason, Updated: `${updated} of ${plural(total, "robot")}`,

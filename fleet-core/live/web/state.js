@@ -1,7 +1,7 @@
 // The state of the page: the server's last answers and the selection. Also the functions that format this state.
 
 const data = {}; // the site: it changes only with the server
-const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined };
+const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined, story: null, found: null };
 
 // The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
 const CONDITIONS = {

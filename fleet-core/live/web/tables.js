@@ -1,6 +1,6 @@
 // The lists of tasks and robots. The server filters and sorts the tasks, since there may be very many.
 
-const list = { kind: "task", page: 0 };
+const list = { kind: "task", page: 0, typed: 0 };
 const TABS = { task: "show-tasks", robot: "show-robots", day: "show-day" };
 const ROBOTS_A_PAGE = 25;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
@@ -28,7 +28,7 @@ const COLUMNS = {
 };
 
 const placeCell = (at) => at && el("span", { title: placeText(at) }, placeName(at) ?? pointText(at, 0));
-const remarkCell = (text) => el("span", { title: text }, text);
+const remarkCell = (text) => el("span", { class: "remark" }, text);
 
 function priorityDiamond({ priority }) {
   const text = `${capital(priority)} priority`;
@@ -75,12 +75,13 @@ function renderTable() {
   const columns = COLUMNS[kind].filter(([title]) => title !== "Due" || rows.some(({ due }) => due !== null));
   const row = (item) => {
     const click = (event) => { if (!event.target.closest("button")) select(kind, item.name); };
-    const cells = columns.map(([, cell, isMajor]) => el("td", { class: !isMajor && "minor" }, cell(item)));
+    const cells = columns.map(([title, cell, isMajor]) => el("td", { class: !isMajor && "minor", "data-key": title }, cell(item)));
     return el("tr", { "data-key": item.name, class: isSelected(kind, item.name) && "selected", click }, cells);
   };
   const titles = columns.map(([title, , isMajor]) => el("th", { scope: "col", class: !isMajor && "minor", "data-key": `${kind} ${title}` }, title));
   const none = el("tr", {}, el("td", { colspan: 3, class: "note" }, `No ${kind} matches.`));
-  update($("table"), el("thead", {}, el("tr", {}, titles)), el("tbody", {}, total ? rows.map(row) : none));
+  const found = foundRow(Math.min(columns.length, 4));
+  update($("table"), el("thead", {}, el("tr", {}, titles)), el("tbody", {}, found, total || found ? rows.map(row) : none));
   update($("page-text"), plural(total, kind), pages > 1 ? `, page ${page + 1} of ${pages}` : "");
   Object.assign($("page-back"), { disabled: page === 0, onclick: () => showList(kind, page - 1) });
   Object.assign($("page-next"), { disabled: page + 1 === pages, onclick: () => showList(kind, page + 1) });
@@ -103,4 +104,6 @@ function startTables() {
   $("by-priority").append(...priorityOptions());
   for (const [kind, id] of Object.entries(TABS)) $(id).addEventListener("click", () => showList(kind, 0));
   for (const id of ["find", "by-phase", "by-priority"]) $(id).addEventListener("input", () => showList(list.kind, 0));
+  $("find").addEventListener("beforeinput", () => { list.typed = performance.now(); });
+  $("export").addEventListener("click", () => exportHistory());
 }

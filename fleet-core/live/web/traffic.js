@@ -29,8 +29,14 @@ function drawTraffic(context) {
   context.save();
   context.globalAlpha = 0.3;
   context.fillStyle = colours.broken;
-  for (const [, [left, bottom, right, top]] of floor.closures) {
-    context.fillRect(toX(left), toY(top), (right - left) * mapView.scale, (top - bottom) * mapView.scale);
+  const box = ([left, bottom, right, top]) => [toX(left), toY(top), (right - left) * mapView.scale, (top - bottom) * mapView.scale];
+  for (const [, closed] of floor.closures) context.fillRect(...box(closed));
+  const drawn = draftClosure();
+  if (drawn) {
+    context.fillRect(...box(drawn));
+    Object.assign(context, { strokeStyle: colours.broken, lineWidth: 2, globalAlpha: 1 });
+    context.strokeRect(...box(drawn));
+    context.globalAlpha = 0.3;
   }
   drawRooms(context, shownRooms(floor));
   Object.assign(context, { strokeStyle: colours.travel, lineWidth: 1.5, lineCap: "round", lineJoin: "round" });

@@ -75,6 +75,9 @@ pub(super) fn run(
     if let Some(radius) = input.control.radius() {
         site.set_radius(radius);
     }
+    if let Some(rules) = input.control.rules() {
+        site.set_traffic(rules.clone());
+    }
     match (&input.site, scenario.floor.map()) {
         (Some(known), _) => site.set_map(known.map(), known.corner()),
         (None, Some(grid)) => site.set_floor(grid, Point::default()),

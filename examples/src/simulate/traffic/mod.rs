@@ -150,6 +150,13 @@ impl Control {
         matches!(self, Control::Grant(..))
     }
 
+    pub(super) fn rules(&self) -> Option<&Rules> {
+        match self {
+            Control::Grant(rules, _) => Some(rules),
+            _ => None,
+        }
+    }
+
     /// The radius of a body, if the run knows one.
     pub(super) fn radius(&self) -> Option<f64> {
         match self {

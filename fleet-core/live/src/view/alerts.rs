@@ -1,113 +1,237 @@
-//! What needs an operator's attention.
+//! What needs an operator's attention, and what has caused it.
 
 use std::collections::BTreeMap;
 
+use fleet_core::health::Level;
 use fleet_core::ledger::{Commitment, TaskRecord};
-use fleet_core::{Ability, Condition, NodeId, RobotId, TaskId, Waiting};
+use fleet_core::{Ability, Blockage, Condition, NodeId, Occupant, RobotId, TaskId, Waiting};
 
 use super::View;
+use super::robots::owner;
 use crate::acknowledgements::CAUSES;
 use crate::shapes::{Alert, Stranded, position};
-use crate::{Causes, Names};
+use crate::troubles::{Cause, Findings, NAMED, Subject, Trouble};
 
-/// An alert names this many robots or tasks, and counts the others.
-const NAMED: usize = 5;
+const NO_MAJORITY: &str = "no-majority";
 
 impl View<'_> {
-    /// One alert for each kind of trouble, so that a failed access point does not bury the others.
-    pub(super) fn alerts(
-        &self,
-        active: &[&TaskRecord],
-        conditions: &[(RobotId, Condition)],
-    ) -> (Vec<Alert>, Causes) {
+    pub(super) fn findings(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> Findings {
+        let mut troubles = self.of_orchestrators();
+        troubles.extend(self.of_robots(conditions));
+        troubles.extend(self.of_begun_work());
+        troubles.extend(self.of_tasks(active, conditions));
+        troubles.retain(|trouble| trouble.total > 0);
+        let may_move = conditions
+            .iter()
+            .filter(|(_, condition)| *condition == Condition::Silent { lost: false });
+        Findings {
+            troubles,
+            may_move: may_move.map(|(robot, _)| self.names.robot(*robot)).collect(),
+        }
+    }
+
+    fn of_orchestrators(&self) -> Vec<Trouble> {
         let node = self.node;
-        let me = |is: bool| Subjects::Nodes(Vec::from_iter(is.then(|| node.id())));
-        let tasks = |records: Vec<&TaskRecord>| {
-            Subjects::Tasks(records.iter().map(|record| record.task.id()).collect())
+        let me = |is: bool| Vec::from_iter(is.then(|| Subject::named(&self.names.node(node.id()))));
+        let silent = |witness: NodeId| Subject {
+            cause: Some(Cause::Trouble(NO_MAJORITY.to_owned())),
+            ..Subject::named(&self.names.node(witness))
         };
-        let robots = |is: fn(&Condition) -> bool| {
-            let found = conditions.iter().filter(|(_, condition)| is(condition));
-            Subjects::Robots(found.map(|(robot, _)| *robot).collect())
+        let silent = node.silent_witnesses().map(silent).collect();
+        let (alone, out) = (me(!node.hears_majority()), me(node.kept_out().is_some()));
+        let text = "Hears no majority, so no task is accepted";
+        vec![
+            Trouble::new(NO_MAJORITY, Level::Error, text, "node", alone),
+            Trouble::new(
+                "kept-out",
+                Level::Error,
+                "Kept out of the fleet, see its log",
+                "node",
+                out,
+            ),
+            Trouble::new(
+                "silent-orchestrator",
+                Level::Warn,
+                "Silent orchestrators",
+                "node",
+                silent,
+            ),
+        ]
+    }
+
+    fn of_robots(&self, conditions: &[(RobotId, Condition)]) -> [Trouble; 4] {
+        let subject = |(robot, condition): &(RobotId, Condition)| {
+            let subject = self.robot_subject(*robot);
+            let Condition::Blocked(blockage) = condition else {
+                return subject;
+            };
+            let names = self.names;
+            Subject {
+                detail: condition.describe(&|id| names.of_node(id.as_u128()), &|id| {
+                    names.of_task(id.as_u128())
+                }),
+                cause: self.behind(blockage),
+                ..subject
+            }
         };
-        let is_late = |record: &&TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
-        let (mut alerts, mut causes) = (Vec::new(), Causes::default());
-        let mut add = |id: &str, level: &str, text: &str, subjects: Subjects| {
-            let (kind, total, mut names) = subjects.named(self.names);
-            names.iter().for_each(|name| causes.add(id, name));
-            names.truncate(NAMED);
-            alerts.extend((total > 0).then(|| Alert {
-                id: id.to_owned(),
-                level: level.to_owned(),
-                text: text.to_owned(),
-                kind: kind.to_owned(),
-                names,
-                total,
-            }));
+        let trouble = |id, level, text, is: fn(&Condition) -> bool| {
+            let found = Vec::from_iter(conditions.iter().filter(|(_, condition)| is(condition)));
+            let first = found.iter().copied().take(CAUSES).map(subject).collect();
+            Trouble {
+                total: found.len(),
+                ..Trouble::new(id, level, text, "robot", first)
+            }
         };
-        add(
-            "no-majority",
-            "ERROR",
-            "Hears no majority, so no task is accepted",
-            me(!node.hears_majority()),
+        [
+            trouble("silent", Level::Warn, "Silent robots", |it| {
+                matches!(it, Condition::Silent { .. })
+            }),
+            trouble("halted", Level::Warn, "Halted robots", |it| {
+                matches!(it, Condition::Halting | Condition::Halted)
+            }),
+            trouble("empty", Level::Error, "Robots with an empty battery", |it| {
+                *it == Condition::Empty
+            }),
+            trouble("blocked", Level::Warn, "Blocked robots", |it| {
+                matches!(it, Condition::Blocked(_))
+            }),
+        ]
+    }
+
+    /// The loads and tasks that their robots have left.
+    fn of_begun_work(&self) -> [Trouble; 2] {
+        let mut loaded = BTreeMap::<RobotId, Subject>::new();
+        for load in self.node.stranded_loads() {
+            loaded.entry(load.robot()).or_insert_with(|| Subject {
+                detail: Some(self.load_text(&load)),
+                ..self.robot_subject(load.robot())
+            });
+        }
+        let left = |(task, robot): (TaskId, RobotId)| Subject {
+            cause: Some(self.robot_cause(robot)),
+            ..Subject::named(&self.names.task(task))
+        };
+        let (loaded, left) = (
+            loaded.into_values().collect(),
+            self.committed().map(left).collect(),
         );
-        add(
-            "kept-out",
-            "ERROR",
-            "Kept out of the fleet, see its log",
-            me(node.kept_out().is_some()),
-        );
-        let silent = Subjects::Nodes(node.silent_witnesses().collect());
-        add("silent-orchestrator", "WARN", "Silent orchestrators", silent);
-        let silent = robots(|it| matches!(it, Condition::Silent { .. }));
-        add("silent", "WARN", "Silent robots", silent);
-        let halted = robots(|it| matches!(it, Condition::Halting | Condition::Halted));
-        add("halted", "WARN", "Halted robots", halted);
-        let blocked = robots(|it| matches!(it, Condition::Blocked(_)));
-        add("blocked", "WARN", "Blocked robots", blocked);
-        let empty = robots(|it| *it == Condition::Empty);
-        add("empty", "ERROR", "Robots with an empty battery", empty);
-        let committed = Subjects::Tasks(self.committed().collect());
-        add("needs-person", "WARN", "Tasks that wait for a person", committed);
-        let loaded = Subjects::Robots(self.loaded());
-        add("stranded", "WARN", "Robots with a stranded load", loaded);
-        let impossible = tasks(self.impossible(active));
-        add(
-            "impossible",
-            "WARN",
-            "No robot has what these tasks need",
-            impossible,
-        );
+        [
+            Trouble::new(
+                "stranded",
+                Level::Warn,
+                "Robots with a stranded load",
+                "robot",
+                loaded,
+            ),
+            Trouble::new(
+                "needs-person",
+                Level::Warn,
+                "Tasks that wait for a person",
+                "task",
+                left,
+            ),
+        ]
+    }
+
+    fn of_tasks(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> [Trouble; 3] {
         let is_cut_off =
-            |record: &&TaskRecord| !record.state.phase.is_owned() && node.is_cut_off(record.task.id());
-        let cut_off = tasks(active.iter().copied().filter(is_cut_off).collect());
-        add("unreachable", "WARN", "No robot can reach these tasks", cut_off);
-        let late = tasks(active.iter().copied().filter(is_late).collect());
-        add("overdue", "WARN", "Overdue tasks", late);
-        (alerts, causes)
+            |record: &TaskRecord| !record.state.phase.is_owned() && self.node.is_cut_off(record.task.id());
+        let conditions = BTreeMap::from_iter(conditions.iter().map(|(robot, condition)| (*robot, condition)));
+        let cause = |record: &TaskRecord| match owner(record) {
+            Some(robot) => Some(self.robot_cause(holding_up(robot, conditions.get(&robot).copied()))),
+            // To ask why any other task waits would take a pass over all robots.
+            None if is_cut_off(record) => match self.node.why_waiting(self.now, record.task.id())? {
+                Waiting::Unreachable { cause, .. } => self.behind(&cause),
+                _ => None,
+            },
+            None => None,
+        };
+        let trouble = |id, text, records: Vec<&TaskRecord>| {
+            let subject = |record: &&TaskRecord| Subject {
+                cause: cause(record),
+                ..Subject::named(&self.names.task(record.task.id()))
+            };
+            let first = records.iter().take(CAUSES).map(subject).collect();
+            Trouble {
+                total: records.len(),
+                ..Trouble::new(id, Level::Warn, text, "task", first)
+            }
+        };
+        let those =
+            |is: &dyn Fn(&TaskRecord) -> bool| active.iter().copied().filter(|record| is(record)).collect();
+        let is_late = |record: &TaskRecord| record.task.due().is_some_and(|due| due < self.utc);
+        [
+            trouble(
+                "impossible",
+                "No robot has what these tasks need",
+                self.impossible(active),
+            ),
+            trouble(
+                "unreachable",
+                "No robot can reach these tasks",
+                those(&is_cut_off),
+            ),
+            trouble("overdue", "Overdue tasks", those(&is_late)),
+        ]
     }
 
-    /// The begun tasks that have left their robots, and that no other robot gets.
-    pub(super) fn committed(&self) -> impl Iterator<Item = TaskId> + '_ {
+    fn robot_cause(&self, robot: RobotId) -> Cause {
+        Cause::Robot(self.names.robot(robot))
+    }
+
+    /// A robot that is the cause of its own trouble.
+    fn robot_subject(&self, robot: RobotId) -> Subject {
+        Subject {
+            cause: Some(self.robot_cause(robot)),
+            ..Subject::named(&self.names.robot(robot))
+        }
+    }
+
+    fn behind(&self, blockage: &Blockage) -> Option<Cause> {
+        match blockage {
+            Blockage::Robot(other) | Blockage::TooNear(other) | Blockage::NoRoom(other, _) => {
+                Some(self.robot_cause(*other))
+            }
+            Blockage::Closure(name) => Some(Cause::Closure(name.clone())),
+            _ => None,
+        }
+    }
+
+    /// The begun tasks that have left their robots, and that no other robot gets, each with its robot.
+    pub(super) fn committed(&self) -> impl Iterator<Item = (TaskId, RobotId)> + '_ {
         let barring = self.node.commitments().into_iter().filter(Commitment::bars);
-        barring.filter_map(|one| one.task()).filter(|task| {
-            let why = self.node.why_waiting(self.now, *task);
-            matches!(why, Some(Waiting::Committed { .. } | Waiting::RobotGone { .. }))
-        })
+        barring
+            .filter_map(|one| Some((one.task()?, one.robot())))
+            .filter(|(task, _)| {
+                let why = self.node.why_waiting(self.now, *task);
+                matches!(why, Some(Waiting::Committed { .. } | Waiting::RobotGone { .. }))
+            })
     }
 
-    fn loaded(&self) -> Vec<RobotId> {
-        let mut robots: Vec<RobotId> = self.node.stranded_loads().iter().map(Commitment::robot).collect();
-        robots.sort_unstable();
-        robots.dedup();
-        robots
+    fn load_text(&self, load: &Commitment) -> String {
+        let carries = if load.is_certain() { "carries" } else { "may carry" };
+        let task = load.task().map(|task| self.names.task(task));
+        let amounts = Vec::from_iter(load.load().amounts().iter().map(f64::to_string));
+        format!(
+            "{} {carries} the load of {} ({})",
+            self.names.robot(load.robot()),
+            task.as_deref().unwrap_or("finished tasks"),
+            amounts.join(", ")
+        )
     }
 
     pub(super) fn stranded(&self) -> Vec<Stranded> {
+        let goes_on = |task| {
+            self.node
+                .state(task)
+                .is_some_and(|state| !state.phase.is_terminal())
+        };
         let row = |load: &Commitment| Stranded {
             robot: self.names.robot(load.robot()),
             task: load.task().map(|task| self.names.task(task)),
             load: load.load().amounts(),
             certain: load.is_certain(),
+            ended: !load.task().is_some_and(goes_on),
             at: position(load.place()),
         };
         self.node.stranded_loads().iter().map(row).collect()
@@ -135,23 +259,28 @@ impl View<'_> {
     }
 }
 
-/// Who or what has one kind of trouble.
-enum Subjects {
-    Nodes(Vec<NodeId>),
-    Robots(Vec<RobotId>),
-    Tasks(Vec<TaskId>),
+/// The stuck robot that holds a resource for which `robot` waits, or else `robot` itself.
+fn holding_up(robot: RobotId, condition: Option<&Condition>) -> RobotId {
+    let Some(Condition::Waiting(awaited)) = condition else {
+        return robot;
+    };
+    let mut holders = awaited.iter().flat_map(|resource| &resource.holders);
+    let stuck = holders.find_map(|holder| match holder {
+        Occupant::Robot(other, Some(_)) => Some(*other),
+        _ => None,
+    });
+    stuck.unwrap_or(robot)
 }
 
-impl Subjects {
-    /// Their kind, their number, and the names of those that can be acknowledged.
-    fn named(self, names: &dyn Names) -> (&'static str, usize, Vec<String>) {
-        fn first<T>(all: Vec<T>, name: impl Fn(T) -> String) -> Vec<String> {
-            all.into_iter().take(CAUSES).map(name).collect()
-        }
-        match self {
-            Subjects::Nodes(all) => ("node", all.len(), first(all, |node| names.node(node))),
-            Subjects::Robots(all) => ("robot", all.len(), first(all, |robot| names.robot(robot))),
-            Subjects::Tasks(all) => ("task", all.len(), first(all, |task| names.task(task))),
-        }
+/// A trouble as earlier builds read it.
+pub(super) fn plain(trouble: &Trouble) -> Alert {
+    let first = trouble.subjects.iter().take(NAMED);
+    Alert {
+        id: trouble.id.clone(),
+        level: trouble.level.name().to_owned(),
+        text: trouble.text.clone(),
+        kind: trouble.kind.clone(),
+        names: first.map(|subject| subject.name.clone()).collect(),
+        total: trouble.total,
     }
 }

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use crate::answer::{Answer, Shape};
 use crate::shapes::{Fleet, Witness};
-use crate::{History, Names, Query};
+use crate::{Acknowledgements, History, Names, Query, incidents};
 
 /// Answers the page's queries from one witness. An answer takes one pass over the tasks and robots, and changes nothing.
 pub struct View<'a> {
@@ -73,8 +73,8 @@ impl<'a> View<'a> {
         let conditions: Vec<(RobotId, Condition)> = ids
             .filter_map(|robot| Some((robot, self.node.condition(self.now, robot)?)))
             .collect();
-        let (alerts, causes) = self.alerts(&active, &conditions);
-        Fleet {
+        let findings = self.findings(&active, &conditions);
+        let mut fleet = Fleet {
             now: self.utc.as_secs_f64(),
             from: self.names.node(self.node.id()),
             leader: self.leader().map(|leader| self.names.node(leader)),
@@ -87,10 +87,10 @@ impl<'a> View<'a> {
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
             floor: self.floor(),
-            alerts,
-            causes,
+            alerts: findings.troubles.iter().map(alerts::plain).collect(),
+            findings: Some(findings),
             stranded: self.stranded(),
-            committed: self.committed().map(|task| self.names.task(task)).collect(),
+            committed: self.committed().map(|(task, _)| self.names.task(task)).collect(),
             rollout: self.rollout(),
             robots: self.robots(&active),
             conditions: self.conditions(&conditions),
@@ -99,7 +99,9 @@ impl<'a> View<'a> {
             auctions: self.history.latest_auctions(self.names),
             events: self.history.latest_events(self.names),
             ..Fleet::default()
-        }
+        };
+        fleet.incidents = Some(incidents::all(&fleet, &Acknowledgements::default()));
+        fleet
     }
 
     fn leader(&self) -> Option<NodeId> {

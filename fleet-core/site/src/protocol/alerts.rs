@@ -13,7 +13,7 @@ use super::question::{Question, Verb};
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Acknowledge {
-    /// The id of the alert, such as `halted`.
+    /// The id of the alert, such as `halted`, or that of an incident.
     pub alert: String,
     /// The robots, tasks or programs that the caller has seen in the alert. `None` for all that it has now.
     #[serde(default, skip_serializing_if = "Option::is_none")]

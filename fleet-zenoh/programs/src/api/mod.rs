@@ -2,6 +2,7 @@
 //!
 //! One table of [`operations`] gives the routes, the checks of requests, and the OpenAPI description.
 
+mod alerts;
 mod check;
 mod events;
 mod openapi;

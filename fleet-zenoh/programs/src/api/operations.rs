@@ -8,6 +8,7 @@ use fleet_site::protocol::{self as typed, Question, Verb};
 use schemars::JsonSchema;
 use serde_json::{Value, json};
 
+use super::alerts;
 use super::refusal::refused;
 use super::relay::{Answer, Relay};
 use super::request::Call;
@@ -106,6 +107,8 @@ impl Table<'_> {
             summary,
             list("resources", "name"),
         );
+        let summary = "List what needs a person: one incident for each cause, with its steps";
+        self.add::<NoQuery, alerts::IncidentList>("/v1/alerts", "list_alerts", summary, alerts::list);
         self.question::<typed::GetStatus>("Show the whole fleet");
         self.question::<typed::GetTraffic>("Show who holds which floor");
         self.question::<typed::GetRollout>("Show the rollout of an update");

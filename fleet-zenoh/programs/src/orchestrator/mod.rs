@@ -230,6 +230,7 @@ impl Orchestrator<'_> {
     fn views(&self, node: &Started) -> Views {
         Views {
             id: self.id,
+            traffic: self.rules.clone(),
             node: node.runner.handle(),
             history: self.records.figures.history(),
             board: self.monitoring.board(),

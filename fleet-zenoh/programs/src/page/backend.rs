@@ -26,6 +26,9 @@ const ORDERS: &[&str] = &[
     "acknowledge",
     "charge",
     "place",
+    "change",
+    "unload",
+    "retire",
 ];
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;
@@ -54,6 +57,9 @@ impl Orchestrator {
         site.set_size(settings.size);
         if let Some(radius) = settings.traffic.as_ref().and_then(|traffic| traffic.radius) {
             site.set_radius(radius);
+        }
+        if let Some(rules) = &views.traffic {
+            site.set_traffic(rules.rules().clone());
         }
         let mut routes: Box<dyn Travel + Send> = Box::new(Euclidean);
         if let Some(map) = &views.map {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use fleet_core::{Event, NodeId, Turn};
 use fleet_live::{Acknowledgements, Answer, Day, History, Names, Query, Reason, View};
 use fleet_maps::SiteMap;
+use fleet_site::traffic::SiteRules;
 use fleet_zenoh::Handle;
 
 use super::peers::{Peers, Responder};
@@ -55,6 +56,7 @@ pub(crate) struct Views {
     pub(crate) board: Board,
     pub(crate) links: Neighbours,
     pub(crate) map: Option<SiteMap>,
+    pub(crate) traffic: Option<SiteRules>,
     pub(crate) site: Site,
     pub(crate) peers: Peers,
     pub(crate) schedules: Schedules,
@@ -70,7 +72,7 @@ impl Views {
     }
 
     /// The leader's view, or this orchestrator's if the leader has none.
-    pub(super) fn best(&self, query: &Query) -> Result<Answer, String> {
+    pub(crate) fn best(&self, query: &Query) -> Result<Answer, String> {
         let (history, asked, id) = (self.history.clone(), query.clone(), self.id);
         // A leader makes its view in the same call, as each call wakes the node's thread.
         let (leader, heard, own) = self.ask(move |turn| {

@@ -54,6 +54,10 @@ fn mask(value: &mut Value, varies: bool) {
             for (key, field) in fields {
                 match (key.as_str(), &mut *field) {
                     ("checks", Value::Array(checks)) => checks.retain(|check| check["name"] == CHECK),
+                    ("incidents", Value::Array(incidents)) => incidents.retain(|incident| {
+                        let check = incident["id"].as_str().and_then(|id| id.strip_prefix("check:"));
+                        check.is_none_or(|check| check.starts_with(CHECK))
+                    }),
                     // A number of tasks has this key too.
                     ("submitted", count) if count.is_u64() => mask(count, varies),
                     ("epoch", epoch) if !varies => epochs::mask(epoch),

@@ -1,0 +1,96 @@
+//! One incident for each cause, from the troubles of an overview.
+
+mod groups;
+mod sources;
+mod steps;
+
+use fleet_core::health::Level;
+use fleet_site::protocol::{Acknowledged, Incident, IncidentAlert};
+
+use crate::acknowledgements::CAUSES;
+use crate::shapes::Fleet;
+use crate::troubles::{Cause, NAMED, Subject};
+use crate::{Acknowledgements, Causes};
+use groups::{Group, Part};
+
+/// Returns who has each trouble, and which of them belong to each incident.
+pub(crate) fn causes(fleet: &Fleet) -> Causes {
+    let (troubles, mut causes) = (sources::troubles(fleet), Causes::default());
+    for group in groups::of(&troubles) {
+        let id = group.id();
+        for part in &group.parts {
+            for subject in &part.subjects {
+                causes.add_to_incident(&id, &part.trouble.id, &subject.name);
+            }
+        }
+    }
+    causes
+}
+
+/// Returns the incidents: errors first, and those that people have seen last.
+pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Incident> {
+    let troubles = sources::troubles(fleet);
+    let seen = |part: &Part<'_>| match fleet.findings {
+        Some(_) => acknowledgements.of(&part.trouble.id, part.subjects.iter().map(|one| &*one.name)),
+        // A leader of an earlier build tells only for how many an acknowledgement holds.
+        None => {
+            let covers =
+                |one: &&Acknowledged| one.alert == part.trouble.id && one.total >= part.total().min(CAUSES);
+            fleet.acknowledged.iter().find(covers).cloned()
+        }
+    };
+    let incident = |group: &Group<'_>| {
+        let mut incident = Incident::default();
+        incident.id = group.id();
+        let levels = group.parts.iter().map(|part| part.trouble.level);
+        incident.level = levels.min_by_key(|level| rank(*level)).unwrap_or_default();
+        incident.alerts = closure(group)
+            .into_iter()
+            .chain(group.parts.iter().map(alert))
+            .collect();
+        incident.steps = steps::of(group, fleet);
+        // Who has seen another incident of one of these kinds is in that kind's entry too, and came later.
+        let all_seen: Option<Vec<Acknowledged>> = group.parts.iter().map(seen).collect();
+        incident.acknowledged = all_seen
+            .into_iter()
+            .flatten()
+            .min_by(|a, b| a.at.total_cmp(&b.at));
+        incident
+    };
+    let mut incidents: Vec<Incident> = groups::of(&troubles).iter().map(incident).collect();
+    incidents.sort_by_key(|incident| (incident.acknowledged.is_some(), rank(incident.level)));
+    incidents
+}
+
+const fn rank(level: Level) -> u8 {
+    match level {
+        Level::Error => 0,
+        Level::Stale => 1,
+        _ => 2,
+    }
+}
+
+fn alert(part: &Part<'_>) -> IncidentAlert {
+    let (mut alert, trouble) = (IncidentAlert::default(), part.trouble);
+    (alert.id, alert.text, alert.kind) = (trouble.id.clone(), trouble.text.clone(), trouble.kind.clone());
+    let name = |subject: &&Subject| subject.name.clone();
+    alert.subjects = part.subjects.iter().take(NAMED).map(name).collect();
+    alert.total = part.total();
+    alert.detail = part.subjects.first().and_then(|first| first.detail.clone());
+    alert
+}
+
+/// Closed floor is no trouble by itself, but its incident must name it.
+fn closure(group: &Group<'_>) -> Option<IncidentAlert> {
+    let Cause::Closure(name) = &group.cause else {
+        return None;
+    };
+    let mut alert = IncidentAlert::default();
+    (alert.id, alert.kind) = (group.id(), "closure".to_owned());
+    alert.text = "Closed floor holds up work".to_owned();
+    (alert.subjects, alert.total) = (vec![name.clone()], 1);
+    Some(alert)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,99 @@
+//! All troubles of an overview: those that the node has found, and those of health and of updates.
+
+use std::collections::BTreeMap;
+
+use fleet_core::health::Level;
+
+use crate::shapes::{Alert, Fleet};
+use crate::troubles::{Cause, Subject, Trouble};
+
+/// The check that has no data when a program sends no reports.
+const REPORT: &str = "report";
+/// The check that fails when a body does not carry what the fleet knows.
+const LOAD: &str = "load";
+
+pub(super) fn troubles(fleet: &Fleet) -> Vec<Trouble> {
+    let mut troubles = match &fleet.findings {
+        Some(findings) => findings.troubles.clone(),
+        None => fleet.alerts.iter().map(of_earlier_build).collect(),
+    };
+    troubles.extend(of_update(fleet));
+    troubles.extend(of_health(fleet, &troubles));
+    troubles.retain(|trouble| trouble.total > 0);
+    troubles
+}
+
+/// A leader of an earlier build tells no causes, so each of its alerts is an incident.
+fn of_earlier_build(alert: &Alert) -> Trouble {
+    let level = Level::ALL.into_iter().find(|level| level.name() == alert.level);
+    let subjects = alert.names.iter().map(|name| Subject::named(name)).collect();
+    let id = if alert.id.is_empty() {
+        &alert.text
+    } else {
+        &alert.id
+    };
+    Trouble {
+        total: alert.total,
+        ..Trouble::new(
+            id,
+            level.unwrap_or(Level::Warn),
+            &alert.text,
+            &alert.kind,
+            subjects,
+        )
+    }
+}
+
+/// Only an operator can end these two states.
+fn of_update(fleet: &Fleet) -> Vec<Trouble> {
+    let Some(rollout) = &fleet.rollout else {
+        return Vec::new();
+    };
+    let stopped = Vec::from_iter((rollout.stage == "stopped").then(|| Subject::named(&rollout.version)));
+    let stuck = rollout.robots.iter().filter(|(_, state)| state == "stuck");
+    let stuck = stuck.map(|(robot, _)| Subject::named(robot)).collect();
+    vec![
+        Trouble::new(
+            "update-stopped",
+            Level::Error,
+            "An update has stopped",
+            "version",
+            stopped,
+        ),
+        Trouble::new("update-stuck", Level::Error, "Stuck in an update", "robot", stuck),
+    ]
+}
+
+/// One trouble for each check and level, however many programs have it. It names robots first.
+fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
+    let has = |id: &str, name: &str| found.iter().any(|trouble| trouble.id == id && trouble.has(name));
+    let cause = |check: &str, node: &str| match check {
+        _ if fleet.findings.is_none() => None,
+        REPORT if has("silent", node) => Some(Cause::Robot(node.to_owned())),
+        REPORT if has("silent-orchestrator", node) => Some(Cause::Trouble("silent-orchestrator".to_owned())),
+        LOAD if has("stranded", node) => Some(Cause::Robot(node.to_owned())),
+        _ => None,
+    };
+    let mut programs = Vec::from_iter(fleet.health.iter().flatten());
+    programs.sort_by_key(|program| !fleet.conditions.contains_key(&program.node));
+    let mut troubles = BTreeMap::<String, Trouble>::new();
+    for program in programs {
+        for check in &program.checks {
+            let id = format!("check:{}:{}", check.name, check.level);
+            let trouble = troubles.entry(id).or_insert_with_key(|id| {
+                let text = match check.name.as_str() {
+                    REPORT => "Health reports have stopped".to_owned(),
+                    name => format!("Check “{name}”"),
+                };
+                Trouble::new(id, check.level, &text, "program", Vec::new())
+            });
+            trouble.total += 1;
+            trouble.subjects.push(Subject {
+                name: program.node.clone(),
+                detail: Some(check.message.clone()).filter(|message| !message.is_empty()),
+                cause: cause(&check.name, &program.node),
+            });
+        }
+    }
+    troubles.into_values().collect()
+}

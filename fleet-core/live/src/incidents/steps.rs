@@ -1,0 +1,183 @@
+//! What a person does about an incident, in its order. A step that is done is no longer listed.
+
+use fleet_site::protocol::{IncidentStep, StepOrder};
+use serde_json::{Value, json};
+
+use super::groups::Group;
+use crate::shapes::{Fleet, Stranded};
+use crate::troubles::{Cause, NAMED};
+
+pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
+    match &group.cause {
+        Cause::Robot(robot) => of_robot(robot, group, fleet),
+        Cause::Closure(name) => {
+            let open = ("floor", json!({ "open": name }));
+            vec![step(
+                "When the floor is clear, open it. The work then goes on.",
+                [open],
+            )]
+        }
+        Cause::Trouble(id) => of_kind(id, group),
+    }
+}
+
+fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
+    let has = |id: &str| group.subjects(id).iter().any(|subject| subject.name == robot);
+    let is_silent = has("silent") || !fleet.conditions.contains_key(robot);
+    let may_move = fleet.findings.iter().any(|found| found.may_move.contains(robot));
+    let mut steps = vec![look_at_robot(
+        robot,
+        &match is_silent {
+            true => format!("Look at {robot}. If it is only off or out of reach, bring it back."),
+            false if has("empty") => format!("Bring {robot} to a charger."),
+            false => format!("Look at {robot}, and at what it carries."),
+        },
+    )];
+    let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
+    steps.extend(loads.iter().take(NAMED).map(|load| unload(load, is_silent)));
+    let mut is_in_the_way = false;
+    if is_silent {
+        let freeing = free(robot, fleet, may_move);
+        is_in_the_way = !freeing.is_empty();
+        steps.extend(freeing);
+    }
+    let own = Some(Cause::Robot(robot.to_owned()));
+    let tasks = group
+        .subjects("needs-person")
+        .iter()
+        .filter(|task| task.cause == own);
+    let tasks = Vec::from_iter(tasks.map(|task| task.name.as_str()));
+    for task in tasks.iter().take(NAMED) {
+        let order = json!({ "tasks": [task] });
+        let text = format!("Give {task} to another robot, or cancel it.");
+        let mut hand_over = step(&text, [("reopen", order.clone()), ("cancel", order)]);
+        // Another robot would find nothing to pick up.
+        hand_over.waits = loads.iter().any(|load| load.task.as_deref() == Some(task));
+        steps.push(hand_over);
+    }
+    if is_silent {
+        let text = format!("If {robot} stays away, retire it.");
+        let mut retire = step(&text, [("retire", json!({ "robot": robot }))]);
+        retire.waits = may_move || is_in_the_way || !loads.is_empty() || !tasks.is_empty();
+        steps.push(retire);
+    } else if has("halted") || !tasks.is_empty() {
+        let text = format!("Or let {robot} go on, if it can.");
+        steps.push(step(&text, [("resume", json!({ "robots": [robot] }))]));
+    }
+    steps
+}
+
+fn unload(load: &Stranded, is_silent: bool) -> IncidentStep {
+    let order = json!({ "robot": load.robot, "task": load.task });
+    let mut orders = vec![("clear", order.clone())];
+    let mut text = match (&load.task, load.ended) {
+        (Some(task), false) => {
+            orders.push((
+                "clear",
+                json!({ "robot": load.robot, "task": task, "delivered": true }),
+            ));
+            format!("Take the load of {task} back to its first stop, or deliver it by hand.")
+        }
+        (Some(task), true) => format!("Take the load of {task} off."),
+        (None, _) => "Take off what finished tasks have left on it.".to_owned(),
+    };
+    if !is_silent && load.task.is_some() {
+        orders.push(("unload", order));
+        text += " The robot can also take it to a place.";
+    }
+    step(&text, orders)
+}
+
+/// The fleet keeps the floor and the resources of a silent robot until a person has looked.
+fn free(robot: &str, fleet: &Fleet, may_move: bool) -> Vec<IncidentStep> {
+    let mut steps = Vec::new();
+    if fleet.floor.iter().any(|floor| floor.rooms.contains_key(robot)) {
+        let remove = ("floor", json!({ "remove": robot }));
+        steps.push(step(&format!("Take {robot} off the floor."), [remove]));
+    }
+    for used in &fleet.resources {
+        if used
+            .holders
+            .iter()
+            .any(|holder| !holder.watched && holder.robot == robot)
+        {
+            let resource = &used.resource.name;
+            let free = ("free", json!({ "resource": resource, "robot": robot }));
+            steps.push(step(&format!("Take {robot} out of {resource}."), [free]));
+        }
+    }
+    for step in steps.iter_mut().filter(|_| may_move) {
+        step.waits = true;
+        step.text += " It may still move: wait until it counts as lost.";
+    }
+    steps
+}
+
+/// The steps of all that share one kind of trouble.
+fn of_kind(id: &str, group: &Group<'_>) -> Vec<IncidentStep> {
+    let subjects = group.subjects(id);
+    let Some(first) = subjects.first().map(|subject| subject.name.as_str()) else {
+        return Vec::new();
+    };
+    let say = |text: &str| step(text, []);
+    match id {
+        "no-majority" | "silent-orchestrator" => {
+            vec![say("Start the silent orchestrators, or mend their links.")]
+        }
+        "silent" => vec![look_at_robot(
+            first,
+            "So many at once point to the network: check its access points.",
+        )],
+        "empty" => vec![look_at_robot(first, "Bring them to chargers.")],
+        "halted" => {
+            let robots = Vec::from_iter(subjects.iter().map(|robot| &robot.name));
+            vec![step(
+                "When nobody is in the way, resume.",
+                [("resume", json!({ "robots": robots }))],
+            )]
+        }
+        "blocked" => vec![look_at_robot(first, "See what is in the way, and clear it.")],
+        "stranded" => vec![look_at_robot(first, "Look at each robot, and take its load off.")],
+        "needs-person" => vec![look_at_task(first, "Look at each task, and reopen or cancel it.")],
+        "impossible" => vec![look_at_task(
+            first,
+            "Bring a robot that can do the work, or cancel it.",
+        )],
+        "unreachable" => vec![look_at_task(
+            first,
+            "See what is in the way. Clear it, or cancel the work.",
+        )],
+        "overdue" => vec![look_at_task(
+            first,
+            "See why the work is late. A higher priority may help.",
+        )],
+        _ if id.starts_with("check:webhook:") => vec![
+            say("Tell those who run the receiver. It must answer each event with 2xx, within 10 s."),
+            say("Then wait: the orchestrator tries again by itself, and sends the events that have waited."),
+        ],
+        _ => Vec::new(),
+    }
+}
+
+fn step(text: &str, orders: impl IntoIterator<Item = (&'static str, Value)>) -> IncidentStep {
+    let order = |(verb, body): (&str, Value)| {
+        let mut order = StepOrder::default();
+        (order.verb, order.body) = (verb.to_owned(), body);
+        order
+    };
+    let mut step = IncidentStep::default();
+    (step.text, step.orders) = (text.to_owned(), orders.into_iter().map(order).collect());
+    step
+}
+
+fn look_at_robot(robot: &str, text: &str) -> IncidentStep {
+    let mut step = step(text, []);
+    step.robot = Some(robot.to_owned());
+    step
+}
+
+fn look_at_task(task: &str, text: &str) -> IncidentStep {
+    let mut step = step(text, []);
+    step.task = Some(task.to_owned());
+    step
+}

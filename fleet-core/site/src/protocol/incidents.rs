@@ -1,0 +1,78 @@
+//! What needs a person, by its cause.
+
+use fleet_core::health::Level;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::alerts::Acknowledged;
+
+/// One cause of trouble, with all that follows from it and the steps that mend it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Incident {
+    /// `robot:NAME`, `closure:NAME`, or the id of its first alert. The order `acknowledge` takes it.
+    pub id: String,
+    /// The worst level of its alerts: `ERROR`, `STALE` or `WARN`.
+    #[cfg_attr(feature = "schema", schemars(with = "String"))]
+    pub level: Level,
+    /// The cause first, and then what follows from it.
+    pub alerts: Vec<IncidentAlert>,
+    /// What is left to do, in its order.
+    pub steps: Vec<IncidentStep>,
+    /// Who has seen all of it. Null if nobody has.
+    pub acknowledged: Option<Acknowledged>,
+}
+
+/// One kind of trouble within an incident.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct IncidentAlert {
+    /// The kind of trouble, such as `silent` or `stranded`.
+    pub id: String,
+    /// The trouble in words.
+    pub text: String,
+    /// What has the trouble: `robot`, `task`, `node`, `program`, `closure` or `version`.
+    pub kind: String,
+    /// The names of the first five that have it.
+    pub subjects: Vec<String>,
+    /// How many have it.
+    pub total: usize,
+    /// More about the first of them.
+    pub detail: Option<String>,
+}
+
+/// One thing that a person does to end an incident.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct IncidentStep {
+    /// What to do, in words.
+    pub text: String,
+    /// Whether something else must happen first. Do not give its orders then.
+    pub waits: bool,
+    /// The robot to look at.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub robot: Option<String>,
+    /// The task to look at.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub task: Option<String>,
+    /// The orders of which a person chooses one.
+    pub orders: Vec<StepOrder>,
+}
+
+/// An order that carries out a step.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct StepOrder {
+    /// Its verb, such as `clear`.
+    pub verb: String,
+    /// Its JSON. That of `unload` lacks the place, which a person chooses.
+    pub body: Value,
+}
