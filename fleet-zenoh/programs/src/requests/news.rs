@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use fleet_core::{Event, RobotId, UtcTime, Waiting};
 use fleet_site::protocol::{News, RobotState, StopResult, to_json};
+use fleet_site::retirement::Roster;
 use zenoh::pubsub::Publisher;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::{Session, Wait};
@@ -95,7 +96,8 @@ impl Publishers {
         }
         let map = context.site.map();
         let robots = context.ask(move |turn| {
-            let members = turn.leads().then(|| turn.node.members()).into_iter().flatten();
+            let roster = Roster::of(turn.node, turn.now);
+            let members = turn.leads().then(|| roster.members()).into_iter().flatten();
             let states = members.map(|member| {
                 (
                     member.robot().id(),
