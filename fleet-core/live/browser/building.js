@@ -37,7 +37,7 @@ function writeBuilding() {
 }
 
 // Starts an orchestrator with more `settings`, and `robots` by name, each with lines of its table `[robot]`.
-async function startFleet(fleet, settings, robots) {
+async function startFleet(fleet, settings, robots, map = "building.toml") {
   const [port] = await freePorts(1);
   // A busy machine would add alerts of its own.
   const common = `fleet = "${fleet}"\ndata = "${fleet}"\nhealth.checks.cpu.warn = 101\n`;
@@ -46,9 +46,9 @@ async function startFleet(fleet, settings, robots) {
     fs.writeFileSync(file(`${name}.toml`), common + text);
     return start(program, "--config", `${name}.toml`, ...more);
   };
-  const orchestrator = run("orchestrator", fleet, `orchestrator = "orchestrator-1"\nlink.listen = ${endpoints}\nmap = "building.toml"\n${settings}`, "--http", "0");
+  const orchestrator = run("orchestrator", fleet, `orchestrator = "orchestrator-1"\nlink.listen = ${endpoints}\nmap = "${map}"\n${settings}`, "--http", "0");
   const url = await orchestrator.url();
-  const robot = ([name, lines]) => [name, run("robot", name, `link.connect = ${endpoints}\n[robot]\nid = "${name}"\n${lines}`)];
+  const robot = ([name, lines]) => [name, run("robot", `${fleet}-${name}`, `link.connect = ${endpoints}\n[robot]\nid = "${name}"\n${lines}`)];
   const children = Object.fromEntries(Object.entries(robots).map(robot));
   await Promise.all([orchestrator, ...Object.values(children)].map((child) => child.says(/: ready/)));
   const ctl = (...args) => fleetctl("--fleet", fleet, "--connect", `tcp/127.0.0.1:${port}`, ...args);

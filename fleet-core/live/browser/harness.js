@@ -74,9 +74,9 @@ const freePorts = (length) => Promise.all(Array.from({ length }, freePort));
 
 async function open(url, settings = {}) {
   const executablePath = process.env.CHROMIUM ?? execFileSync("which", ["chromium"], options).trim();
-  browser ??= await chromium.launch({ executablePath, args: ["--disable-gpu"] });
+  browser ??= chromium.launch({ executablePath, args: ["--disable-gpu"] });
   // The browser does not know the test's authority. `send` checks the server's certificate.
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ignoreHTTPSErrors: true, ...settings });
+  const page = await (await browser).newPage({ viewport: { width: 1440, height: 900 }, ignoreHTTPSErrors: true, ...settings });
   page.setDefaultTimeout(PATIENCE);
   page.on("pageerror", (error) => pageErrors.push(error.stack));
   page.on("console", (message) => /Content Security Policy/.test(message.text()) && pageErrors.push(message.text()));
@@ -105,7 +105,7 @@ async function send(url, body, headers = {}, tls = {}) {
 }
 
 async function finish() {
-  await browser?.close();
+  await (await browser)?.close();
   await Promise.all(children.map((child) => child.end("SIGKILL")));
   assert.deepEqual(pageErrors, []);
 }

@@ -75,8 +75,8 @@ test("the keyboard leads to a task, its bids, and its robot's schedule", async (
 test("a silent robot is shown where it was last, with for how long", async () => {
   await page.click("#alerts >> text=wreck");
   await page.shows("#inspector", /Silent \d+ (s|min).*Last seen at1.5, 19.5/);
-  await page.locator("#alerts [data-key=silent]").getByText("Acknowledge").click();
-  await page.shows("#alerts [data-key=silent]", "Acknowledged by page");
+  await page.locator('#alerts [data-key="robot:wreck"]').getByText("Acknowledge").click();
+  await page.shows('#alerts [data-key="robot:wreck"]', "Acknowledged by page");
 });
 
 test("a task named like a script stays text, says why it waits, and can be paused and cancelled", async () => {

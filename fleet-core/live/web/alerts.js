@@ -12,10 +12,12 @@ const STEP_BUTTONS = {
   resume: ({ robots }) => resumeButton(robots),
 };
 
-function alertText({ text, kind, subjects, total, detail }) {
+function alertText({ id, text, kind, subjects, total, detail }) {
   const isLink = (name) => kind === "task" || kind === "robot" || (kind === "program" && state.robots.has(name));
   const linked = (name) => (isLink(name) ? linkTo(kind === "task" ? kind : "robot")(name) : name);
-  return [`${text}: `, names(subjects, total, linked), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : ""];
+  // The detail of a load is a sentence that begins with its robot.
+  if (id === "stranded" && total === 1 && detail) return ["Stranded: ", linked(subjects[0]), detail.slice(subjects[0].length)];
+  return [`${text}: `, names(subjects, total, linked), detail ? ` (${total > 1 ? "first: " : ""}${detail})` : ""].flat();
 }
 
 function stepItem({ text, waits, robot, task, orders }) {

@@ -139,7 +139,7 @@ function renderMap() {
     robots.some(({ health }) => health) ? legendItem("high", "triangle", "Health") : null);
   const isOutside = ({ at }) => at && data.map && !isWithin(wholeMap(), at);
   const missing = [
-    [robots.filter(({ at }) => !at).length + Math.max(data.size - robots.length, 0), "robot", "without a position"],
+    [robots.filter(({ at }) => !at).length + expectedRobots() - robots.length, "robot", "without a position"],
     [robots.filter(isOutside).length, "robot", "outside the map"],
     [state.fleet.active - state.stops.length, "task", "not drawn"],
   ];

@@ -85,7 +85,7 @@ function clearButton({ robot, task }) {
 }
 
 function deliveredButton({ robot, task }) {
-  const confirm = sure(`Is the load of ${task} at its last stop?`, `${robot} gets its room back, and the task ends.`, "It is delivered");
+  const confirm = sure(`Is the load of ${task} at its last stop?`, `${robot} gets its room back, and the task is done.`, "It is delivered");
   return orderButton("Delivered by hand", "clear", { robot, task, delivered: true }, confirm, `Delivered by hand: ${task}`);
 }
 
@@ -94,7 +94,7 @@ const unloadButton = (load) => formButton("Send load to…", "unload", () => ope
 // The stranded loads that `fit`, each with the buttons that take it off.
 function strandedLoads(fit) {
   const row = (load) => el("div", {}, el("p", { class: "why" }, `${loadText(load)}.`), actions(
-    clearButton(load), load.task && !load.ended ? deliveredButton(load) : null, load.task && state.robots.get(load.robot)?.silence === null ? unloadButton(load) : null));
+    clearButton(load), load.task && !load.ended ? deliveredButton(load) : null, load.certain && state.robots.get(load.robot)?.silence === null ? unloadButton(load) : null));
   return (state.fleet.stranded ?? []).filter(fit).map(row);
 }
 
@@ -134,7 +134,8 @@ function removeButton(robot) {
 }
 
 function retireButton(robot) {
-  const confirm = sure(`Retire ${robot}?`, "It leaves the map, the counts and the alerts. It is back as soon as it reports again.", "Retire it");
+  const confirm = sure(`Is ${robot} switched off, and off the floor?`,
+    "Other robots will drive through the place where it was. It leaves the map, the counts and the alerts until it reports again.", "Retire it");
   return orderButton("Retire", "retire", { robot }, confirm, undefined, () => isSelected("robot", robot) && select());
 }
 

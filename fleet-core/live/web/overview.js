@@ -27,7 +27,7 @@ function renderHead() {
 function renderFigures() {
   const { submitted = 0, open = 0, held = 0, running = 0, done = 0, failed = 0 } = state.fleet.phases;
   const online = [...state.robots.values()].filter(({ silence }) => silence === null).length;
-  const all = Math.max(state.robots.size, data.size);
+  const all = expectedRobots();
   const figure = (name, value, isBad, more) => el("div", { class: "card" }, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
   update($("figures"),
     figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Open", open, false, submitted ? el("small", {}, ` and ${count(submitted)} submitted`) : null),

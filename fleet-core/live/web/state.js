@@ -12,6 +12,8 @@ const CONDITIONS = {
 const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";
 const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);
 const isSelected = (kind, name) => state.selected?.kind === kind && state.selected.name === name;
+// The size of the fleet still counts its retired robots.
+const expectedRobots = () => Math.max(state.robots.size, data.size - (state.fleet.retired?.length ?? 0));
 const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
 
 function takeFleet(fleet) {

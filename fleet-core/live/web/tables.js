@@ -105,5 +105,5 @@ function startTables() {
   for (const [kind, id] of Object.entries(TABS)) $(id).addEventListener("click", () => showList(kind, 0));
   for (const id of ["find", "by-phase", "by-priority"]) $(id).addEventListener("input", () => showList(list.kind, 0));
   $("find").addEventListener("beforeinput", () => { list.typed = performance.now(); });
-  $("export").addEventListener("click", () => exportHistory());
+  $("export").addEventListener("click", exportAll);
 }

@@ -82,7 +82,7 @@ let unloading = null;
 function openUnloadForm({ robot, task }) {
   openForm(unloadForm);
   unloading = { robot, task };
-  update($("unload-title"), `Send the load of ${task}, on ${robot}`);
+  update($("unload-title"), `Send the load of ${task ?? "finished tasks"}, on ${robot}`);
 }
 
 const unloadPlace = () => readPlace(unloadForm.to.value.trim());

@@ -42,8 +42,11 @@ pub(crate) fn all(fleet: &Fleet, acknowledgements: &Acknowledgements) -> Vec<Inc
     let incident = |group: &Group<'_>| {
         let mut incident = Incident::default();
         incident.id = group.id();
-        let levels = group.parts.iter().map(|part| part.trouble.level);
-        incident.level = levels.min_by_key(|level| rank(*level)).unwrap_or_default();
+        let mut levels = group.parts.iter().map(|part| part.trouble.level);
+        incident.level = match levels.clone().any(|level| level == Level::Error) {
+            true => Level::Error,
+            false => levels.next().unwrap_or_default(),
+        };
         incident.alerts = closure(group)
             .into_iter()
             .chain(group.parts.iter().map(alert))

@@ -28,18 +28,15 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
     let mut steps = vec![look_at_robot(
         robot,
         &match is_silent {
-            true => format!("Look at {robot}. If it is only off or out of reach, bring it back."),
+            true => format!("Look at {robot}, and get it going if you can."),
             false if has("empty") => format!("Bring {robot} to a charger."),
             false => format!("Look at {robot}, and at what it carries."),
         },
     )];
     let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
     steps.extend(loads.iter().take(NAMED).map(|load| unload(load, is_silent)));
-    let mut is_in_the_way = false;
     if is_silent {
-        let freeing = free(robot, fleet, may_move);
-        is_in_the_way = !freeing.is_empty();
-        steps.extend(freeing);
+        steps.extend(free(robot, fleet, may_move));
     }
     let own = Some(Cause::Robot(robot.to_owned()));
     let tasks = group
@@ -58,7 +55,7 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
     if is_silent {
         let text = format!("If {robot} stays away, retire it.");
         let mut retire = step(&text, [("retire", json!({ "robot": robot }))]);
-        retire.waits = may_move || is_in_the_way || !loads.is_empty() || !tasks.is_empty();
+        retire.waits = may_move || !loads.is_empty() || !tasks.is_empty();
         steps.push(retire);
     } else if has("halted") || !tasks.is_empty() {
         let text = format!("Or let {robot} go on, if it can.");
@@ -81,7 +78,7 @@ fn unload(load: &Stranded, is_silent: bool) -> IncidentStep {
         (Some(task), true) => format!("Take the load of {task} off."),
         (None, _) => "Take off what finished tasks have left on it.".to_owned(),
     };
-    if !is_silent && load.task.is_some() {
+    if !is_silent && load.certain {
         orders.push(("unload", order));
         text += " The robot can also take it to a place.";
     }

@@ -14,7 +14,7 @@ use super::alerts::Acknowledged;
 pub struct Incident {
     /// `robot:NAME`, `closure:NAME`, or the id of its first alert. The order `acknowledge` takes it.
     pub id: String,
-    /// The worst level of its alerts: `ERROR`, `STALE` or `WARN`.
+    /// `ERROR` if one of its alerts is an error. Otherwise the level of its cause: `WARN` or `STALE`.
     #[cfg_attr(feature = "schema", schemars(with = "String"))]
     pub level: Level,
     /// The cause first, and then what follows from it.

@@ -1,0 +1,188 @@
+// A shift with the page alone, on a desk and on a tablet. With FLEET_SHOTS set to a folder, it leaves screenshots there.
+
+const assert = require("node:assert/strict");
+const fs = require("node:fs");
+const path = require("node:path");
+const { after, before, describe, test } = require("node:test");
+const axe = require("axe-core");
+const { startFleet } = require("./building");
+const { file, finish, open, send, start, submit, until } = require("./harness");
+
+const ROWS = ["................", "................", "....@@@@@@@@....", "................", "....@@@@@@@@....", "................", "................"];
+const PLACES = { shelf: [0.5, 3.5], aisle: [8.5, 3.5], pack: [15.5, 3.5], "park-1": [0.5, 2.5], "park-2": [8.5, 0.5] };
+const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 6\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
+// The slow robot stays near the shelf for long after its pick.
+const ROBOTS = { slow: 'site = "park-1"\nspeed = 0.3\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
+
+before(async () => {
+  fs.writeFileSync(file("hall.map"), `type octile\nheight ${ROWS.length}\nwidth ${ROWS[0].length}\nmap\n${ROWS.join("\n")}\n`);
+  const places = Object.entries(PLACES).map(([name, [x, y]]) => `${name} = { x = ${x}, y = ${y} }\n`);
+  fs.writeFileSync(file("hall.toml"), `file = "hall.map"\n[places]\n${places.join("")}`);
+  fs.writeFileSync(file("run.toml"), 'map = "hall.map"\nrobots = [{ name = "one", at = [[1, 1]] }]\ntask = [{ stops = [[2, 1]] }]');
+  await start("simulate", "run.toml", "--traffic", "--report", "run.html").says(/report: run/);
+});
+after(finish);
+
+// Where a point of the hall is on the screen. The live page draws a `border` of some metres around it.
+async function pixelOf(page, x, y, border = 2) {
+  const box = await page.locator("#map").boundingBox();
+  const [columns, rows] = [ROWS[0].length, ROWS.length];
+  const scale = Math.min(box.width / (columns + 2 * border), box.height / (rows + 2 * border));
+  return [box.x + box.width / 2 + (x - columns / 2) * scale, box.y + box.height / 2 - (y - rows / 2) * scale];
+}
+
+// Whether all of an element is on the screen, and nothing covers it.
+const isInSight = (locator) => locator.evaluate((element) => {
+  const { left, top, right, bottom } = element.getBoundingClientRect();
+  return [left + 6, right - 6].every((x) => [top + 6, bottom - 6].every((y) => element.contains(document.elementFromPoint(x, y))));
+});
+
+function shift(viewport) {
+  let site, page;
+  const shoot = (name, tab = page) => process.env.FLEET_SHOTS && tab.screenshot({ path: path.join(process.env.FLEET_SHOTS, `${name}-${viewport.width}.png`) });
+  const incident = (id) => page.locator(`#alerts > [data-key="${id}"]`);
+  const stepButton = (id, name) => incident(id).getByRole("button", { name, exact: true });
+  const order = async (verb, body) => assert.equal((await send(`${site.url}/v1/orders/${verb}`, body)).status, 200);
+  const isMapInSight = () => isInSight(page.locator("#map"));
+
+  async function step(id, name, answer) {
+    await stepButton(id, name).click();
+    await page.locator("#confirm").getByRole("button", { name: answer, exact: true }).click();
+  }
+
+  before(async () => {
+    site = await startFleet(`hall-${viewport.width}`, SETTINGS, ROBOTS, "hall.toml");
+    page = await open(site.url, { viewport });
+    await page.shows("#figures", "Robots2");
+  });
+
+  test("the report of a run with traffic control has the racks", async () => {
+    const report = await open(`file://${file("run.html")}`, { viewport });
+    await report.locator("#map").scrollIntoViewIfNeeded();
+    const isWall = async (...point) => report.locator("#map").evaluate((canvas, [x, y]) => {
+      const box = canvas.getBoundingClientRect();
+      const colour = [...canvas.getContext("2d").getImageData(x - box.left, y - box.top, 1, 1).data].slice(0, 3);
+      return `#${colour.map((part) => part.toString(16).padStart(2, "0")).join("")}` === getComputedStyle(canvas).getPropertyValue("--wall").trim();
+    }, await pixelOf(report, ...point, 0));
+    await until("a rack is drawn", () => isWall(8, 4.5));
+    assert.equal(await isWall(8, 3.5), false);
+    await shoot("report", report);
+    await report.close();
+  });
+
+  test("a click near the corner of a cell makes a stop, and a place is chosen from a list", async () => {
+    await page.button("New task").click();
+    await page.fill("#task-form [name=task]", "errand");
+    await page.fill("#task-form [name=robot]", "quick");
+    await page.mouse.click(...await pixelOf(page, 13.1, 1.1));
+    await until("the form has the stop", () => page.inputValue("[name=stops]"));
+    await page.getByLabel("Add a stop at").selectOption("pack");
+    assert.ok(await isMapInSight());
+    await shoot("new-task");
+    await page.button("Submit").click();
+    await page.shows("#inspector", /Stop 113\.5, 1\.5.*Stop 2pack/);
+    await page.shows("#inspector .chip", "Done");
+  });
+
+  test("an aisle is closed by drawing it, the reason of a wait is whole, and a task is changed", async () => {
+    await page.button("Close area").click();
+    await page.fill("[name=closure]", "spill");
+    await page.mouse.move(...await pixelOf(page, 7, 3));
+    await page.mouse.down();
+    await page.mouse.move(...await pixelOf(page, 10, 4), { steps: 2 });
+    await page.mouse.up();
+    await shoot("close-area");
+    await page.button("Close the area").click();
+    await page.shows("#traffic", "spill is closed");
+    assert.match(site.ctl("traffic"), /spill, from \(7.00, 3.00\) to \(10.00, 4.00\)/);
+
+    await submit(page, { task: "rush", robot: "quick", stops: "aisle" });
+    await page.shows('#alerts [data-key="closure:spill"]', /spill.*No robot can reach these tasks: rush/);
+    await page.shows("#table [data-key=rush]", "until people open spill");
+    const isCut = (cell) => cell.scrollWidth > cell.clientWidth || cell.scrollHeight > cell.clientHeight;
+    assert.equal(await page.locator("#table [data-key=rush] [data-key=Remark]").evaluate(isCut), false);
+    await page.button("Change…").click();
+    await page.selectOption("#change-form [name=priority]", "critical");
+    await shoot("change");
+    await page.button("Change the task").click();
+    await page.shows("#inspector", /Critical.*Only forquick/);
+    await step("closure:spill", "Open", "Open it");
+    await page.shows("#inspector .chip", "Done");
+  });
+
+  test("a dead robot with a load is one incident, whose steps lead to the task done by another", async () => {
+    await order("drain", { robots: ["quick"] });
+    await submit(page, { task: "4711", robot: "", stops: "shelf\npack", load: "1" });
+    await page.shows("#inspector", /Robotslow.*Stop 1shelf · done/);
+    await site.robots.slow.end("SIGKILL");
+    await order("drain", { robots: ["quick"], undo: true });
+    await order("submit", { tasks: [{ id: "next", stops: [{ site: "shelf" }] }] });
+    const id = "robot:slow";
+    for (const text of ["Silent robots: slow", "slow carries the load of 4711 (1)", "wait for a person: 4711", "can reach these tasks: next", "reports have stopped: slow"]) {
+      await page.shows(`#alerts > [data-key="${id}"]`, text);
+    }
+    assert.equal(await page.textContent("#alerts-title"), "1 alert");
+    const buttons = incident(id).locator(".steps button");
+    assert.deepEqual(await buttons.allTextContents(), ["Show", "Clear load", "Delivered by hand", "Free its floor", "Reopen", "Cancel", "Retire"]);
+    assert.ok(await stepButton(id, "Reopen").isDisabled(), "the load comes off first");
+
+    const { incidents } = await (await fetch(`${site.url}/v1/alerts`)).json();
+    assert.deepEqual(incidents.map((one) => [one.id, one.alerts[0].subjects, one.alerts.length]), [[id, ["slow"], 5]]);
+    assert.deepEqual(incidents[0].steps[1].orders[0], { verb: "clear", body: { robot: "slow", task: "4711" } });
+
+    await stepButton(id, "Show slow").click();
+    await page.shows("#inspector", "Last seen at");
+    await shoot("incident");
+    assert.ok(await isMapInSight());
+    for (const button of await buttons.all()) assert.ok(await isInSight(button), await button.textContent());
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate(() => window.axe.run("#side", { preload: false, resultTypes: ["violations"] }));
+    assert.deepEqual(violations.map(({ id: rule, nodes }) => `${rule}: ${nodes[0].html}`), []);
+
+    await stepButton(id, "Acknowledge").click();
+    await page.shows("#alerts-title", "1 alert, 1 acknowledged");
+    await step(id, "Clear load", "Clear the load");
+    await step(id, "Free its floor", "It is off the floor");
+    await step(id, "Reopen", "Reopen");
+    await page.shows("#inspector", /^4711.*Done.*Robotquick/);
+    assert.ok(await isMapInSight());
+  });
+
+  test("a retired robot leaves the counts and the alerts", async () => {
+    await step("robot:slow", "Retire", "Retire it");
+    await page.shows("#alerts-title", "No alerts");
+    await page.shows("#figures", "Robots1 of 1");
+  });
+
+  test("a robot takes its stranded load to another place", async () => {
+    const stops = [{ site: "aisle", load: [1] }, { site: "pack", service: 600 }, { site: "shelf", load: [-1] }];
+    await order("submit", { tasks: [{ id: "wrong", stops }] });
+    await page.select({ task: "wrong" });
+    await page.shows("#inspector", "Stop 1aisle · done");
+    await order("cancel", { tasks: ["wrong"] });
+    await stepButton("robot:quick", "Send load to…").click();
+    await page.getByLabel("Or to the place").selectOption("aisle");
+    await shoot("unload");
+    await page.button("Send the load").click();
+    await page.shows("#toast", "quick takes the load to aisle");
+    await page.shows("#alerts-title", "No alerts");
+  });
+
+  test("a task that the fleet has forgotten is found by its name, tells its story, and is exported", async () => {
+    await until("the fleet forgets it", async () => (await fetch(`${site.url}/v1/tasks/4711`)).status === 404);
+    await page.fill("#find", "4711");
+    await page.locator("#table .found", { hasText: "4711 is in the history: done" }).click();
+    await page.shows("#inspector", "The fleet has forgotten this task");
+    await page.shows("#story", /\d\d:\d\d:\d\dSubmitted.*Started by slow.*stranded on slow.*Clear load, by page.*Reopen, by page.*Started by quick.*\d\d:\d\d:\d\dDone by quick/);
+    await shoot("story");
+    const [download] = await Promise.all([page.waitForEvent("download"), page.button("Export as CSV").click()]);
+    const csv = fs.readFileSync(await download.path(), "utf8");
+    assert.match(csv, /stranded.*4711|4711.*stranded/);
+    assert.doesNotMatch(csv, /errand/);
+  });
+}
+
+// Most of the time goes by in waiting for robots, so the two shifts run side by side.
+describe("a shift", { concurrency: 2 }, () => {
+  for (const [width, height] of [[1440, 900], [1024, 768]]) describe(`at ${width} x ${height}`, { concurrency: 1 }, () => shift({ width, height }));
+});
