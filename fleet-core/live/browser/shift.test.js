@@ -9,10 +9,10 @@ const { startFleet } = require("./building");
 const { file, finish, open, send, start, submit, until } = require("./harness");
 
 const ROWS = ["................", "................", "....@@@@@@@@....", "................", "....@@@@@@@@....", "................", "................"];
-const PLACES = { shelf: [0.5, 3.5], aisle: [8.5, 3.5], pack: [15.5, 3.5], "park-1": [0.5, 2.5], "park-2": [8.5, 0.5] };
+const PLACES = { shelf: [0.5, 3.5], aisle: [8.5, 3.5], pack: [15.5, 3.5], "park-1": [1.5, 3.5], "park-2": [8.5, 0.5] };
 const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 6\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
 // The slow robot stays near the shelf for long after its pick.
-const ROBOTS = { slow: 'site = "park-1"\nspeed = 0.3\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
+const ROBOTS = { slow: 'site = "park-1"\nspeed = 0.4\nacceleration = 9\nturning_rate = 9\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
 
 before(async () => {
   fs.writeFileSync(file("hall.map"), `type octile\nheight ${ROWS.length}\nwidth ${ROWS[0].length}\nmap\n${ROWS.join("\n")}\n`);
