@@ -18,6 +18,8 @@ function renderHead() {
   $("sign-out").hidden = !connection.token;
   $("new-task").hidden = !mayOrder("submit");
   $("new-place").hidden = !mayOrder("place") || !data.map;
+  $("close-area").hidden = !mayOrder("floor") || !state.fleet.floor;
+  $("export").hidden = !hasHistory();
   $("fleet-orders").hidden = false;
   update($("fleet-orders"), fleetButtons());
 }
@@ -25,14 +27,12 @@ function renderHead() {
 function renderFigures() {
   const { submitted = 0, open = 0, held = 0, running = 0, done = 0, failed = 0 } = state.fleet.phases;
   const online = [...state.robots.values()].filter(({ silence }) => silence === null).length;
-  const all = Math.max(state.robots.size, data.size);
+  const all = expectedRobots();
   const figure = (name, value, isBad, more) => el("div", { class: "card" }, el("dt", {}, name), el("dd", { class: isBad && "late" }, count(value), more));
   update($("figures"),
     figure("Robots", online, online < all, el("small", {}, ` of ${all}`)), figure("Open", open, false, submitted ? el("small", {}, ` and ${count(submitted)} submitted`) : null),
     figure("Held", held), figure("Running", running), figure("Done", done), figure("Failed", failed, failed > 0));
 }
-
-const robotsInUpdate = (step) => (state.fleet.rollout?.robots ?? []).filter(([, other]) => other === step).map(([name]) => name);
 
 function renderRollout() {
   const { rollout } = state.fleet;
@@ -40,6 +40,7 @@ function renderRollout() {
   if (!rollout) return;
   const { version, stage, reason, group, groups, updated, total, robots } = rollout;
   const some = (all) => names(all.slice(0, 5), all.length);
+  const robotsInUpdate = (step) => robots.filter(([, other]) => other === step).map(([name]) => name);
   const steps = [...new Set(robots.map(([, step]) => step))].sort();
   update($("rollout"), facts({
     Version: version, State: `${capital(stage)}, group ${group} of ${groups}`, Reason: reason, Updated: `${updated} of ${plural(total, "robot")}`,

@@ -1,7 +1,7 @@
 // The state of the page: the server's last answers and the selection. Also the functions that format this state.
 
 const data = {}; // the site: it changes only with the server
-const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined };
+const state = { user: null, fleet: null, robots: new Map(), stops: [], tasks: null, day: null, selected: null, detail: undefined, story: null, found: null };
 
 // The symbol for each state of a robot. The server gives the words, which are those of `fleetctl`.
 const CONDITIONS = {
@@ -12,6 +12,8 @@ const CONDITIONS = {
 const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";
 const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);
 const isSelected = (kind, name) => state.selected?.kind === kind && state.selected.name === name;
+// The size of the fleet still counts its retired robots.
+const expectedRobots = () => Math.max(state.robots.size, data.size - (state.fleet.retired?.length ?? 0));
 const mayOrder = (verb) => Boolean(state.user?.may_order) && data.orders.includes(verb);
 
 function takeFleet(fleet) {

@@ -8,6 +8,7 @@ use fleet_site::protocol::{self as typed, Question, Verb};
 use schemars::JsonSchema;
 use serde_json::{Value, json};
 
+use super::alerts;
 use super::history::{History, HistoryFilter, HistoryQuery};
 use super::refusal::refused;
 use super::relay::{Answer, Relay};
@@ -117,6 +118,8 @@ impl Table<'_> {
             site::locate_resources(&mut page, relay.views.site.map().as_ref());
             Ok((status, page))
         });
+        let summary = "List what needs a person: one incident for each cause, with its steps";
+        self.add::<NoQuery, alerts::IncidentList>("/v1/alerts", "list_alerts", summary, alerts::list);
         self.add::<NoQuery, PlaceList>("/v1/places", "list_places", "List the named places", site::places);
         let summary = "List the floor that is closed";
         self.add::<NoQuery, ClosureList>("/v1/closures", "list_closures", summary, site::closures);

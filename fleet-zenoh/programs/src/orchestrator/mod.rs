@@ -231,6 +231,7 @@ impl Orchestrator<'_> {
     fn views(&self, node: &Started) -> Views {
         Views {
             id: self.id,
+            traffic: self.rules.clone(),
             node: node.runner.handle(),
             history: self.records.figures.history(),
             board: self.monitoring.board(),
