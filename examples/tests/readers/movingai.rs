@@ -39,6 +39,13 @@ fn more_robots_than_cells() {
 }
 
 #[test]
+fn a_tab_in_the_header_is_a_space() {
+    let text = std::fs::read_to_string(data("island.map")).unwrap();
+    let tabs = write(&folder("tabs"), "island.map", text.replace(' ', "\t"));
+    assert_eq!(open(tabs).unwrap().floor, open(data("island.map")).unwrap().floor);
+}
+
+#[test]
 fn counts_without_sense() {
     let with = |robots, tasks| {
         let options = Options {

@@ -10,7 +10,8 @@ use crate::grid::{Grid, Ground};
 use crate::layout::Draft;
 
 pub(super) fn cells(text: &str, options: &Options, draft: &mut Draft) -> Result<(), String> {
-    let map = GridMap::parse(text).map_err(|error| error.to_string())?;
+    // Editors and spreadsheets put a tab between the words of the header.
+    let map = GridMap::parse(&text.replace('\t', " ")).map_err(|error| error.to_string())?;
     let cells = (0..map.height())
         .rev()
         .flat_map(|row| (0..map.width()).map(move |column| Cell { column, row }));

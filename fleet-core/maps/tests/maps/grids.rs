@@ -136,3 +136,9 @@ fn a_task_may_be_near_a_wall_and_a_robot_may_believe_itself_in_one() {
     );
     assert!(travel.distance(wall, free).is_some());
 }
+
+#[test]
+fn a_tab_in_the_header_is_a_space() {
+    let text = "type octile\nheight 1\nwidth 2\nmap\n.@\n";
+    assert_eq!(parse(&text.replace(' ', "\t")).hash(), parse(text).hash());
+}
