@@ -9,6 +9,9 @@ use fleet_core::allocate::Assignment;
 use fleet_core::allocate::search::{Reason, Solution};
 use serde::Serialize;
 
+/// The tasks that are named to people, of those that are left out.
+const NAMED: usize = 10;
+
 /// What was found for one file.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
@@ -137,6 +140,29 @@ impl Answer {
             Answer::Routes(routes) => routes.checked.wrong.clone(),
             Answer::Columns(_) => Vec::new(),
         }
+    }
+
+    /// Tells people which tasks the plan leaves out, and why.
+    pub(crate) fn left_out(&self) -> Vec<String> {
+        let Answer::Routes(routes) = self else {
+            return Vec::new();
+        };
+        let line = |(task, reasons): (&u32, &BTreeMap<String, usize>)| {
+            let reason = |(reason, robots): (&String, &usize)| match robots {
+                1 => format!("1 robot {reason}"),
+                _ => format!("each of {robots} robots {reason}"),
+            };
+            let why = match reasons.is_empty() {
+                true => "there is no robot".to_owned(),
+                false => Vec::from_iter(reasons.iter().map(reason)).join("; "),
+            };
+            format!("task {task} is left out: {why}")
+        };
+        let named = routes.left_out.iter().zip(&routes.reasons).take(NAMED).map(line);
+        let all = routes.left_out.len();
+        let rest =
+            (all > NAMED).then(|| format!("{all} of {} tasks are left out: --json names all", routes.tasks));
+        named.chain(rest).collect()
     }
 
     fn cells(&self) -> [String; 7] {

@@ -80,6 +80,10 @@ fn solve(file: &Path, args: &Args, stop: &AtomicBool) -> Result<Answer, Error> {
     }
     if args.json {
         outln!("{}", serde_json::to_string(&answer)?);
+    } else {
+        for what in answer.left_out() {
+            errln!("warning: {}", within(file, &what));
+        }
     }
     if let Some(folder) = &args.out {
         let path = folder.join(format!("{}.json", answer.name()));

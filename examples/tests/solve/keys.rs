@@ -197,6 +197,10 @@ fn what_is_not_obeyed_is_named() {
         ),
         (fork("DISTANCE : -1"), "DISTANCE must not be negative"),
         (fork("TYPE : CVRP\nCAPACITY : 1"), "has no DEMAND_SECTION"),
+        (
+            fork("TYPE : CVRP") + "DEMAND_SECTION\n1 0\n2 1\n3 1\n",
+            "line 1: is of the TYPE CVRP, but has no CAPACITY",
+        ),
         (fork("TYPE : VRPTW"), "has no TIME_WINDOW_SECTION"),
         (fork("TYPE : MDVRP"), "has no DEPOT_SECTION"),
         (fork("TYPE : TSP") + depots, "a tour has one robot and one depot"),

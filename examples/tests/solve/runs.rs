@@ -124,6 +124,16 @@ fn a_table_is_for_people_and_files_are_for_programs() {
 }
 
 #[test]
+fn people_are_told_which_task_is_left_out_and_why() {
+    let folder = folder("left-out");
+    let text = "CAPACITY : 5\nVEHICLES : 2\nNODE_COORD_SECTION\n1 0 0\n2 3 4\n3 6 8\nDEMAND_SECTION\n1 0\n2 4\n3 9\n";
+    std::fs::write(folder.join("heavy.vrp"), text).unwrap();
+    let ended = run("solve", &folder, &["--rounds", "100", "heavy.vrp"]);
+    let warning = "warning: heavy.vrp: task 3 is left out: each of 2 robots cannot carry it";
+    assert!(ended.err.contains(warning), "{ended:?}");
+}
+
+#[test]
 fn an_assignment_is_solved_to_the_optimum() {
     let folder = folder("assignment");
     std::fs::write(folder.join("assign3.txt"), " 3\n 4 1 3\n 2 0 5\n 3 2\n 2\n").unwrap();

@@ -36,9 +36,14 @@ impl Kind {
     }
 }
 
-/// That the file has the sections which its type promises. A file that was cut short has not.
+/// That the file has the capacity and the sections which its type promises. A file that was cut short has not.
 pub(super) fn check_sections(file: &File<'_>) -> Result<(), Wrong> {
     let name = file.word("TYPE").unwrap_or_default();
+    if (name.contains("CVRP") || name == "COVRP") && !file.has("CAPACITY") {
+        let what =
+            format!("is of the TYPE {name}, but has no CAPACITY: add the line, with what one robot carries");
+        return Err(file.wrong("TYPE", what));
+    }
     let needs = [
         (PAIRS, name.contains("PD")),
         (DEMANDS, name.contains("VRP") && file.has("CAPACITY")),
