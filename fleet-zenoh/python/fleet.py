@@ -83,13 +83,13 @@ class NotYet(Silence):
 
 
 def id_of(name: str) -> str:
-    """The id of a task or a robot, as answers and news have it. That of a name of more than 15 characters is a UUID."""
+    """The id of a task or a robot, as answers and news have it. That of a long name, or one with / # :, is a UUID."""
     if re.fullmatch(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", name):
         short = re.fullmatch(rb"([\w.-]{1,15})\x00+", uuid.UUID(name).bytes)
         return short[1].decode() if short else name.lower()
-    if not re.fullmatch(r"[A-Za-z0-9_.-]{1,64}", name):
-        raise ValueError(f"'{name}' is neither a UUID nor a name of 1 to 64 ASCII letters, digits, '-', '_' and '.'")
-    if len(name) <= 15:
+    if not re.fullmatch(r"[A-Za-z0-9_./#:-]{1,64}", name):
+        raise ValueError(f"'{name}' is neither a UUID nor a name of 1 to 64 ASCII letters, digits and - _ . / # :")
+    if re.fullmatch(r"[A-Za-z0-9_.-]{1,15}", name):
         return name
     # FNV-1a of 128 bits, with its last bit set.
     number = 0x6C62272E07BB014262B821756295C58D

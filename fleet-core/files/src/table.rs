@@ -3,6 +3,7 @@
 mod bad_row;
 mod cells;
 mod head;
+mod headings;
 mod number;
 #[cfg(feature = "tables")]
 mod sheet;
@@ -10,6 +11,7 @@ mod sheet;
 use crate::text::Text;
 
 pub use bad_row::BadRow;
+pub use headings::Headings;
 pub use number::Decimal;
 
 /// A row and its cells, without the spaces around them.
@@ -32,6 +34,28 @@ pub struct Table {
     pub decimal: Decimal,
     /// What a person should know of how the file was read.
     pub remarks: Vec<String>,
+}
+
+/// A table, and what was not read of it.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Reading {
+    /// What was read.
+    pub table: Table,
+    /// The number of the line that names the columns.
+    pub line: usize,
+    /// The columns that are unknown or hidden, without those that are [ignored](Headings::ignore).
+    pub left_out: Vec<LeftOut>,
+}
+
+/// A column that was not read.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct LeftOut {
+    /// Its heading, as it is written.
+    pub heading: String,
+    /// The beginnings of its first 200 filled cells.
+    pub cells: Vec<String>,
 }
 
 /// The columns that a table can have.
@@ -59,7 +83,16 @@ pub fn is_spreadsheet(bytes: &[u8]) -> bool {
 /// 64 MiB of text in them, or the table more than 100,000 rows.
 #[cfg(feature = "tables")]
 pub fn of_spreadsheet(bytes: &[u8], columns: Columns<'_>) -> Result<Table, BadRow> {
-    sheet::table(bytes, columns)
+    Ok(read_spreadsheet(bytes, &Headings::new(columns, ""))?.table)
+}
+
+/// Like [`of_spreadsheet`], for a table that may have headings of its own.
+///
+/// # Errors
+/// As for `of_spreadsheet`.
+#[cfg(feature = "tables")]
+pub fn read_spreadsheet(bytes: &[u8], headings: &Headings<'_>) -> Result<Reading, BadRow> {
+    sheet::table(bytes, headings)
 }
 
 /// Reads the table in a text.
@@ -67,12 +100,20 @@ pub fn of_spreadsheet(bytes: &[u8], columns: Columns<'_>) -> Result<Table, BadRo
 /// # Errors
 /// If no row names columns.
 pub fn of_text(text: &Text, columns: Columns<'_>) -> Result<Table, BadRow> {
+    Ok(read_text(text, &Headings::new(columns, ""))?.table)
+}
+
+/// Like [`of_text`], for a table that may have headings of its own.
+///
+/// # Errors
+/// If no row names columns.
+pub fn read_text(text: &Text, headings: &Headings<'_>) -> Result<Reading, BadRow> {
     let remark = text
         .guessed
         .map(|encoding| format!("the file does not tell its encoding: read as {encoding}"));
-    let separator = cells::separator(&text.text, |row| head::known(row, columns));
+    let separator = cells::separator(&text.text, |row| headings.count(row));
     let rows = cells::rows(&text.text, separator)?;
-    head::table(rows, columns, separator, remark)
+    head::table(rows, headings, separator, remark)
 }
 
 #[cfg(test)]

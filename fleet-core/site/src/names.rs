@@ -3,6 +3,9 @@
 //! A UUID stands for itself. A name of up to 15 characters is written into the bytes of the id, so that every program can
 //! show it again. The id of a longer name is its hash.
 //!
+//! The name of a task may also have `/`, `#` and `:`, as order numbers do: [`task_id`] reads it. Its id is then a hash too,
+//! because ids are parts of keys and of the names of files.
+//!
 //! To show long names too, each process has one bounded table of those that it has met. [`id`] notes each name that it reads.
 //! The table checks each name against its id, so a name may come from anywhere, and is never shown for another id. Code passes ids
 //! around, and a program applies [`readable`] or [`json::add_long`] where its text leaves.
@@ -35,34 +38,61 @@ const UUID: usize = 36;
 
 /// The error for a text that is neither a valid name nor a UUID.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("'{0}' is neither a UUID nor a name of 1 to {LONGEST} ASCII letters, digits, '-', '_' and '.'")]
-pub struct NameError(String);
+#[error("'{0}' is neither a UUID nor a name of 1 to {LONGEST} ASCII letters, digits, {1}")]
+pub struct NameError(String, &'static str);
 
 /// The id that `text` stands for. The process notes a long name, so that it can show it again.
 ///
 /// # Errors
 /// If it is neither a UUID nor a name.
 pub fn id(text: &str) -> Result<u128, NameError> {
+    let id = text.bytes().all(is_fit).then(|| read(text)).flatten();
+    id.ok_or_else(|| NameError(text.chars().take(LONGEST).collect(), "'-', '_' and '.'"))
+}
+
+/// The task that `text` stands for. Its name may be an order number, such as `WH/OUT/00012`, `#1003` or `4711:10`. Any other
+/// name has the same id as with [`id`].
+///
+/// # Errors
+/// If it is neither a UUID nor the name of a task.
+pub fn task_id(text: &str) -> Result<TaskId, NameError> {
+    let wrong = || {
+        NameError(
+            text.chars().take(LONGEST).collect(),
+            "'-', '_', '.', '/', '#' and ':'",
+        )
+    };
+    read(text).map(TaskId::from_u128).ok_or_else(wrong)
+}
+
+/// Returns whether `text` is what programs and people write for "nothing", such as `NULL`, `None`, `n/a` or `-`.
+pub fn means_nothing(text: &str) -> bool {
+    ["null", "none", "nan", "n/a", "#n/a", "-"]
+        .iter()
+        .any(|word| word.eq_ignore_ascii_case(text))
+}
+
+fn read(text: &str) -> Option<u128> {
     if text.len() == UUID
         && let Ok(id) = text.parse::<TaskId>()
     {
-        return Ok(id.uuid().as_u128());
+        return Some(id.uuid().as_u128());
     }
     // Only the rounds of a site give such names. Another task of that form has the hash of its whole name.
     if let Some(id) = of_round(text).filter(|id| table().get(*id) == Some(text)) {
-        return Ok(id);
+        return Some(id);
     }
-    if !(1..=LONGEST).contains(&text.len()) || !text.bytes().all(is_fit) {
-        return Err(NameError(text.chars().take(LONGEST).collect()));
+    if !(1..=LONGEST).contains(&text.len()) || !text.bytes().all(is_fit_for_task) {
+        return None;
     }
-    if text.len() > SHORT {
+    if is_hashed(text) {
         let id = reckoned(text);
         table().noted.insert(id, text);
-        return Ok(id);
+        return Some(id);
     }
     let mut bytes = [0; 16];
     bytes[..text.len()].copy_from_slice(text.as_bytes());
-    Ok(u128::from_be_bytes(bytes))
+    Some(u128::from_be_bytes(bytes))
 }
 
 /// The name that an id contains, or its UUID. This is the id as JSON and the names of files have it.
@@ -94,7 +124,7 @@ pub fn node(node: NodeId) -> String {
 /// Gives `task` the name `text`, if its id is reckoned from that name and so cannot show it. Other tasks stay without a
 /// name: they cost nothing in frames, and earlier builds can open their journals.
 pub(crate) fn give(task: Task, text: &str) -> Result<Task, Invalid> {
-    match text.len() > SHORT && reckoned(text) == task.id().uuid().as_u128() {
+    match is_hashed(text) && reckoned(text) == task.id().uuid().as_u128() {
         true => task.named(text),
         false => Ok(task),
     }
@@ -162,7 +192,7 @@ fn long(id: u128) -> Option<String> {
 
 /// Notes `text` as the name of `id`, if it is that.
 pub(crate) fn note(id: u128, text: &str) {
-    let is_name = text.len() > SHORT && text.len() <= 2 * LONGEST && text.bytes().all(is_fit);
+    let is_name = is_hashed(text) && text.len() <= 2 * LONGEST && text.bytes().all(is_fit_for_task);
     if is_name && reckoned(text) == id {
         table().noted.insert(id, text);
     } else if is_name && of_round(text) == Some(id) {
@@ -181,7 +211,7 @@ pub(crate) fn label(task: TaskId) -> String {
     }
 }
 
-/// The id of `ROUND.20270104T050000Z.TASK`, if the task's name is too long to be its [`label`].
+/// The id of `ROUND.20270104T050000Z.TASK`, if the task's name is hashed, and so is not its [`label`].
 fn of_round(text: &str) -> Option<u128> {
     let is_moment = |at: &usize| {
         let moment = at.checked_sub(16).map(|start| &text.as_bytes()[start..*at]);
@@ -189,11 +219,20 @@ fn of_round(text: &str) -> Option<u128> {
     };
     let at = text.match_indices("Z.").map(|(at, _)| at).find(is_moment)?;
     let (round, task) = text.split_at(at + "Z.".len());
-    (task.len() > SHORT).then(|| reckoned(&(round.to_owned() + &label(TaskId::from_u128(reckoned(task))))))
+    is_hashed(task).then(|| reckoned(&(round.to_owned() + &label(TaskId::from_u128(reckoned(task))))))
 }
 
 fn is_fit(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"-_.".contains(&byte)
+}
+
+fn is_fit_for_task(byte: u8) -> bool {
+    is_fit(byte) || b"/#:".contains(&byte)
+}
+
+/// Whether the id of the name `text` is its hash.
+fn is_hashed(text: &str) -> bool {
+    text.len() > SHORT || !text.bytes().all(is_fit)
 }
 
 /// FNV-1a of 128 bits; its last bit is set, so that it is never taken for a short name.

@@ -15,7 +15,7 @@ use serde::Deserialize;
 
 use crate::fleet_settings::date_text;
 use crate::settings::{Settings, span};
-use crate::tasks::{self, NewIds, places};
+use crate::tasks::{self, ListsTable, NewIds, Reader, places};
 use crate::{Wrong, names, parts};
 
 /// The longest name of a round. With a moment and the name of a task, it must still be a name.
@@ -97,6 +97,7 @@ pub struct Terms {
     zone: TimeZone,
     remember: Duration,
     on_loss_with_load: OnLoss,
+    lists: ListsTable,
 }
 
 impl Terms {
@@ -106,16 +107,18 @@ impl Terms {
             zone,
             remember,
             on_loss_with_load,
+            lists: ListsTable::NONE,
         }
     }
 
     /// Takes the terms from the file of an orchestrator.
     pub fn of(settings: &Settings) -> Self {
-        Terms::new(
-            settings.zone.clone(),
-            settings.config.remember,
-            settings.on_loss_with_load,
-        )
+        Terms {
+            zone: settings.zone.clone(),
+            remember: settings.config.remember,
+            on_loss_with_load: settings.on_loss_with_load,
+            lists: settings.lists.clone(),
+        }
     }
 }
 
@@ -371,7 +374,7 @@ fn read_tasks(bytes: &[u8], terms: &Terms, map: Option<&SiteMap>) -> Result<task
     // Rows without an id must get the same one on every orchestrator.
     let mut ids = NewIds::from(TaskId::from_u128(1));
     let today = moment::Calendar::today(terms.zone.clone());
-    let found = tasks::read_placed(bytes, None, &mut ids, &today, &mut |task| {
+    let found = Reader::new(&terms.lists, map).read(bytes, None, &mut ids, &today, &mut |task| {
         tasks::default_on_loss(task, terms.on_loss_with_load);
         places::resolve(task, map)
     });

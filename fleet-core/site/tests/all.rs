@@ -2,4 +2,5 @@
 
 mod actions;
 mod golden;
+mod lists;
 mod traffic;

@@ -2,7 +2,9 @@
 
 use fleet_core::NodeId;
 pub use fleet_site::names::{NameError, id, name, node, readable, robot, task};
-pub(crate) use fleet_site::names::{for_people, json, keep, load, note_event, note_node, save, shown};
+pub(crate) use fleet_site::names::{
+    for_people, json, keep, load, means_nothing, note_event, note_node, save, shown, task_id,
+};
 use fleet_zenoh::certs::Role;
 
 /// The id that the certificate of `name` has in this role: that of a node is its UUID.
@@ -29,7 +31,7 @@ impl fleet_live::Names for Shown {
     }
 
     fn task_id(&self, name: &str) -> Option<fleet_core::TaskId> {
-        id(name).ok().map(fleet_core::TaskId::from_u128)
+        task_id(name).ok()
     }
 
     fn robot_id(&self, name: &str) -> Option<fleet_core::RobotId> {

@@ -85,8 +85,8 @@ pub(crate) fn read(path: &Path, additions: &Additions, options: &Options) -> Res
     let rules = settings
         .traffic_rules(map.as_ref())
         .map_err(|wrong| file.wrong(wrong))?;
-    let work = Work::read(&file, additions, map.as_ref())?;
     let fleet = Fleet::read(&file, &additions.robot_files, map.as_ref())?;
+    let work = Work::read(&file, additions, map.as_ref(), &|name| fleet.has(name))?;
 
     let plane = match map {
         Some(map) => Plane::of_map(map),

@@ -150,6 +150,13 @@ impl Fleet {
         Ok(robots)
     }
 
+    /// Returns whether a file gives a robot this name.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.described
+            .iter()
+            .any(|one| one.table.id.as_deref() == Some(name))
+    }
+
     /// `robot-1`, `robot-2` and so on, without the names that are taken.
     fn free_names(&self) -> impl Iterator<Item = String> {
         let robots = self.described.iter().filter_map(|one| one.table.id.clone());

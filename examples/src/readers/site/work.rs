@@ -11,7 +11,7 @@ use fleet_files::recurrence::Timestamp;
 use fleet_maps::SiteMap;
 use fleet_site::rounds::{Overlap, Round};
 use fleet_site::tasks::places::{self, Written};
-use fleet_site::tasks::{self, NewIds};
+use fleet_site::tasks::{NewIds, Reader};
 use fleet_site::traffic::SiteRules;
 use fleet_site::{Wrong, names};
 
@@ -47,7 +47,12 @@ pub(super) struct Work {
 }
 
 impl Work {
-    pub(super) fn read(file: &File, additions: &Additions, map: Option<&SiteMap>) -> Result<Self, ReadError> {
+    pub(super) fn read(
+        file: &File,
+        additions: &Additions,
+        map: Option<&SiteMap>,
+        has_robot: &dyn Fn(&str) -> bool,
+    ) -> Result<Self, ReadError> {
         let rounds = Round::all(&file.settings, map).map_err(|wrong| file.wrong(wrong))?;
         let (zone, now) = (&file.settings.zone, Timestamp::now());
         let start = additions
@@ -66,7 +71,8 @@ impl Work {
             notes: rounds.iter().flat_map(Round::remarks).cloned().collect(),
         };
         if let Some(path) = &additions.task_list {
-            work.read_list(path, &calendar, map)?;
+            let reader = Reader::new(&file.settings.lists, map).asking(has_robot, &|_| false);
+            work.read_list(path, reader, &calendar, map)?;
         }
         let now = UtcTime::from_micros(now.as_microsecond());
         let next_round = || rounds.iter().filter_map(|round| round.next(now)).min();
@@ -94,6 +100,7 @@ impl Work {
     fn read_list(
         &mut self,
         path: &Path,
+        reader: Reader<'_>,
         calendar: &Calendar,
         map: Option<&SiteMap>,
     ) -> Result<(), ReadError> {
@@ -101,13 +108,15 @@ impl Work {
         let (mut checked, mut written) = (Written::default(), BTreeMap::new());
         checked.check_on(map.cloned());
         let mut ids = NewIds::from(TaskId::from_u128(UNNAMED));
-        let found = tasks::read_placed(&bytes, None, &mut ids, calendar, &mut |task| {
+        let found = reader.read(&bytes, None, &mut ids, calendar, &mut |task| {
             // The id of a long name does not hold the name.
             let name = task["id"]
                 .as_str()
                 .map(str::trim)
                 .filter(|name| name.parse::<TaskId>().is_err());
-            written.extend(name.and_then(|name| Some((names::id(name).ok()?, name.to_owned()))));
+            written.extend(
+                name.and_then(|name| Some((names::task_id(name).ok()?.uuid().as_u128(), name.to_owned()))),
+            );
             checked.set_aside(&mut task.clone())?;
             places::resolve(task, map)
         });
@@ -280,7 +289,10 @@ fn check_names(task: &Task, tasks: &BTreeSet<TaskId>, robots: &[NamedRobot]) -> 
         if let Some(other) = others.iter().find(|other| !tasks.contains(other)) {
             return Err(Wrong::new(
                 field,
-                format_args!("there is no task '{}' in this list", names::task(*other)),
+                format_args!(
+                    "there is no task '{}' in this list",
+                    names::shown(other.uuid().as_u128())
+                ),
             ));
         }
     }

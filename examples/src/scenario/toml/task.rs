@@ -43,7 +43,7 @@ pub(super) fn read(
     let known_at = keys.at.unwrap_or(0.0);
     let at = values::seconds("at", known_at)?;
     let name = match &keys.name {
-        Some(name) => values::name("name", name)?,
+        Some(name) => values::task_name("name", name)?,
         None => format!("task-{number}"),
     };
     value["id"] = name.as_str().into();

@@ -126,7 +126,7 @@ impl Tasks {
         });
         for (number, (at, spec)) in drawn.into_iter().enumerate() {
             let name = match &keys.name {
-                Some(name) => values::name("name", &format!("{name}-{}", number + 1))?,
+                Some(name) => values::task_name("name", &format!("{name}-{}", number + 1))?,
                 None => format!("task-{}", before + number + 1),
             };
             let task = Task::new(spec)?;

@@ -366,6 +366,14 @@ pub(super) fn load(key: &str, amounts: &[f64]) -> Result<Load, Wrong> {
     Load::capacity(amounts).map_err(|Invalid { problem, .. }| Wrong::new(key, problem))
 }
 
+/// The name of a task, which may be an order number.
+pub(super) fn task_name(key: &str, name: &str) -> Result<String, Wrong> {
+    match fleet_site::names::task_id(name) {
+        Ok(_) => Ok(name.to_owned()),
+        Err(_) => self::name(key, name),
+    }
+}
+
 /// The name given, or that of the number `k`; only letters, digits and a few signs.
 pub(super) fn name(key: &str, name: &str) -> Result<String, Wrong> {
     let good = |c: char| c.is_alphanumeric() || "-_.".contains(c);

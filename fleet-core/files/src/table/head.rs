@@ -1,10 +1,11 @@
 //! Which row names the columns, and what is in them.
 
 use super::cells::ABOVE;
-use super::{BadRow, Columns, Decimal, Row, Table, number};
+use super::headings::{Headings, UNITS, plain};
+use super::{BadRow, Decimal, LeftOut, Reading, Row, Table, number};
 
-/// Units that can follow the name of a column, as in `x (mm)`.
-const UNITS: [&str; 9] = ["m", "cm", "mm", "km", "s", "sec", "min", "h", "kg"];
+/// Cells that are kept of a column that is left out.
+const SAMPLE: usize = 200;
 /// What people write before sums.
 const TOTALS: [&str; 7] = [
     "total",
@@ -16,31 +17,12 @@ const TOTALS: [&str; 7] = [
     "gesamt",
 ];
 
-/// How many of the known names are in `row`.
-pub(super) fn known(row: &[String], of: Columns<'_>) -> usize {
-    row.iter().filter(|cell| find(cell, of).is_some()).count()
-}
-
-/// The known name that a cell stands for, and its unit: people write `To X (mm)` for `to_x`.
-pub(super) fn find(cell: &str, of: Columns<'_>) -> Option<(&'static str, Option<&'static str>)> {
-    let plain = plain(cell);
-    let known = |plain: &str| of.known.iter().copied().find(|name| *name == plain);
-    known(&plain).map(|name| (name, None)).or_else(|| {
-        let (name, unit) = plain.strip_suffix([')', ']'])?.split_once(['(', '['])?;
-        let name = known(name.trim_end_matches('_')).filter(|name| (of.is_number)(name))?;
-        Some((name, Some(UNITS.into_iter().find(|known| *known == unit)?)))
-    })
-}
-
-fn plain(cell: &str) -> String {
-    crate::text::narrow(cell)
-        .trim()
-        .to_lowercase()
-        .replace([' ', '-', '\n'], "_")
-}
-
-pub(super) fn missing(line: usize, of: Columns<'_>) -> BadRow {
-    let message = format_args!("no row names the columns: there are {}", of.known.join(", "));
+pub(super) fn missing(line: usize, of: &Headings<'_>) -> BadRow {
+    let message = format!(
+        "no row names the columns: there are {}{}",
+        of.known.join(", "),
+        of.advice
+    );
     BadRow::new(line, "", message)
 }
 
@@ -52,10 +34,10 @@ pub(super) fn unnamed(line: usize, cell: &str, column: usize) -> BadRow {
 /// The table in the rows of a text, between whose cells `separator` stood.
 pub(super) fn table(
     mut rows: Vec<Row>,
-    of: Columns<'_>,
+    of: &Headings<'_>,
     separator: char,
     remark: Option<String>,
-) -> Result<Table, BadRow> {
+) -> Result<Reading, BadRow> {
     let is_empty = |row: &Row| row.cells.iter().all(String::is_empty);
     // A table that was copied from a chat or a wiki stands between fences.
     let is_fence = |row: &Row| matches!(&row.cells[..], [only] if only.starts_with("```"));
@@ -63,15 +45,30 @@ pub(super) fn table(
     let Some(first) = rows.first() else {
         return Err(BadRow::new(1, "", "the file is empty: no row names the columns"));
     };
-    let counts = rows.iter().take(ABOVE).map(|row| known(&row.cells, of));
+    let counts = rows.iter().take(ABOVE).map(|row| of.count(&row.cells));
     // The first of those that name most.
     let best = counts.enumerate().rev().max_by_key(|(_, count)| *count);
     let Some((at, _)) = best.filter(|(_, count)| *count > 0) else {
         return Err(missing(first.line, of));
     };
     let below = rows.split_off(at + 1);
-    let head = Head::of(&rows[at], at == 0, of, Vec::from_iter(remark))?;
-    let rows: Vec<_> = below.into_iter().map(|row| fit(row, &rows[at])).collect();
+    let mut head = Head::of(&rows[at], at == 0, of, Vec::from_iter(remark))?;
+    let column = |k: usize| {
+        below
+            .iter()
+            .filter_map(move |row| Some(row.cells.get(k)?.as_str()))
+    };
+    for k in std::mem::take(&mut head.unknown) {
+        head.leave_out(&rows[at].cells[k], column(k));
+    }
+    let unnamed = rows[at].cells.iter().take_while(|cell| cell.is_empty()).count();
+    let numbering = (0..unnamed)
+        .take_while(|k| head.takes_as_numbering(*k, column(*k)))
+        .count();
+    let rows: Vec<_> = below
+        .into_iter()
+        .map(|row| fit(row, &rows[at], numbering))
+        .collect();
     let decimal = Decimal::of(separator, &mut cells(&rows, &head.numbers(of)));
     Ok(head.table(rows, decimal, of))
 }
@@ -87,14 +84,18 @@ pub(super) struct Head {
     pub(super) columns: Vec<(usize, &'static str)>,
     /// The unit of each of them.
     units: Vec<Option<&'static str>>,
+    /// The places of the headings that mean nothing.
+    pub(super) unknown: Vec<usize>,
     pub(super) remarks: Vec<String>,
+    line: usize,
+    left_out: Vec<LeftOut>,
 }
 
 impl Head {
     pub(super) fn of(
         row: &Row,
         is_first: bool,
-        of: Columns<'_>,
+        of: &Headings<'_>,
         mut remarks: Vec<String>,
     ) -> Result<Self, BadRow> {
         if !is_first {
@@ -104,19 +105,23 @@ impl Head {
             ));
         }
         let (mut columns, mut units) = (Vec::<(usize, &'static str)>::new(), Vec::new());
-        for (k, cell) in row.cells.iter().enumerate().filter(|(_, cell)| !cell.is_empty()) {
-            let Some((name, unit)) = find(cell, of) else {
-                let plain = plain(cell);
-                if let Some(meant) = of.known.iter().find(|name| is_near(&plain, name)) {
+        let mut unknown = Vec::new();
+        let headings = row.cells.iter().enumerate();
+        for (k, cell) in headings.filter(|(_, cell)| !cell.is_empty() && !of.is_ignored(cell)) {
+            let Some((name, unit)) = of.find(cell) else {
+                if let Some(meant) = of.near(cell) {
                     let message =
                         format_args!("is no column: if '{meant}' is meant, write it so, else rename it");
                     return Err(BadRow::new(row.line, cell, message));
                 }
                 remarks.push(format!("the column '{cell}' is not known: left out"));
+                unknown.push(k);
                 continue;
             };
-            if columns.iter().any(|(_, other)| *other == name) {
-                return Err(BadRow::new(row.line, cell, "is there twice"));
+            if let Some((first, _)) = columns.iter().find(|(_, other)| *other == name) {
+                let first = &row.cells[*first];
+                let message = format_args!("is there twice: '{first:.64}' is the column {name} too");
+                return Err(BadRow::new(row.line, cell, message));
             }
             columns.push((k, name));
             units.push(unit);
@@ -124,18 +129,44 @@ impl Head {
         Ok(Head {
             columns,
             units,
+            unknown,
             remarks,
+            line: row.line,
+            left_out: Vec::new(),
         })
     }
 
+    /// Notes a column that is not read.
+    pub(super) fn leave_out<'a>(&mut self, heading: &str, cells: impl Iterator<Item = &'a str>) {
+        let filled = cells.filter(|cell| !cell.is_empty()).take(SAMPLE);
+        self.left_out.push(LeftOut {
+            heading: heading.to_owned(),
+            cells: filled.map(|cell| cell.chars().take(128).collect()).collect(),
+        });
+    }
+
+    /// Whether the column `k`, which is before all named ones, only numbers the rows. Programs for data write such a one.
+    pub(super) fn takes_as_numbering<'a>(&mut self, k: usize, cells: impl Iterator<Item = &'a str>) -> bool {
+        let mut filled = cells.filter(|cell| !cell.is_empty()).peekable();
+        let has_any = filled.peek().is_some();
+        let is_numbering = filled.all(|cell| cell.parse::<u64>().is_ok());
+        if has_any && is_numbering {
+            self.remarks.push(format!(
+                "column {} has no name, and numbers the rows: left out",
+                k + 1
+            ));
+        }
+        is_numbering
+    }
+
     /// The places of the columns with numbers.
-    fn numbers(&self, of: Columns<'_>) -> Vec<usize> {
+    fn numbers(&self, of: &Headings<'_>) -> Vec<usize> {
         let numbers = self.columns.iter().filter(|(_, name)| (of.is_number)(name));
         numbers.map(|(k, _)| *k).collect()
     }
 
     /// The unit of each column, if `row` has nothing but units and dashes.
-    fn units_in(&self, row: &Row, of: Columns<'_>) -> Option<Vec<Option<&'static str>>> {
+    fn units_in(&self, row: &Row, of: &Headings<'_>) -> Option<Vec<Option<&'static str>>> {
         let unit = |((k, name), in_name): (&(usize, &str), &Option<&'static str>)| match row.cells[*k]
             .trim_matches(['(', ')', '[', ']'])
         {
@@ -156,7 +187,7 @@ impl Head {
     }
 
     /// Refuses a coordinate without a unit, if another column is not in metres: people name a unit once, and mean all.
-    fn with_one_scale(&self, row: Row, of: Columns<'_>) -> Result<Row, BadRow> {
+    fn with_one_scale(&self, row: Row, of: &Headings<'_>) -> Result<Row, BadRow> {
         let is_scaled = |unit: &&str| ["cm", "mm", "km"].contains(unit);
         let Some(unit) = self.units.iter().flatten().copied().find(is_scaled) else {
             return Ok(row);
@@ -181,8 +212,8 @@ impl Head {
         mut self,
         mut rows: Vec<Result<Row, BadRow>>,
         decimal: Decimal,
-        of: Columns<'_>,
-    ) -> Table {
+        of: &Headings<'_>,
+    ) -> Reading {
         let numbers = self.numbers(of);
         if let Some(Ok(first)) = rows.first()
             && let Some(units) = self.units_in(first, of)
@@ -217,11 +248,16 @@ impl Head {
             .into_iter()
             .map(|row| self.with_one_scale(row?, of))
             .collect();
-        Table {
+        let table = Table {
             columns: self.columns,
             rows,
             decimal,
             remarks: self.remarks,
+        };
+        Reading {
+            table,
+            line: self.line,
+            left_out: self.left_out,
         }
     }
 }
@@ -244,27 +280,12 @@ fn totals(rows: &[Result<Row, BadRow>], numbers: &[usize], decimal: Decimal) -> 
     (last.cells.iter().any(is_label) && numbers.iter().any(is_sum)).then_some(last.line)
 }
 
-/// Whether one of the two is probably a misspelt other: one letter is missing, added, wrong, or has changed places.
-fn is_near(one: &str, other: &str) -> bool {
-    let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
-    if one.len().min(other.len()) < 5 || one.len().abs_diff(other.len()) > 1 {
-        return false;
-    }
-    let same = one.iter().zip(&other).take_while(|(a, b)| a == b).count();
-    let (one, other) = (&one[same..], &other[same..]);
-    let behind = |list: &[char], skipped: usize| list.get(skipped..).unwrap_or_default().to_vec();
-    let swapped = one.len() > 1 && other.len() > 1 && one[0] == other[1] && one[1] == other[0];
-    behind(one, 1) == behind(other, 1)
-        || behind(one, 1) == *other
-        || *one == behind(other, 1)
-        || (swapped && behind(one, 2) == behind(other, 2))
-}
-
-/// The row with as many cells as there are columns. More are fine if they are empty.
-fn fit(mut row: Row, head: &Row) -> Result<Row, BadRow> {
+/// The row with as many cells as there are columns. More are fine if they are empty. The first `numbering` need no name.
+fn fit(mut row: Row, head: &Row, numbering: usize) -> Result<Row, BadRow> {
     let (count, columns) = (row.cells.len(), head.cells.len());
-    let is_unnamed =
-        |(k, cell): (usize, &String)| !cell.is_empty() && head.cells.get(k).is_some_and(String::is_empty);
+    let is_unnamed = |(k, cell): (usize, &String)| {
+        k >= numbering && !cell.is_empty() && head.cells.get(k).is_some_and(String::is_empty)
+    };
     if count < columns || row.cells[columns..].iter().any(|cell| !cell.is_empty()) {
         let values = if count == 1 { "value" } else { "values" };
         let message = format!(

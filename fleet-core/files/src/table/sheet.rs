@@ -7,16 +7,18 @@ mod grid;
 mod ods;
 mod xlsx;
 
+use std::collections::BTreeMap;
+
 use super::cells::ABOVE;
 use super::head::{self, Head};
-use super::{BadRow, Columns, Decimal, Row, Table};
+use super::{BadRow, Decimal, Headings, Reading, Row};
 use archive::Archive;
 use grid::{Book, Kind, Sheet, cell_name};
 
 /// Rows of a table at most.
 const ROWS: usize = 100_000;
 
-pub(super) fn table(bytes: &[u8], of: Columns<'_>) -> Result<Table, BadRow> {
+pub(super) fn table(bytes: &[u8], of: &Headings<'_>) -> Result<Reading, BadRow> {
     let book = open(bytes).map_err(|message| BadRow::new(1, "", message))?;
     let heads: Vec<_> = book.sheets.iter().map(|sheet| head_of(sheet, of)).collect();
     let with_tables = || {
@@ -25,7 +27,7 @@ pub(super) fn table(bytes: &[u8], of: Columns<'_>) -> Result<Table, BadRow> {
     };
     // The first of those that name most columns.
     let shown = with_tables().filter(|(sheet, _)| !sheet.is_hidden);
-    let Some((sheet, row)) = shown.rev().max_by_key(|(_, row)| head::known(&row.cells, of)) else {
+    let Some((sheet, row)) = shown.rev().max_by_key(|(_, row)| of.count(&row.cells)) else {
         let Some((sheet, _)) = with_tables().next() else {
             return Err(head::missing(1, of));
         };
@@ -62,7 +64,7 @@ fn open(bytes: &[u8]) -> Result<Book, String> {
 }
 
 /// The row that names most columns. It may be hidden, if no shown row names as many.
-fn head_of(sheet: &Sheet, of: Columns<'_>) -> Option<Row> {
+fn head_of(sheet: &Sheet, of: &Headings<'_>) -> Option<Row> {
     let rows = |hidden| {
         sheet
             .rows()
@@ -71,7 +73,7 @@ fn head_of(sheet: &Sheet, of: Columns<'_>) -> Option<Row> {
     let known = |row: u32| {
         sheet
             .row(row)
-            .filter(|(_, cell)| head::find(&cell.text, of).is_some())
+            .filter(|(_, cell)| of.find(&cell.text).is_some())
             .count()
     };
     let rows = rows(false).take(ABOVE).chain(rows(true).take(ABOVE));
@@ -85,16 +87,15 @@ fn head_of(sheet: &Sheet, of: Columns<'_>) -> Option<Row> {
 }
 
 /// The table below the row `names`, which has only the filled cells of its line.
-fn read(sheet: &Sheet, names: &Row, of: Columns<'_>, mut remarks: Vec<String>) -> Result<Table, BadRow> {
+fn read(sheet: &Sheet, names: &Row, of: &Headings<'_>, mut remarks: Vec<String>) -> Result<Reading, BadRow> {
     let top = (names.line - 1) as u32;
     let named: Vec<u32> = sheet.row(top).map(|(column, _)| column).collect();
     let mut names = names.clone();
+    let mut left_out = Vec::new();
     for (name, column) in names.cells.iter_mut().zip(&named) {
-        if sheet.hidden_columns.has(*column) {
-            remarks.push(format!(
-                "the column '{}' is hidden: left out",
-                std::mem::take(name)
-            ));
+        if sheet.hidden_columns.has(*column) && !of.is_ignored(name) {
+            remarks.push(format!("the column '{name}' is hidden: left out"));
+            left_out.push((std::mem::take(name), *column));
         }
     }
     let is_first = sheet.rows().next() == Some(top);
@@ -133,6 +134,9 @@ fn read(sheet: &Sheet, names: &Row, of: Columns<'_>, mut remarks: Vec<String>) -
             head.remarks.push(remark);
         }
     }
+    head.remarks.extend(struck(sheet, &shown));
+    left_out.extend(head.unknown.iter().map(|k| (names.cells[*k].clone(), named[*k])));
+    let numbering = note_others(sheet, &shown, &left_out, named[0], &mut head);
     let cells = || {
         let of_row = |row: u32| columns.iter().map(move |(column, name)| ((row, *column), *name));
         let places = shown.iter().copied().flat_map(of_row);
@@ -150,8 +154,9 @@ fn read(sheet: &Sheet, names: &Row, of: Columns<'_>, mut remarks: Vec<String>) -
 
     let row = |row: u32| {
         let line = row as usize + 1;
-        let is_stray =
-            |column: u32| named.binary_search(&column).is_err() && !sheet.hidden_columns.has(column);
+        let is_stray = |column: u32| {
+            column >= numbering && named.binary_search(&column).is_err() && !sheet.hidden_columns.has(column)
+        };
         let mut cells = Vec::with_capacity(columns.len());
         for (column, name) in &columns {
             let bad =
@@ -177,4 +182,42 @@ fn read(sheet: &Sheet, names: &Row, of: Columns<'_>, mut remarks: Vec<String>) -
     };
     let rows = shown.iter().copied().map(row).collect();
     Ok(head.table(rows, decimal, of))
+}
+
+/// Tells `head` of the columns that are not read. Returns how many of those before the `first` named one need no name.
+fn note_others(sheet: &Sheet, rows: &[u32], left_out: &[(String, u32)], first: u32, head: &mut Head) -> u32 {
+    // In one pass: a sheet may have many columns and many rows, and few cells.
+    let mut columns = BTreeMap::<u32, Vec<&str>>::new();
+    for (column, cell) in rows.iter().flat_map(|row| sheet.row(*row)) {
+        columns.entry(column).or_default().push(&cell.text);
+    }
+    for (heading, column) in left_out {
+        head.leave_out(heading, columns.get(column).into_iter().flatten().copied());
+    }
+    let mut before = columns
+        .range(..first)
+        .filter(|(column, _)| !sheet.hidden_columns.has(**column));
+    let other =
+        before.find(|(column, cells)| !head.takes_as_numbering(**column as usize, cells.iter().copied()));
+    other.map_or(first, |(column, _)| *column)
+}
+
+/// People strike through what is called off, but also what they have checked. So such rows count, with a remark.
+fn struck(sheet: &Sheet, rows: &[u32]) -> Option<String> {
+    let is_struck = |row: &&u32| {
+        sheet
+            .row(**row)
+            .any(|(column, cell)| cell.is_struck && !sheet.hidden_columns.has(column))
+    };
+    let mut lines = rows.iter().filter(is_struck).map(|row| (row + 1).to_string());
+    let first = Vec::from_iter(lines.by_ref().take(10));
+    let lines = match (first.len(), lines.count()) {
+        (0, _) => return None,
+        (1, _) => format!("line {}", first[0]),
+        (_, 0) => format!("lines {}", first.join(", ")),
+        (_, more) => format!("lines {} and {more} more", first.join(", ")),
+    };
+    Some(format!(
+        "struck-through text in {lines} was read like any other: delete or hide what is not to be done"
+    ))
 }

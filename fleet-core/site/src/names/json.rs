@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::{id, ids_in, long, readable};
+use super::{id, ids_in, long, read, readable};
 
 /// The first of these keys that an object has says what it is about.
 const SUBJECTS: [&str; 4] = ["id", "task", "robot", "node"];
@@ -144,7 +144,7 @@ pub fn in_names(json: &mut Value) {
 /// Undoes [`add_all`] for a task, and writes its ids as names. An orchestrator of any build takes the result.
 pub fn spell_out(task: &mut Map<String, Value>) {
     note_own(task);
-    let of = |value: Option<&Value>| id(value?.as_str()?).ok();
+    let of = |value: Option<&Value>| read(value?.as_str()?);
     if of(task.get("name")).is_some_and(|named| Some(named) == of(task.get("id"))) {
         task.remove("name");
     }

@@ -6,9 +6,9 @@ use serde_json::Value;
 
 use super::json::{present, to_json};
 use super::question::{Question, Verb};
+use crate::Wrong;
 use crate::tasks::json::Task;
 use crate::tasks::{Context, Fields};
-use crate::{Wrong, names};
 
 /// A moment, as people write it in a task.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -71,8 +71,7 @@ impl ChangeTask {
         fields.only(&[&["id"], &Self::KEYS[..]].concat())?;
         let name = |key| {
             let name = fields.name(key)?;
-            let checked = name.map(|name| names::id(&name).map(|_| name.into_owned()));
-            checked.transpose().map_err(|error| Wrong::new(key, error))
+            name.map(|name| super::orders::name(key, &name)).transpose()
         };
         let moment = |key| {
             let moment = fields.get(key).map(Moment::deserialize).transpose();

@@ -99,9 +99,11 @@ impl Clear {
     pub fn read(value: &Value) -> Result<Self, Wrong> {
         let fields = Fields::of(value)?;
         fields.only(&["robot", "task"])?;
-        let name = |key: &str| match fields.text(key)?.map(|text| (text, names::id(text))) {
-            Some((_, Err(error))) => Err(Wrong::new(key, error)),
-            text => Ok(text.map(|(text, _)| text.to_owned())),
+        let name = |key: &str| {
+            fields
+                .text(key)?
+                .map(|text| super::orders::name(key, text))
+                .transpose()
         };
         let robot = name("robot")?.ok_or_else(|| Wrong::new("robot", "is missing"))?;
         Ok(Clear::new(robot, name("task")?))

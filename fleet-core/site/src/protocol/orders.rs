@@ -426,8 +426,14 @@ fn check_count(key: &str, count: usize, what: &str) -> Result<(), Wrong> {
     }
 }
 
-fn name(key: impl Into<String>, text: &str) -> Result<String, Wrong> {
-    names::id(text).map_err(|error| Wrong::new(key, error))?;
+/// Checks the name in the field `key`. An order has robots in `robot` or `robots`, and tasks in any other.
+pub(super) fn name(key: impl Into<String>, text: &str) -> Result<String, Wrong> {
+    let key = key.into();
+    let checked = match key.starts_with("robot") {
+        true => names::id(text).map(drop),
+        false => names::task_id(text).map(drop),
+    };
+    checked.map_err(|error| Wrong::new(key, error))?;
     Ok(text.to_owned())
 }
 

@@ -59,7 +59,7 @@ enum Parameters {
 #[expect(dead_code, reason = "only its schema is used")]
 #[expect(missing_debug_implementations, reason = "it has no values")]
 pub struct NewTask {
-    /// The name of the task: 1 to 64 ASCII letters, digits, `-`, `_` and `.`. A path that has it makes it optional.
+    /// The name of the task: 1 to 64 ASCII letters, digits, `-`, `_`, `.`, `/`, `#` and `:`. A path that has it makes it optional.
     id: Option<Label>,
     /// One robot visits them in this order.
     #[schemars(length(min = 1))]

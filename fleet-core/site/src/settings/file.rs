@@ -14,6 +14,7 @@ use super::timing::{Assumed, Timing};
 use crate::Wrong;
 use crate::resources::ResourceTable;
 use crate::rounds::RoundTable;
+use crate::tasks::ListsTable;
 use crate::traffic::TrafficTable;
 
 /// What a settings file can say. Times are in seconds, places in metres.
@@ -61,6 +62,8 @@ pub struct SettingsFile {
     pub bandwidth: Bandwidth,
     /// The rounds: tasks that are submitted by a calendar.
     pub round: Vec<RoundTable>,
+    /// What the columns and words in the site's tables of tasks mean.
+    pub lists: ListsTable,
     /// Timings other than the defaults.
     pub timing: Timing,
     /// The robot that this program runs.

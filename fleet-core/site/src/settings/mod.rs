@@ -29,6 +29,7 @@ pub use timing::{Assumed, Timing, span};
 
 use crate::resources::{self, ResourceTable};
 use crate::rounds::RoundTable;
+use crate::tasks::ListsTable;
 use crate::traffic::{SiteRules, TrafficTable};
 use crate::{Wrong, names};
 
@@ -47,6 +48,8 @@ pub struct Settings {
     pub names_orchestrators: bool,
     /// The rounds: tasks that are submitted by a calendar.
     pub rounds: Vec<RoundTable>,
+    /// What the columns and words in the site's tables of tasks mean.
+    pub lists: ListsTable,
     /// The `on_loss` of tasks that have a load and name none.
     pub on_loss_with_load: fleet_core::OnLoss,
     /// The resources, before they are placed on the map.
@@ -97,6 +100,7 @@ impl Settings {
                 "is missing: rounds need the site's time zone, as Europe/Berlin",
             ));
         }
+        file.lists.check()?;
         if file.size == Some(0) {
             return Err(Wrong::new("size", "a fleet has one robot at least"));
         }
@@ -116,6 +120,7 @@ impl Settings {
             names_orchestrators: !file.orchestrators.is_empty(),
             names_zone: file.zone.is_some(),
             rounds: file.round,
+            lists: file.lists,
             on_loss_with_load: file.on_loss_with_load.unwrap_or_default(),
             resources: file.resources,
             traffic: file.traffic,
@@ -139,6 +144,7 @@ impl Settings {
             config,
             names_orchestrators: false,
             rounds: Vec::new(),
+            lists: ListsTable::NONE,
             on_loss_with_load: fleet_core::OnLoss::default(),
             resources: Vec::new(),
             traffic: None,

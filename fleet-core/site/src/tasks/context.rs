@@ -33,9 +33,7 @@ pub trait Context {
 
 impl Context for Calendar {
     fn task(&self, name: &str) -> Result<TaskId, String> {
-        names::id(name)
-            .map(TaskId::from_u128)
-            .map_err(|error| error.to_string())
+        names::task_id(name).map_err(|error| error.to_string())
     }
 
     fn robot(&self, name: &str) -> Result<RobotId, String> {

@@ -1,12 +1,15 @@
-//! Tables: a row with the names of the columns, and one task in each row below.
+//! Tables: a row with the names of the columns, and a task or a stop in each row below.
 
-use fleet_files::table::{self, BadRow, Columns, Decimal, Table};
+use fleet_files::table::{self, BadRow, Decimal, Table};
 use fleet_files::text::Text;
+use fleet_maps::SiteMap;
 use serde_json::{Map, Value, json};
 
+use super::entry::{Entries, Entry, Origin};
 use super::fields::keyword;
-use super::{BadLine, Row, Rows, units};
-use crate::Wrong;
+use super::own_words::{HOW, ListsTable, Words, is_number};
+use super::{BadLine, left_out, stops, units};
+use crate::{Wrong, names};
 
 /// Columns of the first stop. The second one has them with `to_` before their names.
 const STOP: [&str; 7] = ["x", "y", "site", "level", "service", "action", "parameters"];
@@ -14,81 +17,96 @@ const STOP: [&str; 7] = ["x", "y", "site", "level", "service", "action", "parame
 const LISTS: [&str; 3] = ["needs", "after", "team"];
 /// What is taken up at the first stop, and put down at the second.
 const LOAD: &str = "load";
-const COLUMNS: Columns<'_> = Columns {
-    known: &[
-        "id",
-        "x",
-        "y",
-        "site",
-        "level",
-        "service",
-        "action",
-        "parameters",
-        "to_x",
-        "to_y",
-        "to_site",
-        "to_level",
-        "to_service",
-        "to_action",
-        "to_parameters",
-        "load",
-        "priority",
-        "release",
-        "due",
-        "deadline",
-        "needs",
-        "after",
-        "team",
-        "robot",
-        "assurance",
-        "on_loss",
-        "alone",
-        "note",
-    ],
-    is_number,
-};
 
-fn is_number(column: &str) -> bool {
-    [LOAD, "x", "y", "service"].contains(&column.strip_prefix("to_").unwrap_or(column))
+/// A file with a table.
+#[derive(Clone, Copy)]
+pub(super) enum Source<'a> {
+    Spreadsheet(&'a [u8]),
+    Text(&'a Text),
 }
 
 #[cfg(feature = "spreadsheets")]
-pub(super) fn of_spreadsheet(bytes: &[u8]) -> Result<Rows, BadLine> {
-    Ok(rows(table::of_spreadsheet(bytes, COLUMNS)?))
-}
+use table::read_spreadsheet;
 
 #[cfg(not(feature = "spreadsheets"))]
-pub(super) fn of_spreadsheet(_: &[u8]) -> Result<Rows, BadLine> {
-    let message = "is a spreadsheet: save it as CSV, or build this program with `--features spreadsheets`";
-    Err(BadLine {
+fn read_spreadsheet(_: &[u8], _: &table::Headings<'_>) -> Result<table::Reading, BadRow> {
+    Err(BadRow {
         line: 1,
-        wrong: Wrong::new("", message),
+        column: String::new(),
+        message: "is a spreadsheet: save it as CSV, or build this program with `--features spreadsheets`"
+            .to_owned(),
     })
 }
 
-pub(super) fn of_text(text: &Text) -> Result<Rows, BadLine> {
-    Ok(rows(table::of_text(text, COLUMNS)?))
+/// The tasks of a table.
+pub(super) fn read(
+    source: Source<'_>,
+    lists: &ListsTable,
+    map: Option<&SiteMap>,
+) -> Result<Entries, BadLine> {
+    let at = |line| move |wrong| BadLine { line, wrong };
+    let (headings, words) = (lists.headings().map_err(at(1))?, lists.words().map_err(at(1))?);
+    let reading = match source {
+        Source::Spreadsheet(bytes) => read_spreadsheet(bytes, &headings)?,
+        Source::Text(text) => table::read_text(text, &headings)?,
+    };
+    left_out::check(&reading, &words, map).map_err(at(reading.line))?;
+    let mut table = reading.table;
+    translate(&mut table, &words);
+    drop_unit_of_loads(&mut table);
+    let id = table
+        .columns
+        .iter()
+        .find(|(_, name)| *name == "id")
+        .map(|(k, _)| *k);
+    if id.is_none() && lists.has_rows_of_stops() {
+        let message = format_args!("no column has it, so rows cannot be joined as the stops of tasks{HOW}");
+        return Err(at(reading.line)(Wrong::new("id", message)));
+    }
+    let part = |row: Result<table::Row, BadRow>| match row {
+        Ok(row) => {
+            let id = id.map(|k| row.cells[k].clone()).filter(|id| !id.is_empty());
+            (id, entry(&row, &table.columns, table.decimal))
+        }
+        Err(bad) => (None, Err(bad.into())),
+    };
+    let (parts, mut remarks) = (table.rows.into_iter().map(part), table.remarks);
+    let entries = match lists.has_rows_of_stops() {
+        true => stops::join(parts.collect(), &mut remarks),
+        false => parts.map(|(_, entry)| entry).collect(),
+    };
+    Ok(Entries { entries, remarks })
 }
 
-/// The tasks of a table.
-fn rows(mut table: Table) -> Rows {
-    drop_unit_of_loads(&mut table);
-    let row = |row: Result<table::Row, BadRow>| {
-        let row = row?;
-        let cells = table
-            .columns
-            .iter()
-            .map(|(k, name)| (*name, row.cells[*k].as_str()));
-        let value = value(cells.filter(|(_, cell)| !cell.is_empty()), table.decimal);
-        let line = row.line;
-        value
-            .map(|value| Row { line, value })
-            .map_err(|wrong| BadLine { line, wrong })
-    };
-    Rows {
-        rows: table.rows.into_iter().map(row).collect(),
-        is_table: true,
-        remarks: table.remarks,
+fn entry(row: &table::Row, columns: &[(usize, &'static str)], decimal: Decimal) -> Result<Entry, BadLine> {
+    let (line, cells) = (
+        row.line,
+        columns.iter().map(|(k, name)| (*name, row.cells[*k].as_str())),
+    );
+    let value = value(cells.filter(|(_, cell)| !cell.is_empty()), decimal)
+        .map_err(|wrong| BadLine { line, wrong })?;
+    let origins = ["", "to_"].map(|prefix| Origin { line, prefix }).into();
+    Ok(Entry { line, value, origins })
+}
+
+/// Writes what the site's words stand for in their place.
+fn translate(table: &mut Table, words: &Words<'_>) {
+    for (k, column) in &table.columns {
+        let mut suspect = None;
+        for row in table.rows.iter_mut().flatten() {
+            let cell = &mut row.cells[*k];
+            match words.meaning(column, cell) {
+                Some(meaning) => meaning.clone_into(cell),
+                None if suspect.is_none() && names::means_nothing(cell) => suspect = Some(cell.clone()),
+                None => {}
+            }
+        }
+        // Robots may have an ability or an action of any name.
+        if let Some(word) = suspect.filter(|_| ["needs", "action", "to_action"].contains(column)) {
+            table.remarks.push(format!(
+                "{column}: '{word}' was read as a name. If it stands for nothing, write in the settings file: [lists] empty = [{word:?}]"
+            ));
+        }
     }
 }
 
@@ -118,16 +136,6 @@ impl From<BadRow> for BadLine {
             wrong: Wrong::new(bad.column, bad.message),
         }
     }
-}
-
-/// What is wrong, by its column.
-pub(super) fn by_column(mut wrong: Wrong) -> Wrong {
-    if let Some(field) = wrong.field.strip_prefix("stops[0].") {
-        wrong.field = field.to_owned();
-    } else if let Some(field) = wrong.field.strip_prefix("stops[1].") {
-        wrong.field = format!("to_{field}");
-    }
-    wrong
 }
 
 /// The task of a row as JSON.

@@ -5,14 +5,19 @@
 mod action;
 mod context;
 mod csv;
+mod entry;
 mod fields;
 mod ids;
 pub(crate) mod json;
+mod left_out;
 mod lines;
 mod listed;
+mod nothing;
 mod on_loss;
+mod own_words;
 pub mod places;
 mod read;
+mod stops;
 mod units;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,9 +26,13 @@ use std::fmt;
 use fleet_core::{PrecedenceError, Task, TaskId, precedence};
 use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::{table, text};
+use fleet_maps::SiteMap;
 use serde_json::Value;
 
 use crate::{Wrong, names};
+use csv::Source;
+use entry::{Entries, Entry};
+use nothing::{Has, Nothing};
 
 pub use context::Context;
 pub use fields::Fields;
@@ -31,6 +40,7 @@ pub use ids::NewIds;
 pub use json::json;
 pub use listed::submittable;
 pub use on_loss::default_on_loss;
+pub use own_words::ListsTable;
 pub use read::{FIELDS, task, task_in, task_with};
 
 /// What a line of a file says of a task.
@@ -120,66 +130,114 @@ pub fn read_placed(
     calendar: &Calendar,
     place: Placer<'_>,
 ) -> Found {
-    let mut found = Found::default();
-    let Rows {
-        rows,
-        is_table,
-        remarks,
-    } = match Rows::of(bytes, format) {
-        Ok(rows) => rows,
-        Err(bad) => {
-            found.bad.push(bad);
-            return found;
+    Reader::new(&ListsTable::NONE, None).read(bytes, format, ids, calendar, place)
+}
+
+/// Reads the task lists of one site.
+///
+/// ```
+/// use fleet_files::moment::{Calendar, TimeZone};
+/// use fleet_site::settings::SettingsFile;
+/// use fleet_site::tasks::{NewIds, Reader};
+///
+/// let site = SettingsFile::parse("[lists]\ncolumns = { Order = 'id', East = 'x', North = 'y' }\nrows = 'stops'")?;
+/// let (list, today) = (b"Order,East,North\n#1003,1,2\n#1003,5,2\n", Calendar::today(TimeZone::UTC));
+/// let found = Reader::new(&site.lists, None).read(list, None, &mut NewIds::random(), &today, &mut |_| Ok(()));
+/// assert_eq!(found.good[0].1.stops().len(), 2);
+/// # Ok::<(), fleet_site::Wrong>(())
+/// ```
+#[derive(Clone, Copy)]
+pub struct Reader<'a> {
+    lists: &'a ListsTable,
+    map: Option<&'a SiteMap>,
+    has_robot: Has<'a>,
+    has_task: Has<'a>,
+}
+
+impl fmt::Debug for Reader<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Reader")
+            .field("lists", self.lists)
+            .finish_non_exhaustive()
+    }
+}
+
+impl<'a> Reader<'a> {
+    /// Reads tables as `lists` says. With a `map`, it refuses a table if a column with places of it would be left out.
+    pub fn new(lists: &'a ListsTable, map: Option<&'a SiteMap>) -> Self {
+        Reader {
+            lists,
+            map,
+            has_robot: &|_| false,
+            has_task: &|_| false,
         }
-    };
-    // Where each id is.
-    let mut lines = BTreeMap::new();
-    for (k, row) in rows.into_iter().enumerate() {
-        let good = row.and_then(|row| {
-            let (line, written) = (row.line, row.value["id"].as_str().map(str::to_owned));
-            let task = checked(row.value, || ids.of(k), calendar, place).and_then(|task| {
-                let Some(other) = lines.insert(task.id(), line) else {
-                    return Ok(task);
-                };
-                let name = written.unwrap_or_else(|| names::task(task.id()));
-                let message = format_args!("'{name}' is in line {other} too: give each task its own");
-                Err(Wrong::new("id", message))
+    }
+
+    /// Asks whether the fleet has a robot or a task that is called by a [word for "nothing"](names::means_nothing).
+    /// Otherwise such a word is no name.
+    #[must_use]
+    pub fn asking(self, has_robot: &'a dyn Fn(&str) -> bool, has_task: &'a dyn Fn(&str) -> bool) -> Self {
+        Reader {
+            has_robot,
+            has_task,
+            ..self
+        }
+    }
+
+    /// Returns all tasks of a file. The arguments are those of [`read_placed`].
+    pub fn read(
+        &self,
+        bytes: &[u8],
+        format: Option<Format>,
+        ids: &mut NewIds,
+        calendar: &Calendar,
+        place: Placer<'_>,
+    ) -> Found {
+        let mut found = Found::default();
+        let Entries { entries, mut remarks } = match self.entries(bytes, format) {
+            Ok(entries) => entries,
+            Err(bad) => {
+                found.bad.push(bad);
+                return found;
+            }
+        };
+        let mut nothing = Nothing::new(self.has_robot, self.has_task);
+        // Where each id is.
+        let mut lines = BTreeMap::new();
+        for (k, entry) in entries.into_iter().enumerate() {
+            let good = entry.and_then(|mut entry| {
+                let mut value = entry.value.take();
+                let task = nothing
+                    .take_out(&mut value)
+                    .and_then(|()| checked(value, || ids.of(k), calendar, place));
+                let task = task.and_then(|task| match lines.insert(task.id(), entry.line) {
+                    Some(other) => Err(twice(task.id(), other, &entry)),
+                    None => Ok((entry.line, task)),
+                });
+                task.map_err(|wrong| entry.locate(wrong))
             });
-            let by_column = |wrong| if is_table { csv::by_column(wrong) } else { wrong };
-            task.map(|task| (line, task)).map_err(|wrong| BadLine {
-                line,
-                wrong: by_column(wrong),
-            })
-        });
-        match good {
-            Ok(good) => found.good.push(good),
-            Err(bad) => found.bad.push(bad),
+            match good {
+                Ok(good) => found.good.push(good),
+                Err(bad) => found.bad.push(bad),
+            }
         }
+        if let Err(wrong) = predecessors_first(&mut found.good, |(_, task)| task)
+            && found.bad.is_empty()
+        {
+            let line = found.good.first().map_or(1, |(line, _)| *line);
+            found.good.clear();
+            found.bad.push(BadLine { line, wrong });
+        }
+        remarks.extend(nothing.remarks());
+        found.remarks = remarks.iter().map(|remark| remark.replace('\n', " ")).collect();
+        found.remarks.extend(calendar.remark());
+        found
     }
-    if let Err(wrong) = predecessors_first(&mut found.good, |(_, task)| task)
-        && found.bad.is_empty()
-    {
-        let line = found.good.first().map_or(1, |(line, _)| *line);
-        found.good.clear();
-        found.bad.push(BadLine { line, wrong });
-    }
-    found.remarks = remarks.iter().map(|remark| remark.replace('\n', " ")).collect();
-    found.remarks.extend(calendar.remark());
-    found
-}
 
-/// The rows of a file.
-struct Rows {
-    rows: Vec<Result<Row, BadLine>>,
-    /// Whether people know the fields by columns.
-    is_table: bool,
-    remarks: Vec<String>,
-}
-
-impl Rows {
-    fn of(bytes: &[u8], format: Option<Format>) -> Result<Self, BadLine> {
+    fn entries(&self, bytes: &[u8], format: Option<Format>) -> Result<Entries, BadLine> {
+        let of_table = |source| csv::read(source, self.lists, self.map);
         if table::is_spreadsheet(bytes) {
-            return csv::of_spreadsheet(bytes);
+            return of_table(Source::Spreadsheet(bytes));
         }
         let text = text::decode(bytes).map_err(|error| BadLine {
             line: error.line,
@@ -187,16 +245,38 @@ impl Rows {
         })?;
         let content = text.text.trim_start();
         let is_json = content.is_empty() || content.starts_with(['{', '[']);
-        match format {
-            Some(Format::Csv) => csv::of_text(&text),
-            None if !is_json => csv::of_text(&text),
-            _ => Ok(Rows {
-                rows: lines::rows(&text.text),
-                is_table: false,
-                remarks: Vec::new(),
-            }),
+        if format.map_or(!is_json, |format| format == Format::Csv) {
+            return of_table(Source::Text(&text));
         }
+        let entry = |Row { line, value }| Entry {
+            line,
+            value,
+            origins: Vec::new(),
+        };
+        let entries = lines::rows(&text.text)
+            .into_iter()
+            .map(|row| row.map(entry))
+            .collect();
+        Ok(Entries {
+            entries,
+            remarks: Vec::new(),
+        })
     }
+}
+
+/// The error for an `entry` whose id is in the line `other` too.
+fn twice(id: TaskId, other: usize, entry: &Entry) -> Wrong {
+    let name = names::shown(id.uuid().as_u128());
+    let or = match entry.origins.is_empty() {
+        true => "",
+        false => {
+            ". If these rows are the stops of one task, write in the settings file: [lists] rows = \"stops\""
+        }
+    };
+    Wrong::new(
+        "id",
+        format_args!("'{name}' is in line {other} too: give each task its own{or}"),
+    )
 }
 
 /// Brings `list` into an order in which each task comes behind those of the list that it names in `after`. Otherwise the order
@@ -226,7 +306,7 @@ fn circle(error: PrecedenceError) -> Wrong {
             let names: Vec<String> = tasks
                 .iter()
                 .chain(tasks.first())
-                .map(|task| names::task(*task))
+                .map(|task| names::shown(task.uuid().as_u128()))
                 .collect();
             let message = format!("tasks wait for each other for ever: {}", names.join(" after "));
             Wrong::new("after", message)

@@ -1,6 +1,6 @@
 //! Places as people write them, by `site` or with a `level`, and as tasks hold them: points of the fleet's plane.
 
-use fleet_core::{Point, Task};
+use fleet_core::{Point, Task, TaskId};
 use fleet_maps::SiteMap;
 use serde_json::{Map, Value};
 
@@ -95,7 +95,7 @@ pub struct Written {
     map: Option<SiteMap>,
     places: Vec<Map<String, Value>>,
     /// The tasks that say what `on_loss` they want. Only the orchestrators know the default for the others.
-    with_on_loss: std::collections::BTreeSet<u128>,
+    with_on_loss: std::collections::BTreeSet<TaskId>,
 }
 
 impl Written {
@@ -123,7 +123,7 @@ impl Written {
         if !task["on_loss"].is_null() {
             let name = Fields::of(task)?.name("id")?;
             self.with_on_loss
-                .extend(name.and_then(|name| crate::names::id(&name).ok()));
+                .extend(name.and_then(|name| crate::names::task_id(&name).ok()));
         }
         each_stop(task, |stop| {
             let has_site = !stop["site"].is_null();
@@ -147,7 +147,7 @@ impl Written {
     /// The task as JSON, with its places as they were written.
     pub fn json(&self, task: &Task) -> Value {
         let mut value = super::json(task);
-        let is_left_to_site = task.has_load() && !self.with_on_loss.contains(&task.id().uuid().as_u128());
+        let is_left_to_site = task.has_load() && !self.with_on_loss.contains(&task.id());
         if let Some(fields) = value
             .as_object_mut()
             .filter(|_| is_left_to_site && task.on_loss() == fleet_core::OnLoss::Retry)

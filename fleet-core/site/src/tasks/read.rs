@@ -166,7 +166,7 @@ mod tests {
             ("[]", "must be an object"),
             (r#"{"stops":[]}"#, "id: is missing"),
             (r#"{"id":"a"}"#, "stops: must not be empty"),
-            (r#"{"id":"a/b","stops":[{"x":0,"y":0}]}"#, "id: "),
+            (r#"{"id":"a*b","stops":[{"x":0,"y":0}]}"#, "id: "),
             (
                 r#"{"id":"a","stops":[{"x":0,"y":0},{"x":1}]}"#,
                 "stops[1].y: is missing",

@@ -69,7 +69,7 @@ pub(super) fn describe(operations: &[Operation], mut schemas: Schemas) -> Value 
 fn one(operation: &Operation) -> Value {
     let mut parameters = Vec::new();
     if operation.has_id {
-        let schema = json!({ "type": "string", "pattern": "^[A-Za-z0-9._-]{1,64}$" });
+        let schema = json!({ "type": "string", "pattern": "^[A-Za-z0-9._/#:-]{1,64}$" });
         parameters.push(json!({ "name": "id", "in": "path", "required": true, "schema": schema }));
     }
     for (name, schema) in operation.query["properties"].as_object().into_iter().flatten() {

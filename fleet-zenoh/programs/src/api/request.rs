@@ -40,7 +40,7 @@ impl Call {
                 .await
                 .map(|Path(id)| id)
                 .unwrap_or_default();
-            names::id(&id).map_err(|error| bad(Wrong::new("id", error)))?;
+            names::task_id(&id).map_err(|error| bad(Wrong::new("id", error)))?;
         }
         let query = query(request.uri().query().unwrap_or_default(), &operation.query).map_err(bad)?;
         check(&query, &operation.query, schemas).map_err(bad)?;

@@ -107,7 +107,7 @@ fn set_id(call: &mut Call) -> Result<(), Failure> {
 }
 
 fn is_known(relay: &Relay, call: &Call) -> Result<bool, Failure> {
-    let task = TaskId::from_u128(names::id(&call.id).unwrap_or_default());
+    let task = names::task_id(&call.id).unwrap_or(TaskId::from_u128(0));
     let known = relay.views.node.ask(move |turn| turn.node.state(task).is_some());
     known.wait(NODE).map_err(|_| refused(AskError::Silence(NODE)))
 }

@@ -1,3 +1,4 @@
+use std::cell::{Cell, OnceCell};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
@@ -5,6 +6,7 @@ use std::path::Path;
 use fleet_core::settings::FleetSettings;
 use fleet_core::{Alone, Assurance, OnLoss, Task, UtcTime};
 use fleet_files::moment::Calendar;
+use fleet_files::recurrence::Timestamp;
 use fleet_site::protocol::{self, Submitted, TASKS};
 use serde_json::Value;
 
@@ -15,7 +17,7 @@ use crate::names;
 use crate::out::{self, outln};
 use crate::setup::Settings;
 use crate::tasks::places::Written;
-use crate::tasks::{self, NewIds};
+use crate::tasks::{ListsTable, NewIds, Reader};
 
 /// Bytes of a file at most.
 const FILE: u64 = 256 << 20;
@@ -37,7 +39,7 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
         Err(wrong) => out::remark(format_args!("places are not checked here: {wrong}")),
     }
     let calendar = Calendar::today(settings.site.zone);
-    let tasks = read(command, args, &calendar, &mut places)?;
+    let tasks = read(command, args, &settings.site.lists, &calendar, &mut places)?;
     if command.dry_run {
         show(&tasks, &places, &calendar, args.json);
         return Ok(());
@@ -49,6 +51,7 @@ pub(super) fn run(command: &Submit, args: &CommandLine) -> Result<(), Failure> {
 fn read(
     submit: &Submit,
     args: &CommandLine,
+    lists: &ListsTable,
     calendar: &Calendar,
     places: &mut Written,
 ) -> Result<Vec<Task>, Failure> {
@@ -56,11 +59,17 @@ fn read(
     let bytes = bytes(&submit.file).map_err(|error| Failure::Input(format!("{name}: {error}")))?;
     let mut ids = submit.retry.map_or_else(NewIds::random, NewIds::from);
     let mut has_asked = false;
-    let found = tasks::read_placed(&bytes, submit.format, &mut ids, calendar, &mut |task| {
+    let (map, fleet) = (places.map().cloned(), Fleet::new(args));
+    let (has_robot, has_task) = (
+        |name: &str| fleet.has_robot(name),
+        |name: &str| fleet.has_task(name),
+    );
+    let reader = Reader::new(lists, map.as_ref()).asking(&has_robot, &has_task);
+    let found = reader.read(&bytes, submit.format, &mut ids, calendar, &mut |task| {
         // The fleet's settings may have a name that the map's files lack. If nobody answers, the map decides.
         if !has_asked && places.lacks_name_in(task) {
             has_asked = true;
-            if let Some(settings) = settings_of_fleet(args) {
+            if let Some(settings) = fleet.settings() {
                 places.check_on(
                     places
                         .map()
@@ -70,9 +79,14 @@ fn read(
         }
         places.set_aside(task)
     });
+    // Without an answer, a task for a robot that is called `None` would go to any robot.
+    if let Some(failure) = fleet.failure.take().filter(|_| !submit.dry_run) {
+        return Err(failure);
+    }
     found
         .remarks
         .iter()
+        .chain(&too_late(&found.good, calendar))
         .for_each(|remark| out::remark(format_args!("{name}: {remark}")));
     found.bad.iter().for_each(out::remark);
     if !found.bad.is_empty() && !submit.keep_going {
@@ -97,12 +111,67 @@ fn read(
     Ok(found.good.into_iter().map(|(_, task)| task).collect())
 }
 
-fn settings_of_fleet(args: &CommandLine) -> Option<FleetSettings> {
-    let state = Asker::open(args)
-        .ok()?
-        .ask(&protocol::GetSettings::default())
-        .ok()?;
-    FleetSettings::decode(&state.settings).ok()
+/// The remark on tasks whose deadline has passed.
+fn too_late(tasks: &[(usize, Task)], calendar: &Calendar) -> Option<String> {
+    let now = Timestamp::now().as_microsecond();
+    let deadlines = tasks
+        .iter()
+        .filter_map(|(line, task)| Some((*line, task.deadline()?.as_micros())));
+    let late = Vec::from_iter(deadlines.filter(|(_, deadline)| *deadline < now));
+    let (line, deadline) = late.iter().min()?;
+    let others = match late.len() - 1 {
+        0 => String::new(),
+        more => format!(", as in {more} more"),
+    };
+    Some(format!(
+        "line {line}: the deadline {} has passed{others}: no robot does such a task. Correct it, or write it as due",
+        calendar.show(*deadline)
+    ))
+}
+
+/// The fleet, for what only it knows of a file. Most files need no link.
+struct Fleet<'a> {
+    args: &'a CommandLine,
+    asker: OnceCell<Option<Asker>>,
+    /// Why it is not known whether the fleet has a robot or a task.
+    failure: Cell<Option<Failure>>,
+}
+
+impl<'a> Fleet<'a> {
+    const fn new(args: &'a CommandLine) -> Self {
+        Fleet {
+            args,
+            asker: OnceCell::new(),
+            failure: Cell::new(None),
+        }
+    }
+
+    fn settings(&self) -> Option<FleetSettings> {
+        let state = Asker::open(self.args)
+            .ok()?
+            .ask(&protocol::GetSettings::default())
+            .ok()?;
+        FleetSettings::decode(&state.settings).ok()
+    }
+
+    fn has(&self, ask: impl FnOnce(&Asker) -> Result<bool, Failure>) -> bool {
+        let note = |failure| self.failure.set(Some(failure));
+        let asker = self
+            .asker
+            .get_or_init(|| Asker::open(self.args).map_err(note).ok());
+        asker.as_ref().and_then(|asker| ask(asker).map_err(note).ok()) == Some(true)
+    }
+
+    fn has_robot(&self, name: &str) -> bool {
+        self.has(|asker| Ok(asker.status()?.robots.iter().any(|robot| robot.robot == name)))
+    }
+
+    fn has_task(&self, name: &str) -> bool {
+        self.has(|asker| match asker.ask(&protocol::Explain::new(name)) {
+            Err(Failure::Refused(_)) => Ok(false),
+            answer => answer.map(|_| true),
+        })
+    }
 }
 
 /// Shows what was read.

@@ -218,7 +218,7 @@ impl Scribe {
 
     /// Under its id, and by its name as well.
     fn task(&self, mut record: AuditRecord, task: Option<&str>, why: &str) {
-        let id = task.and_then(|name| names::id(name).ok()).map(TaskId::from_u128);
+        let id = task.and_then(|name| names::task_id(name).ok());
         let name = task.map(names::readable);
         let name = name.filter(|name| id.is_none_or(|id| id.to_string() != *name));
         record.task = id;

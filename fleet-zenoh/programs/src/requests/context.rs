@@ -121,10 +121,7 @@ pub(super) fn busy() -> Refusal {
 
 /// The ids of the tasks in an order. Its reader has checked the names.
 pub(super) fn task_ids(list: &[String]) -> Vec<TaskId> {
-    list.iter()
-        .filter_map(|name| names::id(name).ok())
-        .map(TaskId::from_u128)
-        .collect()
+    list.iter().filter_map(|name| names::task_id(name).ok()).collect()
 }
 
 /// The same for robots.

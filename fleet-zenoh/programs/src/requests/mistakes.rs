@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fleet_core::{Node, Task, TaskId};
+use fleet_core::{Node, RobotId, Task, TaskId};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{self, ChangeTask, to_json};
 use serde_json::Value;
@@ -24,6 +24,25 @@ pub(super) fn no_task(node: &Node, task: TaskId, verb: &str) -> String {
         _ => ", but a robot: fleetctl list shows its tasks".to_owned(),
     };
     format!("there is no task {name}{hint}")
+}
+
+/// Says where a new task has a word for "nothing" in the place of a name, unless the fleet has one of that name.
+pub(super) fn no_name(node: &Node, task: &Task) -> Option<String> {
+    if node.state(task.id()).is_some() {
+        return None;
+    }
+    let is_stranger = |robot: &RobotId| node.members().all(|member| member.robot().id() != *robot);
+    let word = |id: u128| Some(names::shown(id)).filter(|name| names::means_nothing(name));
+    if let Some(word) = word(task.id().uuid().as_u128()) {
+        return Some(format!(
+            "id: '{word}' stands for nothing, and is no name: give the task one"
+        ));
+    }
+    let robot = task.robot()?;
+    let word = word(robot.uuid().as_u128()).filter(|_| is_stranger(&robot))?;
+    Some(format!(
+        "robot: '{word}' stands for nothing, and no robot has that name: leave the field out"
+    ))
 }
 
 /// Says how `new` differs from the task that has its name, and what to do.

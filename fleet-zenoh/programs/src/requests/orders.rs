@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fleet_core::ledger::{Phase, TaskRecord};
-use fleet_core::{Node, RobotId, SubmitError, Task, TaskId};
+use fleet_core::{Node, RobotId, SubmitError, Task};
 use fleet_files::moment::Calendar;
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::audit::Outcome;
 use super::context::{Context, robot_ids, task_ids, today};
-use super::mistakes::{name_in_use, no_task};
+use super::mistakes::{name_in_use, no_name, no_task};
 use super::waiting::{Taken, Want};
 use crate::ask::Refusal;
 use crate::tasks::{places, predecessors_first, submittable, task_in};
@@ -39,6 +39,9 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
     let taken = context.ask_each(
         &tasks.iter().map(on_map).collect::<Vec<_>>(),
         |turn, (task, map)| {
+            if let Some(mistake) = no_name(turn.node, &task) {
+                return Err(Some(mistake));
+            }
             let before = ending(turn.node, &task);
             match turn.submit(task.clone()) {
                 Ok(()) => Ok(before),
@@ -164,12 +167,12 @@ fn maps(context: &Context, tasks: &[Value]) -> Result<Vec<Option<SiteMap>>, Refu
         return Ok(vec![site.map(); tasks.len()]);
     }
     let id = |task: &Value| match &task["id"] {
-        Value::String(name) => names::id(name).ok(),
-        Value::Number(number) => names::id(&number.to_string()).ok(),
+        Value::String(name) => names::task_id(name).ok(),
+        Value::Number(number) => names::task_id(&number.to_string()).ok(),
         _ => None,
     };
     let known = context.ask_each(&Vec::from_iter(tasks.iter().map(id)), |turn, id| {
-        Some(turn.node.record(TaskId::from_u128(id?))?.task.clone())
+        Some(turn.node.record(id?)?.task.clone())
     })?;
     let map = |known: Option<Arc<Task>>| known.map_or_else(|| site.map(), |task| site.map_of(&task));
     Ok(known.into_iter().map(map).collect())

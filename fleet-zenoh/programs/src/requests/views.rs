@@ -117,7 +117,7 @@ pub(super) fn explain(
     auctions: &Auctions,
     health: &Board,
 ) -> Result<Explanation, Refusal> {
-    let task = TaskId::from_u128(names::id(&question.id).map_err(|error| Wrong::new("id", error))?);
+    let task = names::task_id(&question.id).map_err(|error| Wrong::new("id", error))?;
     let (found, leads) = context.ask(move |turn| {
         let found = turn.node.record(task).map(|record| seen(turn, record));
         (found, leads(turn))
@@ -148,7 +148,7 @@ pub(super) fn explain(
 }
 
 fn task_id(name: &str) -> Option<TaskId> {
-    names::id(name).ok().map(TaskId::from_u128)
+    names::task_id(name).ok()
 }
 
 /// A task, why nobody works at it, and its results. The node's thread only copies them.

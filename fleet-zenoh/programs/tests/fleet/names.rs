@@ -260,6 +260,96 @@ fn no_output_of_a_session_with_long_names_has_a_uuid() {
     check_report(&site);
 }
 
+#[test]
+fn order_numbers_in_a_sites_own_words_are_names_everywhere() {
+    let more = "[lists]\ncolumns = { Order = 'id', Bin = 'site' }\nrows = 'stops'\n\
+                [[round]]\nname = 'night'\nwhen = '0 3 * * *'\ntasks = 'patrol.csv'\n";
+    let site = Site::new("names-orders", more);
+    fs::write(site.folder.join("patrol.csv"), "Order,Bin\nP/1,dock\nP/1,pack\n").unwrap();
+    has(&site.ctl("rounds", ""), &["night"]);
+    let orchestrator = site.orchestrator();
+    let line = format!(
+        "--connect tcp/{} --id None --at 2,0 --speed 20",
+        site.addresses[0]
+    );
+    let _robot = site.spawn("robot", &line);
+    site.until("status --json", r#""alive":true"#);
+    let api = |request: &str, body: &str| http(&site.addresses[1], request, body);
+
+    let list = "Order,Bin,robot,after\nWH/OUT/00012,dock,NULL,None\nWH/OUT/00012,pack,NULL,None\n#1003,pack,None,WH/OUT/00012\n";
+    let mut shown = site.ctl("submit", list);
+    has(
+        &shown,
+        &[
+            "2 of 2 tasks accepted",
+            "robot: 'NULL' was read as empty",
+            "after: 'None' was read as empty",
+        ],
+    );
+    assert!(!shown.contains("robot: 'None'"), "{shown}");
+    shown += &until_ok("it is done", || {
+        let task = api("GET /v1/tasks/%231003", "");
+        if task.contains(r#""phase":"done""#) {
+            Ok(task)
+        } else {
+            Err(task)
+        }
+    });
+    has(
+        &shown,
+        &[
+            r##""id":"#1003""##,
+            r#""after":["WH/OUT/00012"]"#,
+            r#""only_for":"None""#,
+        ],
+    );
+
+    let later = r#"{"stops":[{"site":"dock"}],"release":"2199-01-01T00:00Z"}"#;
+    has(&api("PUT /v1/tasks/4711%3A10", later), &[" 201 ", "4711:10"]);
+    has(&api("PUT /v1/tasks/WH%2FIN%2F1", later), &[" 201 ", "WH/IN/1"]);
+    has(
+        &api("PATCH /v1/tasks/WH%2FIN%2F1", r#"{"priority":"high"}"#),
+        &[" 200 ", "WH/IN/1"],
+    );
+    has(
+        &api("POST /v1/tasks/WH%2FIN%2F1/cancel", ""),
+        &[r#""cancelled":["WH/IN/1"]"#],
+    );
+    has(&api("PUT /v1/tasks/NULL", later), &["'NULL' stands for nothing"]);
+    let for_nobody = r#"{"stops":[{"site":"dock"}],"robot":"NULL"}"#;
+    has(&api("PUT /v1/tasks/a", for_nobody), &["no robot has that name"]);
+    for line in [
+        "change 4711:10 priority=high",
+        "pause 4711:10",
+        "resume 4711:10",
+        "explain 4711:10",
+        "cancel 4711:10",
+    ] {
+        let text = site.ctl(line, "");
+        assert!(
+            text.contains("4711:10") && !text.contains("error:"),
+            "{line}: {text}"
+        );
+        shown += &text;
+    }
+    has(&site.ctl("clear None #1003", ""), &["no stranded load of #1003"]);
+    let events = until_ok("the events have it", || {
+        let events = api("GET /v1/events", "");
+        if events.contains(r##""task":"#1003""##) {
+            Ok(events)
+        } else {
+            Err(events)
+        }
+    });
+    has(&events, &[r#""task":"WH/OUT/00012""#]);
+
+    stop(orchestrator);
+    let _orchestrator = site.orchestrator();
+    shown += &site.until("list", "WH/OUT/00012");
+    has(&site.ctl("events", ""), &[r#""name":"WH/OUT/00012""#]);
+    is_plain(&(shown + &site.read("orchestrator.log") + &site.read("robot.log")));
+}
+
 /// `fleetctl` gets no settings: the log has the map and the zone.
 fn check_report(site: &Site) {
     let output = site

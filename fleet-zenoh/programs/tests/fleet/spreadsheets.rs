@@ -20,6 +20,8 @@ const FORMATS: [&str; 6] = [
     "0%",
     "0 &quot;min&quot;",
 ];
+/// The style after those has the second font.
+const FONTS: &str = "<fonts><font><strike val='0'/></font><font><strike/></font></fonts>";
 /// 2030-05-01T00:00:00Z.
 const MAY: f64 = 1_903_824_000.0;
 
@@ -59,7 +61,9 @@ fn workbook(sheets: &[(&str, &str)], calculation: &str) -> Vec<u8> {
         ),
         (
             "styles.xml",
-            format!("<styleSheet><numFmts>{formats}</numFmts><cellXfs><xf/>{styles}</cellXfs></styleSheet>"),
+            format!(
+                "<styleSheet><numFmts>{formats}</numFmts>{FONTS}<cellXfs><xf/>{styles}<xf fontId='1'/></cellXfs></styleSheet>"
+            ),
         ),
         (
             "sharedStrings.xml",
@@ -267,6 +271,38 @@ fn what_is_hidden_is_left_out_and_named() {
         json!([null]),
         &["the column 'robot' is hidden"],
     );
+}
+
+#[test]
+fn what_is_struck_through_is_read_with_a_remark() {
+    let styled = "<c s='7' t='inlineStr'><is><t>b</t></is></c>|3|4";
+    let in_part = "<c t='inlineStr'><is><r><rPr><strike/></rPr><t>c</t></r></is></c>|5|6";
+    let table = xlsx(&rows(&["id|x|y", "a|1|2", styled, in_part]));
+    reads(
+        &table,
+        "/id",
+        json!(["a", "b", "c"]),
+        &["struck-through text in lines 3, 4 was read"],
+    );
+    let style = "<style:style style:name='s'><style:text-properties style:text-line-through-style='solid'/></style:style>";
+    let struck = "<table:table-cell table:style-name='s'><text:p>b</text:p></table:table-cell>|3|4";
+    let lines = ["id|x|y", struck, "a|1|2"].map(|line| ods_row("", line)).concat();
+    let table = ods(&format!("{style}<table:table>{lines}</table:table>"));
+    reads(
+        &table,
+        "/id",
+        json!(["b", "a"]),
+        &["struck-through text in line 2 was read"],
+    );
+}
+
+#[test]
+fn a_sheet_may_number_its_rows_but_not_lose_its_places() {
+    let numbered = xlsx(&rows(&["|id|x|y", "0|a|1|2", "1|b|3|4"]));
+    reads(&numbered, "/id", json!(["a", "b"]), &["column 1 has no name"]);
+    let table = rows(&["id|site|to_site", "a|dock|pack"]);
+    let hidden = xlsx(&format!("<cols><col min='3' max='3' hidden='1'/></cols>{table}"));
+    refuses(&hidden, "to_site: seems to have places, such as 'pack'");
 }
 
 #[test]

@@ -95,3 +95,35 @@ fn what_cannot_be_meant_is_refused_before_a_robot_drives() {
         assert!(err(&output).contains(cause), "{name}: {}", err(&output));
     }
 }
+
+#[test]
+fn a_deadline_in_the_past_gets_a_remark() {
+    let path = folder("late-task-file").join("tasks.csv");
+    let text = "id,x,y,deadline\na,1,2,2199-01-01T00:00Z\nb,1,2,2020-01-01T00:00Z\n";
+    fs::write(&path, text).unwrap();
+    let output = read(&path);
+    assert!(output.status.success(), "{}", err(&output));
+    let remark = "line 3: the deadline 2020-01-01 01:00:00+01:00 has passed: ";
+    assert!(err(&output).contains(remark), "{}", err(&output));
+}
+
+#[test]
+fn the_example_of_the_manual_prints_what_it_says() {
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/src/task-lists.md");
+    let (page, folder) = (fs::read_to_string(page).unwrap(), folder("manual-task-list"));
+    let block = |kind: &str| {
+        page.split("```")
+            .find_map(|part| part.strip_prefix(kind))
+            .unwrap()
+    };
+    fs::write(folder.join("picks.csv"), block("csv\n")).unwrap();
+    fs::write(folder.join("site.toml"), block("toml\n")).unwrap();
+    let (line, printed) = block("text\n$ fleetctl ").split_once('\n').unwrap();
+    let output = program("fleetctl")
+        .current_dir(&folder)
+        .args(line.split(' '))
+        .output()
+        .unwrap();
+    let said = err(&output) + &out(&output);
+    assert!(said.split_whitespace().eq(printed.split_whitespace()), "{said}");
+}

@@ -59,7 +59,8 @@ fn book() -> Book {
     let mut book = Book::default();
     book.remark = Some(
         "in this format hidden rows and columns are read too, numbers lose their % and units, \
-         and formulas without a result are empty: save the file as .xlsx to have it read as it is shown",
+         struck-through text is not noticed, and formulas without a result are empty: \
+         save the file as .xlsx to have it read as it is shown",
     );
     book
 }

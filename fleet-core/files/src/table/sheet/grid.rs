@@ -44,12 +44,18 @@ pub(super) struct Cell {
     pub(super) text: String,
     /// Whether it is the result of a formula, in a file that asks to be recalculated.
     pub(super) is_stale: bool,
+    /// Whether a line goes through its text, or through a part of it.
+    pub(super) is_struck: bool,
 }
 
 impl Cell {
     pub(super) fn new(kind: Kind, text: String) -> Self {
-        let is_stale = false;
-        Cell { kind, text, is_stale }
+        Cell {
+            kind,
+            text,
+            is_stale: false,
+            is_struck: false,
+        }
     }
 
     pub(super) fn text(text: &str) -> Self {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::archive::{Archive, Tag, Xml};
 use super::format::Format;
-use super::grid::{Book, Cell, Kind, Sheet};
+use super::grid::{Book, Cell, Kind, Runs, Sheet};
 
 /// Comments, drawings, and what is kept of deleted or linked cells.
 const SKIPPED: &[&str] = &[
@@ -25,13 +25,36 @@ struct Written {
     value: Option<String>,
     has_formula: bool,
     is_error: bool,
+    is_struck: bool,
     /// What the cell showed when it was saved.
     shown: Option<String>,
+}
+
+/// The styles that strike text through, and where cells without a style have one of them.
+#[derive(Default)]
+struct Struck {
+    styles: BTreeSet<String>,
+    columns: Runs,
+    row: Option<bool>,
+}
+
+impl Struck {
+    /// Whether the style in `attribute` is one of them, if the tag names any.
+    fn by(&self, tag: &Tag<'_>, attribute: &str) -> Option<bool> {
+        tag.get(attribute).map(|style| self.styles.contains(&style))
+    }
+
+    fn has_cell(&self, tag: &Tag<'_>, column: u32) -> bool {
+        self.by(tag, "style-name")
+            .or(self.row)
+            .unwrap_or_else(|| self.columns.has(column))
+    }
 }
 
 pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
     let (mut book, mut sheet, mut written) = (Book::default(), Sheet::default(), Written::default());
     let (mut style, mut hidden_styles, mut is_text) = (None, BTreeSet::new(), false);
+    let mut struck = Struck::default();
     // The next row and column, and for how many of them the open elements stand.
     let (mut row, mut column, mut rows, mut columns) = (0_u32, 0_u32, 1, 1);
     let count = |tag: &Tag<'_>, name| tag.number(name).unwrap_or(1).max(1);
@@ -44,7 +67,18 @@ pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
                 book.count(0)?;
                 hidden_styles.extend(style.take());
             }
+            Xml::Open("text-properties", tag)
+                if tag
+                    .get("text-line-through-style")
+                    .is_some_and(|line| line != "none") =>
+            {
+                book.count(0)?;
+                struck.styles.extend(style.clone());
+            }
+            Xml::Close("style") => style = None,
+            Xml::Open("span", tag) => written.is_struck |= struck.by(&tag, "style-name") == Some(true),
             Xml::Open("table", tag) => {
+                struck.columns = Runs::default();
                 book.count(256)?;
                 let is_hidden = tag
                     .get("style-name")
@@ -58,10 +92,14 @@ pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
                 if is_hidden(&tag) {
                     sheet.hidden_columns.add(column, last(column, columns));
                 }
+                if struck.by(&tag, "default-cell-style-name") == Some(true) {
+                    struck.columns.add(column, last(column, columns));
+                }
                 column = column.saturating_add(columns);
             }
             Xml::Open("table-row", tag) => {
                 (column, rows) = (0, count(&tag, "number-rows-repeated"));
+                struck.row = struck.by(&tag, "default-cell-style-name");
                 if is_hidden(&tag) {
                     sheet.hidden_rows.add(row, last(row, rows));
                 }
@@ -69,6 +107,7 @@ pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
             Xml::Close("table-row") => row = row.saturating_add(rows).min(u32::MAX - 1),
             Xml::Open("table-cell" | "covered-table-cell", tag) => {
                 (written, columns) = (Written::of(&tag), count(&tag, "number-columns-repeated"));
+                written.is_struck = struck.has_cell(&tag, column);
                 let [high, wide] =
                     ["number-rows-spanned", "number-columns-spanned"].map(|name| count(&tag, name));
                 if (high, wide) != (1, 1) {
@@ -82,7 +121,11 @@ pub(super) fn read(archive: &mut Archive<'_>) -> Result<Book, String> {
                 }
             }
             Xml::Close("table-cell" | "covered-table-cell") => {
-                let cell = std::mem::take(&mut written).cell();
+                let is_struck = written.is_struck;
+                let cell = Cell {
+                    is_struck,
+                    ..std::mem::take(&mut written).cell()
+                };
                 if !cell.text.is_empty() {
                     for row in row..row.saturating_add(rows) {
                         for column in column..=last(column, columns) {
@@ -121,6 +164,7 @@ impl Written {
             value: values.into_iter().find_map(|name| tag.get(name)),
             has_formula: tag.get("formula").is_some(),
             is_error: tag.is("calcext:value-type", &["error"]),
+            is_struck: false,
             shown: None,
         }
     }

@@ -1,6 +1,6 @@
 //! Excel's `.xlsx`. `calamine` tells neither hidden rows nor whether formulas have their results.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::archive::{Archive, Tag, Xml};
 use super::format::Format;
@@ -14,8 +14,10 @@ const SKIPPED: &[&str] = &["rPh", "extLst", "dxfs", "cellStyleXfs"];
 #[derive(Default)]
 struct Shared {
     strings: Vec<Box<str>>,
-    /// The number of the format of each style.
-    styles: Vec<u32>,
+    /// The numbers of the strings of which a part is struck through.
+    struck_strings: BTreeSet<usize>,
+    /// The number of the format of each style, and whether its font is struck through.
+    styles: Vec<(u32, bool)>,
     formats: BTreeMap<u32, Format>,
     is_1904: bool,
     /// Whether the file asks to be recalculated when it is opened.
@@ -104,6 +106,9 @@ impl Shared {
         archive.walk(part, SKIPPED, |xml| {
             match xml {
                 Xml::Open("t", _) => is_text = true,
+                Xml::Open("strike", tag) if is_on(&tag) => {
+                    self.struck_strings.insert(self.strings.len());
+                }
                 Xml::Close("t") => is_text = false,
                 Xml::Text(more) if is_text => text.push_str(more),
                 Xml::Close("si") if self.strings.len() == CELLS => {
@@ -122,13 +127,25 @@ impl Shared {
         if !archive.has(part) {
             return Ok(());
         }
+        // Whether each font is struck through.
+        let mut fonts = Vec::new();
         archive.walk(part, SKIPPED, |xml| {
-            if let Xml::Open(name @ ("numFmt" | "xf"), tag) = xml {
-                let (id, code) = (tag.number("numFmtId").unwrap_or(0), tag.get("formatCode"));
-                book.count(0)?;
-                self.styles.extend((name == "xf").then_some(id));
-                let format = || code.map_or_else(|| Format::built_in(id), |code| Format::of(&code));
-                self.formats.entry(id).or_insert_with(format);
+            match xml {
+                Xml::Open("font", _) => {
+                    book.count(0)?;
+                    fonts.push(false);
+                }
+                Xml::Open("strike", tag) => fonts.last_mut().into_iter().for_each(|font| *font = is_on(&tag)),
+                Xml::Open(name @ ("numFmt" | "xf"), tag) => {
+                    let (id, code) = (tag.number("numFmtId").unwrap_or(0), tag.get("formatCode"));
+                    book.count(0)?;
+                    let font = fonts.get(tag.number("fontId").unwrap_or(0) as usize);
+                    self.styles
+                        .extend((name == "xf").then_some((id, font == Some(&true))));
+                    let format = || code.map_or_else(|| Format::built_in(id), |code| Format::of(&code));
+                    self.formats.entry(id).or_insert_with(format);
+                }
+                _ => {}
             }
             Ok(())
         })
@@ -143,12 +160,18 @@ impl Shared {
             "0" => self.is_uncalculated,
             _ => false,
         };
-        let format = self.styles.get(written.style).and_then(|id| self.formats.get(id));
+        let style = self.styles.get(written.style);
+        let format = style.and_then(|(id, _)| self.formats.get(id));
+        let mut is_struck = written.is_struck || style.is_some_and(|(_, is_struck)| *is_struck);
         let mut cell = match (written.kind.as_str(), value.trim()) {
             _ if written.has_formula && lacks_result => return Some(Cell::without_result()),
             _ if is_text => text_cell(value),
             (_, "") => Cell::text(""),
-            ("s", number) => Cell::text(self.strings.get(number.parse::<usize>().ok()?)?),
+            ("s", number) => {
+                let number = number.parse::<usize>().ok()?;
+                is_struck |= self.struck_strings.contains(&number);
+                Cell::text(self.strings.get(number)?)
+            }
             ("b", value) => Cell::text(if YES.contains(&value) { "true" } else { "false" }),
             ("e", error) => Cell::error(error),
             ("d", day) if format == Some(&Format::Time) && !day.contains(':') => {
@@ -161,8 +184,14 @@ impl Shared {
             },
         };
         cell.is_stale = written.has_formula && (self.is_uncalculated || self.is_manual);
+        cell.is_struck = is_struck;
         Some(cell)
     }
+}
+
+/// A property of a font holds unless its value denies it.
+fn is_on(tag: &Tag<'_>) -> bool {
+    !tag.is("val", &["0", "false"])
 }
 
 /// A cell as the file has it.
@@ -171,6 +200,7 @@ struct Written {
     kind: String,
     style: usize,
     has_formula: bool,
+    is_struck: bool,
     value: Option<String>,
 }
 
@@ -207,6 +237,7 @@ fn cells(
                 };
             }
             Xml::Open("f", _) => written.has_formula = true,
+            Xml::Open("strike", tag) => written.is_struck |= is_on(&tag),
             Xml::Open("is", _) => written.value = None,
             Xml::Open("v" | "t", _) => {
                 written.value.get_or_insert_default();
