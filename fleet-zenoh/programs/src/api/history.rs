@@ -15,7 +15,7 @@ use super::refusal::failure;
 use super::request::Call;
 use super::{JSON, csv};
 use crate::feed::{Feed, Search};
-use crate::names;
+use crate::names::{self, NameError};
 
 /// The most events in one file.
 const ROWS: usize = 200_000;
@@ -119,14 +119,15 @@ impl HistoryFilter {
             read.ok_or_else(|| failure(StatusCode::CONFLICT, key, message))
         };
         // An event has the UUID if the orchestrator had forgotten the long name.
-        let spellings = |key, name: Option<String>| match name.as_deref().map(names::id) {
+        let spellings = |key, id: Option<Result<u128, NameError>>| match id {
             None => Ok(Vec::new()),
             Some(Ok(id)) => Ok(vec![names::shown(id), names::name(id)]),
             Some(Err(error)) => Err(failure(StatusCode::CONFLICT, key, error)),
         };
+        let task_id = |name: &str| names::task_id(name).map(|task| task.uuid().as_u128());
         Ok(Search {
-            task: spellings("task", self.task)?,
-            robot: spellings("robot", self.robot)?,
+            task: spellings("task", self.task.as_deref().map(task_id))?,
+            robot: spellings("robot", self.robot.as_deref().map(names::id))?,
             since: moment("since", self.since, f64::MIN)?,
             until: moment("until", self.until, f64::MAX)?,
             limit: ROWS + 1,

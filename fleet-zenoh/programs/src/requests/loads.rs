@@ -51,11 +51,11 @@ pub(super) fn clear(context: &Context, caller: &str, order: &Clear) -> Result<Cl
 }
 
 pub(super) fn ids(robot: &str, task: Option<&str>) -> Result<(RobotId, Option<TaskId>), Wrong> {
-    let id = |key, name: &str| names::id(name).map_err(|error| Wrong::new(key, error));
-    let task = task.map(|name| id("task", name)).transpose()?;
+    let robot = names::id(robot).map_err(|error| Wrong::new("robot", error))?;
+    let task = task.map(names::task_id).transpose();
     Ok((
-        RobotId::from_u128(id("robot", robot)?),
-        task.map(TaskId::from_u128),
+        RobotId::from_u128(robot),
+        task.map_err(|error| Wrong::new("task", error))?,
     ))
 }
 
