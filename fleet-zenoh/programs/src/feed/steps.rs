@@ -1,8 +1,7 @@
 //! The steps of a task besides its stops and its end: submitted, awarded, started, reopened, and impossible.
 
 use fleet_core::membership::Member;
-use fleet_core::message::Decline;
-use fleet_core::{Epoch, Event, Node, Phase, RobotId, TaskId, Turn, UtcTime};
+use fleet_core::{Decline, Epoch, Event, Node, Phase, RobotId, TaskId, Turn, UtcTime};
 use fleet_site::protocol::{TaskEvent, reopening, to_json};
 
 use super::progress::{event_id, new_event};
