@@ -130,7 +130,7 @@ class Site(Fleet):
 
     def mend(self, name: str) -> None:
         """What an operator does about the stranded loads of a robot."""
-        for load in self.call("status")["stranded"]:
+        for load in self.call("status").get("stranded", []):
             if load["robot"] != name:
                 continue
             task, draw = load["task"], self.luck.random()
@@ -152,7 +152,7 @@ class Site(Fleet):
             return
 
     def until_lost(self, name: str) -> None:
-        until(f"{name} is lost", lambda: not next(it for it in self.call("robots")["robots"] if it["robot"] == name)["alive"])
+        until(f"{name} is lost", lambda: not any(it["alive"] for it in self.call("robots")["robots"] if it["robot"] == name))
 
     def kill_leader(self) -> None:
         leader = self.call("status")["orchestrator"]
