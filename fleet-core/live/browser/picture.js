@@ -119,8 +119,22 @@ async function day() {
   await shoot(page, "live-day.webp", { ...await page.locator("#lists").boundingBox(), scale: 1 });
 }
 
+// A robot that has died with its load, on a tablet.
+async function incident() {
+  writeBuilding();
+  const settings = 'on_loss_with_load = "ask"\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2';
+  const { url, robots } = await startFleet("south-plant", settings, { "amr-1": 'site = "goods-in"\ncapacity = [10]', "amr-2": "at = [33.5, 12.5]\ncapacity = [10]" });
+  await send(`${url}/v1/orders/submit`, { tasks: [{ id: "4711", stops: [{ site: "goods-in", load: [5] }, { site: "packing", load: [-5] }] }] });
+  const page = await open(`${url}/#task=4711`, { viewport: { width: 1024, height: 768 } });
+  await page.shows("#inspector", "goods-in · done");
+  await robots["amr-1"].end("SIGKILL");
+  await page.select({ robot: "amr-1" });
+  await page.shows("#alerts button:enabled", "Free its floor");
+  await shoot(page, "live-incident.webp");
+}
+
 async function main() {
-  const pictures = { warehouse, site, few, many, day };
+  const pictures = { warehouse, site, few, many, day, incident };
   for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(pictures)) await pictures[name]();
 }
 

@@ -9,10 +9,10 @@ const { startFleet } = require("./building");
 const { file, finish, open, send, start, submit, until } = require("./harness");
 
 const ROWS = ["................", "................", "....@@@@@@@@....", "................", "....@@@@@@@@....", "................", "................"];
-const PLACES = { shelf: [0.5, 3.5], aisle: [8.5, 3.5], pack: [15.5, 3.5], "park-1": [1.5, 3.5], "park-2": [8.5, 0.5] };
+const PLACES = { shelf: [15.5, 3.5], aisle: [8.5, 3.5], pack: [0.5, 3.5], "park-1": [14.5, 3.5], "park-2": [8.5, 0.5] };
 const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 6\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
-// The slow robot stays near the shelf for long after its pick.
-const ROBOTS = { slow: 'site = "park-1"\nspeed = 0.4\nacceleration = 9\nturning_rate = 9\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
+// The slow robot faces the shelf. After its pick it takes minutes to turn, so it is still there when it dies.
+const ROBOTS = { slow: 'site = "park-1"\nturning_rate = 0.01\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
 
 before(async () => {
   fs.writeFileSync(file("hall.map"), `type octile\nheight ${ROWS.length}\nwidth ${ROWS[0].length}\nmap\n${ROWS.join("\n")}\n`);
@@ -43,6 +43,10 @@ function shift(viewport) {
   const incident = (id) => page.locator(`#alerts > [data-key="${id}"]`);
   const stepButton = (id, name) => incident(id).getByRole("button", { name, exact: true });
   const order = async (verb, body) => assert.equal((await send(`${site.url}/v1/orders/${verb}`, body)).status, 200);
+  // A busy machine adds alerts about its own health.
+  const isOfShift = (id) => !id.startsWith("check:") || id.startsWith("check:report:");
+  const shownIds = async () => (await page.locator("#alerts > li").evaluateAll((all) => all.map(({ dataset }) => dataset.key))).filter(isOfShift);
+  const noAlerts = () => until("no alert is left", async () => (await shownIds()).length === 0);
   const isMapInSight = () => isInSight(page.locator("#map"));
 
   async function step(id, name, answer) {
@@ -121,12 +125,12 @@ function shift(viewport) {
     for (const text of ["Silent robots: slow", "slow carries the load of 4711 (1)", "wait for a person: 4711", "can reach these tasks: next", "reports have stopped: slow"]) {
       await page.shows(`#alerts > [data-key="${id}"]`, text);
     }
-    assert.equal(await page.textContent("#alerts-title"), "1 alert");
+    assert.deepEqual(await shownIds(), [id]);
     const buttons = incident(id).locator(".steps button");
     assert.deepEqual(await buttons.allTextContents(), ["Show", "Clear load", "Delivered by hand", "Free its floor", "Reopen", "Cancel", "Retire"]);
     assert.ok(await stepButton(id, "Reopen").isDisabled(), "the load comes off first");
 
-    const { incidents } = await (await fetch(`${site.url}/v1/alerts`)).json();
+    const incidents = (await (await fetch(`${site.url}/v1/alerts`)).json()).incidents.filter((one) => isOfShift(one.id));
     assert.deepEqual(incidents.map((one) => [one.id, one.alerts[0].subjects, one.alerts.length]), [[id, ["slow"], 5]]);
     assert.deepEqual(incidents[0].steps[1].orders[0], { verb: "clear", body: { robot: "slow", task: "4711" } });
 
@@ -140,7 +144,7 @@ function shift(viewport) {
     assert.deepEqual(violations.map(({ id: rule, nodes }) => `${rule}: ${nodes[0].html}`), []);
 
     await stepButton(id, "Acknowledge").click();
-    await page.shows("#alerts-title", "1 alert, 1 acknowledged");
+    await page.shows("#alerts-title", ", 1 acknowledged");
     await step(id, "Clear load", "Clear the load");
     await step(id, "Free its floor", "It is off the floor");
     await step(id, "Reopen", "Reopen");
@@ -150,7 +154,7 @@ function shift(viewport) {
 
   test("a retired robot leaves the counts and the alerts", async () => {
     await step("robot:slow", "Retire", "Retire it");
-    await page.shows("#alerts-title", "No alerts");
+    await noAlerts();
     await page.shows("#figures", "Robots1 of 1");
   });
 
@@ -165,7 +169,7 @@ function shift(viewport) {
     await shoot("unload");
     await page.button("Send the load").click();
     await page.shows("#toast", "quick takes the load to aisle");
-    await page.shows("#alerts-title", "No alerts");
+    await noAlerts();
   });
 
   test("a task that the fleet has forgotten is found by its name, tells its story, and is exported", async () => {
