@@ -8,10 +8,10 @@ const axe = require("axe-core");
 const { startFleet } = require("./building");
 const { file, finish, open, send, start, submit, until } = require("./harness");
 
-const ROWS = ["................", "................", "....@@@@@@@@....", "................", "....@@@@@@@@....", "................", "................"];
-const PLACES = { shelf: [15.5, 3.5], aisle: [8.5, 3.5], pack: [0.5, 3.5], "park-1": [14.5, 3.5], "park-2": [8.5, 0.5] };
+const ROWS = ["................@@", "................@@", "....@@@@@@@@....@@", "..................", "....@@@@@@@@....@@", "................@@", "................@@"];
+const PLACES = { shelf: [17.5, 3.5], aisle: [8.5, 3.5], pack: [0.5, 3.5], "park-1": [16.5, 3.5], "park-2": [8.5, 0.5] };
 const SETTINGS = 'on_loss_with_load = "ask"\ntiming.keep = 6\n[traffic]\nradius = 0.3\ntolerance = 0.1\nrobots = 2\nparking = ["park-1", "park-2"]';
-// The slow robot faces the shelf. After its pick it takes minutes to turn, so it is still there when it dies.
+// The slow robot faces the shelf, in a dead end. After its pick it takes minutes to turn, so it is still there when it dies.
 const ROBOTS = { slow: 'site = "park-1"\nturning_rate = 0.01\ncapacity = [1]', quick: 'site = "park-2"\nspeed = 10\ncapacity = [1]' };
 
 before(async () => {
