@@ -14,9 +14,8 @@ const MOST_TASKS: usize = 200_000;
 
 /// The map in `bytes`, from the file called `name`.
 pub(crate) fn parse_map(name: &str, bytes: &[u8]) -> Result<GridMap, ReadError> {
-    // Editors and spreadsheets put a tab between the words of the header.
-    let text = fleet_files::text::decode(bytes).map(|text| text.text.replace('\t', " "));
-    let bytes = text.as_ref().map_or(bytes, String::as_bytes);
+    let text = fleet_files::text::decode(bytes);
+    let bytes = text.as_ref().map_or(bytes, |text| text.text.as_bytes());
     GridMap::parse_bytes(bytes).map_err(|error| broken(name, &error))
 }
 

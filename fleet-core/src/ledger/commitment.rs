@@ -158,7 +158,8 @@ impl Commitment {
     /// Returns the ids of the tasks that may put this load down when it is stranded: one for each try. No other task may.
     ///
     /// Submit the first id that is unused, for this robot, with one stop that puts down [`load`](Self::load). The robot
-    /// takes that task if the load is [certain](Self::is_certain) and no longer [awaited](Self::is_awaited).
+    /// takes that task if the load is [certain](Self::is_certain) and no longer [awaited](Self::is_awaited). Before
+    /// the work, the load moves into the commitment of that task.
     pub fn unloading_tasks(&self) -> impl Iterator<Item = TaskId> + use<> {
         const DIGITS: &[u8; 16] = b"0123456789abcdef";
         let task = self.task().map_or(0, TaskId::scrambled);

@@ -361,6 +361,31 @@ fn only_the_task_that_is_made_for_a_stranded_load_puts_it_down_and_only_once() {
 }
 
 #[test]
+fn a_load_is_in_doubt_and_stranded_again_if_its_robot_restarts_while_it_unloads() {
+    for on_loss in [OnLoss::Ask, OnLoss::Retry] {
+        let mut fleet = loaded(OnLoss::Ask);
+        fleet.exclusive.clear();
+        fleet.cancel(1);
+        fleet.run(3.0);
+        let ids = Vec::from_iter(fleet.chief().stranded_loads()[0].unloading_tasks());
+        let [first, second] = [ids[0], ids[1]].map(|id| id.uuid().as_u128());
+        let mut spec = putting_down(ids[0]);
+        spec.on_loss = on_loss;
+        fleet.submit(spec);
+        fleet.wait(10.0, |fleet| fleet.owner(first) == Some(1));
+        fleet.run(1.0);
+        fleet.report(1, first, Report::Begun);
+        restart_robot(&mut fleet, true);
+        fleet.submit(putting_down(ids[1]));
+        fleet.run(30.0);
+        let loads = fleet.chief().stranded_loads();
+        let loads = Vec::from_iter(loads.iter().map(|one| (one.task(), one.load(), one.is_certain())));
+        assert_eq!(loads, [(Some(ids[0]), load(10.0), false)]);
+        assert_eq!((fleet.permit(1, first), fleet.owner(second)), (None, None));
+    }
+}
+
+#[test]
 fn a_task_whose_load_a_person_has_delivered_is_done_and_no_robot_repeats_it() {
     let deliver = |fleet: &mut Fleet| {
         let now = fleet.now;

@@ -10,8 +10,7 @@ use crate::grid::{Grid, Ground};
 use crate::layout::Draft;
 
 pub(super) fn cells(text: &str, options: &Options, draft: &mut Draft) -> Result<(), String> {
-    // Editors and spreadsheets put a tab between the words of the header.
-    let map = GridMap::parse(&text.replace('\t', " ")).map_err(|error| error.to_string())?;
+    let map = GridMap::parse(text).map_err(|error| error.to_string())?;
     let cells = (0..map.height())
         .rev()
         .flat_map(|row| (0..map.width()).map(move |column| Cell { column, row }));

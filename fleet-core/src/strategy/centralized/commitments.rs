@@ -159,7 +159,10 @@ impl Coordinator {
         let facts = &self.facts;
         // A cleared load counts too: an earlier leader may have come only that far.
         let is_off = |one: &Commitment| one.is_cleared || facts.is_stranded(one);
-        let is_meant = |one: &Commitment| one.robot() == robot && one.task() == Some(task) && is_off(one);
+        let is_reopened = |one: &Commitment| one.is_cleared && one.is_released;
+        let is_meant = |one: &Commitment| {
+            one.robot() == robot && one.task() == Some(task) && is_off(one) && !is_reopened(one)
+        };
         let has_load = facts.commitments.all().any(is_meant);
         let is_moved = |one: &Commitment| !is_off(one) && one.is_awaited();
         let is_left = |state: &TaskState| match state.phase {

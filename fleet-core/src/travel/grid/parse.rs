@@ -192,7 +192,7 @@ fn parse_words<const N: usize>(
 
 /// The number above zero that follows `name`.
 fn parse_size(text: Option<&str>, name: &str, line: usize, expected: &'static str) -> Result<u64, MapError> {
-    let words = text.and_then(|text| text.trim_ascii().split_once(' '));
+    let words = text.and_then(|text| text.trim_ascii().split_once([' ', '\t']));
     let number = words.filter(|(first, _)| *first == name);
     let size = number.and_then(|(_, number)| number.trim_ascii().parse().ok());
     size.filter(|size| *size > 0)

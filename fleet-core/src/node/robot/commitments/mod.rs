@@ -5,7 +5,6 @@
 //! a majority has answered.
 
 mod outcome;
-mod stranded;
 mod witnesses;
 
 use alloc::string::ToString;
@@ -341,7 +340,9 @@ impl Commitments {
             None if !bars && !task.has_load() => return true,
             None => {
                 let is_shared = !quorum.is_majority(|node| self.earlier.contains(&node));
-                self.add(Some(task.id()), is_shared, here, cx)
+                let index = self.add(Some(task.id()), is_shared, here, cx);
+                self.take_over_load(index, task.id(), here, cx);
+                index
             }
         };
         let own = &mut self.own[index];
@@ -428,14 +429,14 @@ impl Commitments {
             }
         });
         if is_last {
-            self.keep_aboard(content.id(), load, is_shared, here, cx);
+            self.keep_aboard(load, is_shared, here, cx);
         }
         is_last.then_some((content, epoch))
     }
 
     /// A task that is over has changed the robot's load for good.
-    fn keep_aboard(&mut self, task: TaskId, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
-        if load != Load::ZERO && !self.unload(task, load, here, cx) {
+    fn keep_aboard(&mut self, load: Load, is_shared: bool, here: Place, cx: &mut Context<'_>) {
+        if load != Load::ZERO {
             let is_it = |own: &Own| own.commitment.task().is_none() && !own.is_over();
             let index = self.own.iter().position(is_it);
             let index = index.unwrap_or_else(|| self.add(None, is_shared, here, cx));
@@ -519,6 +520,53 @@ impl Commitments {
     }
 }
 
+/// Putting down a load that another task has left on the robot.
+impl Commitments {
+    /// Whether `task` could do its stops only with a stranded load that it must not put down.
+    fn lacks_load_for(&self, task: &Task) -> bool {
+        let (mut load, mut lowest) = (Load::ZERO, Load::ZERO);
+        for stop in task.stops() {
+            load = load + stop.load;
+            lowest = lowest.min(&load);
+        }
+        if lowest == Load::ZERO {
+            return false;
+        }
+        if let Some(source) = self.unloaded_by(task.id()).map(|index| &self.own[index]) {
+            let commitment = &source.commitment;
+            if self.held(task.id()).is_some() {
+                // The task has taken the load over, and the witnesses may have answered that a person was faster.
+                return commitment.is_cleared;
+            }
+            let is_free = source.is_confirmed && !source.is_held && !commitment.is_awaited();
+            return !is_free || !commitment.is_certain() || !Load::ZERO.fits(&(commitment.load() + lowest));
+        }
+        let is_stranded = |own: &&Own| own.waits() && own.commitment.task().is_some();
+        let stranded = self.own.iter().filter(is_stranded);
+        let stranded = stranded.fold(Load::ZERO, |sum, own| sum + own.commitment.load());
+        // Without a stranded load the schedule decides, since an earlier task of it may bring the load.
+        stranded != Load::ZERO && !stranded.fits(&(self.aboard() + lowest))
+    }
+
+    /// Moves the load that `task` was made to put down into its new commitment. From then on it is a load like any other:
+    /// it can be in doubt, and stranded again.
+    fn take_over_load(&mut self, index: usize, task: TaskId, here: Place, cx: &mut Context<'_>) {
+        let Some(source) = self.unloaded_by(task) else {
+            return;
+        };
+        let load = self.own[source].commitment.load();
+        self.change(index, here, cx, |report| report.load = load);
+        self.own[source].commitment.is_released = true;
+        self.change(source, here, cx, |report| report.load = Load::ZERO);
+    }
+
+    fn unloaded_by(&self, task: TaskId) -> Option<usize> {
+        self.own
+            .iter()
+            .position(|own| own.commitment.is_unloaded_by(task))
+    }
+}
+
 /// Going on with a task.
 impl Commitments {
     /// A task that the robot may claim again now and that `suits`: the task, its finished stops, and the new epoch.
@@ -597,7 +645,7 @@ impl Commitments {
                 // The task has put down what earlier tasks had left on the robot.
                 let load = own.commitment.report.load;
                 self.change(index, here, cx, |report| report.load = Load::ZERO);
-                self.keep_aboard(task, load, true, here, cx);
+                self.keep_aboard(load, true, here, cx);
             }
         }
         self.trim(|own| own.is_noted);
