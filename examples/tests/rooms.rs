@@ -56,7 +56,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "wrong names",
             "traffic",
             "tasks resources events",
-            "rounds settings protocol fleet_settings parts",
+            "rounds settings protocol fleet_settings parts retirement",
         ],
     ),
     (
@@ -108,7 +108,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-zenoh/programs/src",
         &[
             "access answers choices folder http_client keys mqtt names node out stop",
-            "ask fleet_settings holds say site tasks",
+            "ask fleet_settings holds retired say site tasks",
             "links realtime rounds",
             "setup settings alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",

@@ -102,7 +102,7 @@ fn an_incident_is_acknowledged_by_its_own_id_or_by_those_of_its_alerts() {
     let seen_after = |ids: &[&str]| {
         let mut list = Acknowledgements::default();
         for id in ids {
-            let order = Acknowledge::new(*id);
+            let order = Acknowledge::new(id);
             let answer = list.add(&order, "anna", UtcTime::from_secs(7), &causes(&fleet));
             assert_eq!(answer.unwrap().alert, *id);
         }

@@ -7,8 +7,7 @@ use fleet_files::recurrence::Timestamp;
 use fleet_site::protocol::TaskEvent;
 
 /// With the byte order mark, Excel reads the file as UTF-8.
-const HEADER: &str =
-    "\u{feff}time,task,what,robot,by,action,site,level,reason,result,stop,x,y,load,load_2,load_3,load_4\r\n";
+const HEADER: &str = "\u{feff}time,task,what,robot,by,action,site,level,reason,result,stop,x,y,load,load_2,load_3,load_4,id\r\n";
 
 pub(super) fn table(events: &[Arc<TaskEvent>]) -> String {
     let mut table = HEADER.to_owned();
@@ -34,6 +33,7 @@ pub(super) fn table(events: &[Arc<TaskEvent>]) -> String {
         let mut cells = vec![time.map(|time| time.to_string()).unwrap_or_default()];
         cells.extend(texts.map(|cell| cell.map(|cell| text(cell)).unwrap_or_default()));
         cells.extend(numbers.map(|cell| cell.map(|cell| cell.to_string()).unwrap_or_default()));
+        cells.push(text(&event.id));
         table += &cells.join(",");
         table += "\r\n";
     }
@@ -67,8 +67,7 @@ mod tests {
         (event.task, event.what, event.at) = ("-1".to_owned(), "load".to_owned(), 1.5);
         event.result = Some(" =A1, \"é\";@b\n+c - d".to_owned());
         event.load = vec![-1.0, 0.5];
-        let row =
-            "1970-01-01T00:00:01.5Z,\"'-1\",\"load\",,,,,,,\" '=A1, \"\"é\"\";'@b\n'+c - d\",,,,-1,0.5,,\r\n";
+        let row = "1970-01-01T00:00:01.5Z,\"'-1\",\"load\",,,,,,,\" '=A1, \"\"é\"\";'@b\n'+c - d\",,,,-1,0.5,,,\"\"\r\n";
         assert_eq!(table(&[Arc::new(event)]), format!("{HEADER}{row}"));
     }
 }

@@ -62,7 +62,7 @@ impl Carried {
 
     pub(super) fn all(node: &Node) -> impl Iterator<Item = Self> {
         let all = node.stored_commitments().map(|one| Carried::new(one, node));
-        all.filter(|one| one.task.is_some() || one.is_cleared())
+        all.filter(|one| one.task.is_some() || one.stops_done() == 1)
     }
 
     pub(super) const fn is_cleared(&self) -> bool {
@@ -126,6 +126,10 @@ impl Carried {
     fn changes(&self) -> Vec<(usize, Load)> {
         let mut changes: Vec<(usize, Load)> = match &self.task {
             Some(task) => task.stops().iter().map(|stop| stop.load).enumerate().collect(),
+            // After one stop, the load itself says what that stop has changed.
+            None if self.stops_done() == 1 => {
+                vec![(0, self.change.unwrap_or(self.commitment.reported_load()))]
+            }
             None => Vec::from_iter(self.stops_done().checked_sub(1).zip(self.change)),
         };
         changes.retain(|(k, change)| *k < self.stops_done() && *change != Load::ZERO);

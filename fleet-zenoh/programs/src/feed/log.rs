@@ -243,7 +243,7 @@ impl Log {
 
     fn twin(&self, event: &TaskEvent) -> Option<&Arc<TaskEvent>> {
         let mut same_id = self.by_id.get(&event.id)?.iter().map(|(.., known)| known);
-        same_id.find(|known| (known.at - event.at).abs() < self.remember.as_secs_f64())
+        same_id.find(|known| is_same(event, known.at, self.remember))
     }
 
     fn drop_oldest(&mut self) -> Option<()> {
@@ -274,6 +274,12 @@ impl Log {
         }
         cursor
     }
+}
+
+/// Whether `event` is the one that had its id at the time `at`. After `remember` a new task can have the id of an old one. The id
+/// of a `load` also has the time at which its robot began.
+pub(super) fn is_same(event: &TaskEvent, at: f64, remember: Duration) -> bool {
+    event.what == "load" || (event.at - at).abs() < remember.as_secs_f64()
 }
 
 /// An `Arc` as its content.
@@ -388,6 +394,12 @@ mod tests {
         let mut later = event(0, 0);
         later.at = DAY.as_secs_f64();
         note(&mut logs[0], 0, later);
+        assert_eq!(logs[0].read(&mut cursor, &Kinds::default(), 10).unwrap().len(), 1);
+        for at in [0.0, 3.0 * DAY.as_secs_f64()] {
+            let mut load = event(1, 0);
+            (load.what, load.at) = ("load".to_owned(), at);
+            note(&mut logs[0], 0, load);
+        }
         assert_eq!(logs[0].read(&mut cursor, &Kinds::default(), 10).unwrap().len(), 1);
         assert_eq!(
             log(7, 10).read(&mut cursor, &Kinds::default(), 10),

@@ -7,6 +7,7 @@ use std::time::Duration;
 use fleet_site::protocol::{TaskEvent, to_json};
 
 use super::archive::Archive;
+use super::log::is_same;
 
 /// Which events are wanted. Times are seconds since 1970; `until` is not included.
 pub(crate) struct Search {
@@ -66,7 +67,7 @@ impl Search {
         let mut latest = HashMap::new();
         events.retain(|event| {
             let before = latest.insert(event.id.clone(), event.at);
-            before.is_none_or(|before| event.at - before >= remember.as_secs_f64())
+            before.is_none_or(|before| !is_same(event, before, remember))
         });
         events.truncate(self.limit);
     }

@@ -1,7 +1,7 @@
 //! The order that clears a stranded load, or says that a person has delivered it.
 
 use fleet_core::ledger::Commitment;
-use fleet_core::{Phase, RobotId, TaskId};
+use fleet_core::{Load, Node, Phase, RobotId, TaskId};
 use fleet_site::protocol::{Clear, Cleared, StrandedLoad};
 use fleet_zenoh::Turn;
 
@@ -41,6 +41,12 @@ pub(super) fn clear(context: &Context, caller: &str, order: &Clear) -> Result<Cl
                 let _ = turn.cancel(unloading);
             }
         }
+        if is_delivered && loads.is_empty() {
+            // The load was cleared before. The audit and the history must still say who has ended its task.
+            let is_meant =
+                |load: &&Commitment| (load.robot(), load.task()) == (robot, task) && load.is_cleared();
+            loads.extend(turn.node.stored_commitments().find(is_meant).cloned());
+        }
         Ok(loads)
     })??;
     let describe = |load: &Commitment| StrandedLoad::of(load, context.site.map().as_ref());
@@ -75,6 +81,12 @@ fn deliver(turn: &mut Turn<'_>, robot: RobotId, task: TaskId) -> Result<(), Wron
         }
         // The order comes again.
         Some((Phase::Done, by)) if by == Some(robot) => return Ok(()),
+        // The events would tell of picks that no robot has reported.
+        _ if has_picks_ahead(turn.node, robot, task) => {
+            format!(
+                "{task_name} has more to pick up: clear the load without `delivered`, and reopen or cancel the task"
+            )
+        }
         _ if turn.deliver_load(robot, task) == Ok(true) => return Ok(()),
         Some((_, Some(other))) if is_stranded && other != robot => format!(
             "{} has begun {task_name} anew: cancel the task first, or clear the load without `delivered`",
@@ -85,4 +97,17 @@ fn deliver(turn: &mut Turn<'_>, robot: RobotId, task: TaskId) -> Result<(), Wron
         ),
     };
     Err(Wrong::new("task", why))
+}
+
+fn has_picks_ahead(node: &Node, robot: RobotId, task: TaskId) -> bool {
+    let own = node
+        .stored_commitments()
+        .filter(|load| (load.robot(), load.task()) == (robot, Some(task)));
+    let (Some(load), Some(record)) = (own.max_by_key(|load| load.began()), node.record(task)) else {
+        return false;
+    };
+    // The person has seen how work in doubt has ended.
+    let done = load.stops_done() as usize + usize::from(!load.is_certain());
+    let mut ahead = record.task.stops().iter().skip(done);
+    ahead.any(|stop| !stop.load.fits(&Load::ZERO))
 }

@@ -102,7 +102,7 @@ fn is_lost(robot: RobotId, turn: &Turn<'_>) -> Result<bool, String> {
         None if node.is_heard_elsewhere(robot) => Ok(false),
         // After a restart, the leader knows a silent robot only by what it has left behind.
         None if retirement::holders(node, turn.now).contains(&robot)
-            || node.commitments().iter().any(|one| one.robot() == robot) =>
+            || node.stored_commitments().any(|one| one.robot() == robot) =>
         {
             Ok(true)
         }

@@ -24,6 +24,7 @@ pub(super) fn unload(context: &Context, order: &Unload) -> Result<Taken, Refusal
         Ok((load, id, record.map(|record| record.task.clone())))
     })??;
 
+    let is_only_for_it = content.as_ref().is_some_and(|task| task.robot() == Some(robot));
     // The robot puts the load down as the task would have, but the parameters of that stop may be of its place.
     let stops = content.map(|task| protocol::Task::of(&task, None).stops);
     let puts_down = |stop: &protocol::Stop| stop.load.iter().any(|amount| *amount < 0.0);
@@ -52,11 +53,13 @@ pub(super) fn unload(context: &Context, order: &Unload) -> Result<Taken, Refusal
         }
         .into());
     }
-    if let Some(task) = load.task().filter(|_| load.is_awaited()) {
+    // A task that is only for this robot could never begin anew.
+    if let Some(task) = load.task().filter(|_| load.is_awaited() || is_only_for_it) {
         // A robot that has begun it anew has a load of its own.
         let is_cancelled = context.ask(move |turn| {
-            let owner = turn.node.state(task).and_then(|state| state.robot);
-            owner.is_none_or(|owner| owner == robot) && turn.cancel(task).is_ok()
+            let state = turn.node.state(task).filter(|state| !state.phase.is_terminal());
+            state.is_some_and(|state| state.robot.is_none_or(|owner| owner == robot))
+                && turn.cancel(task).is_ok()
         })?;
         left.extend(is_cancelled.then_some((task, Want::Ended)));
     }
