@@ -145,6 +145,8 @@ function shift(viewport) {
 
     await stepButton(id, "Acknowledge").click();
     await page.shows("#alerts-title", ", 1 acknowledged");
+    // The story below has this event, which comes only after some heartbeats.
+    await until("the load counts as stranded", async () => (await (await fetch(`${site.url}/v1/history?task=4711`)).text()).includes('"stranded"'));
     await step(id, "Clear load", "Clear the load");
     await step(id, "Free its floor", "It is off the floor");
     await step(id, "Reopen", "Reopen");

@@ -24,7 +24,7 @@ function draftClosure() {
 }
 
 async function submitClosure() {
-  const [close, [a, b]] = [closeForm.closure.value.trim(), corners()];
+  const [close, [a, b]] = [closeForm.closure.value.trim().toLowerCase().replace(/\s+/g, "-"), corners()];
   if (!b) return showProblem(closeForm, `Corners: drag on the map, or ${POSITION}`);
   if (a.level !== b.level) return showProblem(closeForm, "Corners: both must be on one level.");
   // The order would move that closure, and so open its floor.

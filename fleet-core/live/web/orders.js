@@ -58,7 +58,7 @@ const actions = (...buttons) => el("div", { class: "actions" }, buttons);
 
 const formButton = (text, verb, click) => (mayOrder(verb) ? el("button", { type: "button", click }, text) : null);
 
-const cancelButton = (task) => orderButton("Cancel", "cancel", { tasks: [task] }, sure(`Cancel ${task}?`, "Its robot stops work on it. This cannot be undone.", "Cancel the task"));
+const cancelButton = (task) => orderButton("Cancel", "cancel", { tasks: [task] }, sure(`Cancel ${task}?`, "Its robot stops work on it, and keeps a load that it has picked up. This cannot be undone.", "Cancel the task"));
 
 // Afterwards the task is selected, so that the operator sees another robot do it.
 function reopenButton(task) {
@@ -80,7 +80,7 @@ const loadText = ({ robot, task, load, certain, at }) =>
   `${robot} ${certain ? "carries" : "may carry"} the load of ${task ?? "finished tasks"} (${load.join(", ")}), at ${placeText(at)}`;
 
 function clearButton({ robot, task }) {
-  const confirm = sure(`Is the load off ${robot}?`, "The robot gets its room back, and does not go on with the task.", "Clear the load");
+  const confirm = sure(`Is the load off ${robot}?`, "The robot gets its room back, and does not go on with the task. Another robot would look for the load at the first stop.", "Clear the load");
   return orderButton("Clear load", "clear", { robot, task }, confirm);
 }
 

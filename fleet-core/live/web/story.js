@@ -7,6 +7,8 @@ const STORY_FRESH = 2000;
 const LATE = 300;
 const ORDERS = { cancel: "Cancel", clear: "Clear load", change: "Change", pause: "Pause", resume: "Resume", reopen: "Reopen", unload: "Send load" };
 const LOADS = { cleared: "Load taken off ", delivered: "Load delivered by hand, from ", corrected: "Load corrected on " };
+// The next award says as much.
+const REPLANNED = "another robot is to do it";
 const wordFor = (words, key) => (Object.hasOwn(words, key) ? words[key] : undefined);
 
 // The simulator has no history.
@@ -38,7 +40,7 @@ function eventText(event) {
     submitted: ["Submitted"], awarded: ["Given to ", who], started: ["Started by ", who], stop: [`Stop ${stop + 1} done`, action ? `: ${action}` : ""],
     load: [how || "Load changed on ", who], stranded: ["Load stranded on ", who], reopened: ["Open again"], impossible: ["No robot can do it"],
     order: [isSubmission(event) ? "Submitted" : `Order: ${wordFor(ORDERS, action) ?? action}`],
-    done: robot ? ["Done by ", who] : ["Done"], failed: ["Failed"], cancelled: ["Cancelled"],
+    done: robot ? ["Done by ", who] : [event.isByHand ? "Done by hand" : "Done"], failed: ["Failed"], cancelled: ["Cancelled"],
   };
   return [...(wordFor(words, what) ?? [what]), site ? ` at ${site}` : "", amounts && ` (${amounts})`, reason && !how ? `: ${reason}` : ""];
 }
@@ -46,7 +48,12 @@ function eventText(event) {
 // Leaves out the events that only repeat another one.
 function told(events) {
   const hasSubmitter = events.some(isSubmission);
-  return events.filter(({ what, reason }) => !(what === "load" && reason === "stop") && !(what === "submitted" && hasSubmitter));
+  const repeats = ({ what, reason }) => (what === "load" && reason === "stop") || (what === "submitted" && hasSubmitter) || (what === "reopened" && reason === REPLANNED);
+  // The fleet books the rest of a delivery by hand on the robot that had the load.
+  const byHand = events.find(({ what, reason }) => what === "load" && reason === "delivered");
+  const isLeft = ({ what, stop, robot }) => what === "stop" && robot === byHand?.robot && stop >= byHand.stop;
+  const credited = (event) => (event.what === "done" && event.robot === byHand?.robot ? { ...event, robot: null, isByHand: true } : event);
+  return events.filter((event) => !repeats(event) && !isLeft(event)).map(credited);
 }
 
 const DAY = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });

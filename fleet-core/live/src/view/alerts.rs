@@ -1,10 +1,10 @@
 //! What needs an operator's attention, and what has caused it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::health::Level;
 use fleet_core::ledger::{Commitment, TaskRecord};
-use fleet_core::{Ability, Blockage, Condition, NodeId, Occupant, RobotId, TaskId, Waiting};
+use fleet_core::{Ability, Blockage, Condition, NodeId, Occupant, OnLoss, RobotId, TaskId, Waiting};
 
 use super::View;
 use super::robots::owner;
@@ -197,15 +197,24 @@ impl View<'_> {
         }
     }
 
-    /// The begun tasks that have left their robots, and that no other robot gets, each with its robot.
+    /// The tasks that no other robot gets until a person says so, each with its robot. The begun ones come first.
     pub(super) fn committed(&self) -> impl Iterator<Item = (TaskId, RobotId)> + '_ {
         let barring = self.node.commitments().into_iter().filter(Commitment::bars);
-        barring
-            .filter_map(|one| Some((one.task()?, one.robot())))
-            .filter(|(task, _)| {
-                let why = self.node.why_waiting(self.now, *task);
-                matches!(why, Some(Waiting::Committed { .. } | Waiting::RobotGone { .. }))
-            })
+        let mut tasks = Vec::from_iter(barring.filter_map(|one| Some((one.task()?, one.robot()))));
+        // A task that asks also waits for a lost robot that has not begun it.
+        let alive = self.node.members().filter(|member| member.is_alive());
+        let alive = BTreeSet::from_iter(alive.map(|member| member.robot().id()));
+        let begun = BTreeSet::from_iter(tasks.iter().map(|(task, _)| *task));
+        let asking = self
+            .node
+            .records()
+            .filter(|record| record.task.on_loss() == OnLoss::Ask);
+        let held = asking.filter_map(|record| Some((record.task.id(), owner(record)?)));
+        tasks.extend(held.filter(|(task, robot)| !alive.contains(robot) && !begun.contains(task)));
+        tasks.into_iter().filter(|(task, _)| {
+            let why = self.node.why_waiting(self.now, *task);
+            matches!(why, Some(Waiting::Committed { .. } | Waiting::RobotGone { .. }))
+        })
     }
 
     fn load_text(&self, load: &Commitment) -> String {

@@ -185,7 +185,15 @@ fn a_stranded_load_is_put_down_elsewhere_by_its_robot_or_delivered_by_hand() {
     submit(&client, "second", 1.0);
     loads.push(json!([[1.0], "stop", null]));
     until_loads(&client, &json!(loads));
+    submit(&client, "third", 1.0);
+    until("the robot has it too", || {
+        (fleet.task("third").0 == "held").then_some(())
+    });
     kill_robot(&mut fleet);
+    until("the incident names the task that has not begun", || {
+        let alerts = client.get("alerts").to_string();
+        alerts.contains("Give third to another robot").then_some(())
+    });
     ctl(
         &fleet,
         &["clear", "robot-1", "second", "--delivered", "--as", "anna"],
