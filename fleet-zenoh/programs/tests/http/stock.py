@@ -104,7 +104,8 @@ class Site(Fleet):
 
     def order(self, verb: str, **body: object) -> Json:
         answer = self.call(f"orders/{verb}", body)
-        self.deeds[f"{verb} (delivered)" if body.get("delivered") else verb] += "error" not in answer and not answer.get("refused")
+        if "error" not in answer and not answer.get("refused"):
+            self.deeds[f"{verb} (delivered)" if body.get("delivered") else verb] += 1
         return answer
 
     def read(self) -> None:
@@ -125,8 +126,17 @@ class Site(Fleet):
     def keep_busy(self) -> None:
         for _ in range(6 - len(self.live_tasks())):
             self.tasks += 1
-            stops = [{"x": self.tasks % 7, "y": y, "load": [load], "action": name} for y, load, name in ((0, 1, "pick"), (3, -1, "drop"))]
-            self.order("submit", tasks=[{"id": f"t{self.tasks}", "stops": stops}])
+            pick = {"x": self.tasks % 7, "y": 0, "load": [1], "action": "pick"}
+            drop = {"x": self.tasks % 7, "y": 3, "load": [-1], "action": "drop"}
+            self.order("submit", tasks=[{"id": f"t{self.tasks}", "stops": [pick, drop]}])
+
+    def strand_a_load(self) -> bool:
+        """Cancels all tasks just after a pick. Says whether a load has stayed aboard."""
+        self.keep_busy()
+        until("a robot carries a load", lambda: any(body.load for body in self.bodies.values()))
+        self.order("cancel", tasks=[task["id"] for task in self.live_tasks()])
+        time.sleep(2)
+        return any(body.load for body in self.bodies.values())
 
     def mend(self, name: str) -> None:
         """What an operator does about the stranded loads of a robot."""
@@ -192,8 +202,8 @@ def run(folder: Path, seed: int, faults: int) -> None:
             time.sleep(0.5 + site.luck.random())
             site.trouble()
             site.read()
-        # Cancelled deliveries leave loads aboard, so that not all sums are 0.
-        site.order("cancel", tasks=[task["id"] for task in site.live_tasks()] or ["t1"])
+        # Books that stayed empty would add up too if all bodies were empty.
+        until("a load is stranded", site.strand_a_load, 60)
 
         def carried() -> dict[str, int]:
             return {name: body.load for name, body in site.bodies.items()}
@@ -206,7 +216,9 @@ def run(folder: Path, seed: int, faults: int) -> None:
             until("the stock adds up", adds_up, 60)
         finally:
             reasons = Counter(event["reason"] for event in site.events.values())
-            print(f"seed {seed}: booked {site.booked()}, carried {carried()}; events {dict(reasons)}; {dict(site.deeds)}", flush=True)
+            print(f"seed {seed}: booked {site.booked()}, carried {carried()}")
+            print(f"events {dict(reasons)}; {dict(site.deeds)}", flush=True)
+        assert any(carried().values())
         assert all(body.lowest == 0 for body in site.bodies.values())
         assert reasons["stop"] > 0 and reasons["cleared"] + reasons["delivered"] > 0
 
