@@ -385,6 +385,60 @@ fn a_load_is_in_doubt_and_stranded_again_if_its_robot_restarts_while_it_unloads(
     }
 }
 
+/// Robot 1 has announced the work of the task that unloads it, but its link has just failed. Returns that task.
+fn cut_off_before_it_unloads() -> (Fleet, u128) {
+    let mut fleet = loaded(OnLoss::Ask);
+    fleet.exclusive.clear();
+    fleet.cancel(1);
+    fleet.run(3.0);
+    let id = fleet.chief().stranded_loads()[0]
+        .unloading_tasks()
+        .next()
+        .unwrap();
+    let task = id.uuid().as_u128();
+    fleet.submit(putting_down(id));
+    fleet.wait(10.0, |fleet| fleet.owner(task) == Some(1));
+    fleet.run(1.0);
+    fleet.cut_off(1);
+    let now = fleet.now;
+    let answer = fleet.robot(1).report(now, id, READY, &mut Euclidean);
+    assert_eq!(answer, Err(ReportError::NotCommitted));
+    fleet.run(15.0);
+    (fleet, task)
+}
+
+#[test]
+fn a_robot_that_loses_its_lease_just_before_it_unloads_goes_on_later() {
+    let (mut fleet, task) = cut_off_before_it_unloads();
+    let commitments = fleet.robot(1).commitments();
+    let loads = Vec::from_iter(commitments.iter().map(|one| (one.load(), one.is_awaited())));
+    assert_eq!(loads, [(load(10.0), true)]);
+    fleet.heal();
+    fleet.run(15.0);
+    assert!(fleet.permit(1, task).is_some());
+    fleet.work(1, task);
+    fleet.run(3.0);
+    assert_eq!(fleet.phase(task), Phase::Done);
+    assert_eq!(fleet.chief().commitments(), []);
+}
+
+#[test]
+fn a_load_stays_cleared_although_its_robot_was_about_to_unload_it() {
+    for restarts in [false, true] {
+        let (mut fleet, task) = cut_off_before_it_unloads();
+        assert!(clear(&mut fleet));
+        fleet.run(3.0);
+        if restarts {
+            restart_robot(&mut fleet, true);
+        }
+        fleet.heal();
+        fleet.run(30.0);
+        assert_eq!((stranded(&mut fleet), fleet.permit(1, task)), (vec![], None));
+        let commitments = fleet.robot(1).commitments();
+        assert!(commitments.iter().all(|one| one.load() == Load::ZERO));
+    }
+}
+
 #[test]
 fn a_task_whose_load_a_person_has_delivered_is_done_and_no_robot_repeats_it() {
     let deliver = |fleet: &mut Fleet| {

@@ -62,7 +62,7 @@ impl Carried {
 
     pub(super) fn all(node: &Node) -> impl Iterator<Item = Self> {
         let all = node.stored_commitments().map(|one| Carried::new(one, node));
-        all.filter(|one| one.task.is_some() || one.stops_done() == 1)
+        all.filter(|one| one.task.is_some() || one.stops_done() == 1 || one.is_cleared())
     }
 
     pub(super) const fn is_cleared(&self) -> bool {

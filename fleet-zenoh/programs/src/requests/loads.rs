@@ -36,7 +36,10 @@ pub(super) fn clear(context: &Context, caller: &str, order: &Clear) -> Result<Cl
             if let Some(history) = &history {
                 history.note_clearing(load, turn.node, clearing.clone());
             }
-            for unloading in load.unloading_tasks() {
+            // Only a task that was made to unload has a load before its first stop.
+            let is_unloading = load.stops_done() == 0 && load.reported_load() != Load::ZERO;
+            let own = load.task().filter(|_| is_unloading && !is_delivered);
+            for unloading in load.unloading_tasks().chain(own) {
                 // Such a task could never be done. Most of these ids are unknown, which is no fault.
                 let _ = turn.cancel(unloading);
             }

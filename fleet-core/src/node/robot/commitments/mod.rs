@@ -59,7 +59,7 @@ struct Own {
     /// Whether it is over, and a majority knows.
     is_noted: bool,
     stage: Stage,
-    /// Whether this process has made the commitment, and the body has never begun any of its work.
+    /// Whether this process has made the commitment without a load, and the body has never begun any of its work.
     is_untouched: bool,
     /// Whether this process will not claim the task again.
     has_given_up: bool,
@@ -555,9 +555,23 @@ impl Commitments {
             return;
         };
         let load = self.own[source].commitment.load();
+        self.own[index].is_untouched = false;
         self.change(index, here, cx, |report| report.load = load);
         self.own[source].commitment.is_released = true;
         self.change(source, here, cx, |report| report.load = Load::ZERO);
+    }
+
+    /// A person may clear a load under its former task, before the witnesses learn that another task has taken it over.
+    fn clear_taken_over(&mut self, cx: &mut Context<'_>) {
+        for index in 0..self.own.len() {
+            let commitment = &self.own[index].commitment;
+            let task = commitment.task().filter(|_| commitment.has_load());
+            let source = task.and_then(|task| self.unloaded_by(task));
+            if source.is_some_and(|source| self.own[source].commitment.is_cleared) {
+                self.own[index].commitment.is_cleared = true;
+                self.save(index, cx);
+            }
+        }
     }
 
     fn unloaded_by(&self, task: TaskId) -> Option<usize> {

@@ -111,6 +111,7 @@ impl Commitments {
                 self.ask_anew();
             }
         }
+        self.clear_taken_over(cx);
         if (boot, ask) == (self.boot, self.ask) {
             let was_stored = self.is_stored(quorum);
             self.stored_by.insert(from);
