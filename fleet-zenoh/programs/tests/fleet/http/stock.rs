@@ -205,6 +205,30 @@ fn a_stranded_load_is_put_down_elsewhere_by_its_robot_or_delivered_by_hand() {
 }
 
 #[test]
+fn a_task_that_unloads_ends_when_a_person_clears_its_load() {
+    let (mut fleet, client) = site("stock-cut-short");
+    let pick = json!({ "x": 1, "y": 0, "load": [1.0] });
+    let drop = json!({ "x": 300, "y": 0, "load": [-1.0], "service": 600 });
+    client.answer("PUT", "tasks/box", &json!({ "stops": [pick, drop] }));
+    until_loads(&client, &json!([[[1.0], "stop", null]]));
+    kill_robot(&mut fleet);
+    let order = json!({ "robot": "robot-1", "x": 1, "y": 0 });
+    let (_, answer) = client.answer("POST", "orders/unload", &order);
+    let task = answer["task"].as_str().unwrap();
+    start_robot(&mut fleet);
+    until("the robot puts the load down", || {
+        (fleet.task(task).0 == "running").then_some(())
+    });
+    kill_robot(&mut fleet);
+    ctl(&fleet, &["clear", "robot-1", task, "--as", "anna"]);
+    until("the task ends", || {
+        (fleet.task(task).0 == "cancelled").then_some(())
+    });
+    let loads = json!([[[1.0], "stop", null], [[-1.0], "cleared", "anna"]]);
+    until_loads(&client, &loads);
+}
+
+#[test]
 fn a_webhook_gets_the_kinds_that_it_names_and_warns_while_it_cannot_deliver() {
     let (port, secret) = (super::free_port(), super::folder("stock-secret").join("secret"));
     fs::write(&secret, "A".repeat(32)).unwrap();
