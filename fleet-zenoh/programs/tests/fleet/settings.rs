@@ -225,7 +225,23 @@ fn the_deprecated_types_lose_no_setting() {
         "vda5050: Vda5050Table {",
         "vehicles: [],",
     ];
-    let mut expected = [&nesting[..], &later, &of_sockets, &of_sizes, &of_vehicles].concat();
+    let of_lists = [
+        "columns: {},",
+        "empty: [],",
+        "ignore: [],",
+        "lists: ListsTable {",
+        "rows: Tasks,",
+        "words: {},",
+    ];
+    let mut expected = [
+        &nesting[..],
+        &later,
+        &of_sockets,
+        &of_sizes,
+        &of_vehicles,
+        &of_lists,
+    ]
+    .concat();
     expected.sort_unstable();
     assert_eq!(only_working, expected);
     assert_eq!(frozen.difference(&working).next(), None);
