@@ -26,6 +26,7 @@ mod unload;
 mod views;
 mod waiting;
 
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, sync_channel};
@@ -129,7 +130,8 @@ impl Inbox {
 pub struct Opening {
     inbox: Inbox,
     health: Board,
-    history: Option<Feed>,
+    /// Users may count on an `Opening` being unwind safe. It only passes this on.
+    history: AssertUnwindSafe<Option<Feed>>,
     traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
@@ -178,7 +180,7 @@ pub fn opening(scribe: Scribe) -> Opening {
         traffic: None,
         on_loss_with_load: fleet_core::OnLoss::default(),
         health: Board::default(),
-        history: None,
+        history: AssertUnwindSafe(None),
     }
 }
 
@@ -217,7 +219,7 @@ impl Opening {
     /// Lets the server note in the history who has given which order.
     pub(crate) fn with_history(self, history: Feed) -> Self {
         Opening {
-            history: Some(history),
+            history: AssertUnwindSafe(Some(history)),
             ..self
         }
     }
@@ -258,7 +260,7 @@ impl Opening {
             on_loss_with_load: self.on_loss_with_load,
             node,
             scribe: self.inbox.scribe,
-            history: self.history,
+            history: self.history.0,
         });
         let mut worker = Worker {
             context: context.clone(),
