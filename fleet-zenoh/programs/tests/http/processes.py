@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -37,6 +38,7 @@ class Fleet:
         self.folder = folder
         self.links = {f"o{k}": f"tcp/127.0.0.1:{free_port()}" for k in range(1, orchestrators + 1)}
         self.urls = {name: f"http://127.0.0.1:{free_port()}" for name in self.links}
+        self.metrics = {name: f"127.0.0.1:{free_port()}" for name in self.links}
         self.robots = [f"robot-{k}" for k in range(1, robots + 1)]
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         settings = f"orchestrators = {list(self.links)}\nlink.connect = {list(self.links.values())}\n"
@@ -60,7 +62,16 @@ class Fleet:
 
     def start(self, name: str) -> None:
         """Starts an orchestrator."""
-        self._run(name, "orchestrator", "--listen", self.links[name], "--http", self.urls[name].removeprefix("http://"))
+        addresses = ["--http", self.urls[name].removeprefix("http://"), "--metrics", self.metrics[name]]
+        self._run(name, "orchestrator", "--listen", self.links[name], *addresses)
+
+    def leader(self) -> str | None:
+        """Who leads, by the metrics. A leader with a backlog of orders leaves the answer to `status` to the others."""
+        for name in self.metrics.keys() & self.processes.keys():
+            with urlopen(f"http://{self.metrics[name]}/metrics", timeout=20) as answer:
+                if re.search(r"^fleet_leader\S* 1", answer.read().decode(), re.MULTILINE):
+                    return name
+        return None
 
     def kill(self, name: str) -> None:
         """Kills a program without a warning."""

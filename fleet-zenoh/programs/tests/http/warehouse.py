@@ -132,17 +132,12 @@ class Warehouse:
                 self.book.note(event.to_dict())
 
 
-def kill_leader(fleet: Fleet, warehouse: Warehouse) -> None:
+def kill_leader(fleet: Fleet) -> None:
     """Kills the leader, and starts it again when another one leads."""
-
-    def leader() -> str:
-        status = warehouse.call("get_status")
-        return str(status.orchestrator) if status.leads else ""
-
-    until("one leads", leader)
-    victim = leader() or "o1"
+    until("one leads", fleet.leader)
+    victim = fleet.leader() or "o1"
     fleet.kill(victim)
-    until("another one leads", leader)
+    until("another one leads", fleet.leader)
     fleet.start(victim)
     until("it is back", lambda: fleet.get(victim, "events?after=now"))
 
@@ -160,7 +155,7 @@ def run(folder: Path, tasks: int, kills: int) -> None:
             for kill in range(1, kills + 1):
                 due = kill * max(tasks - AHEAD, 1) / (kills + 1)
                 until("the work goes on", lambda: warehouse.book.done >= due, 600)  # noqa: B023
-                kill_leader(fleet, warehouse)
+                kill_leader(fleet)
                 print(f"kill {kill}: {warehouse.book.done} done after {time.monotonic() - begun:.0f} s", flush=True)
             names = list(submitted)
             reading.result(600)
