@@ -56,7 +56,7 @@ impl Step {
                 phase,
                 robot,
                 ..
-            } => [of_owner(*task, *epoch, phase, *robot), None],
+            } => of_owner(*task, *epoch, phase, *robot),
             _ => [None, None],
         };
         steps.into_iter().flatten().collect()
@@ -68,7 +68,9 @@ impl Step {
         accepted.flat_map(|record| {
             let (task, state) = (record.task.id(), &record.state);
             let owner = of_owner(task, state.epoch, &state.phase, state.robot);
-            submitted(node, task).into_iter().chain(owner)
+            submitted(node, task)
+                .into_iter()
+                .chain(owner.into_iter().flatten())
         })
     }
 
@@ -89,15 +91,19 @@ fn submitted(node: &Node, task: TaskId) -> Option<Step> {
     })
 }
 
-fn of_owner(task: TaskId, epoch: Epoch, phase: &Phase, robot: Option<RobotId>) -> Option<Step> {
+fn of_owner(task: TaskId, epoch: Epoch, phase: &Phase, robot: Option<RobotId>) -> [Option<Step>; 2] {
+    let awarded = Step {
+        epoch: Some(epoch),
+        ..Step::new("awarded", task, robot)
+    };
+    // A robot that goes on after an outage has a new epoch, and has not started anew.
+    let started = Step::new("started", task, robot);
     match phase {
-        Phase::Held => Some(Step {
-            epoch: Some(epoch),
-            ..Step::new("awarded", task, robot)
-        }),
-        // A robot that goes on after an outage has a new epoch, and has not started anew.
-        Phase::Running(_) | Phase::Done => Some(Step::new("started", task, robot)),
-        _ => None,
+        Phase::Held => [Some(awarded), None],
+        // A robot that stands at the first stop begins before a witness has seen it hold the task.
+        Phase::Running(_) => [Some(awarded), Some(started)],
+        Phase::Done => [None, Some(started)],
+        _ => [None, None],
     }
 }
 
