@@ -4,7 +4,7 @@ mod connections;
 mod stock;
 
 use std::fs;
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, mpsc};
 use std::thread;
@@ -356,6 +356,19 @@ fn tokens_roles_and_the_rate_are_held_but_a_halt_passes() {
     }
 }
 
+/// Reads a whole request or answer, and returns its head and its body.
+fn read_message(stream: &mut impl BufRead) -> (String, Vec<u8>) {
+    let lines = stream.lines().map(Result::unwrap);
+    let head = Vec::from_iter(lines.take_while(|line| !line.is_empty())).join("\n");
+    assert!(!head.is_empty(), "the other end has closed the connection");
+    let length = head
+        .lines()
+        .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    let mut body = vec![0; length.unwrap_or(0)];
+    stream.read_exact(&mut body).unwrap();
+    (head, body)
+}
+
 /// Answers each request with the next status, and passes on its head and its event.
 fn receive(
     listener: &TcpListener,
@@ -363,17 +376,7 @@ fn receive(
     got: &mpsc::Sender<(String, Value)>,
 ) {
     for mut stream in listener.incoming().flatten().map(BufReader::new) {
-        let lines = stream
-            .by_ref()
-            .lines()
-            .map_while(Result::ok)
-            .take_while(|line| !line.is_empty());
-        let head = Vec::from_iter(lines).join("\n");
-        let length = head
-            .lines()
-            .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-        let mut body = vec![0; length.unwrap()];
-        stream.read_exact(&mut body).unwrap();
+        let (head, body) = read_message(&mut stream);
         let status = statuses.next().unwrap_or(200);
         let answer = format!(
             "HTTP/1.1 {status} X\r\nlocation: /elsewhere\r\nconnection: close\r\ncontent-length: 0\r\n\r\n"

@@ -1,17 +1,22 @@
 //! Clients that send many requests over one connection.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufReader, Read, Write};
 use std::net::TcpStream;
+use std::sync::Arc;
 use std::time::Duration;
 
-use super::Client;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
+
+use super::{Client, read_message};
 use crate::processes::Fleet;
 
 const JSON: &str = "Content-Type: application/json";
 
-struct Connection(BufReader<TcpStream>);
+struct Connection<S>(BufReader<S>);
 
-impl Connection {
+impl Connection<TcpStream> {
     fn to(client: &Client) -> Self {
         let stream = TcpStream::connect(client.address()).unwrap();
         let patience = Some(Duration::from_secs(60));
@@ -20,6 +25,22 @@ impl Connection {
         Connection(BufReader::new(stream))
     }
 
+    /// Goes on with TLS, and trusts the authority in the folder `certs`.
+    fn with_tls(self, certs: &str) -> Connection<StreamOwned<ClientConnection, TcpStream>> {
+        let mut roots = RootCertStore::empty();
+        let authority = CertificateDer::from_pem_file(format!("{certs}/authority.pem"));
+        roots.add(authority.unwrap()).unwrap();
+        let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        let tls = ClientConnection::new(Arc::new(config), "127.0.0.1".try_into().unwrap()).unwrap();
+        Connection(BufReader::new(StreamOwned::new(tls, self.0.into_inner())))
+    }
+}
+
+impl<S: Read + Write> Connection<S> {
     fn send(&mut self, text: &str) {
         self.0.get_mut().write_all(text.as_bytes()).unwrap();
     }
@@ -31,20 +52,9 @@ impl Connection {
         ));
     }
 
-    /// Reads a whole answer, and returns the lines of its head.
-    fn answer(&mut self) -> Vec<String> {
-        let lines = self.0.by_ref().lines().map(Result::unwrap);
-        let head = Vec::from_iter(lines.take_while(|line| !line.is_empty()));
-        assert!(!head.is_empty(), "the server has closed the connection");
-        let length = head
-            .iter()
-            .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-        self.0.read_exact(&mut vec![0; length.unwrap_or(0)]).unwrap();
-        head
-    }
-
     fn status(&mut self) -> u16 {
-        self.answer()[0][9..12].parse().unwrap()
+        let (head, _) = read_message(&mut self.0);
+        head[9..12].parse().unwrap()
     }
 }
 
@@ -73,6 +83,19 @@ fn a_refusal_before_the_body_does_not_cost_the_next_request() {
 }
 
 #[test]
+fn a_client_without_a_token_can_send_one_over_the_same_connection() {
+    let mut fleet = Fleet::secured_with("http-late-token", 0, "");
+    let client = Client::of(&mut fleet, &[]);
+    let mut connection = Connection::to(&client).with_tls(&fleet.certs("anna"));
+    connection.send_head("PUT /v1/tasks/a", &[JSON, "Content-Length: 2"]);
+    assert_eq!(connection.status(), 401);
+    connection.send("{}");
+    let token = format!("Authorization: Bearer {}", client.token);
+    connection.send_head("GET /v1/nothing", &[&token]);
+    assert_eq!(connection.status(), 404);
+}
+
+#[test]
 fn a_client_that_sends_too_much_before_it_reads_gets_the_refusal() {
     let mut fleet = Fleet::new("http-large-body", 0);
     let mut connection = Connection::to(&Client::of(&mut fleet, &[]));
@@ -96,9 +119,9 @@ fn a_refusal_in_place_of_continue_says_that_the_connection_closes() {
     assert_eq!(connection.status(), 400);
 
     connection.send_head("PUT /v1/nothing", &headers);
-    let head = connection.answer();
+    let (head, _) = read_message(&mut connection.0);
     assert!(
-        head[0].contains("404") && head.iter().any(|line| line == "connection: close"),
+        head.starts_with("HTTP/1.1 404") && head.lines().any(|line| line == "connection: close"),
         "{head:?}"
     );
 }
