@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Holds the manual to the project: runs its commands as written, and looks for flags and files that do not exist.
 
-Run this after `cargo test --workspace --no-run`, as .ci/run does. It also lists, as
+`.ci/run manual` builds and installs what this needs, and runs it. It also lists, as
 warnings, long sentences and flags that the manual does not mention.
 With the names of pages, such as `live.md`, it only follows their whole examples.
 """
@@ -43,7 +43,8 @@ NEW_EXAMPLE = "<!-- new example -->"
 NOT_FOLLOWED = ["tutorial.md", "body-protocol.md"]
 # Each page in these parts of the manual has a whole example, unless it is one of NO_CONSOLE.
 GUIDES = ("Connect a robot", "Set up a site", "Work with a site")
-NO_CONSOLE = ["embedding.md", "ros2.md", "strategies.md", "upgrade.md"]
+# The tests fleet::embedded and fleet::ros2::manual run the examples of the first two. An upgrade needs the programs of two builds.
+NO_CONSOLE = ["embedding.md", "ros2.md", "upgrade.md"]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
 VARIES = (
@@ -51,18 +52,17 @@ VARIES = (
     r"|[\d.]+(?= (?:s|ms|events)\b| %)"
 )
 
-# Why a command is not run here.
+# Why a command is not run here. The patterns match `PAGE: COMMAND`.
 ELSEWHERE = {
-    r"\bcargo (test|fmt|bench|install)|^bash |--features planted|pip wheel": "has a step of its own in .ci/run or .ci/release",
-    r"^export": "sets a variable",
-    r"^cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
-    r"(orchestrator|robot-1)\.toml$|127\.0\.0\.1:7447 submit": "is run as written by the test fleet::operator_errors",
-    r"^simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
-    r"--config fleet\.toml": "is run as written by the test fleet::embedded",
-    r"^pip install (\./fleet-|fleet_core_client)": "installs what the steps tutorial, native and wheel install",
-    r"^ros2|--ros2|--body ros2": "needs ROS 2",
-    r"benches/compare/|--peers ": "needs other solvers, and a release build",
-    r"--kill-leader": "takes minutes; fleet-zenoh/programs/tests does it with fewer kills",
+    r"\bcargo (test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has a step of its own in .ci/run or .ci/release",
+    r"\.md: export": "sets a variable",
+    r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
+    r"^operations\.md: (orchestrator|robot|fleetctl) ": "is run as written by the test fleet::operator_errors",
+    r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
+    r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
+    r"^ros2\.md: (orchestrator|robot) ": "is run as written by the test fleet::ros2::manual",
+    r"^ros2\.md: ros2 ": "needs ROS 2; the test fleet::ros2::manual stands in for it",
+    r"\.md: pip install (\./fleet-|fleet_core_client)": "installs what the steps tutorial, native and wheel install",
 }
 if not DATA:
     ELSEWHERE["FOLDER"] = "needs published problems in FLEET_DATA"
@@ -131,8 +131,9 @@ def run(command: str, scratch: Path) -> str | None:
     # The programs are there: built by themselves, they would be compiled anew, with other features or another profile.
     command = command.replace("cargo build -p fleet-deploy && ", "").replace("target/debug", str(TARGET / "debug"))
     command = command.replace("FOLDER", '"$FLEET_DATA"')
-    of_root = re.match(r"cargo |examples/|fleet-(core|zenoh)/", command)
+    of_root = re.match(r"cargo |pip |examples/|fleet-(core|zenoh)/", command)
     command = re.sub(r"cargo run (?:--release )?--example (\w+)(?: --(?= ))?", rf"{TARGET}/debug/examples/\1", command)
+    command = command.replace("cargo run --release -p fleet-benches --bin compare --", str(TARGET / "debug/compare"))
     process = subprocess.Popen(
         # Without the trap, a loop would go on after a program that ends well on Ctrl-C.
         ["bash", "-ec", f"trap exit INT\n{command}"],
@@ -333,7 +334,7 @@ def check_pages() -> list[str]:
     with tempfile.TemporaryDirectory() as scratch:
         for page, text in texts.items():
             for command in (command for block in blocks(text) for command in commands(block)):
-                reason = next((why for pattern, why in ELSEWHERE.items() if re.search(pattern, command)), None)
+                reason = next((why for pattern, why in ELSEWHERE.items() if re.search(pattern, f"{page.name}: {command}")), None)
                 print(f"{page}: {command.splitlines()[0]}{f': {reason}' if reason else ''}", flush=True)
                 if reason is None and (problem := run(command, Path(scratch))):
                     wrong.append(f"{page}: {command}: {problem}")

@@ -2,6 +2,7 @@
 
 mod blocked;
 mod commitments;
+mod manual;
 mod rclpy;
 mod readiness;
 mod robot;

@@ -35,7 +35,7 @@ fn hear<M: Message + std::fmt::Debug>(ros: &Session, topic: &str, hash: &str, is
 
 /// Waits until the diagnostics have `text` in a line `name: key = value`.
 #[track_caller]
-fn diagnosed(ros: &Session, text: &str) {
+pub(super) fn diagnosed(ros: &Session, text: &str) {
     hear(ros, "diagnostics", "*", |array: &DiagnosticArray| {
         array.status.iter().any(|status| {
             let mut values = status.values.iter();
@@ -44,7 +44,7 @@ fn diagnosed(ros: &Session, text: &str) {
     });
 }
 
-fn request(ros: &Session, task: &str) {
+pub(super) fn request(ros: &Session, task: &str) {
     let key = format!(
         "0/fleet/task_requests/{}/{}",
         StringMessage::dds_type(),
