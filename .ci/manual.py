@@ -43,7 +43,7 @@ NEW_EXAMPLE = "<!-- new example -->"
 NOT_FOLLOWED = ["tutorial.md", "body-protocol.md"]
 # Each page in these parts of the manual has a whole example, unless it is one of NO_CONSOLE.
 GUIDES = ("Connect a robot", "Set up a site", "Work with a site")
-# The tests fleet::embedded and fleet::ros2::manual run the examples of the first two. An upgrade needs the programs of two builds.
+# The tests fleet::embedded and fleet::ros2::manual run the examples of the first two. An upgrade needs two builds.
 NO_CONSOLE = ["embedding.md", "ros2.md", "upgrade.md"]
 PATIENCE = 60  # seconds until a command of a whole example must print what the page shows
 # What differs from run to run: keys and hashes, moments, dates, times of day, and measurements.
@@ -54,7 +54,7 @@ VARIES = (
 
 # Why a command is not run here. The patterns match `PAGE: COMMAND`.
 ELSEWHERE = {
-    r"\bcargo (test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has a step of its own in .ci/run or .ci/release",
+    r"\bcargo (test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has its own step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
     r"^operations\.md: (orchestrator|robot|fleetctl) ": "is run as written by the test fleet::operator_errors",
