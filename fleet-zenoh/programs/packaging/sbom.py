@@ -70,12 +70,19 @@ def bill(graph: dict[str, set[str]], packages: dict[str, Json]) -> Json:
     }
 
 
+def licence_texts(folder: Path, pattern: str) -> list[str]:
+    """The licences and notices among the files that match a pattern."""
+    files = sorted(file for file in folder.glob(pattern) if file.is_file() and file.suffix != ".rs")
+    return [file.read_text("utf-8", "replace") for file in files if re.match("(?i)licen[cs]e|copy|notice", file.name)]
+
+
 def licences(packages: list[Json]) -> str:
     """Each licence text once, below the crates that ship it."""
     users: dict[str, list[str]] = {}
     for package in packages:
-        files = sorted(file for file in Path(package["manifest_path"]).parent.iterdir() if file.is_file())
-        texts = [file.read_text("utf-8", "replace") for file in files if re.match("(?i)licen[cs]e|copy|notice", file.name)]
+        folder = Path(package["manifest_path"]).parent
+        # A crate that wraps a C library may have only the licence in that library's folder.
+        texts = licence_texts(folder, "*") or licence_texts(folder, "*/*")
         for text in texts or [f"{package['license']}: see {package['repository']}"]:
             users.setdefault(text.strip(), []).append(f"{package['name']} {package['version']}")
     return "".join(f"==== {', '.join(crates)}\n\n{text}\n\n" for text, crates in users.items())
