@@ -57,7 +57,7 @@ ELSEWHERE = {
     r"\bcargo (test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has its own step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
-    r"^operations\.md: (orchestrator|robot|fleetctl) ": "is run as written by the test fleet::operator_errors",
+    r"^operations\.md: .*(orchestrator\.toml|robot-1\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
     r"^simulator\.md: simulate orchestrator\.toml --tasks tasks\.csv": "is run as written by examples/tests/simulate/site.rs",
     r"^embedding\.md: (?s:.*)--config fleet\.toml": "is run as written by the test fleet::embedded",
     r"^ros2\.md: (orchestrator|robot) ": "is run as written by the test fleet::ros2::manual",
