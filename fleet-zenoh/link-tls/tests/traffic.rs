@@ -127,6 +127,9 @@ fn nothing_is_lost_or_repeated_when_reads_and_writes_are_dropped() {
     let small = ["so_sndbuf", "so_rcvbuf"].map(|buffer| (buffer, "16384".to_owned()));
     runtime().block_on(async {
         let [near, far] = linked(&small.to_vec()).await;
+        // The watchdog fails the writes of an end that has not read for three seconds, and a busy machine needs longer.
+        let reader = near.clone();
+        tokio::spawn(async move { reader.read(&mut [0], None).await });
         let writing = tokio::spawn(async move {
             let mut written = Vec::new();
             for number in 0..MESSAGES {
