@@ -7,6 +7,7 @@ mod doubts;
 mod executor;
 mod lines;
 mod load_check;
+mod misses;
 mod motion;
 mod pilot;
 mod query;

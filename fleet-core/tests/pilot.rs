@@ -1,6 +1,7 @@
 //! A pilot moves its body only when that is safe.
 
 mod blocked;
+mod misses;
 mod new_resources;
 mod rig;
 mod safety;

@@ -10,6 +10,7 @@ use super::course::Course;
 use super::doubts::{Doubts, TELL};
 use super::lines::Lines;
 use super::load_check::LoadCheck;
+use super::misses::{FALLS_SHORT, Misses, Verdict};
 use super::motion::Motion;
 use super::query::{NodeAccess, Query, Reply, Standstill};
 use super::reports::Reports;
@@ -36,8 +37,6 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 const NO_VERTEX: &str =
     "the stop is not at a vertex of the roadmap, nor on open floor with room for the robot";
 const FORGOTTEN: &str = "the body does not know how its halted work has ended";
-const FALLS_SHORT: &str =
-    "the body stops further from its points than the tolerance of traffic control allows";
 
 /// Carries out a node's orders with a [`Body`]. It has no clock, no I/O and no node of its own.
 ///
@@ -59,6 +58,7 @@ pub struct Executor<B: Body> {
     motion: Motion,
     course: Course,
     lines: Lines,
+    misses: Misses,
     retries: Retries,
     work: Work,
     load: LoadCheck,
@@ -78,6 +78,7 @@ impl<B: Body> Executor<B> {
             motion: Motion::default(),
             course: Course::default(),
             lines: Lines::default(),
+            misses: Misses::default(),
             retries: Retries::default(),
             work: Work::default(),
             load: LoadCheck::default(),
@@ -179,9 +180,13 @@ impl<B: Body> Executor<B> {
                 self.stop_short(now, reason, false, node)
             }
             (_, Progress::Blocked(reason)) => self.stop_short(now, reason, true, node),
-            (Stage::Follow { .. }, Progress::Finished) => self.ask_way(now, node),
+            (Stage::Follow { .. }, Progress::Finished) => {
+                self.misses.note_finished(now, None);
+                self.ask_way(now, node);
+            }
             (Stage::Drive { to, is_last, .. }, Progress::Finished) => {
                 self.motion.arrive(now, to);
+                self.misses.note_finished(now, (!is_last).then_some(to));
                 match is_last {
                     true => self.begin(now, node),
                     false => self.ask_way(now, node),
@@ -285,15 +290,8 @@ impl<B: Body> Executor<B> {
         matches!((&self.goal, self.stage), (Goal::Charger(_), Stage::Work))
     }
 
-    /// An idle robot may ask whether it is in the way also while it may not move. Otherwise it would never be at rest.
     const fn is_held_back(&self) -> bool {
-        match self.doubts.get() {
-            None => false,
-            Some(Standstill::Halted | Standstill::Outside | Standstill::Safety) => {
-                !matches!(self.goal, Goal::Idle)
-            }
-            Some(_) => true,
-        }
+        self.goal.is_held_back_by(self.doubts.get())
     }
 
     /// Whether the node has given up the charger, so that another robot may get it.
@@ -387,19 +385,15 @@ impl<B: Body> Executor<B> {
             map: self.doubts.new_map(),
             is_suspended: self.doubts.is_suspended(),
             task: self.goal.job().map(task),
-            intent: match (self.stage, self.goal.place()) {
-                (Stage::AtStop(..) | Stage::Work | Stage::Blocked(_), _) => Intent::Stand,
-                _ if self.course.has_spare_floor() || self.motion.may_be_in_dock(footprint) => Intent::Stand,
-                (_, goal) => goal.and_then(Place::point).map_or(Intent::Idle, Intent::Goal),
+            intent: match self.course.has_spare_floor() || self.motion.may_be_in_dock(footprint) {
+                true => Intent::Stand,
+                false => self.goal.intent(self.stage),
             },
             is_still: self.motion.is_still(),
             stops_by_itself: self.body.stops_by_itself(),
             footprint,
             has_charger: matches!(self.goal, Goal::Charger(_)),
-            drive: match self.stage {
-                Stage::Drive { to, .. } => Some(to),
-                _ => None,
-            },
+            drive: self.stage.drives_to(),
             resource_changes: self.course.resource_changes(),
             news: BodyNews {
                 stops_at_ends: self.lines.stops_at_corners(),
@@ -467,11 +461,7 @@ impl<B: Body> Executor<B> {
             self.goal = Goal::Idle;
         }
         // A body on its charger stands already, and should not run flat there.
-        let is_active = matches!(
-            self.stage,
-            Stage::Drive { .. } | Stage::Follow { .. } | Stage::AtStop(..) | Stage::Work
-        );
-        if doubt.is_some() && is_active && !self.is_charging() {
+        if doubt.is_some() && self.stage.is_active() && !self.is_charging() {
             self.halt();
         }
     }
@@ -539,9 +529,10 @@ impl<B: Body> Executor<B> {
             }
             (Move::Wait | Move::Forbidden(_), _) => return self.stage = Stage::Wait(now + ASK_AGAIN),
         };
-        if let Some(grant) = &reply.grant {
-            self.body.enter(grant);
+        if !self.may_set_out(now, (!is_last && self.misses.repeats(to)).then_some(to), node) {
+            return;
         }
+        reply.grant.iter().for_each(|grant| self.body.enter(grant));
         self.motion.set_out(Some((self.body.pose().place, now)));
         self.body.drive(to);
         let grant = self.course.grant();
@@ -554,7 +545,7 @@ impl<B: Body> Executor<B> {
             // Where it comes to stand decides where it can go on from.
             _ if !self.motion.is_still() => self.stage = Stage::Wait(now + LOOK),
             (Way::NoVertex, _) | (_, Some(Place::Site(_))) => self.fail(now, NO_VERTEX.into(), node),
-            (Way::Drive(path), _) if self.lines.falls_short(path) => self.fail(now, FALLS_SHORT.into(), node),
+            (Way::Drive(path), _) if !self.may_set_out(now, self.lines.repeated(path), node) => {}
             (Way::Drive(path), _) => {
                 grant.iter().for_each(|grant| self.body.enter(grant));
                 self.lines.begin(path, &mut self.body);
@@ -571,6 +562,16 @@ impl<B: Body> Executor<B> {
             (Way::End | Way::Wait | Way::Strayed, None) => self.stage = Stage::Rest,
             _ => self.stage = Stage::Wait(now + ASK_AGAIN),
         }
+    }
+
+    /// Returns whether the body may get its next drive, which leads to a point that it has `missed` or to a new one.
+    fn may_set_out(&mut self, now: Time, missed: Option<Place>, node: &mut impl NodeAccess) -> bool {
+        match self.misses.judge(now, missed) {
+            Verdict::Drive => return true,
+            Verdict::Wait => self.stage = Stage::Wait(now + LOOK),
+            Verdict::Fail => self.stop_short(now, FALLS_SHORT.into(), false, node),
+        }
+        false
     }
 
     /// The body is at its goal.
@@ -653,12 +654,8 @@ impl<B: Body> Executor<B> {
         let goal = self.goal.place().and_then(Place::point);
         let again = here.map(|here| self.retries.note(now, here, goal, &reason));
         let is_patient = !self.retries.has_lost_patience(now);
-        // For a charger or a way out, the node may know another.
-        let tries_again = match &self.goal {
-            Goal::Task(job) => is_blocked || is_patient || job.has_load(),
-            Goal::Charger(_) | Goal::Refuge(_) => is_blocked && is_patient,
-            Goal::Idle => self.course.way().is_some(),
-        };
+        let has_traffic = self.course.way().is_some();
+        let tries_again = self.goal.is_tried_again(is_blocked, is_patient, has_traffic);
         self.halt();
         self.stage = Stage::Blocked(again.unwrap_or(now));
         // Also a robot that gives up tells of the spot, so that its next way leads around it.

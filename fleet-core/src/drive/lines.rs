@@ -2,18 +2,15 @@
 
 use super::body::Body;
 use crate::movement::{Path, Way, is_on};
+use crate::place::Place;
 
 /// Points within this many metres of a line count as on it.
 const STRAIGHT: f64 = 1e-6;
-/// A drive fails when the body has set out this often again without reaching the next point. A halt explains a few.
-const STARTS: u32 = 10;
 
 #[derive(Debug, Default)]
 pub(super) struct Lines {
     /// The ticket of the path that the body follows, and the count of its points up to the last that the body has.
     given: (u32, u32),
-    /// The same count for the point from which the body last set out, and how often it has done so again.
-    started: ((u32, u32), u32),
     rides: bool,
     /// Whether the body has refused to extend a drive.
     stops_at_corners: bool,
@@ -38,16 +35,14 @@ impl Lines {
         }
     }
 
-    /// Counts a start on `path`. Returns whether the body has set out from the same point too often.
-    pub(super) fn falls_short(&mut self, path: &Path) -> bool {
-        let (start, times) = &mut self.started;
-        *times = if *start == (path.ticket, path.passed) {
-            (*times + 1) % (STARTS + 1)
-        } else {
-            0
-        };
-        *start = (path.ticket, path.passed);
-        *times == STARTS
+    /// The first point of `path`, if the body was given it already.
+    pub(super) fn repeated(&self, path: &Path) -> Option<Place> {
+        let is_given = path.ticket == self.given.0 && self.given.1.wrapping_sub(path.passed) as i32 > 0;
+        path.points
+            .first()
+            .filter(|_| is_given)
+            .copied()
+            .map(Place::Point)
     }
 
     /// Starts a body that stands.

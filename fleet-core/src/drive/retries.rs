@@ -16,7 +16,7 @@ const SAME_SPOT: f64 = 1.0;
 /// People are told of a body that is stopped again and again for this long. A drive this long without a stop ends that
 /// count.
 const ALERT_AFTER: Duration = Duration::from_secs(30);
-/// How long a robot tries before it may give up. `Executor::stop_short` decides whether it does.
+/// How long a robot tries before it may give up. `Goal::is_tried_again` decides whether it does.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Default)]

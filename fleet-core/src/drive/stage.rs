@@ -5,6 +5,7 @@ use alloc::sync::Arc;
 use super::query::Standstill;
 use crate::epoch::Epoch;
 use crate::load::Load;
+use crate::movement::Intent;
 use crate::place::Place;
 use crate::task::Task;
 use crate::time::Time;
@@ -31,6 +32,38 @@ impl Goal {
             Goal::Idle => None,
             Goal::Task(job) => Some(job.task.stops()[job.stop].place),
             Goal::Charger(at) | Goal::Refuge(at) => Some(*at),
+        }
+    }
+
+    /// What the robot wants of the floor in this `stage`.
+    pub(super) fn intent(&self, stage: Stage) -> Intent {
+        match stage {
+            Stage::AtStop(..) | Stage::Work | Stage::Blocked(_) => Intent::Stand,
+            _ => self
+                .place()
+                .and_then(Place::point)
+                .map_or(Intent::Idle, Intent::Goal),
+        }
+    }
+
+    /// An idle robot may ask whether it is in the way also while it may not move. Otherwise it would never be at rest.
+    pub(super) const fn is_held_back_by(&self, doubt: Option<Standstill>) -> bool {
+        match doubt {
+            None => false,
+            Some(Standstill::Halted | Standstill::Outside | Standstill::Safety) => {
+                !matches!(self, Goal::Idle)
+            }
+            Some(_) => true,
+        }
+    }
+
+    /// Whether the robot repeats a drive that was blocked, or has failed.
+    pub(super) fn is_tried_again(&self, is_blocked: bool, is_patient: bool, has_traffic: bool) -> bool {
+        match self {
+            Goal::Task(job) => is_blocked || is_patient || job.has_load(),
+            // The node may know another charger or way out.
+            Goal::Charger(_) | Goal::Refuge(_) => is_blocked && is_patient,
+            Goal::Idle => has_traffic,
         }
     }
 }
@@ -80,4 +113,22 @@ pub(super) enum Stage {
     Work,
     /// The body is idle and in nobody's way.
     Rest,
+}
+
+impl Stage {
+    /// Whether the body has a command, or is about to begin its work.
+    pub(super) const fn is_active(self) -> bool {
+        matches!(
+            self,
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::AtStop(..) | Stage::Work
+        )
+    }
+
+    /// The end of the present drive, without traffic control.
+    pub(super) const fn drives_to(self) -> Option<Place> {
+        match self {
+            Stage::Drive { to, .. } => Some(to),
+            _ => None,
+        }
+    }
 }

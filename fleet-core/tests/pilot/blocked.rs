@@ -5,7 +5,7 @@ use fleet_core::{Blockage, Condition, Load, LoadMismatch, Progress, RobotId, Tas
 
 use super::rig::{Cart, Site, config, task};
 
-fn delivery() -> TaskSpec {
+pub(super) fn delivery() -> TaskSpec {
     let mut delivery = task(1, &[1.0, 9.0]);
     delivery.stops[0].load = Load::new(&[1.0]).unwrap();
     delivery.stops[1].load = Load::new(&[-1.0]).unwrap();
@@ -19,7 +19,7 @@ fn condition(site: &Site) -> Condition {
         .unwrap()
 }
 
-fn has_failed(site: &Site) -> bool {
+pub(super) fn has_failed(site: &Site) -> bool {
     site.cart(0)
         .notices
         .iter()

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use fleet_core::drive::{Notice, Standstill};
+use fleet_core::drive::Standstill;
 use fleet_core::movement::{FloorOrder, Roadmap, Rules};
 use fleet_core::travel::RoadMapSpec;
 use fleet_core::{Blockage, Node, Point};
@@ -19,13 +19,13 @@ fn rules(robots: usize) -> Rules {
         .with_robots(robots)
 }
 
-fn corridor(carts: impl IntoIterator<Item = Cart>, robots: usize) -> Site {
+pub(super) fn corridor(carts: impl IntoIterator<Item = Cart>, robots: usize) -> Site {
     let mut site = Site::new(config(), carts);
     site.chief.node_mut().control_movement(rules(robots)).unwrap();
     site
 }
 
-fn way(site: &Site, robot: usize) -> Vec<f64> {
+pub(super) fn way(site: &Site, robot: usize) -> Vec<f64> {
     let holder = site.chief.node().floor(site.now).unwrap().holders.remove(robot);
     holder.way.into_iter().map(Point::x).collect()
 }
@@ -116,21 +116,6 @@ fn a_pose_that_trembles_within_half_the_tolerance_never_halts_the_body() {
         assert_ne!(site.robots[0].pilot.standstill(), Some(Standstill::OffWay));
     }
     assert!(site.is_done(1));
-}
-
-#[test]
-fn a_body_that_ends_its_drives_too_early_fails_its_task_and_says_why() {
-    let mut site = corridor([Cart::at(0.0)], 1);
-    site.submit(task(1, &[3.0]));
-    let has_failed = |notice: &Notice| matches!(notice, Notice::Failed(why) if why.contains("tolerance"));
-    for _ in 0..600 {
-        // It takes itself for there when 0.3 m are left.
-        let cart = site.cart(0);
-        cart.target
-            .set(cart.target.get().filter(|target| (target - cart.x).abs() > 0.35));
-        site.tick();
-    }
-    assert!(site.cart(0).notices.iter().any(has_failed) && site.cart(0).worked_at.is_empty());
 }
 
 #[test]
