@@ -162,6 +162,8 @@ fn a_robot_drives_to_a_point_and_tells_where_it_is() {
     let (query, _) = server.hears(&navigator, "get_result");
     answer(&query, &result(SUCCEEDED, ""));
     assert_eq!(ends(&navigator), Drive::Arrived);
+    let measured = navigator.pose().unwrap().position;
+    assert_eq!([measured.x, measured.y], [1.0, 2.0]);
 
     // To the next point it looks in the direction of travel: a quarter turn to the left.
     navigator.drive(3.0, 9.0, Instant::now());

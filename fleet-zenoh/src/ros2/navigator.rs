@@ -48,7 +48,12 @@ pub struct Navigator {
 #[derive(Debug)]
 struct State {
     action: Action,
+    /// The latest pose that was measured.
     pose: Option<Pose>,
+    /// Whether that pose has come since the robot last set out.
+    has_new_pose: bool,
+    /// The goal that the server has reached since that pose. It only gives the direction of the next drive.
+    reached: Option<Pose>,
     /// Where the robot is driving to.
     goal: Option<SendGoal>,
     /// When the last feedback for that goal came, and the metres that were left.
@@ -70,6 +75,8 @@ impl Navigator {
             state: Mutex::new(State {
                 action,
                 pose: None,
+                has_new_pose: false,
+                reached: None,
                 goal: None,
                 left: None,
                 end: None,
@@ -109,7 +116,9 @@ impl Navigator {
 
     /// Sends the robot to a point, in metres. There it faces the direction of travel. A former goal is cancelled first.
     pub fn drive(&self, x: f64, y: f64, now: Instant) {
-        let heading = self.pose().map_or(0.0, |from| {
+        let measured = self.pose();
+        let start = self.lock().reached.clone().or(measured);
+        let heading = start.map_or(0.0, |from| {
             let (dx, dy) = (x - from.position.x, y - from.position.y);
             match dx.hypot(dy) > NEAR {
                 true => dy.atan2(dx),
@@ -122,6 +131,8 @@ impl Navigator {
     /// Like [`drive`](Self::drive), with the heading at the goal: in radians, counter-clockwise from the x axis.
     pub fn drive_facing(&self, x: f64, y: f64, heading: f64, now: Instant) {
         let (request, mut state) = (self.request(x, y, heading), self.lock());
+        self.read_feedback(&mut state, now);
+        state.has_new_pose = false;
         state.action.start(&request, now);
         state.begin(Some(request));
     }
@@ -154,7 +165,9 @@ impl Navigator {
         state.begin(None);
     }
 
-    /// Returns where the robot is: from its feedback, the goal that it has reached, or [`set_pose`](Self::set_pose).
+    /// Returns where the robot was last measured: from its feedback, or [`set_pose`](Self::set_pose).
+    ///
+    /// An arrival does not change it, because Nav2 also reports success beside a goal.
     pub fn pose(&self) -> Option<Pose> {
         let mut state = self.lock();
         self.read_feedback(&mut state, Instant::now());
@@ -163,7 +176,12 @@ impl Navigator {
 
     /// Tells the navigator where the robot is. A robot at rest sends no feedback.
     pub fn set_pose(&self, pose: Pose) {
-        self.lock().pose = Some(pose);
+        self.lock().measure(pose);
+    }
+
+    /// Returns whether a pose has come since the robot last set out. A short drive may have no feedback.
+    pub fn has_new_pose(&self) -> bool {
+        self.lock().has_new_pose
     }
 
     /// Returns how the robot gets on, and asks again what was not answered.
@@ -227,8 +245,7 @@ impl Navigator {
                 "the robot has stopped {left:.2} m from its goal, and may be {tolerance} m off: the goal may be blocked, or the tolerance (ros2.goal_tolerance) too small"
             ));
         }
-        // The last feedback is from before the arrival, and a short drive may have none.
-        state.pose = state.goal.take().map(|goal| goal.pose.pose).or(state.pose.take());
+        state.reached = state.goal.take().map(|goal| goal.pose.pose);
         Drive::Arrived
     }
 
@@ -240,7 +257,7 @@ impl Navigator {
                     let (to, at) = (&goal.pose.pose.position, &feedback.pose.pose.position);
                     state.left = Some((now, (to.x - at.x).hypot(to.y - at.y)));
                 }
-                state.pose = Some(feedback.pose.pose);
+                state.measure(feedback.pose.pose);
             }
         }
     }
@@ -251,6 +268,10 @@ impl Navigator {
 }
 
 impl State {
+    const fn measure(&mut self, pose: Pose) {
+        (self.pose, self.has_new_pose, self.reached) = (Some(pose), true, None);
+    }
+
     fn begin(&mut self, goal: Option<SendGoal>) {
         (self.goal, self.left, self.end) = (goal, None, None);
         self.readiness.begin();

@@ -30,6 +30,8 @@ use speed::Speed;
 const STOPPING: Duration = Duration::from_secs(3);
 /// Time between two looks at the robot meanwhile.
 const LOOK: Duration = Duration::from_millis(20);
+/// The wait for a pose after a drive without any. Then the goal is sent again, since only a goal brings feedback.
+const POSE_WAIT: Duration = Duration::from_secs(2);
 /// A drive grows only along a line that passes within this many metres of where it began. Nav2 would cut a corner.
 const STRAIGHT: f64 = 0.1;
 
@@ -64,6 +66,10 @@ pub struct Ros2 {
     replaces_goals: bool,
     /// The straight line that the robot follows under traffic control, if its drive can grow.
     line: Option<Line>,
+    /// The latest goal under traffic control.
+    followed: Option<Point>,
+    /// When such a drive has succeeded without a pose. Until one comes, the robot can be anywhere on its way.
+    unlocated: Option<Instant>,
     pose: Pose,
     /// What the navigator has for a pose before the robot tells one.
     assumed: Option<message::Pose>,
@@ -179,6 +185,8 @@ impl Ros2 {
             act: Act::Nothing,
             replaces_goals: table.replaces_goals,
             line: None,
+            followed: None,
+            unlocated: None,
             pose: robot.pose(),
             charge: None,
             battery_timeout: robot.battery().map(|_| battery_timeout),
@@ -214,6 +222,25 @@ impl Ros2 {
         self.charge = self.sensors.new_charge(now).or(self.charge);
     }
 
+    /// Returns whether the robot has driven on granted floor, and no pose says where to. If it counted as standing, it
+    /// would give back the floor ahead of its last pose, on which it may be.
+    fn awaits_pose(&mut self, drive: &Drive, now: Instant) -> bool {
+        if self.navigator.has_new_pose() {
+            self.unlocated = None;
+        } else if let (Some(goal), Drive::Arrived) = (self.followed, drive) {
+            let since = *self.unlocated.get_or_insert(now);
+            if now >= since + POSE_WAIT {
+                self.unlocated = Some(now);
+                self.set_out(self.target(goal), now);
+            }
+        }
+        self.unlocated.is_some()
+    }
+
+    fn target(&self, point: Point) -> Target {
+        (self.places)(point.into()).unwrap_or(Target { point, heading: None })
+    }
+
     fn warn_of_silence(&mut self, now: Instant) {
         let warning = self.navigator.warning(now);
         if let (Some(warning), false) = (&warning, self.has_warned) {
@@ -236,7 +263,7 @@ impl Body for Ros2 {
         self.navigator.stop(now);
         self.stop_work(now);
         self.grants.drive(now);
-        self.line = None;
+        (self.line, self.followed) = (None, None);
         self.act = match ((self.places)(to), to) {
             (Some(target), _) => Act::Leaving(target),
             (None, Place::Point(point)) => Act::Leaving(Target { point, heading: None }),
@@ -248,16 +275,14 @@ impl Body for Ros2 {
         self.drive(to.into(), now);
         let start = self.pose.place.point().filter(|_| self.replaces_goals);
         self.line = start.map(|start| Line { start, end: to });
+        self.followed = Some(to);
     }
 
     fn extend(&mut self, to: Point, now: Instant) -> bool {
         let Some(line) = self.line.filter(|line| line.leads_to(to)) else {
             return false;
         };
-        let target = (self.places)(to.into()).unwrap_or(Target {
-            point: to,
-            heading: None,
-        });
+        let target = self.target(to);
         let along = (to.y() - line.end.y()).atan2(to.x() - line.end.x());
         match self.act {
             Act::Leaving(_) => self.act = Act::Leaving(target),
@@ -269,6 +294,7 @@ impl Body for Ros2 {
             _ => return false,
         }
         self.line = Some(Line { end: to, ..line });
+        self.followed = Some(to);
         true
     }
 
@@ -342,6 +368,7 @@ impl Body for Ros2 {
         let work = self.worker.as_mut().map_or(Work::Idle, |worker| worker.look(now));
         self.read_sensors(now);
         self.warn_of_silence(now);
+        let awaits_pose = self.awaits_pose(&drive, now);
         let is_done = match (&self.act, drive, work) {
             (Act::Failed(why), ..) => return Doing::Failed(why.clone()),
             (Act::Working(_), _, Work::Done) => true,
@@ -358,7 +385,7 @@ impl Body for Ros2 {
                 self.set_out(*target, now);
                 false
             }
-            (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy,
+            (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy && !awaits_pose,
             (Act::Waiting(until), ..) => now >= *until,
             (Act::Charging(to), ..) => self.charge.is_none_or(|charge| charge >= *to),
         };
@@ -389,7 +416,10 @@ impl Body for Ros2 {
             None => Status::new(name, Level::Ok, ""),
         };
         let mut all = vec![
-            check(POSE, (!self.has_pose).then(|| self.sensors.why_no_pose())),
+            match self.unlocated {
+                Some(_) => Status::new(POSE, Level::Warn, self.sensors.why_no_new_pose()),
+                None => check(POSE, (!self.has_pose).then(|| self.sensors.why_no_pose())),
+            },
             check(NAVIGATION, self.navigator.obstacle(now)),
         ];
         let charge = self

@@ -63,6 +63,12 @@ impl Sensors {
         )
     }
 
+    /// What people should know of a robot that has driven without a pose.
+    pub(super) fn why_no_new_pose(&self) -> String {
+        let hint = "the drive had no feedback in ros2.frame either, so the robot waits and keeps its floor";
+        self.pose.lacks("pose since the last drive", hint)
+    }
+
     /// What people should know if no charge has come within `timeout`.
     pub(super) fn why_no_charge(&self, timeout: Duration, now: Instant) -> Option<String> {
         let what = match self.charged {
