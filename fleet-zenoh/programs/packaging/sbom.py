@@ -43,14 +43,14 @@ def checksums() -> dict[str, str]:
 
 def component(crate: str, package: Json, checksum: str) -> Json:
     """A crate in CycloneDX."""
-    # The repository tells our zenoh-link-tls from Zenoh's crate of the same name and version.
-    origin = "" if package["source"] else "?vcs_url=" + quote(f"git+{package['repository']}", safe="")
+    # Our crates are in no registry, where zenoh-link-tls of the same version is Zenoh's own.
+    kind = "cargo" if package["source"] else "generic/fleet-core"
     return {
         "type": "library",
         "bom-ref": crate,
         "name": package["name"],
         "version": package["version"],
-        "purl": f"pkg:cargo/{quote(crate, safe='@')}{origin}",
+        "purl": f"pkg:{kind}/{quote(crate, safe='@')}",
         "licenses": [{"expression": re.sub(r" */ *", " OR ", package["license"])}] if package["license"] else [],
         "hashes": [{"alg": "SHA-256", "content": checksum}] if checksum else [],
     }
