@@ -34,7 +34,10 @@ pub(crate) fn program(name: &str) -> PathBuf {
 
 fn build(name: &str, profile: &Path) {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "-p", "fleet-examples", "--example", name]);
+    match std::env::var_os("FLEET_QUICK") {
+        Some(_) => cargo.args(["quick", "build", "--workspace", "--example", name]),
+        None => cargo.args(["build", "-p", "fleet-examples", "--example", name]),
+    };
     if cfg!(feature = "planted") {
         cargo.args(["--features", "planted"]);
     }
