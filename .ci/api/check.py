@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Holds the API to that of earlier commits, the oldest first: check.py COMMIT...
 
-- cargo-semver-checks finds no break, but those against the oldest commit that semver-breaks.txt lists.
+- cargo-semver-checks finds no break, but those against the first release that semver-breaks.txt lists.
 - That list has no line that the newest commit's list lacks.
 - Each library, and each of its features, is still there.
-- The libraries, programs, examples and benches of each commit compile against today's libraries. Those of the oldest need
-  not, because of the known breaks.
+- The libraries, programs, examples and benches of each commit compile against today's libraries. Those of the first
+  release need not, because of the known breaks.
 - Each public type that the newest commit lacks can grow: it has a private field, or is `non_exhaustive`.
 """
 
@@ -22,6 +22,7 @@ from crates import ROOT, Compiled, Json, Workspace, library_target, output
 from rustdoc import is_frozen, joined, public_items
 
 KNOWN = ".ci/semver-breaks.txt"
+FIRST = "f440f76"  # the release that the known breaks are against
 CHECK = ["rustc", "--emit=metadata"]
 DOCUMENT = ["rustdoc", "-Zunstable-options", "--output-format=json", "--document-private-items", "--document-hidden-items"]
 
@@ -122,11 +123,11 @@ def faults(commits: list[str], scratch: Path) -> Iterator[str]:
             continue
         then = describe(earlier, root / "out")
         found = breaks(then, today, scratch)
-        accepted = known if commit == commits[0] else set()
+        accepted = known if commit.startswith(FIRST) else set()
         print(f"against {commit:.7}: {len(found & accepted)} known breaks, {len(found - accepted)} others")
         yield from (f"break against {commit:.7}: {line}" for line in found - accepted)
         yield from (f"mended, so remove it from {KNOWN}: {line}" for line in accepted - found)
-        if commit != commits[0]:
+        if not commit.startswith(FIRST):
             yield from (f"{target} at {commit:.7} does not compile" for target in not_compiling(earlier, scratch))
         if commit == commits[-1]:
             yield from (
