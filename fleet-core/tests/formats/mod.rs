@@ -15,6 +15,7 @@ pub(crate) const ENTRY: &str = "Entry";
 pub(crate) const FIRST: &str = "first";
 
 /// All recorded formats with their names, the earliest first. A release whose types have more variants adds its own.
+/// `0bc8b400` has the format of `facd32eb`.
 pub(crate) fn recorded() -> Vec<(&'static str, Types)> {
     let read = |(name, text)| (name, Types(serde_json::from_str(text).unwrap()));
     [

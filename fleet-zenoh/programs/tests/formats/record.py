@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
-"""Records what the programs of a release store and say, for the tests of later ones: record.py PROGRAMS FOLDER
+"""Records what the programs of a release store and say, for the tests of later ones: record.py PROGRAMS FOLDER [PART]...
 
-PROGRAMS is the folder of the programs. The new FOLDER gets two folders, each with its settings:
+PROGRAMS is the folder of the programs. FOLDER gets a new folder for each PART, by default for all:
 
-- `site`: the data of a site with traffic control, whose robot has died in a bay with a load, and the answers about it.
+- `site`: the data and a backup of a site with traffic control, whose robot has died in a bay with a load, and answers about it.
+- `orders`: the data and a backup of a site with halted robots, a retired one, and orders with ids.
+- `archive`: the first lines of a file of the history's archive.
 - `body`: the lines between `robot` and a body. `<` is from the body, `>` is to it, and `$` has the arguments of `fleetctl`.
+- `traffic-body`: the same under traffic control, for a body that states its size, takes growing drives, and is blocked once.
 """
 
 from __future__ import annotations
@@ -53,6 +56,17 @@ BOX = {"id": "box", "stops": [{"site": "park", "load": [2]}, {"site": "shelf", "
 PALLET = {"id": "pallet", "stops": [{"site": "shelf", "load": [5]}, {"site": "scales"}, {"site": "dock", "load": [-5]}]}
 WELD = {"id": "weld", "stops": [{"site": "dock"}], "needs": ["welder"]}
 
+ORDERS = {
+    # The ids of orders are remembered for a century, so that the recording does not expire.
+    "settings.toml": """timing = { remember = 3.2e9 }
+link.assumed = { round_trip = 0.05, loss = 0.05, outage = 2.0 }
+size = 4
+""",
+}
+WAITING = {"stops": [{"x": 1, "y": 1}], "needs": ["welder"]}
+# The history passes its oldest events to the archive when it has 48 MiB.
+FULL_HISTORY = 50 << 20
+
 DELIVERY = {
     "id": "WMS-2026-12-27-000001",
     "on_loss": "ask",
@@ -71,6 +85,14 @@ resources = [{ name = "gate", kind = "door", regions = [[5, -1, 6, 1]] }]
     "delivery.json": json.dumps(DELIVERY) + "\n",
     "errand.json": json.dumps({"id": "errand", "stops": [{"x": 12, "y": 0}]}) + "\n",
 }
+TRAFFIC_BODY = {
+    # There is only one way, so that a better planner gives the same lines.
+    "corner.map": "type octile\nheight 2\nwidth 2\nmap\n@.\n..\n",
+    "corner.toml": 'file = "corner.map"\ncell_size = 1.5\nplaces.dock = { x = 2.25, y = 2.25 }\n',
+    "settings.toml": "robot.silence = 60.0\ntraffic = { radius = 0.3, tolerance = 0.1, robots = 1, ahead = 10.0 }\n",
+    "errand.json": json.dumps({"id": "errand", "stops": [{"site": "dock"}]}) + "\n",
+}
+SIZE = {"radius": 0.35, "pose_error": 0.05, "leeway": 0.25, "braking": 2.0}
 
 
 def until(what: str, found: Callable[[], T | None]) -> T:
@@ -115,13 +137,23 @@ class Fleet:
         if self.start("fleetctl", "--timeout", str(SECONDS), *arguments).wait():
             sys.exit(f"error: fleetctl {' '.join(arguments)} has failed")
 
-    def ask(self, path: str, order: Json | None = None) -> Json:
+    def save(self, orchestrator: subprocess.Popen[bytes], into: Path) -> None:
+        """Takes a backup, stops the orchestrator, and keeps both folders."""
+        if self.start("orchestrator", "--id", "orchestrator-1", "--backup", "backup").wait():
+            sys.exit("error: the backup has failed")
+        orchestrator.terminate()
+        orchestrator.wait()
+        shutil.copytree(self.folder / "backup", into / "backup", ignore=shutil.ignore_patterns("*.lock"))
+        # With the note of its place on this disk, the folder would count as a copy, and not as one that is upgraded.
+        shutil.copytree(self.folder / "data", into / "data", ignore=shutil.ignore_patterns("*.folder", "*.lock"))
+
+    def ask(self, path: str, order: Json | None = None, order_id: str = "") -> Json:
         """The answer of `/v1`."""
 
         def answered() -> Json | None:
             connection = HTTPConnection("127.0.0.1", self.http, timeout=SECONDS)
             method, body = ("GET", None) if order is None else ("POST", json.dumps(order))
-            connection.request(method, f"/v1/{path}", body, {"Content-Type": "application/json"})
+            connection.request(method, f"/v1/{path}", body, {"Content-Type": "application/json", "Idempotency-Key": order_id})
             answer: Json = json.load(connection.getresponse())
             if answer.get("refused") or ("error" in answer and not answer["error"]["again"]):
                 sys.exit(f"error: {path}: {answer}")
@@ -133,14 +165,14 @@ class Fleet:
 class Body:
     """A body that does at once what it is told, and keeps a transcript without the lines that only repeat."""
 
-    def __init__(self, fleet: Fleet, state: Json) -> None:
+    def __init__(self, fleet: Fleet, state: Json, **hello: object) -> None:
         self.fleet, self.state, self.seq = fleet, state, 0
         self.transcript: list[str] = []
         self.lines: queue.Queue[Json] = queue.Queue()
         self.socket = fleet.stack.enter_context(socket.socket(socket.AF_UNIX))
         until("`robot` listens", lambda: self.socket.connect_ex(str(fleet.folder / "body.sock")) == 0)
         threading.Thread(target=self.read, daemon=True).start()
-        self.send({"hello": 1, "stops_itself": True, "rides_lifts": False})
+        self.send({"hello": 1, "stops_itself": True, "rides_lifts": False} | hello)
         self.receive()
         self.send_state()
 
@@ -185,8 +217,8 @@ class Body:
             sys.exit(f"error: the last line is no `{word}`:\n{''.join(self.transcript)}")
         return line
 
-    def answer(self, command: Json, end: str = "done", **more: str) -> None:
-        if end == "done" and command["do"] == "drive":
+    def answer(self, command: Json, end: str = "done", **more: object) -> None:
+        if end == "done" and command["do"] in {"drive", "extend"}:
             self.state["pose"] = [command["x"], command["y"], 0]
         if end == "done" and command["do"] == "charge":
             self.state["battery"] = command["to"]
@@ -217,6 +249,11 @@ def write(folder: Path, files: dict[str, str]) -> None:
         (folder / name).write_text(text, encoding="utf-8")
 
 
+def by_line(answers: Json) -> str:
+    lines = ",\n".join(f"{json.dumps(path)}: {json.dumps(answer)}" for path, answer in answers.items())
+    return f"{{\n{lines}\n}}\n"
+
+
 def record_site(programs: Path, into: Path, stack: ExitStack) -> None:
     # The feed also stores how far each webhook has come.
     receiver = stack.enter_context(HTTPServer(("127.0.0.1", 0), Receiver))
@@ -226,7 +263,7 @@ def record_site(programs: Path, into: Path, stack: ExitStack) -> None:
     fleet = Fleet(programs, stack, SITE | secret, webhook)
     orchestrator = fleet.start_orchestrator("--map", "hall.toml", "--events=false")
     robot = fleet.start("robot", "--id", "amr-1", "--body=socket:body.sock", "--site", "park")
-    body = Body(fleet, {"pose": [0.5, 0.5, 0], "load": 0})
+    body = Body(fleet, {"pose": [0.5, 0.5, 0], "load": 0}, radius=0.35, leeway=0.25)
 
     fleet.ask("orders/submit", {"tasks": [BOX, WELD]})
     body.answer(body.obey_until_work(), result="weighed 1.9 kg")
@@ -239,15 +276,64 @@ def record_site(programs: Path, into: Path, stack: ExitStack) -> None:
     fleet.ctl("traffic", "close", "spill", "4,2", "6,3")
     until("the load is stranded", lambda: any(event["what"] == "stranded" for event in fleet.ask("events")["events"]))
     until("the lease of the bay ends", lambda: fleet.ask("resources")["resources"][0]["holders"][0]["slot"] is None)
-    answers = {path: fleet.ask(path) for path in ["traffic", "resources", "tasks/pallet", "events", "events?limit=2"]}
+    answers = {path: fleet.ask(path) for path in ["traffic", "resources", "tasks/pallet", "events", "events?limit=2", "history"]}
     answers["orders/acknowledge"] = fleet.ask("orders/acknowledge", {"alert": "impossible"})
+    fleet.save(orchestrator, into)
+    write(into, SITE | {"answers.json": by_line(answers)})
+
+
+def record_orders(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, ORDERS)
+    orchestrator = fleet.start_orchestrator("--events=false")
+
+    def join(name: str) -> subprocess.Popen[bytes]:
+        robot = fleet.start("robot", "--id", name)
+        until(f"{name} has joined", lambda: any(one["robot"] == name for one in fleet.ask("robots")["robots"]))
+        return robot
+
+    def order(line: str) -> None:
+        fleet.ctl("--as", "anna", *line.split())
+
+    join("retired").kill()
+    until("it is lost", lambda: not fleet.ask("robots")["robots"][0]["alive"])
+    order("retire retired")
+
+    # A later order undoes each one that has an id, so that a second effect would show.
+    join("halted-with-all")
+    join("resumed")
+    order("halt --all --order-id 1")
+    order("resume --robot resumed")
+    join("halted-by-name")
+    order("halt halted-by-name")
+    order("resume --robot halted-by-name --order-id 2")
+    order("halt halted-by-name")
+    fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "weld"}]})
+    answers = {"orders/change": fleet.ask("orders/change", {"id": "weld", "priority": "high"}, order_id="3")}
+    fleet.ask("orders/change", {"id": "weld", "priority": "low"}, order_id="4")
+    time.sleep(3)  # the id of a halt is stored up to two seconds after its answer
+    fleet.save(orchestrator, into)
+    write(into, ORDERS | {"answers.json": by_line(answers)})
+
+
+def record_archive(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, {"settings.toml": ""})
+    orchestrator = fleet.start_orchestrator("--events=false")
+    fleet.ask("orders/submit", {"tasks": [WAITING | {"id": "archived"}]})
+    fleet.ask("orders/cancel", {"tasks": ["archived"]})
+    until("its end is in the history", lambda: len(fleet.ask("history")["events"]) == 4)
+    answers = {"history?task=archived": fleet.ask("history?task=archived")}
+
+    names = [f"filler-{k:057}" for k in range(1000)]
+    fleet.ask("orders/submit", {"tasks": [WAITING | {"id": name} for name in names]})
+    while (size := (fleet.folder / "data/orchestrator-1.history").stat().st_size) < FULL_HISTORY:
+        fleet.ask("orders/pause", {"tasks": names}, order_id=str(size))
     orchestrator.terminate()
     orchestrator.wait()
-
-    lines = ",\n".join(f"{json.dumps(path)}: {json.dumps(answer)}" for path, answer in answers.items())
-    write(into, SITE | {"answers.json": f"{{\n{lines}\n}}\n"})
-    # With the note of its place on this disk, the folder would count as a copy, and not as one that is upgraded.
-    shutil.copytree(fleet.folder / "data", into / "data", ignore=shutil.ignore_patterns("*.folder", "*.lock"))
+    fleet.start_orchestrator("--events=false")
+    file = until("events are archived", lambda: min(fleet.folder.glob("data/*.archive/*.jsonl"), default=None))
+    lines = [line for line in file.read_text(encoding="utf-8").splitlines(keepends=True) if "filler-" not in line]
+    write(into / "data" / file.parent.name, {file.name: "".join(lines)})
+    write(into, {"answers.json": by_line(answers)})
 
 
 def record_body(programs: Path, into: Path, stack: ExitStack) -> None:
@@ -281,14 +367,39 @@ def record_body(programs: Path, into: Path, stack: ExitStack) -> None:
     write(into, BODY | {"transcript.txt": "".join(body.transcript)})
 
 
-def main(programs: Path, folder: Path) -> None:
-    folder.mkdir()
-    for name, record in [("site", record_site), ("body", record_body)]:
+def record_traffic_body(programs: Path, into: Path, stack: ExitStack) -> None:
+    fleet = Fleet(programs, stack, TRAFFIC_BODY)
+    fleet.start_orchestrator("--map", "corner.toml")
+    fleet.start("robot", "--id", "cart", "--body=socket:body.sock", "--at", "0.75,0.75", "--speed", "2")
+    body = Body(fleet, {"pose": [0.75, 0.75, 0], "load": 0}, extends=True, **SIZE)
+    body.ctl("submit", "errand.json")
+    body.expect("drive")
+    body.answer(body.expect("extend"), "failed", blocked=True, why="a pallet is in the way")
+    body.expect("drive")
+    body.answer(body.expect("extend"))
+    work = body.expect("work")
+    body.state["radius"] = 0.45
+    body.answer(work)
+    write(into, TRAFFIC_BODY | {"transcript.txt": "".join(body.transcript)})
+
+
+PARTS = {
+    "site": record_site,
+    "orders": record_orders,
+    "archive": record_archive,
+    "body": record_body,
+    "traffic-body": record_traffic_body,
+}
+
+
+def main(programs: Path, folder: Path, parts: list[str]) -> None:
+    for name in parts or PARTS:
+        (folder / name).mkdir(parents=True)
         with ExitStack() as stack:
-            record(programs.resolve(), folder / name, stack)
+            PARTS[name](programs.resolve(), folder / name, stack)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3 or set(sys.argv[3:]) - set(PARTS):
         sys.exit(__doc__)
-    main(Path(sys.argv[1]), Path(sys.argv[2]))
+    main(Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3:])
