@@ -84,6 +84,13 @@ impl Client {
         }
     }
 
+    pub(crate) fn with_order_id(&self, order_id: &'static str) -> Self {
+        Client {
+            order_id,
+            ..self.clone()
+        }
+    }
+
     fn send(&self, method: &str, path: &str, body: &Value) -> (u16, Value) {
         let request = ureq::http::Request::builder()
             .method(method)

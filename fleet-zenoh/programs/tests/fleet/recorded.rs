@@ -3,11 +3,14 @@
 
 #![allow(deprecated)] // the frozen types of settings must go on reading what they read
 
+mod archive;
 mod body;
+mod orders;
 mod site;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use fleet_core::{Abilities, Ability, Strategy};
@@ -17,7 +20,7 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::certs::{Authority, Request, Role, State};
 use serde_json::Value;
 
-use crate::processes::{Fleet, copy, err, folder, out, until};
+use crate::processes::{Fleet, Process, copy, err, folder, out, until};
 
 fn recorded(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -27,6 +30,24 @@ fn recorded(name: &str) -> PathBuf {
 
 fn text(name: &str) -> String {
     fs::read_to_string(recorded(name)).unwrap()
+}
+
+/// What the build that made `recording` has answered.
+fn answered(recording: &str, path: &str) -> Value {
+    let mut answers: Value = text(&format!("{recording}/answers.json")).parse().unwrap();
+    answers.get_mut(path).expect(path).take()
+}
+
+/// Checks that `orchestrator` knows its data folder for a backup with these open tasks, and lets it go on from there.
+fn trust_backup(orchestrator: &mut Command, open_tasks: usize) {
+    let (code, said) = Process(orchestrator.stderr(Stdio::piped()).spawn().unwrap()).end();
+    assert!(
+        code != Some(0) && said.contains("is a backup of orchestrator-1"),
+        "{said}"
+    );
+    let trusted = orchestrator.arg("--trust-copy").output().unwrap();
+    let said = out(&trusted) + &err(&trusted);
+    assert!(said.contains(&format!("with {open_tasks} open task")), "{said}");
 }
 
 fn settings(name: &str) -> Settings {

@@ -9,9 +9,10 @@ use serde_json::{Value, json};
 
 use super::{recorded, text};
 use crate::bodies::SocketPath;
-use crate::processes::{Fleet, Process, err, until};
+use crate::processes::{Fleet, Process, err, until, until_ok};
 
 const BODY: &str = "facd32eb/body";
+const TRAFFIC_BODY: &str = "0bc8b400/traffic-body";
 /// Keys whose values depend on timing, or are words for people. Only their type must stay.
 const VARYING: [&str; 5] = ["seq", "for", "epoch", "stopping", "error"];
 
@@ -83,17 +84,16 @@ impl Body {
     }
 }
 
-#[test]
-fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
-    let fleet = Fleet::with("recorded-body", 0, &text(&format!("{BODY}/settings.toml")));
-    let socket = SocketPath::new("recorded-body");
+/// Starts a robot with these `flags`, and plays the transcript of `recording` to it.
+fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -> (Process, Body) {
     let mut command = fleet.command("robot");
     command
-        .args(["--id", "cart", "--actions", "pick,drop", "--speed", "2"])
+        .args(["--id", "cart", "--speed", "2"])
+        .args(flags)
         .arg(format!("--body=socket:{}", socket.0.display()));
-    let _robot = Process(command.spawn().unwrap());
-    let mut body = Body::connect(&socket);
-    for (line, number) in text(&format!("{BODY}/transcript.txt")).lines().zip(1..) {
+    let robot = Process(command.spawn().unwrap());
+    let mut body = Body::connect(socket);
+    for (line, number) in text(&format!("{recording}/transcript.txt")).lines().zip(1..) {
         let (sign, line) = line.split_once(' ').unwrap();
         let line: Value = line.parse().unwrap();
         match sign {
@@ -105,12 +105,20 @@ fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
             _ => {
                 let arguments: Vec<String> = serde_json::from_value(line).unwrap();
                 let mut command = fleet.command("fleetctl");
-                command.current_dir(recorded(BODY)).args(["--timeout", "60"]);
+                command.current_dir(recorded(recording)).args(["--timeout", "60"]);
                 let output = command.args(arguments).output().unwrap();
                 assert!(output.status.success(), "line {number}: {}", err(&output));
             }
         }
     }
+    (robot, body)
+}
+
+#[test]
+fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
+    let fleet = Fleet::with("recorded-body", 0, &text(&format!("{BODY}/settings.toml")));
+    let socket = SocketPath::new("recorded-body");
+    let _running = replay(&fleet, &socket, BODY, &["--actions", "pick,drop"]);
 
     let ended = |task: &str, phase: &str| {
         until(&format!("{task} is {phase}"), || {
@@ -123,6 +131,27 @@ fn a_body_gets_the_recorded_commands_for_its_recorded_lines() {
     assert!(
         errand["reason"].to_string().contains("the way is wet"),
         "{errand}"
+    );
+}
+
+#[test]
+fn a_body_with_a_size_gets_its_leeway_and_growing_drives_also_after_a_blocked_one() {
+    let map = recorded(TRAFFIC_BODY).join("corner.toml");
+    let settings = text(&format!("{TRAFFIC_BODY}/settings.toml"));
+    let fleet = Fleet::with("recorded-leeway", 0, &format!("map = {map:?}\n{settings}"));
+    let socket = SocketPath::new("recorded-leeway");
+    let _running = replay(&fleet, &socket, TRAFFIC_BODY, &["--at", "0.75,0.75"]);
+    until("it is done", || (fleet.task("errand").0 == "done").then_some(()));
+    until_ok(
+        "it holds floor for its last radius and the error of its pose",
+        || {
+            let floor = fleet.json(&["traffic"]);
+            let cart = &floor["robots"][0];
+            // The room adds the tolerance, and twice the error.
+            (cart["radius"] == 0.45 && cart["room"][0] == 0.65)
+                .then_some(())
+                .ok_or(floor)
+        },
     );
 }
 

@@ -6,39 +6,41 @@ use std::process::Stdio;
 use serde_json::{Value, json};
 use ureq::Agent;
 
-use super::{recorded, text};
+use super::{answered, recorded, text, trust_backup};
 use crate::processes::{Fleet, LONG, Process, copy, err, folder, program, until, until_ok};
 
 const SITE: &str = "facd32eb/site";
+/// This one also has a backup, and its floor is in format 2, with the size of the robot.
+const WITH_HISTORY: &str = "0bc8b400/site";
 
 /// An orchestrator with the recorded data, and without a robot that could tell it anything.
 struct Orchestrator {
     _process: Process,
+    site: &'static str,
     agent: Agent,
     url: String,
 }
 
 impl Orchestrator {
-    fn start() -> Self {
-        let folder = folder("recorded-data");
-        copy(&recorded(SITE), &folder);
+    /// `data` is the recorded folder: `data` or `backup`.
+    fn start(site: &'static str, data: &str) -> Self {
+        let folder = folder(&format!("recorded-{}-{data}", site.replace('/', "-")));
+        copy(&recorded(site), &folder);
         let said = folder.join("said");
-        let mut command = program("orchestrator");
-        command
-            .current_dir(&folder)
-            .args([
-                "--config",
-                "settings.toml",
-                "--map",
-                "hall.toml",
-                "--data",
-                "data",
-            ])
-            .args(["--fleet", "recorded", "--id", "orchestrator-1"])
-            .args(["--listen", "tcp/127.0.0.1:0", "--http", "127.0.0.1:0"])
-            .stdin(Stdio::null())
-            .stderr(File::create(&said).unwrap());
-        let mut process = Process(command.spawn().unwrap());
+        let command = || {
+            let mut command = program("orchestrator");
+            command
+                .current_dir(&folder)
+                .args(["--config", "settings.toml", "--map", "hall.toml", "--data", data])
+                .args(["--fleet", "recorded", "--id", "orchestrator-1"])
+                .args(["--listen", "tcp/127.0.0.1:0", "--http", "127.0.0.1:0"])
+                .stdin(Stdio::null());
+            command
+        };
+        if data == "backup" {
+            trust_backup(&mut command(), 2);
+        }
+        let mut process = Process(command().stderr(File::create(&said).unwrap()).spawn().unwrap());
         let url = until("it serves HTTP", || {
             let (ended, said) = (process.0.try_wait().unwrap(), fs::read_to_string(&said).unwrap());
             assert_eq!(ended, None, "{said}");
@@ -52,6 +54,7 @@ impl Orchestrator {
             .timeout_global(Some(LONG));
         Orchestrator {
             _process: process,
+            site,
             agent: config.build().into(),
             url,
         }
@@ -85,14 +88,11 @@ impl Orchestrator {
     }
 }
 
-/// What the recorded build has answered.
-fn answered(path: &str) -> Value {
-    let mut answers: Value = text(&format!("{SITE}/answers.json")).parse().unwrap();
-    answers[path].take()
-}
-
 fn the_floor_is_held_and_closed(orchestrator: &Orchestrator) {
-    let (then, now) = (answered("traffic"), orchestrator.get("traffic"));
+    let (then, now) = (
+        answered(orchestrator.site, "traffic"),
+        orchestrator.get("traffic"),
+    );
     assert_eq!(now["started"], true, "{now}");
     assert_eq!(now["closures"][0]["name"], "spill", "{now}");
     assert_eq!(now["closures"], then["closures"]);
@@ -124,11 +124,17 @@ fn the_load_is_on_its_robot(orchestrator: &Orchestrator) {
         json!([load["robot"], load["load"], load["certain"]]),
         json!(["amr-1", [5.0], true])
     );
-    assert_eq!(task["stranded"], answered("tasks/pallet")["stranded"]);
+    assert_eq!(
+        task["stranded"],
+        answered(orchestrator.site, "tasks/pallet")["stranded"]
+    );
 }
 
 fn the_feed_goes_on_from_its_cursors(orchestrator: &Orchestrator) {
-    let (all, first_two) = (answered("events"), answered("events?limit=2"));
+    let (all, first_two) = (
+        answered(orchestrator.site, "events"),
+        answered(orchestrator.site, "events?limit=2"),
+    );
     let events = all["events"].as_array().unwrap();
     let steps = events.iter().map(|event| json!([event["task"], event["what"]]));
     assert_eq!(
@@ -166,25 +172,68 @@ fn the_alert_is_acknowledged(orchestrator: &Orchestrator) {
     // An alert that is acknowledged already keeps its first moment.
     let now = orchestrator.ask("orders/acknowledge", Some(&json!({"alert": "impossible"})));
     assert_eq!(now["total"], 1, "{now}");
-    assert_eq!(now, answered("orders/acknowledge"));
+    assert_eq!(now, answered(orchestrator.site, "orders/acknowledge"));
+}
+
+fn the_robot_has_its_size(orchestrator: &Orchestrator) {
+    let (then, now) = (
+        answered(orchestrator.site, "traffic"),
+        orchestrator.get("traffic"),
+    );
+    assert_eq!(now["robots"][0]["radius"], 0.35, "{now}");
+    assert_eq!(now["robots"][0]["room"], then["robots"][0]["room"]);
+}
+
+fn the_history_is_whole(orchestrator: &Orchestrator) {
+    let then = answered(orchestrator.site, "history");
+    let events = then["events"].as_array().unwrap();
+    // No journal of tasks tells who has given an order.
+    assert!(events.iter().any(|event| event["what"] == "order"));
+    // Events may be derived once more, with today's date.
+    let now = orchestrator.get("history");
+    let kept = now["events"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|event| events.contains(event));
+    assert_eq!(kept.cloned().collect::<Value>(), then["events"], "{now}");
+}
+
+fn the_site_is_as_it_was(orchestrator: &Orchestrator) {
+    the_alert_is_acknowledged(orchestrator);
+    the_floor_is_held_and_closed(orchestrator);
+    the_bay_is_occupied(orchestrator);
+    the_load_is_on_its_robot(orchestrator);
+    the_feed_goes_on_from_its_cursors(orchestrator);
 }
 
 #[test]
 fn an_orchestrator_has_the_floor_bay_load_alert_and_feed_that_were_stored() {
-    let orchestrator = Orchestrator::start();
-    the_alert_is_acknowledged(&orchestrator);
-    the_floor_is_held_and_closed(&orchestrator);
-    the_bay_is_occupied(&orchestrator);
-    the_load_is_on_its_robot(&orchestrator);
-    the_feed_goes_on_from_its_cursors(&orchestrator);
+    the_site_is_as_it_was(&Orchestrator::start(SITE, "data"));
+}
+
+fn has_sizes_and_history_too(data: &str) {
+    let orchestrator = Orchestrator::start(WITH_HISTORY, data);
+    the_site_is_as_it_was(&orchestrator);
+    the_robot_has_its_size(&orchestrator);
+    the_history_is_whole(&orchestrator);
 }
 
 #[test]
-fn a_robot_delivers_the_load_that_it_had_picked_up() {
-    let site = recorded(SITE);
-    let settings = text(&format!("{SITE}/settings.toml"));
+fn an_orchestrator_also_has_the_sizes_and_the_history_that_were_stored() {
+    has_sizes_and_history_too("data");
+}
+
+#[test]
+fn a_backup_brings_the_whole_site_back() {
+    has_sizes_and_history_too("backup");
+}
+
+fn delivers_the_load(name: &str, site: &str) {
+    let settings = text(&format!("{site}/settings.toml"));
+    let site = recorded(site);
     let more = format!("map = {:?}\n{settings}", site.join("hall.toml"));
-    let fleet = Fleet::resumed("recorded-robot", 0, &site.join("data"), &more);
+    let fleet = Fleet::resumed(name, 0, &site.join("data"), &more);
     let opened = fleet.ctl(&["traffic", "open", "spill"]);
     assert!(opened.status.success(), "{}", err(&opened));
     let mut command = fleet.command("robot");
@@ -196,4 +245,14 @@ fn a_robot_delivers_the_load_that_it_had_picked_up() {
         log.contains("\"start\"") && !log.contains("\"begin\""),
         "it must go on, and not begin at the first stop: {log}"
     );
+}
+
+#[test]
+fn a_robot_delivers_the_load_that_it_had_picked_up() {
+    delivers_the_load("recorded-robot", SITE);
+}
+
+#[test]
+fn a_robot_delivers_its_load_from_floor_that_is_stored_in_format_2() {
+    delivers_the_load("recorded-floor-2", WITH_HISTORY);
 }
