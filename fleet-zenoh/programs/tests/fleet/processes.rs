@@ -79,6 +79,13 @@ impl Build {
             Build::Earlier(folder) => folder.join(name),
         }
     }
+
+    /// Whether its `fleetctl` has this command.
+    pub(crate) fn has_command(&self, command: &str) -> bool {
+        let mut fleetctl = Command::new(self.path("fleetctl"));
+        let help = fleetctl.args([command, "--help"]).output();
+        help.unwrap().status.success()
+    }
 }
 
 /// A command without what the environment of the test says of fleets.

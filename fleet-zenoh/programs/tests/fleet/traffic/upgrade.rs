@@ -1,8 +1,6 @@
-//! A site with traffic control is upgraded from a build whose table named the lanes of one roadmap, and taken back.
+//! A site with traffic control is upgraded from an earlier build, and taken back.
 //!
 //! `FLEET_OLD_BIN` names the folder with the programs of the earlier build; without it this is left out.
-
-use std::process::Command;
 
 use super::hall::{Hall, delivery, rooms};
 use super::{PARKING, TRAFFIC, assert_apart, errand, tour};
@@ -14,17 +12,16 @@ const CLOSE: &str = "traffic close spill 5,-1 7,2";
 
 fn earlier() -> Option<Build> {
     let earlier = Build::earlier()?;
-    let mut help = Command::new(earlier.path("fleetctl"));
-    let has_traffic = help
-        .args(["traffic", "--help"])
-        .output()
-        .unwrap()
-        .status
-        .success();
+    let has_traffic = earlier.has_command("traffic");
     if !has_traffic {
         crate::left_out::say("the earlier build has no traffic control");
     }
     has_traffic.then_some(earlier)
+}
+
+/// Whether `build` reads the table that this one stores. Format 2 came in the same release as `fleetctl retire`.
+fn reads_the_table(build: &Build) -> bool {
+    build.has_command("retire")
 }
 
 /// A site of this `build` that grants floor to two robots.
@@ -113,6 +110,21 @@ fn works_without(hall: &Hall, minority: &str, done: usize) {
     });
 }
 
+/// Gets `done` tasks done while `absent` is down, and starts it again as `build`.
+/// The other two are of different builds, and each grant needs both.
+fn works_together(hall: &mut Hall, absent: &str, build: &Build, done: usize) {
+    hall.until_whole();
+    hall.kill(absent);
+    submit_work(hall, absent);
+    hall.until_done(done);
+    for status in hall.statuses() {
+        assert!(status.kept_out.is_none(), "{status:?}");
+    }
+    hall.build = build.clone();
+    hall.start_orchestrator(absent);
+    hall.until_whole();
+}
+
 #[test]
 fn in_each_mix_of_orchestrators_only_the_majority_grants() {
     let Some(earlier) = earlier() else { return };
@@ -121,12 +133,18 @@ fn in_each_mix_of_orchestrators_only_the_majority_grants() {
     submit_work(&hall, "a");
     hall.until_done(1);
     restart(&mut hall, &["o3"], &Build::This);
-    works_without(&hall, "o3", 8);
+    match reads_the_table(&earlier) {
+        true => works_together(&mut hall, "o2", &earlier, 8),
+        false => works_without(&hall, "o3", 8),
+    }
 
     submit_work(&hall, "b");
     hall.until_done(9);
     restart(&mut hall, &["o2"], &Build::This);
-    works_without(&hall, "o1", 16);
+    match reads_the_table(&earlier) {
+        true => works_together(&mut hall, "o3", &Build::This, 16),
+        false => works_without(&hall, "o1", 16),
+    }
 
     restart(&mut hall, &["o1"], &Build::This);
     hall.until_whole();
@@ -134,12 +152,13 @@ fn in_each_mix_of_orchestrators_only_the_majority_grants() {
 }
 
 #[test]
-fn the_earlier_build_takes_the_table_for_lost_and_waits_for_a_person() {
+fn the_earlier_build_keeps_the_table_or_takes_it_for_lost_and_waits_for_a_person() {
     let Some(earlier) = earlier() else { return };
     let mut hall = site("upgrade-back", &Build::This);
     hall.prints(CLOSE);
     submit_work(&hall, "a");
     hall.until_done(4);
+    let closures = hall.floor().closures;
 
     for (build, prefix, done) in [(&earlier, "b", 8), (&Build::This, "c", 12)] {
         restart(&mut hall, &ORCHESTRATORS, build);
@@ -147,7 +166,10 @@ fn the_earlier_build_takes_the_table_for_lost_and_waits_for_a_person() {
         until("both robots have reported", || {
             (hall.floor().robots.len() == 2).then_some(())
         });
-        if *build != Build::This {
+        if reads_the_table(build) {
+            until("grants go on", || hall.floor().started.then_some(()));
+            assert_eq!(hall.floor().closures, closures);
+        } else {
             let floor = hall.floor();
             assert!(!floor.started && floor.closures.is_empty(), "{floor:?}");
             hall.prints(CLOSE);

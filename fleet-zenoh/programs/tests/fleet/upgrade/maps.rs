@@ -136,10 +136,7 @@ impl Site {
 #[test]
 fn open_tasks_on_two_levels_keep_their_places_until_a_person_adopts_the_corrected_map() {
     let Some(earlier) = Build::earlier() else { return };
-    let help = Command::new(earlier.path("fleetctl"))
-        .args(["map", "--help"])
-        .output();
-    if !help.unwrap().status.success() {
+    if !earlier.has_command("map") {
         return crate::left_out::say("the earlier build has no maps");
     }
     let mut site = Site::new("upgrade-levels");
