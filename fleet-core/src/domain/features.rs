@@ -22,6 +22,8 @@ impl Features {
     pub(crate) const BRIEFINGS: Features = Features(1 << 5);
     /// A witness takes the size that a robot states with its reports.
     pub(crate) const SIZES: Features = Features(1 << 6);
+    /// A node keeps halts as records, and a robot reports whether its body stands.
+    pub(crate) const HALTS: Features = Features(1 << 7);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -29,7 +31,8 @@ impl Features {
         .and(Self::CONFIRMATIONS)
         .and(Self::BODY_NEWS)
         .and(Self::BRIEFINGS)
-        .and(Self::SIZES);
+        .and(Self::SIZES)
+        .and(Self::HALTS);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

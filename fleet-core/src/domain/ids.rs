@@ -14,6 +14,13 @@ pub(crate) const fn scramble(value: u64) -> u64 {
     value ^ (value >> 31)
 }
 
+/// A hash that is the same in every build.
+pub(crate) fn scramble_bytes(bytes: &[u8]) -> u64 {
+    bytes
+        .iter()
+        .fold(0, |hash, byte| scramble(hash ^ u64::from(*byte)))
+}
+
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*

@@ -390,6 +390,7 @@ impl<B: Body> Executor<B> {
                 false => self.goal.intent(self.stage),
             },
             is_still: self.motion.is_still(),
+            stands: self.motion.has_stopped() && !self.stage.is_active(),
             stops_by_itself: self.body.stops_by_itself(),
             footprint,
             has_charger: matches!(self.goal, Goal::Charger(_)),

@@ -13,6 +13,8 @@ pub(super) struct Motion {
     is_busy: bool,
     /// Whether the body has been seen standing since its last drive. An earlier process may have left it driving.
     is_still: bool,
+    /// Whether the body has been seen without anything to do since its last halt.
+    has_stopped: bool,
     /// Where and when the present drive began.
     set_out: Option<(Place, Time)>,
     /// The ends of a drive that has just arrived, and how long it has taken.
@@ -24,6 +26,7 @@ impl Motion {
         let progress = body.look(now);
         (self.looked, self.is_busy) = (now, progress == Progress::Busy);
         self.is_still |= !self.is_busy;
+        self.has_stopped = !self.is_busy;
         progress
     }
 
@@ -34,7 +37,7 @@ impl Motion {
 
     pub(super) fn halt(&mut self, body: &mut impl Body) {
         body.halt();
-        self.is_busy = false;
+        (self.is_busy, self.has_stopped) = (false, false);
     }
 
     /// The body has got a drive. One that is timed begins at this place and time.
@@ -63,6 +66,10 @@ impl Motion {
     /// Whether a body with this `footprint` may still move in its dock. Work that was halted may take a while to end.
     pub(super) fn may_be_in_dock(&self, footprint: Footprint) -> bool {
         footprint.dock() > 0.0 && self.is_busy && self.is_still
+    }
+
+    pub(super) const fn has_stopped(&self) -> bool {
+        self.has_stopped
     }
 
     pub(super) const fn is_still(&self) -> bool {

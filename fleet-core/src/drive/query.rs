@@ -112,6 +112,8 @@ pub(super) struct Query {
     /// What the robot wants of the floor if nothing is in doubt, and whether the body neither drives nor brakes.
     pub(super) intent: Intent,
     pub(super) is_still: bool,
+    /// Whether the body has no command, and has reported the end of its last one.
+    pub(super) stands: bool,
     pub(super) stops_by_itself: bool,
     pub(super) footprint: Footprint,
     /// Whether the body charges, or is on its way to that.
@@ -204,6 +206,9 @@ impl Query {
         turn.node.set_body_unsafe(turn.now, is_unsafe, turn.travel);
         turn.node
             .set_body_news(turn.now, core::mem::take(&mut self.news), turn.travel);
+        // A body that has lost its link has no command either.
+        let stands = Some(self.stands).filter(|stands| !stands || (has_pose && !self.is_unsafe));
+        turn.node.set_body_stands(turn.now, stands, turn.travel);
         if let Some((ends, taken)) = self.driven {
             turn.node.note_drive(ends, taken, turn.travel);
         }

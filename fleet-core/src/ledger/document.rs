@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::epoch::Epoch;
+use crate::ids::scramble_bytes;
 use crate::time::UtcTime;
 
 /// A document names the writers of this many of its latest versions.
@@ -63,6 +64,18 @@ impl Document {
             stamp,
             writers: writers.take(WRITERS).collect(),
             value,
+        }
+    }
+
+    /// The next version of a document that several nodes may write at once. Different values get different stamps.
+    pub(crate) fn joined(&self, value: &[u8]) -> Document {
+        let micros = self
+            .stamp
+            .micros
+            .saturating_add(i64::from(scramble_bytes(value) as u32));
+        Document {
+            writers: Vec::new(),
+            ..self.next(value.into(), Epoch::ZERO, UtcTime::from_micros(micros))
         }
     }
 

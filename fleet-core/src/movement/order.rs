@@ -40,7 +40,7 @@ pub struct Closure {
 }
 
 /// Why a node does not take a [`FloorOrder`].
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, thiserror::Error)]
 #[non_exhaustive]
 pub enum FloorError {
     /// The node has no [`Rules`](super::Rules).

@@ -106,6 +106,9 @@ impl Parts<'_> {
         self.receive_from_witness(from, &message, cx);
         self.receive(from, &message, cx);
         self.see_times(&message, cx);
+        if let Message::Hello { boot, .. } | Message::Heartbeat(Heartbeat { boot, .. }) = message {
+            self.cover_robot(from.robot(), boot, cx);
+        }
         match message {
             Message::Heard(_)
             | Message::Announce(_)

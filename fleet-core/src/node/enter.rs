@@ -246,6 +246,7 @@ impl Node {
             self.extensions.movement.learn(from, controls, &self.config);
         }
         let mut met = self.gate.meet(from, other, self.boot, now, &self.config);
+        self.exchange_halts(now, (from, is_witness), other, travel);
         // Of two processes of one name, only the one that works has a vote.
         if met.admission.rival.is_none() && self.receive_calendar(now, from, other) {
             self.introduce(now, &[from], None);
@@ -280,7 +281,7 @@ impl Node {
         let asks = other.answer.is_none();
         let due = asks || (objects && self.gate.register.may_contradict(from, now, &self.config));
         if other.process.is_some() && due {
-            let answer = self.introduction(now, false, Some(met.admission), Some(other));
+            let answer = self.introduction(now, false, Some((from, met.admission)), Some(other));
             self.out.send_each(&[from], Class::Control, answer);
         }
         if other.blank && is_witness && self.takes_part() {
@@ -537,9 +538,10 @@ impl Node {
         &self,
         now: Time,
         blank: bool,
-        answer: Option<Admission>,
+        answer: Option<(NodeId, Admission)>,
         question: Option<&Introduction>,
     ) -> Message {
+        let (to, answer) = answer.unzip();
         let ask = self
             .robot
             .as_ref()
@@ -551,12 +553,15 @@ impl Node {
         introduction
             .settings
             .extend(reading.map(|reading| reading.setting()));
+        introduction
+            .settings
+            .extend(to.and_then(|to| self.halts_setting(to)));
         Message::Introduction(introduction)
     }
 
     fn introduce(&mut self, now: Time, to: &[NodeId], answer: Option<Admission>) {
         let to: Vec<NodeId> = to.iter().copied().filter(|node| *node != self.id).collect();
-        let message = self.introduction(now, false, answer, None);
+        let message = self.introduction(now, false, to.first().copied().zip(answer), None);
         self.out.send_each(&to, Class::Control, message);
     }
 

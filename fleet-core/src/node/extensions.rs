@@ -29,11 +29,14 @@ pub(super) struct Extensions {
     pub(super) charge_orders: super::charge::ChargeOrders,
     pub(super) changes: super::task_change::Changes,
     pub(super) confirmations: super::confirmation::Attempts,
+    pub(super) halts: super::halts::Halts,
+    pub(super) orders: super::orders::Orders,
 }
 
 impl Extensions {
     /// Takes the entries of the optional parts out of a journal's `entries`.
     pub(super) fn recover(&mut self, entries: &mut Vec<Entry>) {
+        self.halts.recover(entries);
         self.store.recover(entries);
         self.resources.recover(entries);
     }
@@ -56,6 +59,8 @@ impl Extensions {
             .chain(self.movement.next_timeout())
             .chain(self.changes.next_timeout())
             .chain(self.confirmations.next_timeout())
+            .chain(self.halts.next_timeout())
+            .chain(self.orders.next_timeout())
             .min()
     }
 }
@@ -107,6 +112,7 @@ impl Parts<'_> {
             Some(crate::message::briefing::KIND) => {
                 self.handle_briefing(from, wire::decode_extension(frame, limit)?, cx)?
             }
+            Some(super::halts::KIND) => self.handle_halts(from, wire::decode_extension(frame, limit)?, cx),
             _ => return Err(FrameError::Damaged),
         }
         Ok(())
@@ -119,6 +125,7 @@ impl Parts<'_> {
                 self.handle_extension(self.id, &frame, cx);
             }
         }
+        self.step_halts(is_admitted, cx);
         self.step_resources(is_admitted, cx);
         let coordinator = self.coordinator.as_ref().filter(|_| is_admitted);
         self.extensions.changes.step(coordinator, cx);
@@ -129,6 +136,7 @@ impl Parts<'_> {
         if let Some(robot) = self.robot {
             robot.step_commitments(cx);
         }
+        self.step_orders(cx);
         self.step_store(cx);
         self.step_movement(cx);
         self.send_briefings(cx);

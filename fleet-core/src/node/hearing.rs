@@ -25,6 +25,10 @@ pub(super) struct Hearing {
 }
 
 impl Hearing {
+    pub(super) const fn has_majority(&self) -> bool {
+        !self.lacks_majority
+    }
+
     fn is_silent(&self, witness: NodeId, now: Time, config: &Config) -> bool {
         let last = self.heard.get(&witness).copied().or(self.began).unwrap_or(now);
         self.links_down.contains(&witness) || last + config.suspicion <= now
@@ -75,7 +79,7 @@ impl Node {
     ///
     /// Without a majority, the witnesses accept no task and grant no lease. [`Event::Majority`] tells of each change.
     pub const fn hears_majority(&self) -> bool {
-        !self.hearing.lacks_majority
+        self.hearing.has_majority()
     }
 }
 

@@ -18,6 +18,7 @@ mod calendar;
 mod change;
 pub(crate) mod charge;
 mod clocks;
+mod commands;
 mod commitments;
 mod confirmation;
 mod dispatch;
@@ -28,7 +29,7 @@ mod enter;
 mod extensions;
 mod follow;
 mod gate;
-mod halt;
+mod halts;
 mod health;
 mod hearing;
 mod mode;
@@ -252,7 +253,7 @@ impl Node {
         self.recover_settings();
         self.remembers = !entries.is_empty();
         if let Some(robot) = &mut self.robot
-            && robot.recover(&entries)
+            && robot.recover(&entries, self.extensions.halts.table.covers(self.id.robot()))
         {
             self.out.event(Event::Halted);
         }

@@ -57,6 +57,9 @@ pub(super) enum Input<'a> {
     Confirm(Time, Vec<super::Subject>),
     Places([Vec<crate::place::Point>; 2]),
     DeliverLoad(Time, RobotId, TaskId),
+    Order(Time, crate::orders::Order),
+    Finish(Time, crate::orders::Order, Vec<u8>, Vec<super::Subject>),
+    Marker(u64),
 }
 
 /// The inputs of a coordinator between two calls of [`Node::take_recording`], with a checksum of its decisions.

@@ -146,6 +146,11 @@ impl Replay {
             Input::Charge(now, robot) => _ = node.as_mut()?.send_to_charge(now, robot, travel),
             Input::Change(now, task, change) => _ = node.as_mut()?.change_task(now, task, change, travel),
             Input::Confirm(now, subjects) => _ = node.as_mut()?.confirm_orders(now, &subjects, travel),
+            Input::Order(now, order) => _ = node.as_mut()?.give_order(now, &order, travel),
+            Input::Finish(now, order, answer, subjects) => {
+                _ = node.as_mut()?.finish_order(now, &order, answer, subjects, travel)
+            }
+            Input::Marker(marker) => node.as_mut()?.handle_marker(marker),
             Input::Strategy(now, strategy) => node.as_mut()?.set_strategy(now, strategy, travel),
             Input::Witnesses(now, edition, old, new) => {
                 _ = node.as_mut()?.change_witnesses(now, edition, old, new)

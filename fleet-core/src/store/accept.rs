@@ -2,13 +2,17 @@
 
 use super::register::{Marks, Register};
 use super::send::{send, send_copy};
-use super::{Document, FLOOR, MAX_NAME, ROOM, RoundId, SHARED, Store, StoreMessage};
+use super::{Document, HALTS, MAX_NAME, OWN, ROOM, RoundId, SHARED, Store, StoreMessage};
 use crate::context::Context;
 use crate::epoch::Epoch;
 use crate::ids::NodeId;
 use crate::ledger::{DocumentChange, Entry};
 use crate::output::Event;
 use crate::planted::{self, Bug};
+
+pub(super) fn is_own(name: &str) -> bool {
+    OWN.iter().any(|names| names.contains(&name))
+}
 
 impl Store {
     pub(crate) fn get(&self, name: &str) -> Option<&Document> {
@@ -33,18 +37,29 @@ impl Store {
                 change,
             });
         }
+        if name == HALTS {
+            // The summary confirms the halt.
+            self.next_beat = Some(cx.now.time);
+        }
         if is_commit {
             self.sharing.has_changed |= name.starts_with(SHARED);
             self.announce(name, cx);
         }
     }
 
+    /// Commits `value` without a vote. It must include all that the present version holds.
+    ///
+    /// A witness that gets a version which lacks a part of its own commits the join of both. So all end with the same.
+    pub(crate) fn commit_joined(&mut self, name: &str, value: &[u8], is_witness: bool, cx: &mut Context<'_>) {
+        let change = DocumentChange::Committed(self.get(name).cloned().unwrap_or_default().joined(value));
+        self.merge(name, change.clone(), cx);
+        for witness in cx.config.quorum().all().iter().filter(|_| is_witness) {
+            send_copy(*witness, name, change.clone(), cx);
+        }
+    }
+
     pub(super) fn announce(&self, name: &str, cx: &mut Context<'_>) {
-        if let Some(version) = self
-            .get(name)
-            .map(Document::version)
-            .filter(|_| !FLOOR.contains(&name))
-        {
+        if let Some(version) = self.get(name).map(Document::version).filter(|_| !is_own(name)) {
             cx.out.event(Event::Document {
                 name: name.into(),
                 version,

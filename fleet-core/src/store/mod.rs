@@ -35,8 +35,7 @@ pub use write::{Outcome, WriteId};
 /// Documents whose names begin with this also reach all robots.
 pub const SHARED: &str = "shared/";
 
-/// The documents with the grants of floor. They change many times a second, so no event tells of them. They do not count
-/// towards [`MAX_DOCUMENTS`].
+/// The documents with the grants of floor.
 pub(crate) const FLOOR: [&str; 8] = [
     "fleet-core/floor",
     "fleet-core/floor/1",
@@ -47,8 +46,14 @@ pub(crate) const FLOOR: [&str; 8] = [
     "fleet-core/floor/6",
     "fleet-core/floor/7",
 ];
+/// The document of the [halts](crate::halt). Its versions join, so any node commits one without a vote.
+pub(crate) const HALTS: &str = "fleet-core/halts";
+/// The document with the receipts of [orders](crate::orders).
+pub(crate) const RECEIPTS: &str = "fleet-core/receipts";
 /// The kind of the store's frames.
 pub(crate) const KIND: u8 = 65;
+/// The node's own documents change often, so no event tells of them. They do not count towards [`MAX_DOCUMENTS`].
+const OWN: [&[&str]; 2] = [&FLOOR, &[HALTS, RECEIPTS]];
 /// Several witnesses can each create a last document at the same time, so a node has room for more than the limit.
 const ROOM: usize = 2 * MAX_DOCUMENTS;
 

@@ -75,6 +75,16 @@ impl Store {
         self.peers.summaries.insert(from, (boot, marks));
     }
 
+    /// Whether `witness` has said that it has stored the same version of a document as this one.
+    pub(crate) fn is_stored_at(&self, name: &str, witness: NodeId) -> bool {
+        let marks = self
+            .peers
+            .summaries
+            .get(&witness)
+            .and_then(|(_, summary)| summary.get(name));
+        marks.copied().unwrap_or_default().committed == self.marks(name).committed
+    }
+
     /// Returns whether the ledger may answer `witness`, which asks for its memory.
     ///
     /// The answer waits until that witness has copied the documents. So a witness that has its tasks back can vote on

@@ -4,8 +4,9 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::accept::is_own;
 use super::send::{send, send_to_witnesses};
-use super::{FLOOR, Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage, WriteError};
+use super::{Host, MAX_DOCUMENTS, MAX_NAME, MAX_VALUE, RoundId, Store, StoreMessage, WriteError};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
@@ -150,8 +151,8 @@ impl Store {
             return Err(WriteError::Busy);
         }
         let names = self.registers.keys().chain(self.writes.running.keys());
-        let counted = names.filter(|name| !FLOOR.contains(&name.as_str()));
-        let is_new = !self.registers.contains_key(name) && !FLOOR.contains(&name);
+        let counted = names.filter(|name| !is_own(name));
+        let is_new = !self.registers.contains_key(name) && !is_own(name);
         if is_new && counted.collect::<SortedSet<_>>().len() >= MAX_DOCUMENTS {
             return Err(WriteError::TooMany);
         }

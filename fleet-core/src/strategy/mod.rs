@@ -4,5 +4,5 @@ mod centralized;
 mod distributed;
 
 pub use centralized::SubmitError;
-pub(crate) use centralized::{Coordinator, reach};
+pub(crate) use centralized::{Coordinator, Coverage, reach};
 pub(crate) use distributed::{Claims, Distributed, Recalled, Robot};

@@ -79,7 +79,7 @@ impl Attempts {
         ConfirmationId { boot, number }
     }
 
-    pub(super) fn outcome(&self, id: ConfirmationId) -> Option<bool> {
+    pub(in crate::node) fn outcome(&self, id: ConfirmationId) -> Option<bool> {
         (!self.running.contains_key(&id)).then(|| self.confirmed.contains(&id))
     }
 

@@ -72,11 +72,7 @@ impl Node {
         if !self.is_admitted() {
             return Err(SubmitError::NotReady);
         }
-        Ok(self.with(now, travel, |parts, cx| {
-            let effects = subjects.iter().flat_map(|subject| parts.effects_on(*subject));
-            let effects = effects.collect();
-            parts.extensions.confirmations.begin(effects, parts.boot, cx)
-        }))
+        Ok(self.with(now, travel, |parts, cx| parts.begin_confirmation(subjects, cx)))
     }
 
     /// Returns `Some(true)` when a majority has stored the orders, and `None` while the node waits for that.
@@ -106,6 +102,14 @@ impl Turn<'_> {
 }
 
 impl Parts<'_> {
+    pub(super) fn begin_confirmation(&mut self, subjects: &[Subject], cx: &Context<'_>) -> ConfirmationId {
+        let effects = subjects
+            .iter()
+            .flat_map(|subject| self.effects_on(*subject))
+            .collect();
+        self.extensions.confirmations.begin(effects, self.boot, cx)
+    }
+
     pub(super) fn handle_confirmation(
         &mut self,
         from: NodeId,

@@ -90,9 +90,10 @@ impl RobotRole {
     }
 
     /// Takes over what was written down before the restart. Returns whether the robot is to stand still.
-    pub(crate) fn recover(&mut self, entries: &[Entry]) -> bool {
+    pub(crate) fn recover(&mut self, entries: &[Entry], is_covered: bool) -> bool {
         self.work.recover(entries);
         self.service.recover_halt(entries);
+        self.service.set_covered(is_covered);
         self.is_halted()
     }
 }
@@ -274,6 +275,22 @@ impl RobotRole {
         let Some(change) = self.service.keep_halt(halts, cx) else {
             return;
         };
+        self.follow_halt(change, cx);
+        // A robot that is a witness hears its own answer, and must not answer that.
+        if change != HaltChange::Stale || from != self.state().id().node() {
+            self.confirm_flag(cx);
+        }
+    }
+
+    /// The node's table of halts has changed.
+    pub(crate) fn obey_records(&mut self, is_covered: bool, cx: &mut Context<'_>) {
+        let change = self.service.set_covered(is_covered);
+        if change != HaltChange::Same {
+            self.follow_halt(change, cx);
+        }
+    }
+
+    fn follow_halt(&mut self, change: HaltChange, cx: &mut Context<'_>) {
         match change {
             HaltChange::Halt => {
                 cx.out.event(Event::Halted);
@@ -288,11 +305,25 @@ impl RobotRole {
         if change != HaltChange::Stale && !self.service.is_halted() {
             self.work.try_again();
         }
-        // A robot that is a witness hears its own answer, and must not answer that.
-        if change != HaltChange::Stale || from != self.state().id().node() {
-            self.service.send_halt(self.work.tasks().quorum().all(), cx);
-        }
         self.work.steer(&self.service, cx);
+    }
+
+    pub(crate) fn confirm_flag(&self, cx: &mut Context<'_>) {
+        self.service.send_halt(self.work.tasks().quorum().all(), cx);
+    }
+
+    /// The number of the flag, if that is set.
+    pub(crate) fn halt_flag(&self) -> Option<u64> {
+        Some(self.service.halt_order().filter(|flag| flag.halted)?.number)
+    }
+
+    pub(crate) const fn body_stands(&self) -> Option<bool> {
+        self.service.body_stands()
+    }
+
+    /// Returns whether this is news for the witnesses.
+    pub(crate) fn note_body(&mut self, stands: Option<bool>) -> bool {
+        self.service.set_body_stands(stands)
     }
 
     /// Tells `witness`, which has lost its memory, of the tasks that this robot owns, was offered, or has finished, and

@@ -22,8 +22,11 @@ pub(super) struct Service {
     restriction: Restriction,
     /// How the robot is to leave service, if so.
     drain: Latest<Option<Drain>>,
-    /// Whether the robot is to stand still.
+    /// The robot is to stand still while this flag is set, or a [halt](crate::halt) covers it.
     halt: Latest<bool>,
+    is_covered: bool,
+    /// Whether the body stands, if the robot loop knows that.
+    body_stands: Option<bool>,
     /// While an update keeps the robot from tasks: the battery level in percent that the update needs.
     update_charge: Option<u32>,
     is_installing: bool,
@@ -50,6 +53,8 @@ impl Service {
             restriction: Restriction::default(),
             drain: Latest::default(),
             halt: Latest::default(),
+            is_covered: false,
+            body_stands: None,
             update_charge: None,
             is_installing: false,
         }
@@ -142,7 +147,34 @@ impl Service {
     }
 
     pub(super) const fn is_halted(&self) -> bool {
-        self.halt.value
+        self.halt.value || self.is_covered
+    }
+
+    pub(super) const fn body_stands(&self) -> Option<bool> {
+        self.body_stands
+    }
+
+    /// Returns whether this is news for the witnesses.
+    pub(super) fn set_body_stands(&mut self, stands: Option<bool>) -> bool {
+        core::mem::replace(&mut self.body_stands, stands) != stands && self.is_halted()
+    }
+
+    pub(super) fn set_covered(&mut self, is_covered: bool) -> HaltChange {
+        let before = self.is_halted();
+        self.is_covered = is_covered;
+        self.change_since(before)
+    }
+
+    fn change_since(&mut self, was_halted: bool) -> HaltChange {
+        match (was_halted, self.is_halted()) {
+            (false, true) => {
+                // The body may have set out since its last report.
+                self.body_stands = self.body_stands.and(Some(false));
+                HaltChange::Halt
+            }
+            (true, false) => HaltChange::Resume,
+            _ => HaltChange::Same,
+        }
     }
 
     /// The last order to halt or to resume, if there ever was one.
@@ -165,22 +197,20 @@ impl Service {
         if order <= self.halt {
             return Some(HaltChange::Stale);
         }
-        let before = core::mem::replace(&mut self.halt, order).value;
+        let before = self.is_halted();
+        self.halt = order;
         cx.out.store(Entry::Halt(self.as_order()));
-        Some(match (before, order.value) {
-            (false, true) => HaltChange::Halt,
-            (true, false) => HaltChange::Resume,
-            _ => HaltChange::Same,
-        })
+        Some(self.change_since(before))
     }
 
     pub(super) const fn latest_order(&self) -> u64 {
         self.halt.number
     }
 
-    /// Tells the witnesses which order the robot obeys.
+    /// Tells the witnesses which order the robot obeys. It confirms a halt only when the body has stopped.
     pub(super) fn send_halt(&self, witnesses: &[NodeId], cx: &mut Context<'_>) {
-        if !witnesses.is_empty() {
+        let is_stopping = self.halt.value && self.body_stands == Some(false);
+        if !witnesses.is_empty() && self.halt.number > 0 && !is_stopping {
             let halts = Message::Halts(alloc::vec![self.as_order()]);
             cx.out.send_each(witnesses, Class::Control, halts);
         }

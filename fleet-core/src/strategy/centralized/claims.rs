@@ -132,7 +132,10 @@ impl Coordinator {
             fellows: facts.fellows(from, &beat.claims, cx.now.time),
         };
         facts.see_drained(from, beat, cx);
-        cx.out.send(from.node(), Class::State, Message::Heard(heard));
+        // The answer renews leases. Without it, a robot that does not obey its halt stops all the same.
+        if !facts.services.ignores_halt(from) {
+            cx.out.send(from.node(), Class::State, Message::Heard(heard));
+        }
     }
 
     /// `from` claims a task, or goes on claiming it.

@@ -85,6 +85,7 @@ use services::Services;
 use shortlists::Shortlists;
 use timers::{Timer, Timers};
 
+pub(crate) use self::services::Coverage;
 use crate::allocate::PlanReply;
 use crate::condition::Condition;
 use crate::config::Config;

@@ -4,11 +4,12 @@ use alloc::vec::Vec;
 
 use super::Coordinator;
 use super::facts::Facts;
-use super::services::ServiceOrder;
+use super::services::{Coverage, ServiceOrder};
 use super::timers::Timer;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::ledger::{Entry, Order, Phase};
+use crate::membership::HaltState;
 use crate::message::{Between, Drain, Halt, Heartbeat, Message};
 use crate::output::Event;
 use crate::sorted::SortedMap;
@@ -29,6 +30,34 @@ impl Coordinator {
     fn command(&mut self, robot: RobotId, order: ServiceOrder, cx: &mut Context<'_>) {
         // Also if it is so already, as far as this node knows: others may have been ordered otherwise before.
         let number = self.facts.services.number_after(robot, order, cx.now.utc);
+        self.give(robot, number, order, cx);
+    }
+
+    pub(crate) fn set_flag(&mut self, flag: Halt, cx: &mut Context<'_>) {
+        self.give(flag.robot, flag.number, ServiceOrder::Halt(flag.halted), cx);
+    }
+
+    /// Clears the flag that this witness knows, and none that another one has set since.
+    pub(crate) fn clear_flag(&mut self, robot: RobotId, cx: &mut Context<'_>) {
+        let number = self.facts.services.latest_halt(robot).number.saturating_add(1);
+        self.give(robot, number, ServiceOrder::Halt(false), cx);
+    }
+
+    pub(crate) fn flags(&self) -> impl Iterator<Item = Halt> + '_ {
+        self.facts.services.halts()
+    }
+
+    pub(crate) fn flag_of(&self, robot: RobotId) -> HaltState {
+        self.facts.services.flag_of(robot)
+    }
+
+    pub(crate) fn set_coverage(&mut self, robot: RobotId, coverage: Coverage, cx: &Context<'_>) {
+        if self.facts.can_order(robot, cx) || self.facts.members.get(robot).is_some() {
+            self.facts.services.keep_coverage(robot, coverage);
+        }
+    }
+
+    fn give(&mut self, robot: RobotId, number: u64, order: ServiceOrder, cx: &mut Context<'_>) {
         self.learn_service(robot, number, order, cx);
         self.send_services(cx);
         self.catch_up(cx);

@@ -17,6 +17,31 @@ pub(super) enum ServiceOrder {
     Halt(bool),
 }
 
+/// How a robot stands to the [halts](crate::halt) that a witness knows.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub(crate) enum Coverage {
+    #[default]
+    None,
+    /// A halt covers the robot, which has not reported any.
+    Unconfirmed,
+    /// The robot obeys, but its body has not stopped yet, or it lacks one of its halts.
+    Stopping,
+    Obeyed,
+    /// No halt covers the robot, which still reports one.
+    Ending,
+}
+
+impl Coverage {
+    pub(crate) const fn with_flag(self, flag: HaltState) -> HaltState {
+        match (self, flag) {
+            (Coverage::Obeyed, _) | (Coverage::Unconfirmed, HaltState::Halted) => HaltState::Halted,
+            (Coverage::Unconfirmed | Coverage::Stopping, _) => HaltState::Halting,
+            (Coverage::Ending, HaltState::Free) => HaltState::Resuming,
+            (Coverage::None | Coverage::Ending, flag) => flag,
+        }
+    }
+}
+
 /// The latest orders to one robot, with their numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Service {
@@ -26,6 +51,7 @@ struct Service {
     halt: Latest<bool>,
     /// The number of the order to stand still, or to go on, that the robot has confirmed.
     confirmed: u64,
+    coverage: Coverage,
 }
 
 /// What people ordered of robots.
@@ -84,6 +110,28 @@ impl Services {
 
     /// Whether `robot` is to stand still.
     pub(super) fn halt_of(&self, robot: RobotId) -> HaltState {
+        self.coverage_of(robot).with_flag(self.flag_of(robot))
+    }
+
+    /// Whether a halt covers `robot`, which may not know of it.
+    pub(super) fn ignores_halt(&self, robot: RobotId) -> bool {
+        self.coverage_of(robot) == Coverage::Unconfirmed && self.flag_of(robot) != HaltState::Halted
+    }
+
+    fn coverage_of(&self, robot: RobotId) -> Coverage {
+        self.0
+            .get(&robot)
+            .map_or(Coverage::None, |service| service.coverage)
+    }
+
+    pub(super) fn keep_coverage(&mut self, robot: RobotId, coverage: Coverage) {
+        if self.coverage_of(robot) != coverage {
+            self.0.entry(robot).or_default().coverage = coverage;
+        }
+    }
+
+    /// The same as [`halt_of`](Self::halt_of), by the robot's flag alone.
+    pub(super) fn flag_of(&self, robot: RobotId) -> HaltState {
         let service = self.0.get(&robot).copied().unwrap_or_default();
         match (service.halt.value, service.is_confirmed()) {
             (false, true) => HaltState::Free,
@@ -96,7 +144,8 @@ impl Services {
     /// Whether it may take tasks.
     pub(super) fn serves(&self, robot: RobotId) -> bool {
         let service = self.0.get(&robot).copied().unwrap_or_default();
-        service.drain.value.is_none() && !service.halt.value
+        let is_free = matches!(service.coverage, Coverage::None | Coverage::Ending);
+        service.drain.value.is_none() && !service.halt.value && is_free
     }
 
     /// The number of a new order.

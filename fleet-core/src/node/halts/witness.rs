@@ -1,0 +1,162 @@
+//! A witness sends each robot its halts until the robot reports them.
+
+use alloc::vec::Vec;
+
+use super::message::{Cover, HaltMessage, LISTED, Report, listed};
+use crate::context::Context;
+use crate::features::Features;
+use crate::halt::{Halt, Table};
+use crate::ids::RobotId;
+use crate::message;
+use crate::node::Parts;
+use crate::sorted::SortedMap;
+use crate::store;
+use crate::strategy::Coverage;
+use crate::time::Time;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Robots {
+    reports: SortedMap<RobotId, Report>,
+    /// When to send again what robots have not reported.
+    pub(super) next: Option<Time>,
+}
+
+impl Robots {
+    /// What `robot` must be told. `None` if it has reported all of that.
+    fn news_for(&self, robot: RobotId, table: &Table) -> Option<Cover> {
+        let reported = self.reports.get(&robot).map_or(&[][..], |report| &report.halts);
+        let ids = reported.iter().map(|halt| halt.id);
+        let ended = ids.filter(|id| table.get(*id).is_some_and(|halt| halt.has_ended_for(robot)));
+        let cover = Cover {
+            halts: listed(table, robot),
+            ended: ended.collect(),
+        };
+        (!cover.ended.is_empty() || !self.has_all(robot, table)).then_some(cover)
+    }
+
+    fn has_all(&self, robot: RobotId, table: &Table) -> bool {
+        let reported = self.reports.get(&robot).map_or(&[][..], |report| &report.halts);
+        let is_reported = |halt: &Halt| reported.iter().any(|other| other.id == halt.id());
+        reported.len() == LISTED || table.covering(robot).all(is_reported)
+    }
+
+    pub(super) fn coverage(&self, robot: RobotId, table: &Table) -> Coverage {
+        match (table.covers(robot), self.reports.get(&robot)) {
+            (false, Some(report)) if !report.halts.is_empty() => Coverage::Ending,
+            (false, _) => Coverage::None,
+            (true, None) => Coverage::Unconfirmed,
+            (true, Some(report)) if report.halts.is_empty() => Coverage::Unconfirmed,
+            (true, Some(report)) if report.stands == Some(false) || !self.has_all(robot, table) => {
+                Coverage::Stopping
+            }
+            (true, Some(_)) => Coverage::Obeyed,
+        }
+    }
+
+    /// Whether a robot with this `flag` has reported under its present halts that its body stands.
+    pub(super) fn stands(&self, flag: message::Halt, table: &Table) -> bool {
+        let report = self
+            .reports
+            .get(&flag.robot)
+            .filter(|report| report.stands == Some(true));
+        report.is_some_and(|report| {
+            (flag.halted && report.flag == Some(flag.number))
+                || self.coverage(flag.robot, table) == Coverage::Obeyed
+        })
+    }
+}
+
+impl Parts<'_> {
+    /// This start of `robot` is heard. Call this before the coordinator handles the message, and could give it work.
+    pub(in crate::node) fn cover_robot(&mut self, robot: RobotId, boot: u32, cx: &mut Context<'_>) {
+        let halts = &mut self.extensions.halts;
+        let reports = &mut halts.robots.reports;
+        if reports.get(&robot).is_some_and(|report| report.stamp.0 < boot) {
+            reports.remove(&robot);
+        }
+        if !halts.table.is_empty() {
+            self.cover(robot, true, cx);
+        }
+    }
+
+    pub(super) fn take_halt_report(&mut self, robot: RobotId, mut report: Report, cx: &mut Context<'_>) {
+        let halts = &mut self.extensions.halts;
+        let reports = &mut halts.robots.reports;
+        let is_taken = match reports.get(&robot) {
+            Some(known) => known.stamp <= report.stamp,
+            None => reports.len() < cx.config.limits.robots,
+        };
+        if self.coordinator.is_none() || !is_taken {
+            return;
+        }
+        report.halts.truncate(LISTED);
+        // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself so.
+        for told in &report.halts {
+            let halt = Halt::named(told.id, robot).locked(told.is_locked);
+            let is_known = halts.table.get(told.id).is_some_and(|known| known.is_for(robot));
+            if !is_known && halts.table.has_room_for(&halt, store::room(cx.config)) {
+                halts.table.add(halt);
+            }
+        }
+        reports.insert(robot, report);
+        // An answer to each report would go to and fro while the robot knows of an end that this witness has missed.
+        self.cover(robot, false, cx);
+    }
+
+    /// Silent robots are sent only a change. They get the rest with their next sign of life.
+    pub(super) fn cover_members(&mut self, has_changed: bool, cx: &mut Context<'_>) {
+        let members = self.coordinator.iter().flat_map(|own| own.members());
+        let members = members.filter(|member| has_changed || member.is_responsive(cx.now.time, cx.config));
+        for robot in Vec::from_iter(members.map(|member| member.robot().id())) {
+            self.cover(robot, true, cx);
+        }
+    }
+
+    pub(super) fn cover(&mut self, robot: RobotId, sends: bool, cx: &mut Context<'_>) {
+        self.follow_with_flag(robot, cx);
+        let (halts, Some(coordinator)) = (&mut self.extensions.halts, self.coordinator.as_mut()) else {
+            return;
+        };
+        coordinator.set_coverage(robot, halts.robots.coverage(robot, &halts.table), cx);
+        let news = halts.robots.news_for(robot, &halts.table);
+        if let Some(cover) = news.filter(|_| !self.register.lacks_now(robot.node(), Features::HALTS)) {
+            halts.robots.next.get_or_insert(cx.now.time + cx.config.retry);
+            if sends {
+                HaltMessage::Cover(cover).send(robot.node(), cx);
+            }
+        }
+    }
+
+    /// Sets the flag of `robot` if an earlier build needs that, and clears one whose halts have ended.
+    fn follow_with_flag(&mut self, robot: RobotId, cx: &mut Context<'_>) {
+        let (halts, Some(coordinator)) = (&mut self.extensions.halts, self.coordinator.as_mut()) else {
+            return;
+        };
+        let (table, flag) = (&mut halts.table, coordinator.orders_to(robot).0);
+        let is_stand_in = flag.halted && table.has_flag(flag);
+        if !table.covers(robot) {
+            if is_stand_in {
+                coordinator.clear_flag(robot, cx);
+            }
+            return;
+        }
+        let is_unknown = coordinator.member(robot).is_some_and(|member| {
+            self.register.features(robot.node(), member.boot()).is_none()
+                && !halts.robots.reports.contains_key(&robot)
+                && robot.node() != self.id
+        });
+        let is_needed = is_unknown
+            || self.register.lacks_now(robot.node(), Features::HALTS)
+            || coordinator.witness().one_lacks(Features::HALTS);
+        if (is_needed && !flag.halted) || (is_stand_in && table.lacks_flag(robot)) {
+            // A witness that has not heard of this halt may clear the present flag, under the next number.
+            let flag = message::Halt {
+                robot,
+                number: flag.number.saturating_add(2),
+                halted: true,
+            };
+            table.note_flag(flag);
+            coordinator.set_flag(flag, cx);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! Carries out the commands of an order.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use super::pending::{Effect, Pending};
+use crate::halt::{Halt, Resume};
+use crate::ids::{RobotId, TaskId};
+use crate::message::Drain;
+use crate::movement::{FloorError, FloorOrder, FloorView};
+use crate::node::Subject;
+use crate::node::turn::Turn;
+use crate::orders::receipts::KEPT;
+use crate::orders::{Command, Order, Refusal, Stage};
+use crate::sorted::SortedSet;
+
+/// How long a marker may take. It can be lost.
+const MARKER: Duration = Duration::from_secs(30);
+
+/// Why a command is not done.
+enum Hitch {
+    Later(Stage),
+    Refused(Refusal),
+}
+
+impl From<Refusal> for Hitch {
+    fn from(refusal: Refusal) -> Self {
+        Hitch::Refused(refusal)
+    }
+}
+
+/// Returns what the order has done, or the stage in which it must be given again.
+pub(super) fn carry_out(order: &Order, pending: &Pending, turn: &mut Turn<'_>) -> Result<Effect, Stage> {
+    let mut effect = Effect::default();
+    let result = order
+        .commands
+        .iter()
+        .zip(0..)
+        .try_for_each(|(command, index)| match command {
+            Command::Halt(new) => halt(new, pending.seed ^ index, order.marker, &mut effect, turn),
+            Command::Resume(ends) => resume(ends, pending, order.is_slow, &mut effect, turn),
+            Command::Pause(tasks, is_paused) => pause(tasks, *is_paused, &mut effect, turn),
+            Command::Drain(robots, how) => drain(robots, *how, &mut effect, turn),
+            Command::Floor(change) => change_floor(change, pending.has_run || pending.is_taken_over, turn),
+            Command::Application { .. } => Err(Hitch::Later(Stage::Act)),
+        });
+    match result {
+        Ok(()) => {}
+        Err(Hitch::Refused(refusal)) => effect.outcome.refusal = Some(refusal),
+        Err(Hitch::Later(stage)) => return Err(stage),
+    }
+    // Without a record, the flags of the robots hold the effect.
+    let robots = effect
+        .outcome
+        .robots
+        .iter()
+        .filter(|_| effect.outcome.given.is_none());
+    effect.subjects.extend(robots.copied().map(Subject::Service));
+    Ok(effect)
+}
+
+fn halt(
+    new: &Halt,
+    seed: u64,
+    marker: Option<u64>,
+    effect: &mut Effect,
+    turn: &mut Turn<'_>,
+) -> Result<(), Hitch> {
+    turn.node.with(turn.now, turn.travel, |parts, cx| {
+        parts.add_halt(new, seed, &mut effect.outcome, cx)
+    })?;
+    effect.halts = Some(SortedSet::new());
+    if let Some((given, token)) = effect.outcome.given.as_ref().zip(marker) {
+        let markers = &mut turn.node.extensions.orders.markers;
+        markers.truncate(KEPT - 1);
+        markers.push_front((given.id(), token, turn.now + MARKER));
+    }
+    Ok(())
+}
+
+fn resume(
+    resume: &Resume,
+    pending: &Pending,
+    is_slow: bool,
+    effect: &mut Effect,
+    turn: &mut Turn<'_>,
+) -> Result<(), Hitch> {
+    turn.node.with(turn.now, turn.travel, |parts, cx| {
+        let meant = parts.halts_meant(resume, pending.halts())?;
+        let markers = &parts.extensions.orders.markers;
+        let may_be_later = |halt: &&Halt| {
+            markers
+                .iter()
+                .any(|(id, _, until)| *id == halt.id() && pending.first < *until)
+        };
+        if let Some(later) = meant
+            .iter()
+            .find(may_be_later)
+            .filter(|_| is_slow && resume.is_sweeping())
+        {
+            return Err(Refusal::Overtaken(resume.releases(later).collect()).into());
+        }
+        effect.outcome.robots.extend(parts.end_halts(resume, &meant, cx));
+        effect.outcome.ended.extend(meant);
+        effect.halts = Some(SortedSet::new());
+        Ok(())
+    })
+}
+
+fn pause(tasks: &[TaskId], is_paused: bool, effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hitch> {
+    for task in tasks {
+        let is_live = turn
+            .node
+            .state(*task)
+            .is_some_and(|state| !state.phase.is_terminal());
+        match is_live && turn.pause(*task, is_paused).is_ok() {
+            true => effect.subjects.push(Subject::Task(*task)),
+            false => effect.outcome.refused_tasks.push(*task),
+        }
+    }
+    turn.node
+        .is_ready()
+        .then_some(())
+        .ok_or(Hitch::Later(Stage::NotReady))
+}
+
+fn drain(
+    robots: &[RobotId],
+    how: Option<Drain>,
+    effect: &mut Effect,
+    turn: &mut Turn<'_>,
+) -> Result<(), Hitch> {
+    let known = Vec::from_iter(turn.node.members().map(|member| member.robot().id()));
+    if let Some(stranger) = robots.iter().find(|robot| known.binary_search(robot).is_err()) {
+        return Err(Refusal::UnknownRobot(*stranger).into());
+    }
+    effect.outcome.robots.extend(robots);
+    let drained = robots.iter().try_for_each(|robot| turn.drain(*robot, how));
+    drained.map_err(|_| Hitch::Later(Stage::NotReady))
+}
+
+/// A closure that the order itself has ended differs from one that never was: then the order `may_have_run`.
+fn change_floor(order: &FloorOrder, may_have_run: bool, turn: &mut Turn<'_>) -> Result<(), Hitch> {
+    let floor = turn
+        .node
+        .floor(turn.now)
+        .ok_or(Refusal::Floor(FloorError::NoControl))?;
+    let is_stored = has_effect(&floor, order);
+    if !(turn.leads() && turn.node.is_ready()) {
+        return Err(Hitch::Later(Stage::NotLeading));
+    }
+    if is_stored && may_have_run {
+        return Ok(());
+    }
+    match turn.order_floor(order.clone()) {
+        Ok(()) if is_stored => Ok(()),
+        Ok(()) => Err(Hitch::Later(Stage::Waiting)),
+        // The leader has carried the order out, and a majority has yet to store that.
+        Err(FloorError::UnknownRobot | FloorError::UnknownClosure(_)) if !is_stored => {
+            Err(Hitch::Later(Stage::Waiting))
+        }
+        Err(FloorError::NotLeader) => Err(Hitch::Later(Stage::NotLeading)),
+        Err(error) => Err(Refusal::Floor(error).into()),
+    }
+}
+
+fn has_effect(floor: &FloorView, order: &FloorOrder) -> bool {
+    match order {
+        FloorOrder::Start => floor.is_started,
+        FloorOrder::Remove(robot) => floor.holders.iter().all(|holder| holder.robot != *robot),
+        FloorOrder::Close(closure) => floor.closures.contains(closure),
+        FloorOrder::Open(name) => floor.closures.iter().all(|closure| closure.name != *name),
+    }
+}

@@ -1,0 +1,144 @@
+//! What an order says.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::agreement::encode;
+use crate::halt::{Halt, HaltId, Resume};
+use crate::ids::{RobotId, TaskId, scramble, scramble_bytes};
+use crate::message::Drain;
+use crate::movement::FloorOrder;
+
+/// One thing that an order does. Recordings store this enum: new variants come last.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Command {
+    /// Makes robots stand still.
+    Halt(Halt),
+    /// Ends halts.
+    Resume(Resume),
+    /// [Pauses](crate::Node::pause) tasks (`true`), or lets them go on.
+    Pause(Vec<TaskId>, bool),
+    /// [Drains](crate::Node::drain) robots that have reported, or puts them back into service.
+    Drain(Vec<RobotId>, Option<Drain>),
+    /// [Changes the floor](crate::Node::order_floor).
+    Floor(FloorOrder),
+    /// The application acts when the order reaches [`Stage::Act`](super::Stage::Act). Set the order's
+    /// [`digest`](Order::digest), and give it no other command.
+    Application {
+        /// Orders of one kind do not push the receipts of other kinds out.
+        kind: u8,
+        /// A hash of the thing that it sets, if a later order can set that otherwise.
+        about: Option<u32>,
+        /// Whether a repetition could set robots moving. The witnesses keep the ids of such orders much longer.
+        releases: bool,
+    },
+}
+
+/// Commands under one id. All tries of an order must be equal.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Order {
+    /// Draw it at random, or hash the caller and the caller's own id. Without an id, an order acts each time that it is
+    /// given, and only a change of the floor waits for a majority.
+    pub id: Option<u64>,
+    /// The node carries them out in this order, up to the first that it refuses.
+    pub commands: Vec<Command>,
+    /// A hash of what is ordered, if the commands differ from try to try, as those for a group of robots may.
+    pub digest: Option<u32>,
+    /// Differs each time that a person gives the order, and not when a program only tries again. It decides
+    /// [`Progress::is_repeated`](super::Progress::is_repeated).
+    pub attempt: u32,
+    /// The halts that were there before the first try. The order ends no others, however late it arrives. Without this list,
+    /// those count that are there when it first reaches the witness that stores its receipt.
+    pub seen: Option<Vec<HaltId>>,
+    /// Whether the id is new, so that no earlier attempt can have [`seen`](Self::seen) other halts. Then an order that ends
+    /// halts needs no majority.
+    pub is_fresh: bool,
+    /// For a halt that may have overtaken other orders on its way: the token of the [marker](crate::Node::handle_marker)
+    /// that follows those.
+    pub marker: Option<u64>,
+    /// Whether a halt may have overtaken this order. Then it cannot end one whose marker has not come.
+    pub is_slow: bool,
+}
+
+/// Which witness carries an order out, and when.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum Mode {
+    /// Each one at once. The order only stops something, so it is never refused for its id.
+    Stop,
+    AtOnce,
+    /// Each one, when the receipt says which halts were there.
+    Sweep,
+    /// The leader, when the receipt names it.
+    Leader,
+}
+
+impl Order {
+    /// Creates an order with one command.
+    pub fn new(id: u64, command: Command) -> Self {
+        Order {
+            id: Some(id),
+            commands: vec![command],
+            ..Order::default()
+        }
+    }
+
+    pub(crate) fn mode(&self) -> Mode {
+        let mode = |command: &Command| match command {
+            Command::Halt(_) | Command::Pause(_, true) | Command::Drain(_, Some(_)) => Mode::Stop,
+            Command::Resume(resume) if resume.is_sweeping() && !self.is_fresh => Mode::Sweep,
+            Command::Resume(_) | Command::Pause(..) | Command::Drain(..) => Mode::AtOnce,
+            Command::Floor(_) | Command::Application { .. } => Mode::Leader,
+        };
+        self.commands.iter().map(mode).max().unwrap_or(Mode::Stop)
+    }
+
+    pub(crate) fn content(&self) -> u32 {
+        self.digest
+            .unwrap_or_else(|| scramble_bytes(&encode(&self.commands)) as u32)
+    }
+
+    /// What names its receipt.
+    pub(crate) fn key(&self) -> u64 {
+        match self.id {
+            Some(id) if self.mode() != Mode::Stop => id,
+            id => scramble(id.unwrap_or(0)) ^ scramble(u64::from(self.content()) << 32),
+        }
+    }
+
+    pub(crate) fn kind(&self) -> u16 {
+        self.commands.first().map_or(0, |command| match command {
+            Command::Halt(_) => 0,
+            Command::Resume(_) => 1,
+            Command::Pause(..) => 2,
+            Command::Drain(..) => 3,
+            Command::Floor(_) => 4,
+            Command::Application { kind, .. } => 256 + u16::from(*kind),
+        })
+    }
+
+    pub(crate) fn about(&self) -> Option<u32> {
+        self.commands.iter().find_map(|command| match command {
+            Command::Floor(FloorOrder::Close(closure)) => {
+                Some(scramble_bytes(closure.name.as_bytes()) as u32)
+            }
+            Command::Floor(FloorOrder::Open(name)) => Some(scramble_bytes(name.as_bytes()) as u32),
+            Command::Application { about, .. } => *about,
+            _ => None,
+        })
+    }
+
+    /// Whether a repetition could undo what has made robots or tasks stand.
+    pub(crate) fn releases(&self) -> bool {
+        self.commands.iter().any(|command| match command {
+            Command::Halt(_) | Command::Floor(FloorOrder::Close(_)) => false,
+            Command::Resume(_) | Command::Floor(_) => true,
+            Command::Pause(_, is_paused) => !is_paused,
+            Command::Drain(_, drain) => drain.is_none(),
+            Command::Application { releases, .. } => *releases,
+        })
+    }
+}
