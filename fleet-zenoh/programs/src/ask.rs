@@ -4,15 +4,17 @@
 //! Every orchestrator answers, with a JSON object: what was asked for, or
 //! `{"error": {"field": ..., "message": ..., "again": ...}}`, where `again` says that it is worth asking again. The attachment
 //! of the query says for how many seconds the caller waits, so that an orchestrator can tell in time what is not done yet.
-//! The parameter `id` names an order, so that it takes effect only once, however often it is sent.
+//! The parameter `id` names an order, so that it takes effect only once, however often it is sent. `try` is the
+//! same only while a client repeats it by itself. `seen` and `fresh` are those of an [`Order`](fleet_core::orders::Order).
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::time::{Duration, Instant};
 
 use fleet_site::protocol::{self, ErrorAnswer, GetStatus, Question, Received, Refusals, to_json};
 use fleet_zenoh::FleetId;
-use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use zenoh::qos::{CongestionControl, Priority};
 use zenoh::query::{ConsolidationMode, Query, QueryTarget};
@@ -150,18 +152,26 @@ pub(crate) fn new_token() -> String {
     format!("{:x}-{:x}", crate::node::process(), crate::node::process())
 }
 
+/// The answer to a marker.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct HaltNames {
+    pub(crate) halts: Vec<String>,
+}
+
 /// Where a question goes, and the id that its caller has given to it.
 struct Address<'a> {
     key: String,
     id: Option<&'a str>,
+    /// Whether no order has had that id.
+    is_fresh: bool,
 }
 
 impl Address<'_> {
-    /// The parameter that names an order. A hash keeps the caller's text out of the selector.
+    /// The parameters that name an order and this attempt. A hash keeps the caller's text out of the selector.
     fn id_parameter(&self) -> Option<String> {
         let hash = |id: &str| hex::encode(ring::digest::digest(&ring::digest::SHA256, id.as_bytes()));
         let needs_id = protocol::Verb::of(&self.key).is_some_and(|(verb, _)| has_receipt(verb));
-        needs_id.then(|| format!("id={}", self.id.map_or_else(new_token, hash)))
+        needs_id.then(|| format!("id={};try={}", self.id.map_or_else(new_token, hash), new_token()))
     }
 }
 
@@ -294,15 +304,17 @@ impl Client {
     /// # Errors
     /// As [`request`](Self::request).
     pub fn request_all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, AskError> {
-        self.request_all_with_id(question, None)
+        self.request_all_with_id(question, None, true)
     }
 
     pub(crate) fn request_all_with_id<Q: Question>(
         &self,
         question: &Q,
         id: Option<&str>,
+        is_fresh: bool,
     ) -> Result<Vec<Received<Q::Answer>>, AskError> {
-        self.all_at(&self.address("ask", question.verb(), id), &to_json(question))
+        let address = self.address("ask", question.verb(), id);
+        self.all_at(&Address { is_fresh, ..address }, &to_json(question))
     }
 
     /// Returns the fleet's status from the leading orchestrator, or from any if none leads.
@@ -339,7 +351,11 @@ impl Client {
 
     fn address<'a>(&self, topic: &str, verb: protocol::Verb, id: Option<&'a str>) -> Address<'a> {
         let key = format!("fleet/{}/{topic}/{}/{}", self.fleet, verb.name(), self.caller);
-        Address { key, id }
+        Address {
+            key,
+            id,
+            is_fresh: id.is_none(),
+        }
     }
 
     fn best_at<A: DeserializeOwned>(
@@ -391,12 +407,19 @@ impl Client {
         mut take: impl FnMut(Received<A>) -> bool,
     ) -> Result<(), AskError> {
         let end = Instant::now() + self.within;
-        let (key, id, mut not_yet) = (&address.key, address.id_parameter(), None);
+        let (key, mut id, mut not_yet) = (&address.key, address.id_parameter(), None);
         let verb = protocol::Verb::of(key).map(|(verb, _)| verb);
         let token = verb
             .filter(|verb| verb.is_urgent(|| question))
             .map(|_| new_token());
+        let mut unseen = token.as_deref().filter(|_| verb == Some(protocol::Verb::Resume));
         loop {
+            if let Some(seen) = unseen.and_then(|token| self.halts_in_force(key, token, end)) {
+                (id, unseen) = (
+                    id.map(|id| format!("{id};seen={seen};fresh={}", address.is_fresh)),
+                    None,
+                );
+            }
             let left = end.saturating_duration_since(Instant::now());
             if let Some(wrong) = not_yet.take_if(|_| left <= TOO_SHORT) {
                 return Err(AskError::NotYet(wrong, self.within));
@@ -436,15 +459,42 @@ impl Client {
         }
     }
 
+    /// The names of the halts that the orchestrators have now, as a parameter. The order at `key` then ends no later ones.
+    /// `None` if none has answered, as earlier builds do not.
+    fn halts_in_force(&self, key: &str, token: &str, end: Instant) -> Option<String> {
+        let within = end.saturating_duration_since(Instant::now()) / 2;
+        let replies = self
+            .send(
+                &self.marker_key(key),
+                &to_json(&GetStatus::default()),
+                Some(token),
+                None,
+                within,
+            )
+            .ok()?;
+        let (mut names, mut until) = (None::<BTreeSet<String>>, end - within);
+        while let Ok(Some(reply)) = replies.recv_deadline(until) {
+            let bytes = reply
+                .result()
+                .map(|sample| sample.payload().to_bytes())
+                .unwrap_or_default();
+            if let Ok(HaltNames { halts }) = serde_json::from_slice(&bytes) {
+                names.get_or_insert_default().extend(halts);
+                until = until.min(Instant::now() + OTHERS);
+            }
+        }
+        Some(Vec::from_iter(names?).join("|"))
+    }
+
+    /// Earlier builds take a marker for a question about the status.
+    fn marker_key(&self, key: &str) -> String {
+        let topic = key.rsplitn(3, '/').last().unwrap_or_default();
+        format!("{topic}/{}/{}", protocol::Verb::Status.name(), self.caller)
+    }
+
     /// Follows the halt at `key` at the usual priority. So the orchestrators learn when all that it has overtaken is there.
     fn send_marker(&self, key: &str, token: &str, within: Duration) {
-        let topic = key.rsplitn(3, '/').last().unwrap_or_default();
-        // Earlier builds take it for a question about the status.
-        let selector = format!(
-            "{topic}/{}/{}?order={token}",
-            protocol::Verb::Status.name(),
-            self.caller
-        );
+        let selector = format!("{}?order={token}", self.marker_key(key));
         let marker = self
             .session
             .get(selector)

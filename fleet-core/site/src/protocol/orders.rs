@@ -206,8 +206,14 @@ pub struct Halt {
     pub abilities: Vec<String>,
     /// The group has the robots between two corners: x, y, x, y.
     pub region: Option<[f64; 4]>,
-    /// Whether the group has all robots that have reported.
+    /// Whether the order is for the whole site. Such a halt also covers robots that join later.
     pub all: bool,
+    /// Why the robots must stand still. The status shows it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// Whether only the halt's name may end it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub locked: bool,
 }
 
 impl Question for Halt {
@@ -232,8 +238,17 @@ pub struct Pause {
     pub abilities: Vec<String>,
     /// The group has the robots between two corners: x, y, x, y.
     pub region: Option<[f64; 4]>,
-    /// Whether the group has all robots that have reported.
+    /// Whether the order is for the whole site. Such a halt also covers robots that join later.
     pub all: bool,
+    /// Why the robots must stand still. The status shows it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+    /// Whether only the halt's name may end it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub locked: bool,
+    /// The names of the halts that an order to resume ends, locked or not.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub halts: Vec<String>,
     /// Whether the order resumes. The verb tells that, and no key.
     #[serde(skip)]
     pub resumes: bool,
@@ -245,7 +260,13 @@ impl Pause {
     /// # Errors
     /// Names the first key that is unknown or wrong.
     pub fn read(value: &Value) -> Result<Self, Wrong> {
-        let fields = Fields::of(value)?;
+        let (of_halts, mut targets) = (Fields::of(value)?, value.clone());
+        // Each of these fits only some verbs, so the error for an unknown key does not list them.
+        let [why, locked, halts] = ["why", "locked", "halts"];
+        if let Value::Object(targets) = &mut targets {
+            targets.retain(|key, _| ![why, locked, halts].contains(&key.as_str()));
+        }
+        let fields = Fields::of(&targets)?;
         keys!(fields, tasks, robots, abilities, region, all);
         let given = |key| fields.get(key).map(|_| listed(&fields, key)).transpose();
         let ability = |name: &str| match Ability::new(name) {
@@ -262,9 +283,13 @@ impl Pause {
                 .collect::<Result<_, _>>()?,
             region: corners(&fields, region)?,
             all: fields.flag(all)?,
+            why: of_halts.text(why)?.map(str::to_owned),
+            locked: of_halts.flag(locked)?,
+            halts: of_halts.texts(halts)?.into_iter().map(str::to_owned).collect(),
             resumes: false,
         };
-        match order.tasks.is_some() || order.robots.is_some() || order.has_group() {
+        match order.tasks.is_some() || order.robots.is_some() || order.has_group() || !order.halts.is_empty()
+        {
             true => Ok(order),
             false => Err(Wrong::new(
                 "",
@@ -286,6 +311,8 @@ impl From<Halt> for Pause {
             abilities,
             region,
             all,
+            why,
+            locked,
         }: Halt,
     ) -> Self {
         Pause {
@@ -293,6 +320,8 @@ impl From<Halt> for Pause {
             abilities,
             region,
             all,
+            why,
+            locked,
             ..Pause::default()
         }
     }

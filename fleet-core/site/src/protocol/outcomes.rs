@@ -3,6 +3,7 @@
 use fleet_core::{Drain, Phase, TaskId};
 use serde::{Deserialize, Serialize};
 
+use super::halts::HaltRecord;
 use super::loads::StrandedLoad;
 use crate::{Wrong, names};
 
@@ -177,6 +178,15 @@ pub struct Paused {
     pub robots: Vec<String>,
     /// The other tasks.
     pub refused: Vec<RefusedTask>,
+    /// The halt that the order has given, if the order has an id, a reason or a lock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub halt: Option<HaltRecord>,
+    /// The halts that it has ended, wholly or for its robots.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub ended: Vec<HaltRecord>,
+    /// After `resume`: the halts that still cover some of its robots.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub remaining: Vec<HaltRecord>,
     /// The robots that have not confirmed the order. Only `fleetctl` adds this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unconfirmed: Option<Vec<String>>,

@@ -105,7 +105,7 @@ impl Asker {
     /// The good answers of all orchestrators.
     pub(super) fn all<Q: Question>(&self, question: &Q) -> Result<Vec<Received<Q::Answer>>, Failure> {
         let answers = self.with_id(question.verb(), |client, id| {
-            client.request_all_with_id(question, Some(id))
+            client.request_all_with_id(question, Some(id), self.order_id.is_none())
         })?;
         self.note_repetition(&answers);
         Ok(answers)

@@ -28,7 +28,7 @@ pub(super) enum Outcome {
     Reopened(Reopened),
     Cleared(Cleared),
     Unloading(Box<Unloading>),
-    Paused(Paused),
+    Paused(Box<Paused>),
     Charging(Charging),
     /// `None` until the change is confirmed.
     Changed(Option<Box<TaskChanged>>),
@@ -62,25 +62,30 @@ impl Scribe {
         }
     }
 
-    /// Refuses a caller whose certificate was revoked after this program started.
-    pub(super) fn check_caller(&self, query: &Query) -> Result<(), Wrong> {
+    /// Returns the verb and the caller. Refuses a caller whose certificate was revoked after this program started.
+    pub(super) fn check_caller<'a>(&self, query: &'a Query) -> Result<(Verb, &'a str), Wrong> {
         let caller = query.key_expr().as_str().rsplit('/').next().unwrap_or_default();
         match self.list.revoked.blocks(caller) {
             true => Err(Wrong::new(
                 "",
                 format_args!("the certificate of {caller} is revoked"),
             )),
-            false => Ok(()),
+            false => Verb::of(query.key_expr().as_str())
+                .ok_or_else(|| Wrong::new("", "the key must be fleet/<fleet>/ask/<verb>/<caller>")),
         }
     }
 
     /// Refuses a question as a whole, after that is written down.
     pub(super) fn refuse(&self, query: &Query, refusal: &Refusal) {
+        self.note_refusal(query, refusal);
+        reply(query, &refusal.json());
+    }
+
+    pub(super) fn note_refusal(&self, query: &Query, refusal: &Refusal) {
         if let Some((verb, who)) = self.order(query).filter(|_| !refusal.again) {
             self.refused(&who, verb, None, &refusal.wrong.to_string());
             info!("{who} asked to {verb} and was refused: {}", refusal.wrong);
         }
-        reply(query, &refusal.json());
     }
 
     /// Answers an order, after its outcome is written down.
@@ -161,6 +166,21 @@ impl Scribe {
                 allowed(&answer.tasks);
                 refused(&answer.refused);
                 told(&answer.robots, &answer.how);
+                // The lines of its robots say all about any other halt.
+                let halts = answer.halt.iter().chain(&answer.ended);
+                for halt in halts.filter(|halt| halt.all || halt.locked || halt.why.is_some()) {
+                    let parts = [
+                        Some(&*halt.name),
+                        halt.all.then_some("site"),
+                        halt.locked.then_some("locked"),
+                        halt.why.as_deref(),
+                    ];
+                    self.allowed_with(
+                        &who,
+                        verb,
+                        &Vec::from_iter(parts.into_iter().flatten()).join(": "),
+                    );
+                }
             }
         }
     }

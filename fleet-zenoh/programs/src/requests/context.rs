@@ -7,12 +7,14 @@ use fleet_files::moment::{Calendar, TimeZone};
 use fleet_files::recurrence::Timestamp;
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Answer, FleetId, Handle, Turn};
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use zenoh::query::Query;
 
 use super::audit::Scribe;
 use crate::ask::{self, Refusal};
 use crate::feed::Feed;
+use crate::health::Board;
 use crate::links::Neighbours;
 use crate::site::Site;
 use crate::{Wrong, names, say};
@@ -49,6 +51,7 @@ pub(super) struct Context {
     pub(super) node: Handle,
     pub(super) audit_writer: Scribe,
     pub(super) history: Option<Feed>,
+    pub(super) health: Board,
 }
 
 impl Context {
@@ -99,7 +102,7 @@ pub(super) fn deadline(query: &Query) -> Instant {
     Instant::now() + ask::patience(query).unwrap_or(PATIENCE).min(PATIENCE)
 }
 
-fn wait<R>(answer: Answer<R>) -> Result<R, Refusal> {
+pub(super) fn wait<R>(answer: Answer<R>) -> Result<R, Refusal> {
     let late = |error| Refusal::for_now(format_args!("the orchestrator does not come to it: {error}"));
     answer.wait(NODE).map_err(late)
 }
@@ -144,4 +147,8 @@ pub(super) fn read(query: &Query) -> Result<Value, Wrong> {
         return Ok(Value::Object(serde_json::Map::new()));
     }
     serde_json::from_slice(&bytes).map_err(|error| Wrong::new("", format_args!("is no JSON: {error}")))
+}
+
+pub(super) fn parse<T: DeserializeOwned>(json: &Value) -> Result<T, Wrong> {
+    T::deserialize(json).map_err(|error| Wrong::new("", error))
 }

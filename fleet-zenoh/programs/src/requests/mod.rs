@@ -1,6 +1,7 @@
 //! The request server of an orchestrator: threads beside the node's that answer what people ask, and tell the news.
 
 mod alerts;
+mod application;
 mod audit;
 mod change;
 mod charge;
@@ -8,23 +9,23 @@ mod checks;
 mod context;
 mod halts;
 mod history;
+mod ids;
 mod loads;
 mod mistakes;
 mod news;
-mod once;
+mod open;
 mod orders;
-mod overtaken;
 mod pause;
 mod resources;
 mod retire;
 mod rollout;
 mod settings;
 mod site;
-mod subjects;
+mod taken;
 mod traffic;
+mod translate;
 mod unload;
 mod views;
-mod waiting;
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -32,14 +33,11 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, TrySendError, sync_channel};
 use std::thread::{self, JoinHandle};
 
-use fleet_core::{Event, Subject, UtcTime, Waiting};
+use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{
-    Cancel, ChangeTask, Charge, Clear, Drain, Explain, List, Pause, Reopen, StopResult, Submit, Verb,
-};
+use fleet_site::protocol::{Cancel, Explain, List, StopResult, Submit, Verb};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 use zenoh::query::{Query, Queryable};
 use zenoh::{Session, Wait};
@@ -50,13 +48,12 @@ use crate::health::Board;
 use crate::site::Site;
 use crate::{Wrong, node};
 pub use audit::Scribe;
-use audit::{Outcome, reply};
+use audit::reply;
 pub use context::Identity;
-use context::{Context, busy, read};
+use context::{Context, busy, parse, read};
 use news::Publishers;
-use once::{Effect, Once, Try};
+use open::{LOOK, OpenQueries};
 use views::Auctions;
-use waiting::{LOOK, Taken, Waitlist};
 
 /// Events that wait to be told.
 const ROOM: usize = 8_192;
@@ -74,20 +71,18 @@ enum Item {
 #[derive(Clone)]
 pub struct Inbox {
     to: SyncSender<Item>,
-    halts: SyncSender<(Verb, Query)>,
+    halts: SyncSender<Query>,
     lost: Arc<AtomicU64>,
     /// Questions that wait to be read.
     questions: Arc<AtomicUsize>,
     audit_writer: Scribe,
     site: Site,
-    once: Once,
 }
 
 impl Inbox {
     /// Passes an event of the node to the request server. Never blocks: if the queue is full, news is counted and dropped.
     pub fn tell(&self, event: &Event, turn: &Turn<'_>) {
         self.site.follow(event, turn.node);
-        self.once.follow(event, turn.node);
         if news::is_news(event) && turn.leads() {
             let why = match event {
                 Event::Unsold { task, .. } | Event::Lost { task, .. } => turn.why_waiting(*task),
@@ -109,8 +104,8 @@ impl Inbox {
             let message = format!("has {length} bytes, more than the {QUESTION} allowed");
             return self.audit_writer.refuse(&query, &Wrong::new("", message).into());
         }
-        if let Some(verb) = halts::verb(&query) {
-            if let Err(TrySendError::Full((_, query))) = self.halts.try_send((verb, query)) {
+        if halts::is_urgent(&query) {
+            if let Err(TrySendError::Full(query)) = self.halts.try_send(query) {
                 self.audit_writer.refuse(&query, &busy());
             }
             return;
@@ -135,7 +130,7 @@ pub struct Opening {
     traffic: Option<SiteRules>,
     on_loss_with_load: fleet_core::OnLoss,
     from: Receiver<Item>,
-    halts: Receiver<(Verb, Query)>,
+    halts: Receiver<Query>,
 }
 
 /// A running request server, which answers the questions of clients.
@@ -146,17 +141,14 @@ pub struct RequestServer {
 
 struct Worker {
     context: Arc<Context>,
-    health: Board,
     from: Receiver<Item>,
     lost: Arc<AtomicU64>,
     questions: Arc<AtomicUsize>,
-    waitlist: Waitlist,
+    open: OpenQueries,
     auctions: Auctions,
     news: Publishers,
     /// A command is repeated until it is stored, but the audit has it once.
     last_rollout_command: Option<u64>,
-    floor_orders: traffic::Begun,
-    once: Once,
     _questions: [Queryable<()>; 2],
 }
 
@@ -173,7 +165,6 @@ pub fn opening(audit_writer: Scribe) -> Opening {
             questions,
             audit_writer,
             site: Site::default(),
-            once: Once::new(),
         },
         from,
         halts,
@@ -261,26 +252,23 @@ impl Opening {
             node,
             audit_writer: self.inbox.audit_writer,
             history: self.history.0,
+            health: self.health,
         });
         let mut worker = Worker {
             context: context.clone(),
-            health: self.health,
             from: self.from,
             lost: self.inbox.lost,
             questions: self.inbox.questions,
-            waitlist: Waitlist::default(),
+            open: OpenQueries::default(),
             auctions: Auctions::default(),
             news,
             last_rollout_command: None,
-            floor_orders: traffic::Begun::default(),
-            once: self.inbox.once.clone(),
             _questions: questions,
         };
         let stop = Arc::new(AtomicBool::new(false));
         let (told, told_too, orders) = (stop.clone(), stop.clone(), self.halts);
-        let once = self.inbox.once;
         let threads = [
-            spawn("halts", move || halts::work(&context, &once, &orders, &told_too))?,
+            spawn("halts", move || halts::work(&context, &orders, &told_too))?,
             spawn("requests", move || worker.work(&told))?,
         ];
         Ok(RequestServer { stop, threads })
@@ -304,7 +292,7 @@ impl RequestServer {
 
 impl Worker {
     fn work(&mut self, stop: &AtomicBool) {
-        while !(stop.load(Ordering::Relaxed) && self.waitlist.is_empty()) {
+        while !(stop.load(Ordering::Relaxed) && self.open.is_empty()) {
             match self.from.recv_timeout(LOOK) {
                 Ok(Item::Question(query)) => {
                     self.questions.fetch_sub(1, Ordering::Relaxed);
@@ -320,18 +308,15 @@ impl Worker {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            self.waitlist.look(&self.context, &self.once);
+            self.open.look(&self.context);
             self.news.publish_robots(&self.context);
         }
     }
 
     /// Answers now, or keeps the question until its answer is known.
     fn answer(&mut self, query: &Query) -> Result<(), Refusal> {
-        let (context, audit_writer) = (&self.context, &self.context.audit_writer);
-        audit_writer.check_caller(query)?;
-        let Some((verb, caller)) = Verb::of(query.key_expr().as_str()) else {
-            return Err(Wrong::new("", "the key must be fleet/<fleet>/ask/<verb>/<caller>").into());
-        };
+        let context = &self.context;
+        let (verb, caller) = context.audit_writer.check_caller(query)?;
         if verb == Verb::Configure {
             ask::long_names(query).for_each(crate::names::keep);
         }
@@ -339,120 +324,44 @@ impl Worker {
         match verb {
             Verb::Submit => {
                 let taken = orders::submit(context, Submit::read(&json()?)?)?;
-                self.waitlist.add(context, query, came, taken)?;
+                self.open.add(context, query, came, taken)?;
             }
             Verb::Cancel => {
                 let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
-                self.waitlist.add(context, query, came, taken)?;
+                self.open.add(context, query, came, taken)?;
             }
-            Verb::List => reply(query, &views::list(context, List::read(&json()?)?, &self.health)?),
+            Verb::List => reply(
+                query,
+                &views::list(context, List::read(&json()?)?, &context.health)?,
+            ),
             Verb::Status => {
                 let question = Some(json()?)
                     .filter(Value::is_object)
-                    .and_then(|json| parse(json).ok());
-                let mut status = views::status(context, &question.unwrap_or_default(), &self.health)?;
+                    .and_then(|json| parse(&json).ok());
+                let mut status = views::status(context, &question.unwrap_or_default(), &context.health)?;
                 status.news_dropped = self.lost.load(Ordering::Relaxed);
                 reply(query, &status);
             }
             Verb::Explain => reply(
                 query,
-                &views::explain(context, &Explain::read(&json()?)?, &self.auctions, &self.health)?,
+                &views::explain(
+                    context,
+                    &Explain::read(&json()?)?,
+                    &self.auctions,
+                    &context.health,
+                )?,
             ),
             Verb::Traffic => reply(query, &traffic::show(context)?),
             Verb::Rollout => reply(query, &rollout::status(context)?),
             Verb::Update => {
                 let last = &mut self.last_rollout_command;
-                reply(query, &rollout::update(context, caller, parse(json()?)?, last)?);
+                reply(query, &rollout::update(context, caller, parse(&json()?)?, last)?);
             }
             Verb::Settings => reply(query, &settings::state(context)?),
-            Verb::Configure => reply(query, &settings::configure(context, caller, parse(json()?)?)?),
+            Verb::Configure => reply(query, &settings::configure(context, caller, parse(&json()?)?)?),
             // The orders above carry their own id or version, so that a repetition changes nothing.
-            _ => {
-                let (context, once) = (context.clone(), self.once.clone());
-                once.carry_out(&context, query, |attempt| self.act(verb, caller, query, attempt))?;
-            }
+            _ => self.open.give(context, query, verb, caller)?,
         }
         Ok(())
     }
-
-    /// Carries out an order that must take effect only once. `None` if the waitlist will answer it.
-    fn act(
-        &mut self,
-        verb: Verb,
-        caller: &str,
-        query: &Query,
-        attempt: Try,
-    ) -> Result<Option<Effect>, Refusal> {
-        let (context, audit_writer, json) = (&self.context, &self.context.audit_writer, read(query)?);
-        let came = node::utc();
-        let effect = |outcome: Outcome| {
-            audit_writer.answered(query, &outcome);
-            history::note(context, query, came, &outcome);
-            Effect::new(&outcome, subjects::of(&outcome))
-        };
-        Ok(Some(match verb {
-            Verb::Change => {
-                let (task, begun) = change::change(context, &ChangeTask::read(&json)?)?;
-                self.waitlist
-                    .add(context, query, came, Taken::of_change(task, begun))?;
-                return Ok(None);
-            }
-            Verb::Unload => {
-                let taken = unload::unload(context, &parse(json)?)?;
-                self.waitlist.add(context, query, came, taken)?;
-                return Ok(None);
-            }
-            Verb::Drain => effect(Outcome::Drained(orders::drain(context, Drain::read(&json)?)?)),
-            Verb::Charge => {
-                let (going, wrong) = charge::charge(context, &Charge::read(&json)?)?;
-                let effect = effect(Outcome::Charging(going));
-                wrong.map_or(Ok(effect), Err)?
-            }
-            Verb::Clear => {
-                let order = Clear::read(&json)?;
-                let cleared = Outcome::Cleared(loads::clear(context, caller, &order)?);
-                // The answer must not say that a task is done before a majority has decided that.
-                if let Some(task) = order.task.as_ref().filter(|_| order.delivered) {
-                    self.waitlist
-                        .add(context, query, came, Taken::of_delivery(task, cleared))?;
-                    return Ok(None);
-                }
-                Effect {
-                    subjects: subjects::of_robot(&order.robot, Subject::Loads),
-                    ..effect(cleared)
-                }
-            }
-            Verb::Reopen => effect(Outcome::Reopened(pause::reopen(context, &Reopen::read(&json)?)?)),
-            Verb::Pause | Verb::Resume => effect(Outcome::Paused(pause::pause_or_resume(
-                context,
-                verb,
-                Pause::read(&json)?,
-                |_| Ok(()),
-            )?)),
-            Verb::Hold => Effect::new(&resources::hold(context, caller, parse(json)?)?, Vec::new()),
-            Verb::Free => {
-                let freed = resources::free(context, caller, parse(json)?)?;
-                Effect::new(&freed, subjects::of_robot(&freed.robot, Subject::Resources))
-            }
-            Verb::Retire => {
-                let answer = retire::retire(context, caller, &parse(json)?, &self.health)?;
-                Effect::new(&answer, subjects::of_robot(&answer.robot, Subject::Resources))
-            }
-            Verb::Acknowledge => {
-                let answer = alerts::acknowledge(context, caller, parse(json)?, &self.health)?;
-                Effect::new(&answer, Vec::new())
-            }
-            Verb::Floor => {
-                let (begun, is_taken_over) = (&mut self.floor_orders, attempt == Try::TakenOver);
-                let traffic = traffic::change(context, caller, &parse(json)?, begun, is_taken_over)?;
-                Effect::new(&traffic, Vec::new())
-            }
-            Verb::Place => Effect::new(&settings::add_place(context, caller, &parse(json)?)?, Vec::new()),
-            _ => return Err(Wrong::new("", "this orchestrator does not know the verb: upgrade it").into()),
-        }))
-    }
-}
-
-fn parse<T: DeserializeOwned>(json: Value) -> Result<T, Wrong> {
-    serde_json::from_value(json).map_err(|error| Wrong::new("", error))
 }

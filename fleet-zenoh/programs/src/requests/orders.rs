@@ -1,21 +1,20 @@
-//! What people order: tasks to do, to call off, and robots to leave service.
+//! The orders that submit and cancel tasks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fleet_core::ledger::{Phase, TaskRecord};
-use fleet_core::{Node, RobotId, SubmitError, Task};
+use fleet_core::{Node, SubmitError, Task};
 use fleet_files::moment::Calendar;
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Cancel, Cancelled, Drain, Drained, Ended, RefusedTask, Submit, Submitted};
-use fleet_site::retirement::Roster;
+use fleet_site::protocol::{Cancel, Cancelled, Ended, RefusedTask, Submit, Submitted};
 use fleet_site::traffic::SiteRules;
 use serde_json::Value;
 
 use super::audit::Outcome;
-use super::context::{Context, robot_ids, task_ids, today};
+use super::context::{Context, task_ids, today};
 use super::mistakes::{name_in_use, no_name, no_task};
-use super::waiting::{Taken, Want};
+use super::taken::{Taken, Want};
 use crate::ask::Refusal;
 use crate::tasks::{places, predecessors_first, submittable, task_in};
 use crate::{Wrong, names};
@@ -111,34 +110,6 @@ pub(super) fn cancel(context: &Context, order: &Cancel) -> Result<Taken, Refusal
         left,
         answer: Outcome::Cancelled(answer),
     })
-}
-
-/// Takes robots out of service, or back into it.
-pub(super) fn drain(context: &Context, order: Drain) -> Result<Drained, Refusal> {
-    let how = order.wanted();
-    let ordered = context.ask(move |turn| {
-        let known = turn.node.members().map(|member| member.robot().id());
-        let known: Vec<RobotId> = known.collect();
-        let robots = if order.all {
-            let roster = Roster::of(turn.node, turn.now);
-            roster.members().map(|member| member.robot().id()).collect()
-        } else {
-            robot_ids(&order.robots)
-        };
-        if let Some(stranger) = robots.iter().find(|robot| !known.contains(robot)) {
-            let message = format!("names {}, which has not reported here", names::robot(*stranger));
-            return Err(Wrong::new("robots", message));
-        }
-        for robot in &robots {
-            // It is a witness: nothing else is refused.
-            let _ = turn.drain(*robot, how);
-        }
-        Ok(robots)
-    })?;
-    let mut answer = Drained::default();
-    answer.robots = ordered?.into_iter().map(names::robot).collect();
-    answer.how = how;
-    Ok(answer)
 }
 
 /// How a task that is submitted again has ended, or will end, since it was first submitted.

@@ -1,10 +1,14 @@
 //! Orders that pause and resume tasks, and that halt and resume robots.
 
+use std::collections::BTreeSet;
+
+use fleet_core::halt::{Halt, HaltId, Resume};
 use fleet_core::ledger::Phase;
 use fleet_core::membership::Member;
+use fleet_core::orders::{Command, Order, Outcome};
 use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
+use fleet_site::protocol::{HaltRecord, Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 
@@ -19,48 +23,106 @@ struct Group {
     region: Option<[f64; 4]>,
 }
 
-/// Pauses tasks and halts robots, or resumes them. Robots are told at once; `status` says which have confirmed it.
-///
-/// `admit` gets the robots of the order first, sorted, and can refuse all of it.
-pub(super) fn pause_or_resume(
+/// The commands of an order. Robots come first, because a node that does not know the tasks yet can still halt them.
+pub(super) fn commands(
     context: &Context,
     verb: Verb,
+    caller: &str,
     order: Pause,
-    admit: impl FnOnce(&[RobotId]) -> Result<(), Wrong> + Send + 'static,
-) -> Result<Paused, Refusal> {
-    let (map, is_pause) = (context.site.map(), verb != Verb::Resume);
-    let group = Group::of(&order);
-    let tasks = task_ids(&order.tasks.unwrap_or_default());
+    has_id: bool,
+) -> Result<Vec<Command>, Refusal> {
+    let (map, resumes) = (context.site.map(), verb == Verb::Resume);
+    let (names, group) = (check(&order, resumes)?, Group::of(&order));
     let mut robots = robot_ids(&order.robots.unwrap_or_default());
-    let (tasks, robots, knows_tasks) = context.ask_first(move |turn| {
-        if let Some(group) = &group {
+    let is_all = order.all && order.abilities.is_empty() && order.region.is_none();
+    // A plain halt without an id is refused while no robot has reported, and clients may count on that.
+    let needs_members = !is_all || resumes || !(has_id || order.locked || order.why.is_some());
+    if let Some(group) = group.filter(|_| needs_members) {
+        robots.extend(context.ask_first(move |turn| {
             let roster = Roster::of(turn.node, turn.now);
             let members = roster.members().filter(|member| group.has(member, map.as_ref()));
-            robots.extend(members.map(|member| member.robot().id()));
-        }
-        robots.sort_unstable();
-        robots.dedup();
-        admit(&robots)?;
-        for robot in &robots {
-            // It is a witness: nothing else is refused.
-            let _ = turn.halt(*robot, is_pause);
-        }
-        let knows_tasks = tasks.is_empty() || turn.node.is_ready();
-        let order = |task: TaskId| (task, pause(turn, task, is_pause));
-        let ordered: Vec<_> = tasks.into_iter().map(order).collect();
-        Ok::<_, Wrong>((ordered, robots, knows_tasks))
-    })??;
-    if !knows_tasks {
-        return Err(context.not_ready());
+            Vec::from_iter(members.map(|member| member.robot().id()))
+        })?);
     }
-    if tasks.is_empty() && robots.is_empty() {
-        return Err(Wrong::new("", "no robot that has reported is in this group").into());
+    let halt = |halt: Halt| {
+        Command::Halt(
+            halt.by(caller, order.why.as_deref().unwrap_or_default())
+                .locked(order.locked),
+        )
+    };
+    let named = (!names.is_empty()).then(|| Command::Resume(Resume::halts(names)));
+    let tasks = order
+        .tasks
+        .map(|tasks| Command::Pause(task_ids(&tasks), !resumes));
+    let robots = match (resumes, is_all) {
+        (true, true) if tasks.is_none() || !robots.is_empty() => {
+            Some(Command::Resume(Resume::robots(robots).and_site()))
+        }
+        (false, true) if !needs_members || !robots.is_empty() => Some(halt(Halt::of_site())),
+        _ if robots.is_empty() && (named.is_some() || tasks.is_some()) => None,
+        (true, _) => Some(Command::Resume(Resume::robots(robots))),
+        (false, _) => Some(halt(Halt::of_robots(robots))),
+    };
+    Ok([named, robots, tasks].into_iter().flatten().collect())
+}
+
+/// Refuses keys that do not fit the verb. Returns the names of the halts.
+fn check(order: &Pause, resumes: bool) -> Result<Vec<HaltId>, Wrong> {
+    if (order.locked || order.why.is_some()) && (resumes || (order.robots.is_none() && !order.has_group())) {
+        return Err(Wrong::new(
+            if order.locked { "locked" } else { "why" },
+            "is only for an order that halts robots",
+        ));
     }
-    let mut answer = Paused::default();
+    let read = |name: &String| match HaltId::parse(name.trim()) {
+        _ if !resumes => Err(Wrong::new("halts", "is only for resume")),
+        id => id.ok_or_else(|| {
+            Wrong::new(
+                "halts",
+                format_args!(
+                    "'{}' is no name of a halt: `fleetctl status` lists them",
+                    names::readable(name)
+                ),
+            )
+        }),
+    };
+    order.halts.iter().map(read).collect()
+}
+
+/// Robots are told at once; `status` says which have confirmed it.
+pub(super) fn answer(verb: Verb, order: &Order, outcome: &Outcome, turn: &Turn<'_>) -> Paused {
+    let (mut answer, roster) = (Paused::default(), Roster::of(turn.node, turn.now));
+    let is_of_site = outcome.given.iter().chain(&outcome.ended).any(Halt::is_of_site);
+    let robots = BTreeSet::from_iter(
+        outcome
+            .robots
+            .iter()
+            .copied()
+            .filter(|robot| !(is_of_site && roster.is_retired(*robot))),
+    );
+    let shows_name = |halt: &&Halt| order.id.is_some() || halt.is_locked() || !halt.reason().is_empty();
+    let remains = |halt: &&Halt| verb == Verb::Resume && robots.iter().any(|robot| halt.covers(*robot));
     answer.how = verb.name().to_owned();
+    answer.halt = outcome.given.as_ref().filter(shows_name).map(HaltRecord::of);
+    answer.ended = outcome.ended.iter().map(HaltRecord::of).collect();
+    answer.remaining = turn
+        .node
+        .halts()
+        .iter()
+        .filter(remains)
+        .map(HaltRecord::of)
+        .collect();
     answer.robots = robots.into_iter().map(names::robot).collect();
-    (answer.tasks, answer.refused) = sorted_out(tasks);
-    Ok(answer)
+    if let Some(Command::Pause(tasks, is_pause)) = order.commands.last() {
+        let result = |task: &TaskId| match outcome.refused_tasks.contains(task) {
+            true => ended(turn.node, *task, if *is_pause { "pause" } else { "resume" }).and(Err(
+                "id: it was not there when this order was first given".to_owned(),
+            )),
+            false => Ok(()),
+        };
+        (answer.tasks, answer.refused) = sorted_out(tasks.iter().map(|task| (*task, result(task))).collect());
+    }
+    answer
 }
 
 /// Lets others have tasks that wait for their lost robot.
@@ -129,12 +191,6 @@ fn ended(node: &Node, task: TaskId, verb: &str) -> Result<(), String> {
         Some(phase) if phase.is_terminal() => Err(format!("id: it has ended: {}", phase.name())),
         Some(_) => Ok(()),
     }
-}
-
-fn pause(turn: &mut Turn<'_>, task: TaskId, is_pause: bool) -> Result<(), String> {
-    ended(turn.node, task, if is_pause { "pause" } else { "resume" })?;
-    let paused = turn.pause(task, is_pause);
-    paused.map_err(|error| error.to_string())
 }
 
 fn reopen_one(turn: &mut Turn<'_>, task: TaskId) -> Result<(), String> {

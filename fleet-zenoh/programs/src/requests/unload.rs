@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::audit::Outcome;
 use super::context::{Context, leads};
-use super::waiting::{Taken, Want};
+use super::taken::{Taken, Want};
 use super::{loads, orders};
 use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};

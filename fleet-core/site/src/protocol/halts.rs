@@ -1,0 +1,48 @@
+//! Who has halted what, and why.
+
+use fleet_core::UtcTime;
+use fleet_core::halt::Halt;
+use serde::{Deserialize, Serialize};
+
+use crate::names;
+
+/// A halt, as the orchestrators keep it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct HaltRecord {
+    /// The name by which `resume` ends this halt alone.
+    pub name: String,
+    /// Whether it is for the whole site, also for robots that join later.
+    pub all: bool,
+    /// The robots that it was given for, unless it is for all.
+    pub robots: Vec<String>,
+    /// The robots that people have resumed one by one. It does not cover them any more.
+    pub resumed: Vec<String>,
+    /// Whether only its name ends it.
+    pub locked: bool,
+    /// Who has given it, if that is known.
+    pub by: Option<String>,
+    /// Why it was given, if its author has said that.
+    pub why: Option<String>,
+    /// When it was given, in seconds since 1970, if that is known.
+    pub at: Option<f64>,
+}
+
+impl HaltRecord {
+    /// Describes a halt of a node.
+    pub fn of(halt: &Halt) -> Self {
+        let given = |text: &str| (!text.is_empty()).then(|| text.to_owned());
+        HaltRecord {
+            name: halt.id().to_string(),
+            all: halt.is_of_site(),
+            robots: halt.robots().map(names::robot).collect(),
+            resumed: halt.released().map(names::robot).collect(),
+            locked: halt.is_locked(),
+            by: given(halt.author()),
+            why: given(halt.reason()),
+            at: halt.since().map(UtcTime::as_secs_f64),
+        }
+    }
+}
