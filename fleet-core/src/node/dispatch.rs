@@ -169,9 +169,7 @@ impl Parts<'_> {
                 if let Some(robot) = self.robot.as_mut().filter(|_| from_witness) {
                     robot.obey_halts(from, &halts, cx);
                 }
-                if let Some(coordinator) = self.coordinator {
-                    coordinator.learn_halts(from, halts, cx);
-                }
+                self.take_flags(from, halts, cx);
             }
             Message::Witness(_, Between::Recover { boot, .. })
                 if from_witness && !self.lets_recover(from, boot, cx) => {}

@@ -436,6 +436,8 @@ impl Client {
             }
             while let Ok(Some(reply)) = replies.recv_deadline(until) {
                 let Ok(sample) = reply.result() else { continue };
+                // The order has arrived, so it is too late to read the halts.
+                unseen = None;
                 match judge(&sample.payload().to_bytes()) {
                     Ok(answer) => {
                         good += 1;

@@ -6,7 +6,7 @@ use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
 use crate::features::Features;
 use crate::halt::{Halt, Table};
-use crate::ids::RobotId;
+use crate::ids::{NodeId, RobotId};
 use crate::message;
 use crate::node::Parts;
 use crate::sorted::SortedMap;
@@ -77,6 +77,31 @@ impl Parts<'_> {
         if !halts.table.is_empty() {
             self.cover(robot, true, cx);
         }
+    }
+
+    /// A witness of an earlier build clears flags whatever they stand for.
+    pub(in crate::node) fn take_flags(
+        &mut self,
+        from: NodeId,
+        flags: Vec<message::Halt>,
+        cx: &mut Context<'_>,
+    ) {
+        let (table, Some(coordinator)) = (&self.extensions.halts.table, self.coordinator.as_mut()) else {
+            return;
+        };
+        let cleared = flags
+            .iter()
+            .take(cx.config.limits.batch)
+            .filter(|flag| !flag.halted);
+        let covered = Vec::from_iter(
+            cleared
+                .map(|flag| flag.robot)
+                .filter(|robot| table.covers(*robot)),
+        );
+        coordinator.learn_halts(from, flags, cx);
+        covered
+            .into_iter()
+            .for_each(|robot| self.follow_with_flag(robot, cx));
     }
 
     pub(super) fn take_halt_report(&mut self, robot: RobotId, mut report: Report, cx: &mut Context<'_>) {

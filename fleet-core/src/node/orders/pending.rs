@@ -167,18 +167,29 @@ impl Pending {
 
     /// Whether it knows something that a repetition needs, and that no receipt has.
     fn must_stay(&self) -> bool {
-        self.is_kept && self.stored != Stored::End && (self.effect.is_some() || self.mode == Mode::Sweep)
+        self.is_kept && self.stored != Stored::End && (self.effect.is_some() || self.lacks_halts())
+    }
+
+    /// Whether no receipt says yet which halts the order may end. Its caller may repeat it at another witness.
+    fn lacks_halts(&self) -> bool {
+        self.mode == Mode::Sweep && self.stored == Stored::Nothing
     }
 
     /// Whether the node has something to store for it.
     pub(super) fn is_open(&self, now: Time) -> bool {
-        let claims = self.stored == Stored::Nothing && self.mode >= Mode::Sweep && !self.is_abandoned(now);
-        self.is_kept && self.stored != Stored::End && (self.effect.is_some() || claims)
+        let claims = self.stored == Stored::Nothing && self.mode == Mode::Leader && !self.is_abandoned(now);
+        self.must_stay() || (self.is_kept && claims)
     }
 
     /// The receipt that is to be stored now.
     pub(super) fn due_receipt(&self, now: Time, leads: bool) -> Option<Receipt> {
-        let delay = SPREAD * (u32::from(self.mode == Mode::Stop) + u32::from(!leads));
+        let turns = match (self.mode, &self.effect) {
+            (Mode::Stop, _) => 1,
+            // A witness that knows more may have carried the order out, and its receipt should come first.
+            (Mode::AtOnce, Some(effect)) if effect.outcome.refusal.is_some() => 2,
+            _ => 0,
+        };
+        let delay = SPREAD * (turns + u32::from(!leads));
         match &self.effect {
             _ if !self.is_open(now) || now < self.first + delay => None,
             Some(effect) => effect.is_confirmed().then(|| self.receipt.ended(&effect.outcome)),

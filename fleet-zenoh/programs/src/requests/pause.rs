@@ -38,10 +38,15 @@ pub(super) fn commands(
     // A plain halt without an id is refused while no robot has reported, and clients may count on that.
     let needs_members = !is_all || resumes || !(has_id || order.locked || order.why.is_some());
     if let Some(group) = group.filter(|_| needs_members) {
-        robots.extend(context.ask_first(move |turn| {
+        let members = context.ask_first(move |turn| {
             let roster = Roster::of(turn.node, turn.now);
             let members = roster.members().filter(|member| group.has(member, map.as_ref()));
             Vec::from_iter(members.map(|member| member.robot().id()))
+        });
+        // The node has not noted the order, so the client's next try could end a later halt.
+        robots.extend(members.map_err(|refusal| Refusal {
+            again: !resumes,
+            ..refusal
         })?);
     }
     let halt = |halt: Halt| {
