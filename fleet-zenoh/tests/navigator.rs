@@ -308,3 +308,29 @@ fn a_dead_server_is_noticed_although_its_request_stays_open() {
     server.ends(&navigator, SUCCEEDED, "");
     assert_eq!(ends(&navigator), Drive::Arrived);
 }
+
+#[test]
+fn a_robot_whose_server_is_silent_may_move_until_one_says_that_its_goal_has_ended() {
+    let (ours, endpoint) = listening(&[]);
+    let other = connected(&endpoint);
+    let first = Server::new(&other);
+    let navigator = navigator(&ours, LONG);
+    navigator.drive(3.0, 4.0, Instant::now());
+    let (id, _) = first.takes(&navigator, true);
+    let (end, _) = first.hears(&navigator, "get_result");
+    until("it drives", || {
+        first.tells(id, 1.0, 2.0);
+        navigator.pose().is_some()
+    });
+    navigator.stop(Instant::now());
+    assert_eq!(navigator.look(Instant::now() + LONG * 2), Drive::Idle);
+    assert!(navigator.may_move());
+    drop(end);
+    until("the goal has ended", || {
+        for (_, query) in first.asked.try_iter().filter(|(what, _)| *what == "get_result") {
+            answer(&query, &result(CANCELED, ""));
+        }
+        navigator.look(Instant::now() + LONG * 2);
+        !navigator.may_move()
+    });
+}

@@ -207,6 +207,11 @@ impl Action {
             .map_or(Duration::ZERO, |_| now.duration_since(self.heard))
     }
 
+    /// Whether the server has accepted a goal, and has not said that it has ended.
+    pub(super) fn has_open_goal(&self) -> bool {
+        self.sent.iter().chain(&self.replaced).any(|sent| sent.accepted)
+    }
+
     /// Reads the replies, and sends what is due.
     pub(super) fn poll(&mut self, now: Instant) -> GoalProgress {
         if let Some(mut sent) = self.sent.take() {

@@ -165,6 +165,11 @@ impl Navigator {
         state.begin(None);
     }
 
+    /// Returns whether the robot may still follow a goal. [`look`](Self::look) stops waiting for a silent server, and this does not.
+    pub fn may_move(&self) -> bool {
+        self.lock().action.has_open_goal()
+    }
+
     /// Returns where the robot was last measured: from its feedback, or [`set_pose`](Self::set_pose).
     ///
     /// An arrival does not change it, because Nav2 also reports success beside a goal.

@@ -385,6 +385,7 @@ impl Body for Ros2 {
                 self.set_out(*target, now);
                 false
             }
+            (Act::Nothing, ..) if self.navigator.may_move() => false,
             (Act::Driving | Act::Nothing, drive, _) => drive != Drive::Busy && !awaits_pose,
             (Act::Waiting(until), ..) => now >= *until,
             (Act::Charging(to), ..) => self.charge.is_none_or(|charge| charge >= *to),
