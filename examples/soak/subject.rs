@@ -17,6 +17,8 @@ pub(crate) enum Subject {
     Halls,
     /// VDA 5050 vehicles, their gateways and their broker.
     Vehicles,
+    /// Halts, while orders are repeated and delayed, robots join and nodes restart.
+    Halts,
 }
 
 impl Subject {
@@ -30,18 +32,20 @@ impl Subject {
             Subject::Traffic => sim::movement::COVERED,
             Subject::Halls => sim::movement::COVERED_IN_HALLS,
             Subject::Vehicles => fleet_vda5050::sim::COVERED,
+            Subject::Halts => sim::halts::COVERED,
             Subject::Settings | Subject::Updates => &[],
         }
     }
 
     /// Whether its storms use this option of the fleet.
     pub(crate) fn takes(self, option: &str) -> bool {
-        matches!(self, Subject::Traffic | Subject::Halls)
+        matches!(self, Subject::Traffic | Subject::Halls | Subject::Halts)
             || self == Subject::Vehicles && option != "among_robots"
     }
 
     pub(crate) fn draw(self, seed: u64, scale: Scale) -> Box<dyn Case> {
         match self {
+            Subject::Halts => Box::new(sim::halts::HaltStorm::draw(seed, scale)),
             Subject::Settings => Box::new(sim::settings::SettingsStorm::draw(seed)),
             Subject::Updates => Box::new(sim::updates::UpdateStorm::draw(seed)),
             Subject::Traffic => Box::new(sim::movement::FloorStorm::draw(seed, scale)),

@@ -108,6 +108,14 @@ pub enum Bug {
     NoBarrier,
     /// A vehicle that has forgotten its order counts as not having done its work.
     ForgottenIsUndone,
+    /// A halt of the site covers only the robots that have reported.
+    HaltOfKnownRobots,
+    /// A robot that restarts does not read its halts from its journal.
+    ForgetHalts,
+    /// An order to resume ends the halts that are there when it arrives.
+    LateResume,
+    /// The witnesses keep no receipts of orders.
+    NoReceipts,
 }
 
 impl Bug {
@@ -178,6 +186,14 @@ impl Bug {
         Bug::ForgottenIsUndone,
     ];
 
+    /// The known bugs that storms with halts find.
+    pub const OF_HALTS: &[Bug] = &[
+        Bug::HaltOfKnownRobots,
+        Bug::ForgetHalts,
+        Bug::LateResume,
+        Bug::NoReceipts,
+    ];
+
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
         Bug::UpdateAtWork,
@@ -224,6 +240,10 @@ impl Bug {
             Bug::NoThreshold => "no-threshold",
             Bug::SilenceIsSuccess => "silence-is-success",
             Bug::WaitForAbsent => "wait-for-absent",
+            Bug::HaltOfKnownRobots => "halt-of-known-robots",
+            Bug::ForgetHalts => "forget-halts",
+            Bug::LateResume => "late-resume",
+            Bug::NoReceipts => "no-receipts",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
             Bug::GrantBeforeStoring => "grant-before-storing",

@@ -27,6 +27,7 @@ mod limits;
 mod loads;
 mod loss;
 mod modes;
+mod order_ids;
 mod orders;
 mod ownership;
 mod plan;

@@ -4,7 +4,8 @@
 //! its bug before, and then searches from seed 0, within a budget.
 
 use fleet_core::planted::{Bug, plant};
-use fleet_core::sim::trial::run_storm;
+use fleet_core::sim::halts::HaltStorm;
+use fleet_core::sim::trial::{Case, run_storm};
 use fleet_core::sim::{Astray, Scale, Storm, Violation};
 
 use crate::sim::one_frame;
@@ -92,4 +93,13 @@ fn two_processes_of_one_name_must_not_both_take_part() {
         let storm = Astray::draw(Storm::draw(seed, ONE_WITNESS));
         storm.run_storm(&mut ()).violation
     });
+}
+
+#[test]
+fn each_known_bug_of_halts_lets_a_halted_body_move() {
+    for bug in Bug::OF_HALTS {
+        search(*bug, "H1", |seed| {
+            HaltStorm::draw(seed, Scale::SMALL).run(&mut ()).violation
+        });
+    }
 }

@@ -164,7 +164,7 @@ fn every_seed_of(run: fn(Scale, u64), scale: Scale, seeds: u64) {
         .for_each(|(seed, words)| eprintln!("FLEET_SEED={seed}: {words}"));
     assert!(
         failures.is_empty(),
-        "{} of {seeds} seeds failed at {scale:?}; one again: FLEET_SEED={} cargo test -p fleet-core sim::",
+        "{} of {seeds} seeds failed at {scale:?}; one again: FLEET_SEED={} cargo quick test --workspace --test library sim::",
         failures.len(),
         failures[0].0,
     );

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use crate::ledger::change::{self, ChangeMessage};
 use crate::ledger::commitment::{self, CommitmentMessage};
 use crate::message::Message;
-use crate::node::charge;
+use crate::node::{charge, halts};
 use crate::wire::{self, FrameError};
 use crate::{movement, resource, rollout, store};
 
@@ -22,6 +22,7 @@ pub fn describe_frame(frame: &[u8]) -> String {
         Some(rollout::KIND) => extension::<rollout::Message>(frame),
         Some(change::KIND) => extension::<ChangeMessage>(frame),
         Some(charge::KIND) => extension::<charge::ChargeMessage>(frame),
+        Some(halts::KIND) => extension::<halts::HaltMessage>(frame),
         _ => wire::decode(frame, usize::MAX).map(message),
     };
     text.unwrap_or_else(|error| error.to_string())

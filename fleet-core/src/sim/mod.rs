@@ -26,6 +26,7 @@ mod draw;
 mod energy;
 mod frame_budget;
 mod frames;
+pub mod halts;
 mod happening;
 mod hardware;
 mod human_error;

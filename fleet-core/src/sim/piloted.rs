@@ -27,6 +27,8 @@ pub(super) struct Piloted {
     pub(super) is_under_control: bool,
     /// Whether the body has left its room, and how often it has.
     is_off_way: bool,
+    /// Whether a halt has ever asked the body to report that it stands.
+    was_halted: bool,
     pub(super) strays: u64,
     /// Counts its entries on the agenda. Only the last one holds.
     pub(super) turn: u64,
@@ -54,6 +56,7 @@ impl Piloted {
             asks_for_way: !config.resources.is_empty(),
             is_under_control: false,
             is_off_way: false,
+            was_halted: false,
             strays: 0,
             turn: 0,
         }
@@ -95,6 +98,7 @@ impl Piloted {
             self.describe();
             return self.doing() != doing;
         }
+        self.was_halted |= *event == Event::Halted;
         self.executor.handle_event(now, event);
         let is_order = self.halts() != halts;
         if is_order {
@@ -144,8 +148,10 @@ impl Piloted {
 
     fn due(&self) -> Time {
         // Without resources and traffic control an idle robot is in nobody's way.
-        let has_business =
-            self.asks_for_way || self.executor.has_goal() || self.executor.has_load_to_report();
+        let has_business = self.asks_for_way
+            || self.was_halted
+            || self.executor.has_goal()
+            || self.executor.has_load_to_report();
         match self.is_running() && has_business && self.external.is_none() {
             true => self.executor.due(),
             false => Time::NEVER,

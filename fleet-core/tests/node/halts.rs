@@ -23,7 +23,7 @@ fn state(fleet: &mut Fleet, k: u128) -> HaltState {
 }
 
 /// What the application on robot `k` was told of standing still.
-fn told(fleet: &Fleet, k: u128) -> Vec<Event> {
+pub(super) fn told(fleet: &Fleet, k: u128) -> Vec<Event> {
     let of_it = fleet
         .told
         .iter()

@@ -1,7 +1,10 @@
 //! While a safety check fails, the body gets no drive of any kind.
 
 use fleet_core::drive::Standstill;
+use fleet_core::halt::Halt;
 use fleet_core::health::{Effect, Restriction};
+use fleet_core::membership::HaltState;
+use fleet_core::orders::{Command, Order};
 use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::{Alone, Config, Place, Point};
 
@@ -116,4 +119,33 @@ fn neither_the_body_nor_the_program_lifts_what_the_other_forbids() {
     });
     let node = site.robots[0].pilot.driver().node();
     assert_eq!(node.restriction().unwrap().effect, Effect::Drain);
+}
+
+#[test]
+fn a_halted_robot_stands_still_only_when_its_body_has_reported_that() {
+    let robot = fleet_core::RobotId::from_u128(10);
+    for is_record in [false, true] {
+        let mut site = Site::new(config(), [Cart::at(0.0)]);
+        site.cart_mut(0).brakes_for = std::time::Duration::from_secs(3);
+        site.submit(task(1, &[50.0]));
+        site.until("it drives", |site| site.cart(0).x > 1.0);
+        match is_record {
+            true => drop(
+                site.chief_turn()
+                    .give_order(&Order::new(1, Command::Halt(Halt::of_site()))),
+            ),
+            false => site.halt(0, true),
+        }
+        let state = |site: &mut Site| {
+            site.wait(2);
+            (
+                site.chief.node().halt_of(robot),
+                site.chief.node().stands_still(robot),
+            )
+        };
+        assert_eq!(state(&mut site), (HaltState::Halting, false));
+        assert_eq!(state(&mut site), (HaltState::Halted, true));
+        site.cart_mut(0).is_lost = true;
+        assert_eq!(state(&mut site), (HaltState::Halted, false));
+    }
 }

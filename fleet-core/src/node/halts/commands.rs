@@ -7,6 +7,7 @@ use crate::halt::{Halt, HaltId, Resume, Table};
 use crate::ids::RobotId;
 use crate::node::Parts;
 use crate::orders::{Outcome, Refusal};
+use crate::planted::{self, Bug};
 use crate::sorted::SortedSet;
 use crate::store;
 use crate::strategy::Coordinator;
@@ -41,7 +42,9 @@ impl Parts<'_> {
         while table.get(id).is_some_and(is_old) {
             id = id.next();
         }
-        let halt = halt.given(id, cx.now.utc);
+        let known = planted::is(Bug::HaltOfKnownRobots)
+            .then(|| Halt::of_robots(robots.clone()).locked(halt.is_locked()));
+        let halt = known.as_ref().unwrap_or(halt).given(id, cx.now.utc);
         if !halt.is_in_force() {
             return Err(Refusal::NoRobot);
         }

@@ -10,7 +10,7 @@ use crate::ids::{NodeId, RobotId};
 use crate::transport::{Class, Destination};
 
 /// The kind of the frames.
-pub(in crate::node) const KIND: u8 = 78;
+pub(crate) const KIND: u8 = 78;
 /// The key of the [`Cover`] in a witness's answer to an introduction.
 pub(super) const SETTING: &str = "halts";
 /// The most halts in a list. Further ones follow as these end.
@@ -18,21 +18,21 @@ pub(super) const LISTED: usize = 32;
 
 /// New variants come last, because the number of a variant is part of the wire format.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(in crate::node) enum HaltMessage {
+pub(crate) enum HaltMessage {
     Cover(Cover),
     Report(Report),
 }
 
 /// From a witness: the halts that cover the robot, and those of its report that have ended.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(in crate::node) struct Cover {
+pub(crate) struct Cover {
     pub(super) halts: Vec<Listed>,
     pub(super) ended: Vec<HaltId>,
 }
 
 /// From a robot.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub(in crate::node) struct Report {
+pub(crate) struct Report {
     /// The robot's restart count, and how often its report has changed.
     pub(super) stamp: (u32, u64),
     /// The halts that it obeys, and the number of its flag if that is set.

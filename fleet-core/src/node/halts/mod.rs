@@ -14,8 +14,7 @@ mod witness;
 
 use alloc::vec::Vec;
 
-use self::message::HaltMessage;
-pub(super) use self::message::KIND;
+pub(crate) use self::message::{HaltMessage, KIND};
 use super::Parts;
 use crate::context::Context;
 use crate::halt::Table;

@@ -11,6 +11,7 @@ use crate::node::turn::Turn;
 use crate::node::{Node, Subject};
 use crate::orders::receipts::{Receipt, State};
 use crate::orders::{Command, Mode, Order, Outcome, Progress, Refusal, Stage};
+use crate::planted::{self, Bug};
 use crate::time::Time;
 use crate::travel::Travel;
 
@@ -172,7 +173,7 @@ impl Node {
         let mut pending = Pending {
             receipt: Receipt::of(order, State::Begun { by, halts }),
             mode: order.mode(),
-            is_kept: is_kept && !orders.is_unreadable,
+            is_kept: is_kept && !orders.is_unreadable && !(planted::is(Bug::NoReceipts) && order.releases()),
             seed: order.id.map_or(own_seed, |_| order.key()),
             first: now,
             last: now,
@@ -190,8 +191,8 @@ impl Node {
         let sweeps = |command: &Command| matches!(command, Command::Resume(resume) if resume.is_sweeping());
         match &order.seen {
             _ if !order.commands.iter().any(sweeps) => Vec::new(),
-            Some(seen) => seen.clone(),
-            None => self.halts().iter().map(Halt::id).collect(),
+            Some(seen) if !planted::is(Bug::LateResume) => seen.clone(),
+            _ => self.halts().iter().map(Halt::id).collect(),
         }
     }
 }
