@@ -2,6 +2,7 @@
 //!
 //! `FLEET_OLD_BIN` names the folder with the programs of the earlier build; without it this is left out.
 
+mod halts;
 mod maps;
 
 use std::fs;

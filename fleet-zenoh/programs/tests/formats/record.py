@@ -353,9 +353,11 @@ def record_body(programs: Path, into: Path, stack: ExitStack) -> None:
     body.receive()
     body.answer(drive, "expired")
     pick = body.obey_until_work()
-    body.ctl("halt", "cart")
+    body.note("$", ("halt", "cart"))
+    halting = body.fleet.start("fleetctl", "halt", "cart")  # it waits until the body has stopped
     body.expect("halt")
     body.answer(pick, "stopped")
+    halting.wait()
     body.ctl("resume", "--robot", "cart")
     body.answer(body.obey_until_work(), result="weighed 4.9 kg")
     body.answer(body.obey_until_work())

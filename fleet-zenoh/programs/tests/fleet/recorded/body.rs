@@ -93,6 +93,10 @@ fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -
         .arg(format!("--body=socket:{}", socket.0.display()));
     let robot = Process(command.spawn().unwrap());
     let mut body = Body::connect(socket);
+    let mut running = None;
+    let join = |order: Option<std::thread::JoinHandle<()>>| {
+        order.into_iter().for_each(|order| order.join().unwrap())
+    };
     for (line, number) in text(&format!("{recording}/transcript.txt")).lines().zip(1..) {
         let (sign, line) = line.split_once(' ').unwrap();
         let line: Value = line.parse().unwrap();
@@ -106,11 +110,18 @@ fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -
                 let arguments: Vec<String> = serde_json::from_value(line).unwrap();
                 let mut command = fleet.command("fleetctl");
                 command.current_dir(recorded(recording)).args(["--timeout", "60"]);
-                let output = command.args(arguments).output().unwrap();
-                assert!(output.status.success(), "line {number}: {}", err(&output));
+                join(running.take());
+                let is_halt = arguments[0] == "halt";
+                running = Some(std::thread::spawn(move || {
+                    let output = command.args(arguments).output().unwrap();
+                    assert!(output.status.success(), "line {number}: {}", err(&output));
+                }));
+                // A halt ends only after the lines in which the body stops.
+                join(running.take_if(|_| !is_halt));
             }
         }
     }
+    join(running);
     (robot, body)
 }
 

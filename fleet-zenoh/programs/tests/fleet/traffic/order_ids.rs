@@ -1,12 +1,16 @@
 //! An order with an id takes effect once, also after a change of the leader. The leader answers
 //! when a majority has stored the order.
 
-use std::fs;
-use std::path::Path;
+use std::thread;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use zenoh::Wait;
 
 use super::TRAFFIC;
 use super::hall::{Hall, rooms};
-use crate::processes::{err, until};
+use crate::processes::{Fleet, LONG, err, folder, until};
+use crate::stock;
 
 const CLOSE: &str = "traffic close spill 5,-1 7,2";
 
@@ -15,16 +19,6 @@ fn hall(name: &str) -> Hall {
     hall.start_robot("r1", "p1", &[]);
     until("the robot holds its place", || hall.floor().started.then_some(()));
     hall
-}
-
-/// The number of files below `folder` that hold `words`.
-fn files_with(folder: &Path, words: &str) -> usize {
-    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let count = |path: std::path::PathBuf| match fs::read(&path) {
-        _ if path.is_dir() => files_with(&path, words),
-        bytes => usize::from(String::from_utf8_lossy(&bytes.unwrap_or_default()).contains(words)),
-    };
-    paths.map(count).sum()
 }
 
 #[test]
@@ -57,9 +51,6 @@ fn a_repeated_order_undoes_no_later_one_also_after_all_orchestrators_have_restar
         });
     };
     repeat(&hall);
-    until("the journals have the receipt", || {
-        (files_with(&hall.folder, r#""how":"resume""#) >= 3).then_some(())
-    });
     ["o1", "o2", "o3"].into_iter().for_each(|name| hall.kill(name));
     ["o2", "o3"]
         .into_iter()
@@ -100,4 +91,78 @@ fn a_minority_halts_and_drains_at_once_and_confirms_no_other_order() {
     }
     hall.start_orchestrator("o2");
     hall.prints(CLOSE);
+}
+
+#[test]
+fn a_refused_order_stays_refused() {
+    let mut hall = hall("order-refused");
+    let is_refused = |hall: &Hall| {
+        let output = hall.ctl("traffic open spill --order-id k");
+        assert!(
+            err(&output).contains("nothing is closed as 'spill'"),
+            "{}",
+            err(&output)
+        );
+    };
+    is_refused(&hall);
+    // By then the leader has only the receipt.
+    thread::sleep(Duration::from_secs(7));
+    is_refused(&hall);
+    hall.prints(CLOSE);
+    hall.kill("o1");
+    is_refused(&hall);
+    assert_eq!(hall.floor().closures.len(), 1);
+}
+
+#[test]
+fn a_repeated_resume_or_open_undoes_nothing_after_ten_thousand_other_orders() {
+    const CALLERS: usize = 50;
+    let map = rooms(&folder("order-flood-map"));
+    let fleet = Fleet::with("order-flood", 0, &format!("map = {map:?}\n{TRAFFIC}"));
+    let line = |line: &str| fleet.ctl(&Vec::from_iter(line.split(' ')));
+    let session = stock::open("client", "connect/endpoints", &fleet.endpoint).unwrap();
+    let ask = |verb: &str, id: &str, order: Value| {
+        until("the order is answered", || {
+            let query = session.get(format!("fleet/order-flood/ask/{verb}/wms?id={id}"));
+            let reply = query
+                .payload(order.to_string())
+                .timeout(LONG)
+                .wait()
+                .unwrap()
+                .recv()
+                .ok()?;
+            let answer: Value = serde_json::from_slice(&reply.result().ok()?.payload().to_bytes()).unwrap();
+            (answer["error"]["again"] != true).then_some(answer)
+        })
+    };
+    let halt = |id| ask("halt", id, json!({ "robots": ["r1"] }))["halt"]["name"].take();
+    let release = || {
+        assert!(line("traffic open spill --order-id 7").status.success());
+        ask("resume", "8", json!({ "robots": ["r1"] }))["ended"][0]["name"].take()
+    };
+    let first = halt("first");
+    assert!(line(CLOSE).status.success());
+    assert_eq!(release(), first);
+    let second = halt("second");
+    assert!(line(CLOSE).status.success() && first != second);
+
+    let tasks = (0..CALLERS).map(|k| json!({ "id": format!("t{k}"), "stops": [{ "x": 0.5, "y": 0.5 }] }));
+    ask("submit", "", json!({ "tasks": Vec::from_iter(tasks) }));
+    thread::scope(|scope| {
+        for caller in 0..CALLERS {
+            scope.spawn(move || {
+                for k in 0..10_000 / CALLERS {
+                    let change = json!({ "id": format!("t{caller}"), "due": 4_000_000_000 + k });
+                    let answer = ask("change", &format!("{caller}x{k}"), change);
+                    assert!(answer["changed"].is_object(), "{answer}");
+                }
+            });
+        }
+    });
+    assert_eq!(release(), first);
+    assert_eq!(fleet.json(&["traffic"])["closures"][0]["name"], "spill");
+    assert_eq!(
+        ask("resume", "9", json!({ "robots": ["r1"] }))["ended"][0]["name"],
+        second
+    );
 }
