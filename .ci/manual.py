@@ -54,7 +54,7 @@ VARIES = (
 
 # Why a command is not run here. The patterns match `PAGE: COMMAND`.
 ELSEWHERE = {
-    r"\bcargo (test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has its own step in .ci/run or .ci/release",
+    r"\bcargo (quick )?(test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has its own step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
     r"^operations\.md: .*(orchestrator\.toml|robot-1\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",
@@ -132,7 +132,7 @@ def run(command: str, scratch: Path) -> str | None:
     command = command.replace("cargo build -p fleet-deploy && ", "").replace("target/debug", str(TARGET / "debug"))
     command = command.replace("FOLDER", '"$FLEET_DATA"')
     of_root = re.match(r"cargo |pip |examples/|fleet-(core|zenoh)/", command)
-    command = re.sub(r"cargo run (?:--release )?--example (\w+)(?: --(?= ))?", rf"{TARGET}/debug/examples/\1", command)
+    command = re.sub(r"cargo (?:quick )?run (?:--release )?--example (\w+)(?: --(?= ))?", rf"{TARGET}/debug/examples/\1", command)
     command = command.replace("cargo run --release -p fleet-benches --bin compare --", str(TARGET / "debug/compare"))
     process = subprocess.Popen(
         # Without the trap, a loop would go on after a program that ends well on Ctrl-C.
