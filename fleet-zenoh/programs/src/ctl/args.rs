@@ -134,13 +134,14 @@ pub(crate) enum Command {
     Pause(Pause),
     /// Let paused tasks, and paused or halted robots, go on
     ///
-    /// A robot whose drive is blocked, or whose work has failed, tries again at once.
-    Resume(Pause),
+    /// --halt ends one halt, and leaves the others. --robot and --all end all halts of their robots that are not locked,
+    /// whoever has given them. Such a robot whose drive is blocked, or whose work has failed, tries again at once.
+    Resume(ResumeArgs),
     /// Let robots stand still at once. This is no emergency stop
     ///
     /// Ends when all have confirmed it, and names those that have not. `resume` lets them go on. It needs the network and running
     /// programs: where people can be hurt, use the robot's own emergency stop.
-    Halt(Halt),
+    Halt(HaltArgs),
     /// Show who holds bays, doors, lifts and chargers, and who waits; or hold one for a robot of another fleet
     Resources(super::resources::Resources),
     /// Show who holds which floor, and who waits; or start grants, remove a robot, close and open floor
@@ -207,7 +208,7 @@ pub struct Pause {
     pub group: Group,
 }
 
-/// The arguments of `fleetctl halt`.
+/// The robots of `fleetctl halt`.
 #[derive(clap::Args, Clone)]
 #[group(id = "whom", required = true, multiple = true)]
 pub struct Halt {
@@ -217,6 +218,29 @@ pub struct Halt {
     /// Several robots at once.
     #[command(flatten)]
     pub group: Group,
+}
+
+/// The arguments of `fleetctl halt`.
+#[derive(clap::Args)]
+pub(crate) struct HaltArgs {
+    #[command(flatten)]
+    pub(super) whom: Halt,
+    /// The reason, which `status` and the live page show
+    #[arg(long, visible_alias = "reason", value_name = "TEXT")]
+    pub(super) why: Option<String>,
+    /// Lock the halt: only `resume --halt` with its name ends it
+    #[arg(long)]
+    pub(super) lock: bool,
+}
+
+/// The arguments of `fleetctl resume`.
+#[derive(clap::Args)]
+pub(crate) struct ResumeArgs {
+    #[command(flatten)]
+    pub(super) whom: Pause,
+    /// The halts to end, locked or not; `status` lists their names
+    #[arg(long = "halt", value_name = "NAMES", value_delimiter = ',', group = "whom")]
+    pub(super) halts: Vec<String>,
 }
 
 /// Several robots at once.
@@ -233,7 +257,7 @@ pub struct Group {
     /// All robots that were last seen between these two corners, in metres; with --ability those that are both
     #[arg(long, value_name = "X,Y,X,Y", allow_hyphen_values = true, group = "whom")]
     pub region: Option<Region>,
-    /// All robots that have reported
+    /// All robots; a halt also covers those that join later
     #[arg(long, group = "whom")]
     pub all: bool,
 }

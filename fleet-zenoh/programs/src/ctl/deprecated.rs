@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::{Parser, Subcommand};
 use clap_complete::Shell;
 
-use super::args::{Command, CommandLine, Drain, Halt, Pause, Submit, seconds};
+use super::args::{Command, CommandLine, Drain, Halt, HaltArgs, Pause, ResumeArgs, Submit, seconds};
 use super::{certs, events, health, keys, manifests, map, place, resources, rollout, settings, token};
 use crate::settings::Common;
 
@@ -150,8 +150,15 @@ impl From<&Args> for CommandLine {
                 Verb::Rollout(inner) => Command::Rollout(inner),
                 Verb::Reopen { tasks } => Command::Reopen { tasks },
                 Verb::Pause(inner) => Command::Pause(inner),
-                Verb::Resume(inner) => Command::Resume(inner),
-                Verb::Halt(inner) => Command::Halt(inner),
+                Verb::Resume(whom) => Command::Resume(ResumeArgs {
+                    whom,
+                    halts: Vec::new(),
+                }),
+                Verb::Halt(whom) => Command::Halt(HaltArgs {
+                    whom,
+                    why: None,
+                    lock: false,
+                }),
                 Verb::Resources(inner) => Command::Resources(inner),
                 Verb::Explain { task } => Command::Explain { task },
                 Verb::Status => Command::Status,

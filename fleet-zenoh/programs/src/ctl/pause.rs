@@ -7,7 +7,7 @@ use std::time::Duration;
 use fleet_site::protocol::{self, Paused, Question, Received, Reopen, Verb};
 use serde::{Deserialize, Serialize};
 
-use super::args::{Group, Halt, Pause};
+use super::args::{Group, HaltArgs, Pause, ResumeArgs};
 use super::asker::Asker;
 use super::{Failure, show};
 use crate::out::{self, outln};
@@ -66,16 +66,29 @@ pub(super) fn reopen(asker: &Asker, tasks: &[String], json: bool) -> Result<(), 
     show::refusals(&answer.refused)
 }
 
-/// Lets tasks and robots rest, or go on.
-pub(super) fn pause(asker: &Asker, pause: &Pause, resumes: bool, json: bool) -> Result<(), Failure> {
-    let mut question = protocol::Pause::from(robots(&pause.robots, &pause.group));
-    (question.tasks, question.resumes) = (listed(&pause.tasks), resumes);
+/// Lets tasks and robots rest.
+pub(super) fn pause(asker: &Asker, pause: &Pause, json: bool) -> Result<(), Failure> {
+    order(asker, &tasks_and_robots(pause), json)
+}
+
+/// Lets tasks and robots go on, and ends halts.
+pub(super) fn resume(asker: &Asker, resume: &ResumeArgs, json: bool) -> Result<(), Failure> {
+    let mut question = tasks_and_robots(&resume.whom);
+    (question.halts, question.resumes) = (resume.halts.clone(), true);
     order(asker, &question, json)
 }
 
 /// Lets robots stand still.
-pub(super) fn halt(asker: &Asker, halt: &Halt, json: bool) -> Result<(), Failure> {
-    order(asker, &robots(&halt.robots, &halt.group), json)
+pub(super) fn halt(asker: &Asker, halt: &HaltArgs, json: bool) -> Result<(), Failure> {
+    let mut question = robots(&halt.whom.robots, &halt.whom.group);
+    (question.why, question.locked) = (halt.why.clone(), halt.lock);
+    order(asker, &question, json)
+}
+
+fn tasks_and_robots(whom: &Pause) -> protocol::Pause {
+    let mut question = protocol::Pause::from(robots(&whom.robots, &whom.group));
+    question.tasks = listed(&whom.tasks);
+    question
 }
 
 fn robots(names: &[String], group: &Group) -> protocol::Halt {
