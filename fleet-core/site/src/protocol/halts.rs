@@ -31,6 +31,12 @@ pub struct HaltRecord {
 }
 
 impl HaltRecord {
+    /// Returns whether it covers `robot`, which must be written as in the same answer.
+    pub fn covers(&self, robot: &str) -> bool {
+        let has = |robots: &[String]| robots.iter().any(|other| other == robot);
+        (self.all || has(&self.robots)) && !has(&self.resumed)
+    }
+
     /// Describes a halt of a node.
     pub fn of(halt: &Halt) -> Self {
         let given = |text: &str| (!text.is_empty()).then(|| text.to_owned());

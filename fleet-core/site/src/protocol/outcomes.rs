@@ -190,6 +190,9 @@ pub struct Paused {
     /// The robots that have not confirmed the order. Only `fleetctl` adds this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unconfirmed: Option<Vec<String>>,
+    /// The robots that obey the halt, but cannot tell whether their bodies have stopped. Only `fleetctl` adds this.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unreported: Vec<String>,
     /// Whether no majority of the orchestrators has stored the order yet. It is in force all the same.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lacks_majority: bool,

@@ -132,6 +132,12 @@ pub struct RobotStatus {
     pub heard: Option<f64>,
     /// The link to it, if that is measured.
     pub link: Option<Link>,
+    /// The names of the halts that cover it, if the answer lists the halts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub halts: Vec<String>,
+    /// Only with `halts`: whether its body has reported that it stands still.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stands_still: Option<bool>,
 }
 
 /// The quality of a link. Times are in seconds.

@@ -8,6 +8,7 @@ use fleet_core::{Node, Phase, RobotId, Strategy, Time};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
+use super::halts::HaltRecord;
 use super::health::Health;
 use super::loads::StrandedLoad;
 use super::question::{Question, Verb};
@@ -25,6 +26,18 @@ pub struct GetStatus {
     /// Whether the answer is to have the health of all programs.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub health: bool,
+    /// Whether the answer is to list the halts. Over HTTP it always does.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    pub halts: bool,
+}
+
+impl GetStatus {
+    /// Also asks for the halts.
+    #[must_use]
+    pub fn with_halts(self) -> Self {
+        GetStatus { halts: true, ..self }
+    }
 }
 
 impl Question for GetStatus {
@@ -83,6 +96,9 @@ pub struct Status {
     /// The loads that are stranded on robots.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stranded: Vec<StrandedLoad>,
+    /// The halts in force, the oldest first. Over Zenoh, the question must ask for them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub halts: Vec<HaltRecord>,
 }
 
 impl Status {
@@ -101,7 +117,7 @@ impl Status {
             state: RobotState::at(now, node, member, map),
             tasks: owned.get(&member.robot().id()).copied().unwrap_or_default(),
             heard: Some(now.since(member.heard()).as_secs_f64()),
-            link: None,
+            ..RobotStatus::default()
         };
         let unheard = |(robot, state): (RobotId, RobotState)| RobotStatus {
             robot: names::robot(robot),
@@ -133,6 +149,20 @@ impl Status {
             frames_dropped_by: node.drops().map(dropped).collect(),
             ..Status::default()
         }
+    }
+
+    /// Adds the halts that `node` knows, and says of each robot that they cover whether it stands still.
+    pub fn add_halts(&mut self, node: &Node) {
+        let halts = node.halts();
+        for robot in &mut self.robots {
+            let Ok(id) = names::id(&robot.robot).map(RobotId::from_u128) else {
+                continue;
+            };
+            let covering = halts.iter().filter(|halt| halt.covers(id));
+            robot.halts = covering.map(|halt| halt.id().to_string()).collect();
+            robot.stands_still = (!robot.halts.is_empty()).then(|| node.stands_still(id));
+        }
+        self.halts = halts.iter().map(HaltRecord::of).collect();
     }
 
     /// Returns whether the orchestrator has its memory. Otherwise the status can lack tasks and robots.

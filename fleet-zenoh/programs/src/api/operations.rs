@@ -123,7 +123,12 @@ impl Table<'_> {
         self.add::<NoQuery, PlaceList>("/v1/places", "list_places", "List the named places", site::places);
         let summary = "List the floor that is closed";
         self.add::<NoQuery, ClosureList>("/v1/closures", "list_closures", summary, site::closures);
-        self.question::<typed::GetStatus>("Show the whole fleet");
+        let summary = "Show the whole fleet";
+        self.add::<typed::GetStatus, typed::Status>("/v1/status", "get_status", summary, |relay, call| {
+            let question = call.query::<typed::GetStatus>()?.with_halts();
+            let status = relay.ask(&call, &question).map_err(refused)?;
+            Ok((StatusCode::OK, status.into_json()))
+        });
         self.question::<typed::GetTraffic>("Show who holds which floor");
         self.question::<typed::GetRollout>("Show the rollout of an update");
         self.question::<typed::GetSettings>("Show the version of the fleet's settings that each robot runs");
@@ -214,7 +219,7 @@ impl Table<'_> {
 fn page_of_status(relay: &Relay, call: &Call, list: &str, key: &str) -> Answer {
     let PageQuery { after, limit } = call.query()?;
     let mut status = relay
-        .ask(call, &typed::GetStatus::default())
+        .ask(call, &typed::GetStatus::default().with_halts())
         .map_err(refused)?
         .into_json();
     names::json::in_names(&mut status);
@@ -223,7 +228,11 @@ fn page_of_status(relay: &Relay, call: &Call, list: &str, key: &str) -> Answer {
     items.sort_by_key(|item| item[key].as_str());
     let (page, rest) = items.split_at(items.len().min(limit.unwrap_or(LIMIT)));
     let next = page.last().filter(|_| !rest.is_empty()).map(|last| &last[key]);
-    Ok((StatusCode::OK, json!({ list: page, "next": next })))
+    let mut answer = json!({ list: page, "next": next });
+    if let Some(halts) = status.get("halts").filter(|_| list == "robots") {
+        answer["halts"] = halts.clone();
+    }
+    Ok((StatusCode::OK, answer))
 }
 
 #[cfg(test)]

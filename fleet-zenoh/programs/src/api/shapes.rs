@@ -1,7 +1,7 @@
 //! The queries and answers that only the HTTP interface has.
 
 use fleet_site::protocol::{
-    ClosedRegion, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState,
+    ClosedRegion, HaltRecord, Problem, ResourceUse, RobotStatus, TASKS, TaskCounts, TaskEvent, TaskState,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -135,8 +135,19 @@ macro_rules! pages {
 
 pages! {
     TaskList { tasks: TaskState }
-    RobotList { robots: RobotStatus }
     ResourceList { resources: SiteResource }
+}
+
+/// A page of the robots.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+pub(super) struct RobotList {
+    robots: Vec<RobotStatus>,
+    /// The `after` of the next page; null if this is the last.
+    next: Option<String>,
+    /// The halts in force, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    halts: Vec<HaltRecord>,
 }
 
 /// Events, in their order for each task.

@@ -106,10 +106,13 @@ fn moment(context: &Context, key: &str, moment: Option<Moment>) -> Result<Option
 
 /// The fleet in one answer.
 pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) -> Result<Status, Refusal> {
-    let (map, size) = (context.site.map(), context.me.size);
+    let (map, size, lists_halts) = (context.site.map(), context.me.size, question.halts);
     let mut reports = context.me.neighbours.reports();
     let mut status = context.ask(move |turn| {
         let mut status = Status::of(turn.node, turn.now, map.as_ref());
+        if lists_halts {
+            status.add_halts(turn.node);
+        }
         status.leads = leads(turn);
         status.kept_out = turn
             .node
