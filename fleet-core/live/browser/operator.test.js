@@ -97,6 +97,37 @@ test("all robots are halted, and an acknowledgement lasts as long as the trouble
   await other.close();
 });
 
+test("a halt shows its author and its reason, and ends alone", async () => {
+  const tab = await open(site.url);
+  const halt = (text) => tab.locator("#halts li", { hasText: text });
+  const why = "<img src=x> wheel";
+  await tab.select({ robot: LONG });
+  await tab.fill("#inspector [name=why]", why);
+  await tab.check("#inspector [name=locked]");
+  site.ctl("halt", "mule", "--as", "anna", "--why", "loose strap");
+  await tab.shows("#halts", /mule: loose strapBy anna since \d\d:/);
+  await tab.button("Halt").click();
+  await tab.shows("#halts", `Locked. ${LONG}: ${why}By page`);
+  await tab.button("Halt all").click();
+  await tab.fill("#confirm [name=why]", "visitors");
+  await tab.keyboard.press("Enter");
+  await tab.shows("#halts", "The whole site: visitors");
+  await tab.shows("#legend", /Halted\s*3/);
+  assert.equal(await tab.locator("img").count(), 0);
+
+  await halt("visitors").getByRole("button", { name: "End" }).click();
+  await tab.button("End the halt").click();
+  await tab.shows("#legend", /Halted\s*2/);
+  await tab.button("Resume all").click();
+  await tab.shows("#confirm", "by anna (loose strap). Locked halts remain.");
+  await tab.button("Resume them").click();
+  await tab.shows("#halts-title", "1 halt");
+  await tab.locator("#alerts .steps li", { hasText: why }).getByRole("button", { name: "End" }).click();
+  await tab.button("End the halt").click();
+  await tab.locator("#halts-panel").waitFor({ state: "hidden" });
+  await tab.close();
+});
+
 test("a hold is released", async () => {
   site.hold("lift-north", "porter");
   await confirm(page, "Release for porter", "It is out");

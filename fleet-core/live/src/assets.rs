@@ -32,6 +32,7 @@ pub(crate) const SCRIPT: &str = files!(
     "tables.js",
     "inspector.js",
     "orders.js",
+    "halts.js",
     "story.js",
     "forms.js",
     "task-forms.js",

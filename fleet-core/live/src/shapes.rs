@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use fleet_core::health::{Level, Restriction};
 use fleet_core::{Drain, Place, Priority, Strategy};
-use fleet_site::protocol::{Acknowledged, Incident, Link, ResourceUse, present};
+use fleet_site::protocol::{Acknowledged, HaltRecord, Incident, Link, ResourceUse, present};
 use serde::{Deserialize, Serialize};
 
 use crate::troubles::Findings;
@@ -68,6 +68,11 @@ pub(crate) struct Fleet {
     /// The tasks that wait for a person, after their robots have begun them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) committed: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) halts: Vec<HaltRecord>,
+    /// The robots under a halt whose bodies have not reported that they stand still.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) unreported: Vec<String>,
     pub(crate) rollout: Option<Rollout>,
     pub(crate) robots: Vec<RobotRow>,
     /// The state of each robot, and why it stands. This is no column of `robots`: earlier builds could not read that.

@@ -9,7 +9,7 @@ const STEP_BUTTONS = {
   reopen: ({ tasks: [task] }) => reopenButton(task),
   cancel: ({ tasks: [task] }) => cancelButton(task),
   retire: ({ robot }) => retireButton(robot),
-  resume: ({ robots }) => resumeButton(robots),
+  resume: ({ robots, halts }) => (halts ? endButton(halts[0]) : resumeButton(robots)),
 };
 
 function alertText({ id, text, kind, subjects, total, detail }) {

@@ -96,6 +96,7 @@ function robotDetails(detail) {
   return [
     chips(robotMark(robot), ...remarks(robot)),
     robotButtons(robot),
+    ...robotHalts(robot),
     ...strandedLoads((load) => load.robot === robot.name),
     facts({
       [robot.silence === null ? "Position" : "Last seen at"]: placeText(robot.at), Battery: percent(robot.battery),

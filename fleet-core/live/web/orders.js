@@ -9,10 +9,11 @@ function toast(text) {
 }
 
 // Returns the `value` of the chosen button, or "".
-function ask(question, consequence, choices = {}) {
+function ask(question, consequence, choices = {}, ...fields) {
   const buttons = Object.entries(choices).map(([value, text]) => el("button", { value, class: "primary" }, text));
   update($("question"), question);
   update($("consequence"), consequence);
+  $("confirm-fields").replaceChildren(...fields);
   $("choices").replaceChildren(...buttons, el("button", { value: "", autofocus: true }, "Go back"));
   $("confirm").returnValue = "";
   $("confirm").showModal();
@@ -25,8 +26,10 @@ const post = (verb, order) => request(`v1/orders/${verb}`, order).catch((error) 
 // Returns why the order was not carried out, or nothing.
 async function send(verb, order) {
   try {
-    const { refused = [], done = [], failed = [], ended = [] } = await post(verb, order);
-    if (done.length + failed.length + ended.length) return "This task has ended already.";
+    const { refused = [], done = [], failed = [], ended = [], remaining = [] } = await post(verb, order);
+    if (order.robots && remaining.length) return `Still in force: ${remaining.map(haltText).join(", ")}.`;
+    // What a resume has ended are halts.
+    if (verb !== "resume" && done.length + failed.length + ended.length) return "This task has ended already.";
     // The answer about the floor lists robots under this key, and they are no refusal of the order.
     return refused.filter((task) => task.message).map(problemText).join("; ");
   } catch (error) {
@@ -98,22 +101,6 @@ function strandedLoads(fit) {
   return (state.fleet.stranded ?? []).filter(fit).map(row);
 }
 
-const isHalted = (robot) => robot.halt.startsWith("halt");
-
-// The order names its robots, so that it spares one that somebody halts meanwhile.
-function resumeButton(robots, text = "Resume") {
-  const confirm = robots.length === 1 && text === "Resume"
-    ? sure(`Let ${robots[0]} move again?`, "Check that nobody is in its way.", "Resume")
-    : sure(`Let ${plural(robots.length, "halted robot")} move again?`, "Check that nobody is in their way.", "Resume them");
-  return orderButton(text, "resume", { robots }, confirm, `Resume ${robots.length === 1 ? robots[0] : "all"}`);
-}
-
-function fleetButtons() {
-  const robots = [...state.robots.values()].filter(isHalted).map(({ name }) => name);
-  const halt = sure("Halt all robots?", "They stand still and keep their tasks. This is no emergency stop.", "Halt them");
-  return [robots.length ? resumeButton(robots, "Resume all") : null, orderButton("Halt all", "halt", { all: true }, halt, "Halt all")];
-}
-
 const sureOut = (robot, resource) => sure(`Is ${robot} out of ${resource}?`, "The next robot drives in at once.", "It is out");
 const freeButton = ({ resource, robot }) => orderButton(`Free from ${robot}`, "free", { resource, robot }, sureOut(robot, resource), `Free ${resource} from ${robot}`);
 
@@ -153,6 +140,7 @@ function robotButtons(robot) {
     !answers && Object.hasOwn(state.fleet.floor?.rooms ?? {}, robot.name) ? removeButton(robot.name) : null,
     answers ? null : retireButton(robot.name),
     robot.drain ? orderButton("Return to service", "drain", { ...order, undo: true }) : orderButton("Drain", "drain", order, drain),
-    isHalted(robot) ? resumeButton([robot.name]) : orderButton("Halt", "halt", order),
+    isHalted(robot) && !haltsOf(robot.name).some(({ locked }) => locked) ? resumeButton([robot.name]) : null,
+    haltButton(robot),
     mayOrder("halt") ? note("Halt is no emergency stop.") : null);
 }

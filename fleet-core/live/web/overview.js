@@ -6,7 +6,7 @@ const LEVELS = {
 };
 
 function renderOverview() {
-  for (const part of [renderHead, renderFigures, renderAlerts, renderRollout, renderResources, renderTraffic, renderCells, renderWitnesses, renderLogs]) part();
+  for (const part of [renderHead, renderFigures, renderHalts, renderAlerts, renderRollout, renderResources, renderTraffic, renderCells, renderWitnesses, renderLogs]) part();
 }
 
 function renderHead() {

@@ -55,6 +55,7 @@ function remarks(robot) {
   const drain = robot.drain && robot.condition !== "out of service" && (robot.tasks ? "Draining" : "Out of service");
   return [
     robot.why && capital(robot.why), robot.silence !== null && robot.halt !== "free" && capital(robot.halt), drain, robot.update && `Update: ${robot.update}`,
+    state.fleet.unreported?.includes(robot.name) && "May still move",
     robot.health && `Health: ${LEVELS[robot.health].text.toLowerCase()}`,
   ].filter(Boolean);
 }

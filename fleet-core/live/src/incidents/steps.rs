@@ -1,6 +1,6 @@
 //! What a person does about an incident, in its order. A step that is done is no longer listed.
 
-use fleet_site::protocol::{IncidentStep, StepOrder};
+use fleet_site::protocol::{HaltRecord, IncidentStep, StepOrder};
 use serde_json::{Value, json};
 
 use super::groups::Group;
@@ -17,7 +17,7 @@ pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
                 [open],
             )]
         }
-        Cause::Trouble(id) => of_kind(id, group),
+        Cause::Trouble(id) => of_kind(id, group, fleet),
     }
 }
 
@@ -57,11 +57,32 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         let mut retire = step(&text, [("retire", json!({ "robot": robot }))]);
         retire.waits = may_move || !loads.is_empty() || !tasks.is_empty();
         steps.push(retire);
+    } else if fleet.halts.iter().any(|halt| halt.covers(robot)) {
+        steps.extend(end_halts(&[robot], fleet));
     } else if has("halted") || !tasks.is_empty() {
         let text = format!("Or let {robot} go on, if it can.");
         steps.push(step(&text, [("resume", json!({ "robots": [robot] }))]));
     }
     steps
+}
+
+/// One step for each halt of these robots, so that nobody ends the halt of somebody else unawares.
+fn end_halts(robots: &[&str], fleet: &Fleet) -> Vec<IncidentStep> {
+    let end = |halt: &HaltRecord| {
+        let lock = if halt.locked { "the locked " } else { "" };
+        let by = halt
+            .by
+            .as_ref()
+            .map_or_else(String::new, |by| format!(" by {by}"));
+        let why = halt
+            .why
+            .as_ref()
+            .map_or_else(String::new, |why| format!(" ({why})"));
+        let text = format!("When nobody is in the way, end {lock}{}{by}{why}.", halt.name);
+        step(&text, [("resume", json!({ "halts": [halt.name] }))])
+    };
+    let covers = |halt: &&HaltRecord| robots.iter().any(|robot| halt.covers(robot));
+    fleet.halts.iter().filter(covers).take(NAMED).map(end).collect()
 }
 
 fn unload(load: &Stranded, is_silent: bool) -> IncidentStep {
@@ -111,7 +132,7 @@ fn free(robot: &str, fleet: &Fleet, may_move: bool) -> Vec<IncidentStep> {
 }
 
 /// The steps of all that share one kind of trouble.
-fn of_kind(id: &str, group: &Group<'_>) -> Vec<IncidentStep> {
+fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
     let subjects = group.subjects(id);
     let Some(first) = subjects.first().map(|subject| subject.name.as_str()) else {
         return Vec::new();
@@ -127,7 +148,11 @@ fn of_kind(id: &str, group: &Group<'_>) -> Vec<IncidentStep> {
         )],
         "empty" => vec![look_at_robot(first, "Bring them to chargers.")],
         "halted" => {
-            let robots = Vec::from_iter(subjects.iter().map(|robot| &robot.name));
+            let robots = Vec::from_iter(subjects.iter().map(|robot| robot.name.as_str()));
+            // A leader of an earlier build lists no halts.
+            if !fleet.halts.is_empty() {
+                return end_halts(&robots, fleet);
+            }
             vec![step(
                 "When nobody is in the way, resume.",
                 [("resume", json!({ "robots": robots }))],

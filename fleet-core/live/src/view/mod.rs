@@ -2,6 +2,7 @@
 
 mod alerts;
 mod floor;
+mod halts;
 pub(crate) mod resources;
 mod robots;
 mod rollout;
@@ -94,6 +95,8 @@ impl<'a> View<'a> {
             findings: Some(findings),
             stranded: self.stranded(),
             committed: self.committed().map(|(task, _)| self.names.task(task)).collect(),
+            halts: self.halts(),
+            unreported: self.unreported(),
             rollout: self.rollout(),
             robots: self.robots(&active),
             conditions: self.conditions(&conditions),

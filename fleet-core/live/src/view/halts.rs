@@ -1,0 +1,29 @@
+//! The halts in force.
+
+use fleet_core::halt::Halt;
+use fleet_core::membership::HaltState;
+use fleet_site::protocol::HaltRecord;
+
+use super::View;
+
+impl View<'_> {
+    pub(super) fn halts(&self) -> Vec<HaltRecord> {
+        let record = |halt: &Halt| {
+            let mut record = HaltRecord::of(halt);
+            record.robots = halt.robots().map(|robot| self.names.robot(robot)).collect();
+            record.resumed = halt.released().map(|robot| self.names.robot(robot)).collect();
+            record
+        };
+        self.node.halts().iter().map(record).collect()
+    }
+
+    /// The robots under a halt whose bodies have not reported that they stand still.
+    pub(super) fn unreported(&self) -> Vec<String> {
+        let robots = self.roster.members().map(|member| member.robot().id());
+        robots
+            .filter(|robot| matches!(self.node.halt_of(*robot), HaltState::Halting | HaltState::Halted))
+            .filter(|robot| !self.node.stands_still(*robot))
+            .map(|robot| self.names.robot(robot))
+            .collect()
+    }
+}
