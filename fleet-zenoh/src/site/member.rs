@@ -149,6 +149,8 @@ impl<B: Body> Member<B> {
                     Some(why @ Standstill::Safety) => error!("{name} stands still: {why}"),
                     // To wait for floor is normal, and `step` warns of a body that strays.
                     Some(Standstill::Traffic | Standstill::OffWay) | None => {}
+                    // The body may still be braking.
+                    Some(why @ Standstill::Halted) => info!("{name} stops: {why}"),
                     Some(why) => info!("{name} stands still: {why}"),
                 }
             }

@@ -111,6 +111,11 @@ impl Asker {
         Ok(answers)
     }
 
+    /// Whether people have given `--order-id`.
+    pub(super) fn has_order_id(&self) -> bool {
+        self.order_id.is_some()
+    }
+
     /// Whether the `answers` are those of an earlier command with the same `--order-id`.
     pub(super) fn is_repeated<A>(&self, answers: &[Received<A>]) -> bool {
         self.order_id.is_some() && answers.iter().all(|answer| answer.json()[ask::REPEATED] == true)

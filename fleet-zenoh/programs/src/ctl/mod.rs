@@ -7,6 +7,7 @@ mod change;
 mod deprecated;
 mod drain;
 mod events;
+mod halts;
 mod health;
 mod help;
 mod keys;
@@ -147,7 +148,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
         Command::Rollout(command) => rollout::run(command, args),
         Command::Rounds { next } => rounds::run(*next, common, json),
         Command::Settings(command) => settings::run(asker()?, command, json),
-        Command::Status => show::status(&asker()?.all(&GetStatus::default())?, json),
+        Command::Status => show::status(&asker()?.all(&GetStatus::default().with_halts())?, json),
         Command::Submit(command) => submit::run(command, args),
         Command::Token(token) => token::run(token, common, json),
         Command::Traffic(command) => traffic::run(&asker()?, command, json),

@@ -8,7 +8,7 @@ use fleet_site::protocol::{
 use serde::Serialize;
 use serde_json::Value;
 
-use super::Failure;
+use super::{Failure, halts};
 use crate::names;
 use crate::out::{self, outln};
 
@@ -208,6 +208,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
         best.robots.iter().map(robot),
     );
     stranded(&best.stranded);
+    halts::list(best);
     Ok(())
 }
 

@@ -36,7 +36,7 @@ pub(super) fn watch(asker: &Asker, until_done: bool, json: bool) -> Result<(), F
         .with(RingChannel::new(ROOM))
         .wait();
     let news = news.map_err(|error| Failure::Silence(format!("news cannot be heard: {error}")))?;
-    let mut status = asker.all(&GetStatus::default())?;
+    let mut status = asker.all(&GetStatus::default().with_halts())?;
     match json {
         true => show::as_json(&FirstLine {
             what: "status",

@@ -93,7 +93,7 @@ impl Teller {
             Event::Halted => line(
                 Level::WARN,
                 "orders to stand still",
-                format!("{me} stands still, as people ordered"),
+                format!("{me} stops, as people ordered"),
             ),
             Event::NotStored { name, why } => line(
                 Level::ERROR,

@@ -16,6 +16,7 @@ mod encryption;
 mod events;
 mod fleet_settings;
 mod golden;
+mod halt_records;
 mod halts;
 mod health;
 mod help;

@@ -174,7 +174,9 @@ fn status_tells_charging_from_waiting_for_a_charger() {
 #[test]
 fn a_halt_is_confirmed_by_a_status_with_values_of_a_later_build() {
     let (session, endpoint) = stock::router(free_port);
-    let robot = json!({ "robot": "r1", "halt": "halted", "heard": 0.1, "drain": "later", "battery": [0.5] });
+    let mut robot =
+        json!({ "robot": "r1", "halt": "halted", "heard": 0.1, "drain": "later", "battery": [0.5] });
+    robot["stands_still"] = true.into();
     let status = json!({ "leads": true, "strategy": "later", "robots": [robot] });
     for (verb, answer) in [
         ("halt", json!({ "how": "halt", "robots": ["r1"] })),

@@ -1,6 +1,7 @@
 //! Bodies that are programs of their own: the carts in Python and C, and bodies that a test plays.
 
 mod blocked;
+mod braking;
 mod check;
 mod faults;
 mod protocol;

@@ -15,7 +15,7 @@ use crate::processes::{Fleet, LONG, Process, err, fed, leave_out, out, program, 
 /// The test sends state lines only while it waits for a line.
 const PATIENT: &str = "robot.capacity = [10]\nrobot.silence = 60.0\n";
 
-struct Played {
+pub(super) struct Played {
     stream: UnixStream,
     lines: Receiver<Value>,
     state: Value,
@@ -52,6 +52,10 @@ impl Played {
         let _ = self.stream.write_all((line.to_string() + "\n").as_bytes());
     }
 
+    pub(super) fn hang_up(self) {
+        self.stream.shutdown(std::net::Shutdown::Both).unwrap();
+    }
+
     fn tell(&mut self) {
         self.state["seq"] = self.sent.len().into();
         self.sent.push(Instant::now());
@@ -80,13 +84,13 @@ impl Played {
 
     /// The next command or halt must be `word`.
     #[track_caller]
-    fn gets(&mut self, word: &str) -> Value {
+    pub(super) fn gets(&mut self, word: &str) -> Value {
         let line = self.next(|line| line["id"].is_u64() && line["do"] != "continue");
         assert_eq!(line["do"], word, "{line}");
         line
     }
 
-    fn answer(&mut self, command: &Value, end: &str) {
+    pub(super) fn answer(&mut self, command: &Value, end: &str) {
         if command["do"] == "drive" && end == "done" {
             self.state["pose"] = json!([command["x"], command["y"], 0]);
         }
@@ -105,7 +109,7 @@ impl Played {
     }
 }
 
-fn site(name: &str, settings: &str, stops_itself: bool) -> (Fleet, SocketPath, Process, Played) {
+pub(super) fn site(name: &str, settings: &str, stops_itself: bool) -> (Fleet, SocketPath, Process, Played) {
     let (fleet, socket) = (
         Fleet::with(name, 0, &format!("{PATIENT}{settings}")),
         SocketPath::new(name),
@@ -116,7 +120,7 @@ fn site(name: &str, settings: &str, stops_itself: bool) -> (Fleet, SocketPath, P
     (fleet, socket, robot, body)
 }
 
-fn delivery() -> Value {
+pub(super) fn delivery() -> Value {
     json!({"id": "WMS-2026-12-27-000001", "on_loss": "ask", "stops": [
         {"x": 2, "y": 0, "action": "pick", "parameters": {"force": 2.5}, "load": [1]},
         {"x": 9, "y": 0, "action": "drop", "load": [-1]},
@@ -256,10 +260,13 @@ fn a_halt_that_crosses_a_pick_neither_repeats_nor_forgets_it() {
         submit(&fleet, &delivery());
         body.does("drive");
         let pick = body.gets("work");
-        assert!(fleet.ctl(&["halt", "cart"]).status.success());
-        body.gets("halt");
-        body.state["load"] = load.into();
-        body.answer(&pick, end);
+        thread::scope(|scope| {
+            let halt = scope.spawn(|| fleet.ctl(&["halt", "cart"]));
+            body.gets("halt");
+            body.state["load"] = load.into();
+            body.answer(&pick, end);
+            assert!(halt.join().unwrap().status.success());
+        });
         let resumed = fleet.ctl(&["resume", "--robot", "cart"]);
         assert!(resumed.status.success(), "{}", err(&resumed));
         assert_eq!(body.does("drive")["x"], 2.0);
