@@ -33,6 +33,7 @@ import sys
 import time
 import uuid
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Callable, Dict, TypeVar
 
@@ -64,10 +65,12 @@ OTHERS = 0.5  # seconds that other orchestrators are waited for once one has ans
 PAUSE = 0.05  # seconds between two tries
 TOO_SHORT = 0.3  # with less time left, what cannot be done yet is not asked for again
 SILENT = 2.0  # a robot that was silent for this many seconds is not waited for
+REPORT = 0.5  # seconds that the reports of bodies are waited for once all robots have confirmed a halt
 OPEN = ("submitted", "open", "held", "running")
 LOOKS = ("list", "status", "explain")  # what an observer may ask
+URGENT = ("halt", "pause", "resume")
 NOT_LEADING = "the orchestrator that leads must do this, and none is there"
-USERS = ("note", "stops", "results", "values", "names")  # below these keys, no id is replaced by its name
+USERS = ("note", "stops", "results", "values", "names", "why")  # below these keys, no id is replaced by its name
 
 
 class Refused(Exception):
@@ -212,11 +215,18 @@ class Fleet:
         return self.order("pause", whom)
 
     def resume(self, **whom: Any) -> Json:
-        """Lets them go on."""
+        """Lets them go on, or ends the `halts` of these names. The answer has the halts that are `ended`, and those `remaining`.
+
+        Only its name ends a locked halt.
+        """
         return self.order("resume", whom)
 
     def halt(self, **whom: Any) -> Json:
-        """Lets robots stand still at once. This is no emergency stop. `unconfirmed` has those that may still move."""
+        """Lets robots stand still at once. This is no emergency stop.
+
+        `why` is the reason. With `locked=True`, only `resume(halts=[answer["halt"]["name"]])` ends the halt.
+        Robots that may still move are in `unconfirmed`, or in `unreported` if they obey without a report of their bodies.
+        """
         return self.order("halt", whom)
 
     def order(self, verb: str, whom: Json) -> Json:
@@ -224,14 +234,24 @@ class Fleet:
         question = {field: value for field, value in whom.items() if value}
         answer = merged(list(self.answers(verb, question)))
         wanted = "free" if verb == "resume" else "halted"
+        is_of_site = answer.get("halt", {}).get("all")
         end = self.until()
         while True:
-            robots = {robot["robot"]: robot for robot in self.best("status", {})["robots"]} if answer["robots"] else {}
-            unsure = [name for name in answer["robots"] if robots.get(name, {}).get("halt") != wanted]
-            awaited = [name for name in unsure if robots.get(name, {}).get("heard", SILENT) < SILENT]
-            if not awaited or time.monotonic() + TOO_SHORT >= end:
-                answer["unconfirmed"] = unsure
-                return self._shown(answer)
+            status = self.best("status", {"halts": True}) if answer["robots"] or is_of_site else {"robots": []}
+            robots = {robot["robot"]: robot for robot in status["robots"]}
+            if is_of_site:
+                answer["robots"] = sorted({*answer["robots"], *robots})
+                long = {name: robot["name"] for name, robot in robots.items() if robot.get("name", name) != name}
+                answer |= long_names([answer, {"names": long}])
+            states = {name: robots.get(name, {}) for name in answer["robots"] if not halts_left(answer, name)}
+            unsure = [name for name, state in states.items() if state.get("halt") != wanted]
+            halted = [name for name in states if name not in unsure and verb != "resume"]
+            unreported = [name for name in halted if not states[name].get("stands_still")]
+            near = {name for name, state in states.items() if state.get("heard") is not None and state["heard"] < SILENT}
+            if near.isdisjoint(unsure):
+                end = min(end, time.monotonic() + TOO_SHORT + REPORT)
+            if near.isdisjoint(unsure + unreported) or time.monotonic() + TOO_SHORT >= end:
+                return self._shown(answer | {"unconfirmed": unsure} | ({"unreported": unreported} if unreported else {}))
             time.sleep(PAUSE)
 
     def tasks(self) -> list[Json]:
@@ -245,7 +265,7 @@ class Fleet:
 
     def status(self) -> Json:
         """How the fleet is, as the orchestrator that leads says; if none does, any."""
-        return self._shown(self.best("status", {}))
+        return self._shown(self.best("status", {"halts": True}))
 
     def explain(self, task: str) -> Json:
         """Why a robot has a task, or why it waits."""
@@ -287,9 +307,19 @@ class Fleet:
         keep = min(0.7, (end - time.monotonic()) / 3)  # to find out why nobody answers
         not_yet = None
         order_id = None if verb in LOOKS else uuid.uuid4().hex  # the same for each try, so that the order takes effect once
+        parameters = {"try": uuid.uuid4().hex} if order_id else {}
+        if verb in URGENT:
+            parameters["order"] = uuid.uuid4().hex
+        reads_halts = verb == "resume" and any(value for key, value in question.items() if key != "tasks")
         while (left := end - keep - time.monotonic()) > (TOO_SHORT if not_yet else 0.0):
+            if reads_halts:
+                if (seen := self._halts_in_force(parameters["order"], left / 2)) is not None:
+                    parameters |= {"seen": "|".join(sorted(seen)), "fresh": "true"}
+                    reads_halts = False
+                left = max(end - keep - time.monotonic(), PAUSE)
             refused, until, found = None, end - keep, False
-            for answer in self.replies(verb, question, left, order_id=order_id):
+            for answer in self.replies(verb, question, left, order_id=order_id, parameters=parameters):
+                reads_halts = False  # the order has arrived, so it is too late
                 error = answer.get("error")
                 if error is None:
                     found = True
@@ -311,6 +341,29 @@ class Fleet:
             raise NotYet(not_yet)
         raise Silence(self.why_silent(verb, keep))
 
+    def _halts_in_force(self, token: str, within: float) -> set[str] | None:
+        """The names of the present halts, so that a resume ends no later one. `None` if no orchestrator tells them."""
+        names: set[str] | None = None
+        until = time.monotonic() + within
+        replies = self.session.get(
+            f"fleet/{self.name}/ask/status/{self.caller}?order={token}",
+            payload="{}",
+            priority=zenoh.Priority.REAL_TIME,
+            target=zenoh.QueryTarget.ALL,
+            consolidation=zenoh.ConsolidationMode.NONE,
+            timeout=within,
+        )
+        # Zenoh has no wait with a deadline. It raises an error when all have answered.
+        with suppress(zenoh.ZError):
+            while time.monotonic() < until:
+                if (reply := replies.try_recv()) is None:
+                    time.sleep(PAUSE / 10)
+                elif reply.ok is not None:
+                    with suppress(ValueError, KeyError, TypeError):
+                        names = {*(names or ()), *json.loads(reply.ok.payload.to_bytes())["halts"]}
+                        until = min(until, time.monotonic() + OTHERS)
+        return names
+
     def why_silent(self, verb: str, within: float) -> str:
         """Why nobody answers, as far as that can be known."""
         if self.role() == "observer" and verb not in LOOKS:
@@ -331,14 +384,22 @@ class Fleet:
         return next((name[0] for name in names if ".".join(name[1:-1]) == self.caller), None)
 
     def replies(
-        self, verb: str, question: Json, within: float, fleet: str | None = None, order_id: str | None = None
+        self,
+        verb: str,
+        question: Json,
+        within: float,
+        fleet: str | None = None,
+        order_id: str | None = None,
+        *,
+        parameters: Json | None = None,
     ) -> Iterator[Json]:
         """What orchestrators answer, as it comes: those of this fleet, or of another one."""
         topic = f"fleet/{fleet or self.name}/ask"
-        token = f"?order={uuid.uuid4().hex}" if verb in ("halt", "pause", "resume") else ""
-        named = f"{';' if token else '?'}id={order_id}" if order_id else ""
+        given = {"order": uuid.uuid4().hex if verb in URGENT else None, "id": order_id, **(parameters or {})}
+        token = given["order"]
+        named = ";".join(f"{key}={value}" for key, value in given.items() if value is not None)
         replies = self.session.get(
-            f"{topic}/{verb}/{self.caller}{token}{named}",
+            f"{topic}/{verb}/{self.caller}{'?' if named else ''}{named}",
             payload=json.dumps(question),
             attachment=str(within),
             # Each priority has a queue of its own on every link, so a halt passes long submissions.
@@ -350,7 +411,7 @@ class Fleet:
         if verb in ("halt", "pause"):
             # This marker tells the orchestrators when all that the halt has overtaken is there.
             self.session.get(
-                f"{topic}/status/{self.caller}{token}",
+                f"{topic}/status/{self.caller}?order={token}",
                 payload="{}",
                 target=zenoh.QueryTarget.ALL,
                 congestion_control=zenoh.CongestionControl.DROP,
@@ -463,9 +524,18 @@ def merged(answers: list[Json]) -> Json:
     """What the orchestrators did together. Each knows the tasks and robots that it has heard of, which may not be all."""
     tasks, robots = ({name for answer in answers for name in answer[field]} for field in ("tasks", "robots"))
     refused = {refusal["id"]: refusal for answer in answers for refusal in answer["refused"] if refusal["id"] not in tasks}
-    return (
-        answers[0] | long_names(answers) | {"tasks": sorted(tasks), "robots": sorted(robots), "refused": list(refused.values())}
-    )
+    whole: Json = {"tasks": sorted(tasks), "robots": sorted(robots), "refused": list(refused.values())}
+    whole |= next(({"halt": answer["halt"]} for answer in answers if "halt" in answer), {})
+    for field in ("ended", "remaining"):
+        if halts := {halt["name"]: halt for answer in answers for halt in answer.get(field, [])}:
+            whole[field] = list(halts.values())
+    return answers[0] | long_names(answers) | whole
+
+
+def halts_left(answer: Json, robot: str) -> list[str]:
+    """The names of the halts that still cover `robot`, by the answer to a resume."""
+    halts = answer.get("remaining", [])
+    return [halt["name"] for halt in halts if (halt["all"] or robot in halt["robots"]) and robot not in halt["resumed"]]
 
 
 def settings(connect: Iterable[str], certs: str | Path | None = None, lease: float = 1.0) -> zenoh.Config:
@@ -647,9 +717,13 @@ def arguments(given: Sequence[str] | None = None) -> argparse.Namespace:
         order = commands.add_parser(verb, help=text)
         if verb == "halt":
             order.add_argument("robots", nargs="*", metavar="ROBOT")
+            order.add_argument("--why", "--reason", metavar="TEXT", help="the reason, which the status shows")
+            order.add_argument("--lock", dest="locked", action="store_true", help="only its name ends the halt")
         else:
             order.add_argument("tasks", nargs="*", metavar="TASK")
             order.add_argument("--robot", dest="robots", action="append", metavar="ROBOT", help="several times")
+        if verb == "resume":
+            order.add_argument("--halt", dest="halts", action="append", metavar="NAME", help="a halt to end; several times")
         order.add_argument("--ability", dest="abilities", action="append", help="robots that have it; several times")
         order.add_argument("--region", type=region, metavar="X,Y,X,Y", help="robots between two corners")
         order.add_argument("--all", action="store_true", help="all robots")
@@ -666,7 +740,7 @@ def perform(fleet: Fleet, given: argparse.Namespace) -> int:
     if given.command == "watch":
         watch(fleet, given.until_done)
         return 0
-    fields = ("tasks", "robots", "abilities", "region", "all")
+    fields = ("tasks", "robots", "abilities", "region", "all", "why", "locked", "halts")
     whom = {field: getattr(given, field) for field in fields if getattr(given, field, None)}
     does: dict[str, Callable[[], Any]] = {
         "submit": lambda: fleet.submit(with_ids(read(given.file), given.retry)),
@@ -686,6 +760,13 @@ def perform(fleet: Fleet, given: argparse.Namespace) -> int:
     print(json.dumps(answer, indent=2))
     if not isinstance(answer, dict):
         return 0
+    for robot in answer.get("unreported", []):
+        print(f"fleet.py: {name_of(answer, robot)} is halted, without a report of its body", file=sys.stderr)
+    if answer.get("remaining"):
+        wanted = answer["robots"] if whom.keys() & {"abilities", "region", "all"} else map(id_of, whom.get("robots", []))
+        if held := [f"{name_of(answer, robot)} by {halt}" for robot in wanted for halt in halts_left(answer, robot)]:
+            print(f"fleet.py: still halted: {', '.join(held)}. Use resume --halt NAME", file=sys.stderr)
+            return 1
     if answer.get("unconfirmed"):
         print(
             f"fleet.py: not confirmed by {', '.join(name_of(answer, robot) for robot in answer['unconfirmed'])}", file=sys.stderr

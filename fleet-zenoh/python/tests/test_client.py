@@ -104,6 +104,16 @@ class Real(WithFile):
             self.assertEqual(client.explain(TASK)["award"]["robot"], ROBOT)
             halted = client.halt(robots=[ROBOT])
             self.assertEqual((halted["robots"], halted["unconfirmed"]), ([ROBOT], []))
+            lock = client.halt(robots=[ROBOT], why="wheel", locked=True)["halt"]
+            self.assertEqual((lock["robots"], lock["why"], lock["locked"]), ([ROBOT], "wheel", True))
+            self.assertEqual(client.status()["halts"], [halted["halt"], lock])
+            with mock.patch.object(client, "replies", wraps=client.replies) as replies:
+                resumed = client.resume(all=True)
+            sent = replies.call_args_list[0].kwargs["parameters"]
+            self.assertEqual((set(sent["seen"].split("|")), sent["fresh"]), ({halted["halt"]["name"], lock["name"]}, "true"))
+            self.assertEqual((resumed["remaining"], resumed["unconfirmed"]), ([lock], []))
+            self.assertNotIn("remaining", client.resume(halts=[lock["name"]]))
+            self.assertNotIn("halts", client.status())
             self.assertEqual(client.drain([ROBOT])["robots"], [ROBOT])
             answer = client.cancel([TASK, TASK + "-b"])
             self.assertEqual((answer["done"], answer["refused"][0]["id"]), ([TASK], TASK + "-b"))

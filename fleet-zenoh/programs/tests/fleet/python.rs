@@ -301,3 +301,22 @@ fn the_client_finds_ids_by_name_and_names_by_id() {
         err(&output)
     );
 }
+
+#[test]
+fn a_program_in_python_ends_a_locked_halt_only_by_its_name() {
+    if !is_there() {
+        return;
+    }
+    let fleet = Fleet::new("python-lock", 1);
+    let ask = |line: &str| {
+        let mut command = python("python-lock", &fleet.endpoint);
+        fed(command.args(["--timeout", "20"]).args(line.split(' ')), "")
+    };
+    let halt = json(&ask("halt --all --why wheel --lock"))["halt"].take();
+    assert_eq!(halt["why"], "wheel");
+    let (name, refused) = (halt["name"].as_str().unwrap(), ask("resume --all"));
+    assert_eq!(refused.status.code(), Some(1));
+    assert!(err(&refused).contains(name), "{}", err(&refused));
+    assert!(ask(&format!("resume --halt {name}")).status.success());
+    assert_eq!(fleet.status()["robots"][0]["halt"], "free");
+}
