@@ -409,9 +409,12 @@ fn a_pick_that_succeeds_although_it_is_cancelled_is_not_repeated() {
     submit(&site.fleet, &format!(r#"{{"id": "crossed", "stops": {stops}}}"#));
     drive.end(&drive.next(true), SUCCEEDED, "");
     let pick = work.next(true);
-    assert!(site.fleet.ctl(&["halt", "robot-7"]).status.success());
-    work.agree_to_cancel(&pick);
-    work.end(&pick, SUCCEEDED, "");
+    std::thread::scope(|scope| {
+        let halt = scope.spawn(|| site.fleet.ctl(&["halt", "robot-7"]));
+        work.agree_to_cancel(&pick);
+        work.end(&pick, SUCCEEDED, "");
+        assert!(halt.join().unwrap().status.success());
+    });
     assert!(site.fleet.ctl(&["resume", "--robot", "robot-7"]).status.success());
     drive.end(&drive.next(true), SUCCEEDED, "");
     assert_eq!(target(&drive.next(true))[0], 2.0);
