@@ -97,6 +97,12 @@ fn lost(why: Lost) -> Failure {
                 "is unknown here until the other orchestrators answer: ask again, or ask another one";
             failure(StatusCode::SERVICE_UNAVAILABLE, "after", message)
         }
+        Lost::AfterBackup => {
+            let message = format_args!(
+                "is from after the backup from which this site was restored: the fleet has forgotten events that you have read, so count your stock. {advice}"
+            );
+            failure(StatusCode::CONFLICT, "after", message)
+        }
         Lost::Foreign => {
             let message = format_args!(
                 "is of another fleet, of data that are lost, or of a request that differs in whether it has `what`. {advice}"

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cursor::Origin;
 use super::log::Line;
+use super::restored::Restored;
 use crate::node;
 
 const FORMAT: u32 = 1;
@@ -17,12 +18,15 @@ const FORMAT: u32 = 1;
 struct Header {
     format: u32,
     origin: Origin,
+    #[serde(default, skip_serializing_if = "Restored::is_empty")]
+    restored: Restored,
 }
 
 pub(super) struct File {
     journal: Journal<Encrypted<FileStorage>>,
     path: PathBuf,
     pub(super) origin: Origin,
+    restored: Restored,
     /// Whether it must be written anew: at the start, and after a failure.
     is_stale: bool,
 }
@@ -47,14 +51,24 @@ impl File {
             return Err(unfit(&"a later release has written it"));
         }
         let lines: Result<_, _> = entries.map(|entry| serde_json::from_slice(entry)).collect();
-        let origin = header.filter(|_| !is_copy).map(|header| header.origin);
+        let origin = header.as_ref().filter(|_| !is_copy).map(|header| header.origin);
         let file = File {
             journal,
             path: path.to_owned(),
             origin: origin.unwrap_or_else(|| node::process() as Origin),
+            restored: header.map(|header| header.restored).unwrap_or_default(),
             is_stale: true,
         };
         Ok((file, lines.map_err(|error| unfit(&error))?))
+    }
+
+    pub(super) const fn restored(&self) -> &Restored {
+        &self.restored
+    }
+
+    /// If this is news, the file is [due](Self::is_due).
+    pub(super) fn note_restore(&mut self, restored: &Restored) {
+        self.is_stale |= self.restored.join(restored);
     }
 
     /// Whether the file must be written anew, or is much longer than the `bytes` of its entries that are left.
@@ -83,6 +97,7 @@ impl File {
         let header = json(&Header {
             format: FORMAT,
             origin: self.origin,
+            restored: self.restored.clone(),
         });
         self.is_stale = true;
         let entries = [header].into_iter().chain(lines.iter().map(json));

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cursor::{Cursor, Origin};
 use super::kinds::Kinds;
+use super::restored::Restored;
 
 /// Bytes of a line besides its event, at most.
 const FRAME: usize = 48;
@@ -34,7 +35,9 @@ pub(crate) enum Lost {
     TooOld,
     /// It names no feed that is known here.
     Foreign,
-    /// The same, but another orchestrator has yet to answer.
+    /// It has read events that the backup lacks from which the site was restored.
+    AfterBackup,
+    /// One of these two, but another orchestrator has yet to answer.
     NotYet,
 }
 
@@ -61,6 +64,7 @@ pub(super) struct Log {
     strands: BTreeMap<Origin, Strand>,
     by_id: HashMap<String, Vec<(Origin, u64, Arc<TaskEvent>)>>,
     delivered: BTreeMap<String, Cursor>,
+    pub(super) restored: Restored,
     taken: u64,
     /// The length of all entries as JSON, and its limit.
     bytes: usize,
@@ -77,6 +81,7 @@ impl Log {
             strands: BTreeMap::new(),
             by_id: HashMap::new(),
             delivered: BTreeMap::new(),
+            restored: Restored::default(),
             taken: 0,
             bytes: 0,
             most,
@@ -123,6 +128,15 @@ impl Log {
     /// The cursor after the newest entry.
     pub(super) fn end(&self) -> Cursor {
         self.cursor(|strand| strand.head)
+    }
+
+    /// Whether `cursor` is of this feed, and has read entries that a restore has lost.
+    pub(super) fn is_after_backup(&self, cursor: &Cursor) -> bool {
+        self.knows(cursor) && self.restored.has_cut_off(cursor, &self.end())
+    }
+
+    fn knows(&self, cursor: &Cursor) -> bool {
+        cursor.origins().any(|origin| self.strands.contains_key(&origin))
     }
 
     pub(super) fn delivered(&self, webhook: &str) -> Option<&Cursor> {
@@ -205,7 +219,7 @@ impl Log {
         kinds: &Kinds,
         limit: usize,
     ) -> Result<Vec<Arc<TaskEvent>>, Lost> {
-        if !cursor.origins().any(|origin| self.strands.contains_key(&origin)) {
+        if !self.knows(cursor) {
             return Err(Lost::Foreign);
         }
         let start = self.start();

@@ -11,6 +11,7 @@ mod kinds;
 mod loads;
 mod log;
 mod progress;
+mod restored;
 mod search;
 mod seen;
 mod shared;
@@ -28,6 +29,7 @@ use fleet_core::health::{Level, Status};
 use fleet_core::{Event, NodeId, Turn};
 use fleet_site::protocol::to_json;
 
+use crate::node;
 use crate::page::{Responder, Views};
 use crate::setup::{Settings, WEBHOOK};
 use archive::Archive;
@@ -38,11 +40,12 @@ pub(crate) use loads::Clearing;
 pub(crate) use log::Lost;
 use log::{Line, Log};
 pub(crate) use progress::event_id;
+use restored::Restored;
 pub(crate) use search::Search;
 use seen::{Scope, Seen};
 pub(crate) use shared::Feed;
 use webhook::Webhook;
-use writer::{PAGE, Writer, topic};
+use writer::{PAGE, Writer, restore_topic, topic};
 
 /// A feed keeps this many bytes of entries. Its file can be twice as long, and a journal ends at 128 MiB.
 const KEEP: usize = 48 << 20;
@@ -53,12 +56,19 @@ fn path(settings: &Settings, name: &str, scope: Scope) -> PathBuf {
     settings.data.join(format!("{name}.{}", scope.name()))
 }
 
-/// The feeds of the orchestrator `name` are copies. They must not give numbers again that readers have seen.
-pub(crate) fn take_new_origin(settings: &Settings, name: &str) -> Result<(), String> {
+/// The feeds of the orchestrator `name` are copies. They must not give numbers again that readers have seen, and must
+/// refuse the readers that have seen more.
+pub(crate) fn mark_as_restored(settings: &Settings, name: &str) -> Result<(), String> {
     for scope in [Scope::Stops, Scope::History] {
         let path = path(settings, name, scope);
         if path.exists() {
             let (mut file, lines) = File::open(&path, settings.keys()?, true)?;
+            let origins = lines.iter().filter_map(|line| match line {
+                Line::Trimmed(origin, _) | Line::Entry(origin, ..) => Some(*origin),
+                Line::Delivered(..) => None,
+            });
+            let now = u64::try_from(node::utc().as_micros()).unwrap_or(0);
+            file.note_restore(&Restored::new(origins.collect(), now));
             file.replace(&lines)?;
         }
     }
@@ -120,6 +130,7 @@ impl Opened {
             let keys = settings.keys()?;
             let (file, lines) = File::open(&path(settings, name, scope), keys.clone(), is_copy)?;
             let mut log = Log::new(KEEP, settings.config.remember);
+            log.restored.join(file.restored());
             let archive = (scope == Scope::History).then(|| {
                 log.keep_dropped();
                 Archive::new(settings.data.join(format!("{name}.archive")), keys)
@@ -155,13 +166,17 @@ impl Opened {
             webhooks: self.webhooks,
         };
         for (feed, file, seen) in self.unwritten {
+            let (asked, key) = (feed.clone(), restore_topic(feed.0.scope, views.id));
+            let restores = views
+                .peers
+                .serve(&key, move |_| Some(to_json(&asked.log().restored)))?;
             let asked = feed.clone();
             let answers = views.peers.serve(&topic(feed.0.scope, views.id), move |cursor| {
                 let cursor = serde_json::from_slice(cursor).ok()?;
                 let lines = asked.log().lines_after(&cursor, PAGE);
                 Some(to_json(&lines))
             })?;
-            running.answers.push(answers);
+            running.answers.extend([restores, answers]);
             let name = feed.0.scope.name();
             let writer = Writer::new(feed, file, seen, views.clone(), witnesses);
             running.writers.push(spawn(name, move || writer.work())?);

@@ -108,8 +108,13 @@ impl Feed {
         limit: usize,
     ) -> Result<Vec<Arc<TaskEvent>>, Lost> {
         let knows_others = self.0.knows_others.load(Ordering::Relaxed);
-        match self.log().read(cursor, kinds, limit) {
-            Err(Lost::Foreign) if !knows_others => Err(Lost::NotYet),
+        let log = self.log();
+        let read = match log.is_after_backup(cursor) {
+            true => Err(Lost::AfterBackup),
+            false => log.read(cursor, kinds, limit),
+        };
+        match read {
+            Err(Lost::Foreign | Lost::AfterBackup) if !knows_others => Err(Lost::NotYet),
             read => read,
         }
     }

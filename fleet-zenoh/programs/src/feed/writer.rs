@@ -42,6 +42,8 @@ pub(super) struct Writer {
     others: Vec<NodeId>,
     /// The others whose entries were never fetched to their end.
     unheard: Vec<NodeId>,
+    /// The others that have yet to say what they know of restores. An earlier build never does.
+    unasked: HashSet<NodeId>,
     /// Events that the node has seen, until they are written.
     waiting: VecDeque<TaskEvent>,
     /// Cleared loads, each with when it was seen. Their events depend on those of the others.
@@ -62,6 +64,7 @@ impl Writer {
             file,
             seen,
             views,
+            unasked: others.iter().copied().collect(),
             unheard: others.clone(),
             others,
             waiting: VecDeque::new(),
@@ -184,10 +187,28 @@ impl Writer {
             let log = self.feed.log();
             lines.retain(|line| log.lacks(line));
         }
+        self.pull_restores(other, &lines);
         let is_full = lines.len() >= PAGE;
         self.add(lines)?;
         self.unheard.retain(|node| is_full || *node != other);
         Ok(is_full && !self.feed.0.stops.load(Ordering::Relaxed))
+    }
+
+    /// Asks `other` about restores before its `lines` are taken. Each restore comes with a new origin.
+    fn pull_restores(&mut self, other: NodeId, lines: &[Line]) {
+        if lines.iter().any(|line| matches!(line, Line::Trimmed(..))) {
+            self.unasked.insert(other);
+        }
+        if self.unasked.contains(&other)
+            && let Some(restored) = self
+                .views
+                .peers
+                .ask(&restore_topic(self.feed.0.scope, other), &())
+        {
+            self.unasked.remove(&other);
+            self.file.note_restore(&restored);
+            self.feed.log().restored.join(&restored);
+        }
     }
 
     /// Nobody reads a line before it is on the disk. Otherwise a cursor could name a number that is given again.
@@ -223,6 +244,11 @@ impl Writer {
         let lines = self.feed.log().lines_after(&Cursor::default(), 0);
         self.file.append(&lines)
     }
+}
+
+/// Where an orchestrator says what restores have cut off. Earlier builds could not read that among the entries.
+pub(super) fn restore_topic(scope: Scope, orchestrator: NodeId) -> String {
+    format!("page/{}-restored/{orchestrator}", scope.name())
 }
 
 /// Where an orchestrator answers with its entries.

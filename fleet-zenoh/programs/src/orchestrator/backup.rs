@@ -56,7 +56,7 @@ pub fn trust_copy(settings: &Settings) -> Result<(), String> {
     journal
         .compact(kept.entries)
         .map_err(|error| format!("data: {error}"))?;
-    feed::take_new_origin(settings, &name)?;
+    feed::mark_as_restored(settings, &name)?;
     let folder = Folder::of(&settings.data, &name);
     folder
         .settle()
