@@ -65,7 +65,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "protocol/checks protocol/json protocol/moment protocol/question",
             "protocol/schema",
             "protocol/change protocol/health protocol/loads protocol/resources protocol/robot",
-            "protocol/outcomes protocol/status protocol/task",
+            "protocol/outcomes protocol/restore protocol/status protocol/task",
             "protocol",
         ],
     ),
@@ -118,7 +118,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "fleet-zenoh/programs/src",
         &[
             "access answers choices folder http_client keys mqtt names node out stop",
-            "ask fleet_settings holds retired say site tasks",
+            "ask fleet_settings holds restore retired say site tasks",
             "links realtime rounds",
             "setup settings alerts api body feed health map metrics page placement requests ros2 update",
             "cli events reports traces log",

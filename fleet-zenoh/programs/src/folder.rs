@@ -4,6 +4,7 @@
 //! `<name>.folder` what the file system gives a folder and no copy of it: its number, and when it was made. Moving a folder on
 //! one disk changes neither.
 
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 use std::{fs, io};
@@ -44,6 +45,18 @@ impl Folder {
     /// From now on it is a folder of its own.
     pub(crate) fn settle(&self) -> io::Result<()> {
         fs::write(&self.note, self.now.as_deref().unwrap_or_default())
+    }
+
+    /// Whether this very copy has [got its halt](Self::note_halt). A copy of it has not.
+    pub(crate) fn has_had_halt(&self) -> bool {
+        fs::read_to_string(self.note.with_extension("halted")).ok() == self.now
+    }
+
+    /// Writes down that the journal of this copy has the halt of a restore.
+    pub(crate) fn note_halt(&self) -> io::Result<()> {
+        let mut file = fs::File::create(self.note.with_extension("halted"))?;
+        file.write_all(self.now.as_deref().unwrap_or_default().as_bytes())?;
+        file.sync_all()
     }
 
     /// Marks `folder` as a backup of the orchestrator `name`, until it [settles](Self::settle).

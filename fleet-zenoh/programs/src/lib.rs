@@ -45,6 +45,7 @@ pub mod placement;
 pub mod realtime;
 pub mod reports;
 pub mod requests;
+mod restore;
 mod retired;
 pub mod robot;
 mod ros2;

@@ -32,6 +32,7 @@ mod orders;
 mod outcomes;
 mod question;
 mod resources;
+mod restore;
 mod retire;
 mod robot;
 mod rollout;
@@ -60,6 +61,7 @@ pub use outcomes::{
 };
 pub use question::{Question, Verb};
 pub use resources::{Free, Freed, Held, Hold, Resource, ResourceUse, ResourceUser};
+pub use restore::RestoreChecks;
 pub use retire::{Retire, Retired};
 pub use robot::{Link, RobotState, RobotStatus};
 pub use rollout::{GetRollout, RobotRollout, Rollout, Update};

@@ -13,6 +13,7 @@ use super::health::Health;
 use super::loads::StrandedLoad;
 use super::question::{Question, Verb};
 use super::resources::ResourceUse;
+use super::restore::RestoreChecks;
 use super::robot::{Link, RobotState, RobotStatus};
 use crate::names;
 use crate::retirement::Roster;
@@ -70,6 +71,9 @@ pub struct Status {
     pub ready: Option<bool>,
     /// Why the fleet does not let it in.
     pub kept_out: Option<String>,
+    /// What people must check, while the halt of a restore holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore: Option<RestoreChecks>,
     /// How robots get their tasks.
     #[cfg_attr(feature = "schema", schemars(with = "super::schema::Strategy"))]
     pub strategy: Strategy,
@@ -103,7 +107,7 @@ pub struct Status {
 
 impl Status {
     /// Describes what the witness `node` knows. The caller adds what a node does not: the fleet's name and size, whether
-    /// it leads, links and health.
+    /// it leads, links, health, and the checks of a restore.
     pub fn of(node: &Node, now: Time, map: Option<&SiteMap>) -> Self {
         let (mut tasks, mut owned) = (TaskCounts::default(), BTreeMap::<RobotId, usize>::new());
         for record in node.records() {

@@ -209,6 +209,7 @@ pub(super) fn status(statuses: &[Received<Status>], json: bool) -> Result<(), Fa
     );
     stranded(&best.stranded);
     halts::list(best);
+    best.restore.iter().for_each(crate::restore::print);
     Ok(())
 }
 

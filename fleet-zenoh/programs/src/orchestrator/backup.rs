@@ -4,12 +4,15 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-use fleet_core::{Node, NodeId};
+use fleet_core::journal::{Journal, Recovered};
+use fleet_core::{Node, NodeId, Time};
 
+use super::reading::Reading;
 use crate::folder::Folder;
+use crate::node::Disk;
 use crate::out::outln;
 use crate::setup::Settings;
-use crate::{feed, names, node};
+use crate::{feed, names, node, restore};
 
 /// The ends of the files that an orchestrator goes on from, beside its journal. The event log and the audit are history.
 const FILES: [&str; 5] = ["reading", "lease", "names", "feed", "history"];
@@ -44,27 +47,57 @@ pub fn back_up(settings: &Settings, to: &Path) -> Result<(), String> {
 }
 
 /// Lets the orchestrator go on from its data folder although that is a copy. This is safe only if no orchestrator of the
-/// site has a memory of its own any more.
+/// site has a memory of its own any more. The site starts with a locked halt, and this prints what people must check.
 ///
 /// # Errors
 /// If the orchestrator runs, or its folder has no memory or cannot be written.
 pub fn trust_copy(settings: &Settings) -> Result<(), String> {
     let (id, name) = orchestrator(settings)?;
     let tasks = open_tasks(settings, id, &settings.data)?;
-    let (mut journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    let (mut journal, mut kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
     journal.count_from(later_restart_count(kept.boot));
-    journal
-        .compact(kept.entries)
-        .map_err(|error| format!("data: {error}"))?;
-    feed::mark_as_restored(settings, &name)?;
+    mark_as_restored(settings, id, &mut journal, &mut kept)?;
     let folder = Folder::of(&settings.data, &name);
     folder
         .settle()
         .map_err(|error| format!("data: {}: {error}", settings.data.display()))?;
     outln!(
         "{name} goes on from this copy, with {tasks} open tasks. Start it first, and the other orchestrators with empty \
-         data folders. Before the robots move, cancel the tasks that they may have begun since the copy was made"
+         data folders. `fleetctl status` then keeps this list up to date"
     );
+    print_checks(settings, id, kept)
+}
+
+/// Stores the halt of a restore in the `journal` that has `kept` these entries, and notes in the feeds where they end.
+pub(super) fn mark_as_restored(
+    settings: &Settings,
+    id: NodeId,
+    journal: &mut Journal<Disk>,
+    kept: &mut Recovered,
+) -> Result<(), String> {
+    feed::mark_as_restored(settings, &names::node(id))?;
+    restore::add_halt(&settings.config, id, kept.boot, &mut kept.entries)?;
+    journal
+        .compact(kept.entries.iter().cloned())
+        .map_err(|error| format!("data: {error}"))
+}
+
+fn print_checks(settings: &Settings, id: NodeId, kept: Recovered) -> Result<(), String> {
+    let name = names::node(id);
+    // Without its map the list is only shorter. The orchestrator says what is wrong with that when it starts.
+    let map = Reading::open(settings, &name).ok().and_then(|(_, map)| map);
+    let whole = settings.with_resources(map.as_ref());
+    let config = whole.as_ref().map_or(&settings.config, |whole| &whole.config);
+    let node = Node::coordinator(config.clone(), id, kept.boot);
+    let mut node = node::restored(node, kept.entries, Time::ZERO)?;
+    if let Ok(Some(rules)) = settings.traffic_rules(map.as_ref()) {
+        let _ = node.control_movement(rules.rules().clone());
+    }
+    names::load(&settings.data.join(format!("{name}.names")));
+    names::note_node(&node);
+    restore::checks(&node, Time::ZERO, map.as_ref())
+        .iter()
+        .for_each(restore::print);
     Ok(())
 }
 

@@ -33,7 +33,7 @@ use crate::rounds::{self, Round, Rounds};
 use crate::setup::Settings;
 use crate::site::Site;
 use crate::traces::OrchestratorSpans;
-use crate::{alerts, holds, names, node, retired, say, scheduler};
+use crate::{alerts, holds, names, node, restore, retired, say, scheduler};
 pub use backup::{back_up, trust_copy};
 use lease::Lease;
 use network::Network;
@@ -145,6 +145,7 @@ struct Started {
     runner: Running,
     reader: say::Reader,
     holds: holds::Keeper,
+    restore: restore::Keeper,
     /// The restart count under which the node has joined the fleet; 0 until then.
     joined: Arc<AtomicU32>,
     /// The number of entries that its journal had at the start.
@@ -187,6 +188,7 @@ impl Orchestrator<'_> {
             inbox: opening.inbox(),
             plans,
         };
+        let restore = restore::Keeper::new(&restored.node, clock());
         let runner = Runner::spawn_observed(
             Driver::with_journal(restored.node, transport, restored.journal),
             Planner::new(self.map),
@@ -202,6 +204,7 @@ impl Orchestrator<'_> {
             runner,
             reader,
             holds,
+            restore,
             joined,
             entries: restored.entries,
         })
@@ -285,6 +288,7 @@ impl Orchestrator<'_> {
             self.records.events.tick_if_due(&handle, &self.monitoring.board());
             node.reader.say(&handle);
             node.holds.keep(&handle);
+            node.restore.keep(&handle);
             alerts.keep(&handle);
             self.records.figures.keep(&handle);
             retired.keep(&handle);

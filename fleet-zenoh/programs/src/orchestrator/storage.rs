@@ -8,6 +8,7 @@ use fleet_zenoh::Tls;
 use fleet_zenoh::audit::{Audit, Keep, Watch};
 use tracing::warn;
 
+use super::backup;
 use super::name_file::NameFile;
 use crate::access::AccessList;
 use crate::events::Events;
@@ -56,7 +57,15 @@ pub(super) fn open(
     let name = names::node(id);
     let tracer = Tracer::start(settings, "orchestrator", &name)?;
     // The journal comes first: its lock keeps a second process away from the other files.
-    let (journal, kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    let (mut journal, mut kept) = node::journal_with_keys(&settings.data, &name, settings.keys()?)?;
+    let folder = Folder::of(&settings.data, &name);
+    // The only orchestrator has nobody to learn from, so to start from a copy is to restore it.
+    if folder.is_copy() && settings.config.witnesses.len() == 1 && !folder.has_had_halt() {
+        backup::mark_as_restored(settings, id, &mut journal, &mut kept)?;
+        folder
+            .note_halt()
+            .map_err(|error| format!("data: {}: {error}", settings.data.display()))?;
+    }
     let (boot, entries) = (kept.boot, kept.entries.len());
     let events = Events::start(settings, &name, map)?;
     let figures = Figures::open(
@@ -74,7 +83,6 @@ pub(super) fn open(
     let path = settings.data.join(format!("{name}.audit.jsonl"));
     let audit = Audit::open(&path, Keep::default()).map_err(|error| format!("data: {error}"))?;
     let audit_writer = audit_writer(audit.clone(), tls, settings)?;
-    let folder = Folder::of(&settings.data, &name);
     if folder.is_copy() {
         node = node.copied();
         let data = settings.data.display();
@@ -86,7 +94,7 @@ pub(super) fn open(
         } else {
             warn!(
                 "data: {data} is a copy: {name} goes on from it, but drops its open tasks if a robot knows of later starts. \
-                 --trust-copy makes the folder its own"
+                 A new copy starts halted: see `fleetctl status`. --trust-copy makes the folder its own"
             );
         }
     }

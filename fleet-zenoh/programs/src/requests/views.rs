@@ -17,7 +17,7 @@ use super::checks;
 use super::context::{Context, leads, robot_ids, today};
 use crate::ask::Refusal;
 use crate::health::Board;
-use crate::{Wrong, links, names, say};
+use crate::{Wrong, links, names, restore, say};
 
 /// Auctions that are remembered, to explain them.
 const AUCTIONS: usize = 10_000;
@@ -114,6 +114,7 @@ pub(super) fn status(context: &Context, question: &GetStatus, health: &Board) ->
             status.add_halts(turn.node);
         }
         status.leads = leads(turn);
+        status.restore = restore::checks(turn.node, turn.now, map.as_ref());
         status.kept_out = turn
             .node
             .kept_out()

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::operator_errors::{says, start};
 use crate::processes::{Process, copy, err, fed, folder, out, program, three_orchestrators, until_ok};
+use crate::restores::halt_in;
 
 const NAMES: [&str; 3] = ["o1", "o2", "o3"];
 const TASKS: usize = 200;
@@ -100,8 +101,30 @@ impl Site {
         });
     }
 
+    /// Waits until each orchestrator has this many halts of restores.
     #[track_caller]
-    fn trust(&self, name: &str) {
+    fn until_halts(&self, count: usize) {
+        until_ok(&format!("all have {count} halts"), || {
+            let status: Vec<Value> =
+                serde_json::from_slice(&self.ctl(&["status"], "").stdout).unwrap_or_default();
+            let has_them = |one: &&Value| one["restore"]["halts"].as_array().map_or(0, Vec::len) == count;
+            (status.iter().filter(has_them).count() == NAMES.len())
+                .then_some(())
+                .ok_or(Value::from(status))
+        });
+    }
+
+    /// Ends the halts of a restore with one order.
+    #[track_caller]
+    fn resume(&self, halts: &[String]) {
+        self.until_halts(halts.len());
+        self.succeeds(&["resume", "--halt", &halts.join(",")], "");
+        self.until_halts(0);
+    }
+
+    /// Returns the name of the halt.
+    #[track_caller]
+    fn trust(&self, name: &str) -> String {
         let said = self.run(name, &["--trust-copy"]);
         assert!(
             out(&said).contains("with 200 open tasks"),
@@ -109,6 +132,8 @@ impl Site {
             out(&said),
             err(&said)
         );
+        assert!(out(&said).contains(", and 100 more"), "{}", out(&said));
+        halt_in(&out(&said))
     }
 }
 
@@ -138,9 +163,10 @@ fn a_site_whose_folders_are_all_copies_waits_for_a_person_and_loses_nothing() {
     assert!(err(&site.run("o1", &["--trust-copy"])).contains("in use"));
 
     site.running.clear();
-    NAMES.iter().for_each(|name| site.trust(name));
+    let halts = NAMES.map(|name| site.trust(name));
     site.start();
     site.until_all_have(TASKS);
+    site.resume(&halts);
 }
 
 #[test]
@@ -180,20 +206,24 @@ fn a_site_comes_back_from_one_backup_that_was_taken_while_it_ran() {
         );
         says(&said, "is a backup of o2");
     }
-    for _ in 0..2 {
+    for task in ["new", "newer"] {
         site.running.clear();
         NAMES
             .iter()
             .for_each(|name| drop(fs::remove_dir_all(site.path(name, "data"))));
         copy(&site.folder.join("backup"), &site.path("o2", "data"));
-        site.trust("o2");
+        let halt = site.trust("o2");
         site.start();
         site.until_all_have(TASKS);
+        site.resume(&[halt]);
+        site.succeeds(
+            &["submit"],
+            &json!({"id": task, "stops": [{"x": 1, "y": 1}]}).to_string(),
+        );
+        until_ok("the robot has done a new task", || {
+            let explained = out(&site.ctl(&["explain", task], ""));
+            let answer: Value = serde_json::from_str(&explained).unwrap_or_default();
+            (answer["phase"] == "done").then_some(()).ok_or(explained)
+        });
     }
-    site.succeeds(&["submit"], r#"{"id": "new", "stops": [{"x": 1, "y": 1}]}"#);
-    until_ok("the robot has done a new task", || {
-        let explained = out(&site.ctl(&["explain", "new"], ""));
-        let answer: Value = serde_json::from_str(&explained).unwrap_or_default();
-        (answer["phase"] == "done").then_some(()).ok_or(explained)
-    });
 }

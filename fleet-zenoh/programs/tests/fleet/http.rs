@@ -72,6 +72,24 @@ impl Client {
         client
     }
 
+    /// For an orchestrator without certificates that serves HTTP at `address`.
+    pub(crate) fn at(address: &str) -> Self {
+        until("it listens", || TcpStream::connect(address).ok());
+        let config = Agent::config_builder()
+            .max_idle_connections(0)
+            .http_status_as_error(false)
+            .proxy(None);
+        Client {
+            agent: config
+                .timeout_global(Some(Duration::from_secs(60)))
+                .build()
+                .into(),
+            url: format!("http://{address}/v1/"),
+            token: String::new(),
+            order_id: "",
+        }
+    }
+
     /// The host and the port.
     pub(crate) fn address(&self) -> &str {
         self.url.split('/').nth(2).unwrap()

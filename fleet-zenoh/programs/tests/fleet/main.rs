@@ -48,6 +48,7 @@ mod recorded;
 mod relay;
 mod reports;
 mod resources;
+mod restores;
 mod retire;
 mod ros2;
 mod rounds;

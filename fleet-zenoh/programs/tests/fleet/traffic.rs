@@ -5,6 +5,7 @@ mod large;
 mod one_answer;
 mod open_floor;
 mod order_ids;
+mod restore;
 mod shift;
 mod upgrade;
 

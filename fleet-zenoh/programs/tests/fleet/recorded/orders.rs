@@ -10,6 +10,7 @@ use super::{answered, recorded, text, trust_backup};
 use crate::http::Client;
 use crate::operator_errors::{says, start};
 use crate::processes::{Fleet, Process, copy, err, until, until_ok};
+use crate::restores::go_on;
 
 const ORDERS: &str = "0bc8b400/orders";
 const HALTED: [&str; 2] = ["halted-by-name", "halted-with-all"];
@@ -149,6 +150,7 @@ fn a_site_keeps_the_lease_that_covers_the_time_to_reconnect() {
 #[test]
 fn a_backup_has_the_halts_the_ids_of_orders_and_the_retired_robot() {
     let (mut fleet, client) = open("recorded-backup", "backup", &[]);
+    go_on(&client);
     one_of_four_robots_is_retired(&client);
     start_robots(&mut fleet);
     repeated_orders_have_no_effect(&fleet, &client);

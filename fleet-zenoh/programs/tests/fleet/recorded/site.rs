@@ -214,6 +214,13 @@ fn an_orchestrator_has_the_floor_bay_load_alert_and_feed_that_were_stored() {
 
 fn has_sizes_and_history_too(data: &str) {
     let orchestrator = Orchestrator::start(WITH_HISTORY, data);
+    let checks = &orchestrator.get("status")["restore"];
+    assert_eq!(checks.is_object(), data == "backup", "{checks}");
+    if data == "backup" {
+        assert_eq!(checks["silent_robots"], json!(["amr-1"]));
+        assert_eq!(checks["loads"][0]["task"], "pallet");
+        assert_eq!(checks["tasks"], json!(["pallet", "weld"]));
+    }
     the_site_is_as_it_was(&orchestrator);
     the_robot_has_its_size(&orchestrator);
     the_history_is_whole(&orchestrator);

@@ -143,6 +143,14 @@ impl Hall {
         self.spawn(name, self.program("orchestrator").args(arguments));
     }
 
+    /// What `orchestrator` prints with arguments that make it end at once.
+    pub(super) fn run_orchestrator(&self, line: &str) -> Result<String, String> {
+        let mut command = self.program("orchestrator");
+        command.current_dir(&self.folder).args(["--config", "fleet.toml"]);
+        let output = command.args(line.split(' ')).output().unwrap();
+        output.status.success().then(|| out(&output)).ok_or(err(&output))
+    }
+
     /// Starts a robot at the named place `site`.
     pub(super) fn start_robot(&mut self, name: &str, site: &str, more: &[&str]) {
         let common = fs::read_to_string(self.folder.join("fleet.toml")).unwrap();
@@ -160,6 +168,12 @@ impl Hall {
     /// As `kill -9` does.
     pub(super) fn kill(&mut self, name: &str) {
         self.processes.remove(name).unwrap();
+    }
+
+    /// Takes a dead robot off the floor, and does not tell the fleet.
+    pub(super) fn take_off(&mut self, robot: &str) {
+        self.robots
+            .insert(robot.to_owned(), Some(node::utc().as_secs_f64()));
     }
 
     /// Takes a dead robot off the floor, and tells the fleet as soon as that is allowed.

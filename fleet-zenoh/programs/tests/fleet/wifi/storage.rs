@@ -45,12 +45,19 @@ fn come_back_from_copies(protocol: &str) {
     }
     assert!(site.status().iter().all(|one| one["ready"] == false));
     names.iter().for_each(|name| site.kill(name));
+    let mut halts = Vec::new();
     for name in &names {
         let trusted = site.command(name).arg("--trust-copy").output().unwrap();
         assert!(out(&trusted).contains("with 200 open tasks"), "{}", err(&trusted));
+        halts.push(crate::restores::halt_in(&out(&trusted)));
     }
     names.iter().for_each(|name| site.start(name));
     until_all_have_the_tasks(&site);
+    until("each has all halts", || {
+        let has_all = |one: &Value| one["restore"]["halts"][ORCHESTRATORS - 1].is_string();
+        site.status().iter().all(has_all).then_some(())
+    });
+    succeeds(&site, &["resume", "--halt", &halts.join(",")]);
     put_to_work(&site, 1);
 }
 
