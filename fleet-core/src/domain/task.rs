@@ -287,6 +287,16 @@ impl Task {
         self.stops().iter().any(|stop| stop.load != Load::ZERO)
     }
 
+    /// The least that the stops leave on an empty robot. It is below zero if they put down what they have not picked up.
+    pub(crate) fn lowest_load(&self) -> Load {
+        let (mut load, mut lowest) = (Load::ZERO, Load::ZERO);
+        for stop in self.stops() {
+            load = load + stop.load;
+            lowest = lowest.min(&load);
+        }
+        lowest
+    }
+
     /// Returns whether a robot with this `capacity`, if it begins empty, has room for what it carries after each stop.
     pub fn fits(&self, capacity: &Load) -> bool {
         let mut aboard = Load::ZERO;

@@ -16,6 +16,9 @@ use crate::time::UtcTime;
 /// The kind of the frames that carry commitments.
 pub(crate) const KIND: u8 = 68;
 
+/// The digits in the id of an unloading.
+const DIGITS: &[u8; 16] = b"0123456789abcdef";
+
 /// The task, the robot, and when the robot began. A robot can begin one task more than once.
 pub(crate) type Key = (Option<TaskId>, RobotId, UtcTime);
 
@@ -162,7 +165,6 @@ impl Commitment {
     /// takes that task if the load is [certain](Self::is_certain) and no longer [awaited](Self::is_awaited). Before
     /// the work, the load moves into the commitment of that task.
     pub fn unloading_tasks(&self) -> impl Iterator<Item = TaskId> + use<> {
-        const DIGITS: &[u8; 16] = b"0123456789abcdef";
         let task = self.task().map_or(0, TaskId::scrambled);
         let hash = scramble(task ^ scramble(self.robot().scrambled() ^ self.began().as_micros() as u64));
         // Programs show an id of such bytes as a name.
@@ -174,6 +176,19 @@ impl Commitment {
             name[14] = *digit;
             TaskId::from_u128(u128::from_be_bytes(name))
         })
+    }
+
+    /// Returns whether a robot could take `task` for the [unloading](Self::unloading_tasks) of a load, now or later. Its id
+    /// has that form, and it puts down what it has not picked up.
+    ///
+    /// [`Node::submit`](crate::Node::submit) trusts its caller. If you pass on tasks of others, refuse these.
+    pub fn is_unloading(task: &Task) -> bool {
+        let name = task.id().uuid().into_bytes();
+        let digits = name
+            .strip_prefix(b"unload-")
+            .and_then(|rest| rest.strip_suffix(b"\0"));
+        digits.is_some_and(|digits| digits.iter().all(|digit| DIGITS.contains(digit)))
+            && task.lowest_load() != Load::ZERO
     }
 
     /// Returns whether the robot carries exactly [`load`](Self::load). That is not known from just before it picks up

@@ -361,6 +361,31 @@ fn only_the_task_that_is_made_for_a_stranded_load_puts_it_down_and_only_once() {
 }
 
 #[test]
+fn a_task_that_has_only_the_id_of_an_unloading_leaves_the_load_stranded() {
+    let mut fleet = loaded(OnLoss::Ask);
+    fleet.exclusive.clear();
+    fleet.cancel(1);
+    fleet.run(20.0);
+    let before = stranded(&mut fleet);
+    let id = fleet.chief().stranded_loads()[0]
+        .unloading_tasks()
+        .next()
+        .unwrap();
+    let k = id.uuid().as_u128();
+    let mut visit = TaskSpec::new(id, vec![Stop::at(Place::at(0.0, 0.0))]);
+    visit.on_loss = OnLoss::Ask;
+    fleet.submit(visit);
+    fleet.wait(10.0, |fleet| fleet.owner(k) == Some(1));
+    fleet.run(1.0);
+    assert_eq!(stranded(&mut fleet), before);
+    fleet.work(1, k);
+    fleet.submit(putting_down(task_id(2)));
+    fleet.run(20.0);
+    assert_eq!((fleet.phase(k), fleet.owner(2)), (Phase::Done, None));
+    assert_eq!(stranded(&mut fleet), before);
+}
+
+#[test]
 fn a_load_is_in_doubt_and_stranded_again_if_its_robot_restarts_while_it_unloads() {
     for on_loss in [OnLoss::Ask, OnLoss::Retry] {
         let mut fleet = loaded(OnLoss::Ask);

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use fleet_core::Task;
+use fleet_core::ledger::Commitment;
 
 use super::message::{DiagnosticStatus, KeyValue, Level, StringMessage};
 use super::node::{Ros2Error, Ros2Node, Ros2Subscription, Unreadable};
@@ -19,7 +20,8 @@ const REASON: usize = 200;
 /// Receives tasks from ROS nodes until it is dropped. A request is a `std_msgs/String` with a task in JSON, with the
 /// fields of [`TaskSpec`](fleet_core::TaskSpec).
 ///
-/// **Anyone who may publish on the topic can order tasks.** Restrict it with Zenoh's access control.
+/// **Anyone who may publish on the topic can order tasks.** Restrict it with Zenoh's access control. A task that could
+/// [unload a stranded load](Commitment::is_unloading) is refused.
 ///
 /// ROS nodes get no reply. [`RequestLog::status`] reports refused requests on `/diagnostics`. A node can send a task
 /// again without harm.
@@ -65,7 +67,11 @@ impl TaskRequests {
 
 fn task(message: Result<StringMessage, Unreadable>) -> Result<Task, String> {
     let text = message.map_err(|wrong| format!("the message {wrong}"))?.data;
-    serde_json::from_str(&text).map_err(|wrong| format!("the task is not valid: {wrong}"))
+    let task = serde_json::from_str(&text).map_err(|wrong| format!("the task is not valid: {wrong}"))?;
+    match Commitment::is_unloading(&task) {
+        true => Err("its id is reserved for unloading a stranded load: take another id".to_owned()),
+        false => Ok(task),
+    }
 }
 
 /// Counts accepted and refused task requests, and keeps the last eight reasons for a refusal. Clones share one log.
@@ -154,6 +160,19 @@ mod tests {
         let last = status.values.last().unwrap();
         assert_eq!((last.key.as_str(), last.value.len()), ("refusal 20", REASON));
         assert_eq!(log.refused(), 20);
+    }
+
+    #[test]
+    fn an_unloading_is_refused() {
+        use fleet_core::{Load, Place, Stop, TaskId, TaskSpec};
+        let request = |name: &[u8; 16]| {
+            let stop = Stop::at(Place::at(1.0, 0.0)).loading(Load::new(&[-1.0]).unwrap());
+            let spec = TaskSpec::new(TaskId::from_u128(u128::from_be_bytes(*name)), vec![stop]);
+            let data = serde_json::to_string(&spec).unwrap();
+            task(Ok(StringMessage { data }))
+        };
+        assert!(request(b"unload-5c01e7a0\0").unwrap_err().contains("reserved"));
+        assert!(request(b"unload-truck-12\0").is_ok());
     }
 
     #[test]

@@ -235,7 +235,9 @@ impl Facts {
         let is_unloaded = || {
             let mut states = commitment
                 .unloading_tasks()
-                .filter_map(|task| self.witness.ledger().state(task));
+                .filter_map(|task| self.record(task))
+                .filter(|record| Commitment::is_unloading(&record.task))
+                .map(|record| &record.state);
             states.any(|state| state.robot == Some(robot) && state.phase.is_owned())
         };
         let is_in_work = || commitment.task().is_none_or(is_moved) || is_unloaded();

@@ -1,5 +1,6 @@
 //! The order that changes a task that has not begun.
 
+use fleet_core::ledger::Commitment;
 use fleet_core::{ChangeError, ChangeId, Node, TaskId};
 use fleet_site::protocol::ChangeTask;
 
@@ -18,6 +19,9 @@ pub(super) fn change(context: &Context, order: &ChangeTask) -> Result<(TaskId, C
         // All orchestrators get the order, and would outbid each other.
         if !leads(turn) {
             return Err(Refusal::for_now(NOT_LEADING));
+        }
+        if matches!(turn.node.record(task), Some(record) if Commitment::is_unloading(&record.task)) {
+            return Err(Wrong::new("id", "is an unloading: cancel it, and order `unload` again").into());
         }
         let is_known = |robot| turn.node.members().any(|member| member.robot().id() == robot);
         if let Some(robot) = robot.filter(|robot| !is_known(*robot)) {

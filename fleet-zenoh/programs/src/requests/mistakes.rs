@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fleet_core::ledger::Commitment;
 use fleet_core::{Node, RobotId, Task, TaskId};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{self, ChangeTask, to_json};
@@ -43,6 +44,14 @@ pub(super) fn no_name(node: &Node, task: &Task) -> Option<String> {
     Some(format!(
         "robot: '{word}' stands for nothing, and no robot has that name: leave the field out"
     ))
+}
+
+/// Refuses a task that could pass for an unloading, or would use up an id that a load needs for one.
+pub(super) fn reserved_id(node: &Node, task: &Task) -> Option<String> {
+    let needs_id = |load: &Commitment| load.unloading_tasks().any(|id| id == task.id());
+    let is_needed = names::task(task.id()).starts_with("unload-") && node.commitments().iter().any(needs_id);
+    let refusal = "id: is reserved for the order `unload`: take another id";
+    (is_needed || Commitment::is_unloading(task)).then(|| refusal.to_owned())
 }
 
 /// Says how `new` differs from the task that has its name, and what to do.

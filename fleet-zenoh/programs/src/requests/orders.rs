@@ -13,14 +13,23 @@ use serde_json::Value;
 
 use super::audit::Outcome;
 use super::context::{Context, task_ids, today};
-use super::mistakes::{name_in_use, no_name, no_task};
+use super::mistakes::{name_in_use, no_name, no_task, reserved_id};
 use super::taken::{Taken, Want};
 use crate::ask::Refusal;
 use crate::tasks::{places, predecessors_first, submittable, task_in};
 use crate::{Wrong, names};
 
 /// Takes the tasks, if all of them are written well.
-pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refusal> {
+pub(super) fn submit(context: &Context, order: Submit) -> Result<Taken, Refusal> {
+    submit_unless(context, order, reserved_id)
+}
+
+/// The same, but for the tasks that `objection` refuses.
+pub(super) fn submit_unless(
+    context: &Context,
+    mut order: Submit,
+    objection: fn(&Node, &Task) -> Option<String>,
+) -> Result<Taken, Refusal> {
     for task in &mut order.tasks {
         fleet_site::tasks::default_on_loss(task, context.on_loss_with_load);
     }
@@ -35,11 +44,11 @@ pub(super) fn submit(context: &Context, mut order: Submit) -> Result<Taken, Refu
             is_served
         });
     }
-    let on_map = |task: &Task| (task.clone(), context.site.map());
+    let on_map = |task: &Task| (task.clone(), context.site.map(), objection);
     let taken = context.ask_each(
         &tasks.iter().map(on_map).collect::<Vec<_>>(),
-        |turn, (task, map)| {
-            if let Some(mistake) = no_name(turn.node, &task) {
+        |turn, (task, map, objection)| {
+            if let Some(mistake) = no_name(turn.node, &task).or_else(|| objection(turn.node, &task)) {
                 return Err(Some(mistake));
             }
             let before = ending(turn.node, &task);

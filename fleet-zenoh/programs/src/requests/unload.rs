@@ -35,8 +35,8 @@ pub(super) fn unload(context: &Context, order: &Unload) -> Result<Taken, Refusal
     let name = names::task(id);
     let new = json!({ "id": name, "robot": order.robot, "priority": "high", "stops": [to_json(&stop)] });
 
-    let Taken { mut left, answer } =
-        orders::submit(context, Submit::new(vec![new])).map_err(|mut refusal| {
+    let Taken { mut left, answer } = orders::submit_unless(context, Submit::new(vec![new]), |_, _| None)
+        .map_err(|mut refusal| {
             let field = refusal.wrong.field.trim_start_matches("tasks[0].stops[0]");
             refusal.wrong.field = field.trim_start_matches('.').to_owned();
             refusal

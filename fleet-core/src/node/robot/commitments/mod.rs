@@ -341,7 +341,9 @@ impl Commitments {
             None => {
                 let is_shared = !quorum.is_majority(|node| self.earlier.contains(&node));
                 let index = self.add(Some(task.id()), is_shared, here, cx);
-                self.take_over_load(index, task.id(), here, cx);
+                if Commitment::is_unloading(task) {
+                    self.take_over_load(index, task.id(), here, cx);
+                }
                 index
             }
         };
@@ -524,11 +526,7 @@ impl Commitments {
 impl Commitments {
     /// Whether `task` could do its stops only with a stranded load that it must not put down.
     fn lacks_load_for(&self, task: &Task) -> bool {
-        let (mut load, mut lowest) = (Load::ZERO, Load::ZERO);
-        for stop in task.stops() {
-            load = load + stop.load;
-            lowest = lowest.min(&load);
-        }
+        let lowest = task.lowest_load();
         if lowest == Load::ZERO {
             return false;
         }
@@ -564,8 +562,11 @@ impl Commitments {
     /// A person may clear a load under its former task, before the witnesses learn that another task has taken it over.
     fn clear_taken_over(&mut self, cx: &mut Context<'_>) {
         for index in 0..self.own.len() {
-            let commitment = &self.own[index].commitment;
-            let task = commitment.task().filter(|_| commitment.has_load());
+            let Own { commitment, task, .. } = &self.own[index];
+            let is_ordinary = matches!(task, Some(task) if !Commitment::is_unloading(task));
+            let task = commitment
+                .task()
+                .filter(|_| commitment.has_load() && !is_ordinary);
             let source = task.and_then(|task| self.unloaded_by(task));
             if source.is_some_and(|source| self.own[source].commitment.is_cleared) {
                 self.own[index].commitment.is_cleared = true;

@@ -205,6 +205,56 @@ fn a_stranded_load_is_put_down_elsewhere_by_its_robot_or_delivered_by_hand() {
 }
 
 #[test]
+fn only_the_order_unload_makes_an_unloading() {
+    let (mut fleet, client) = site("stock-forged");
+    let puts_down = json!([{ "x": 2, "y": 0, "load": [-1.0] }]);
+    let is_refused = |fleet: &Fleet, name: &str, stops: &Value| {
+        let uuid = fleet_site::names::task_id(name).unwrap().to_string();
+        for id in [name, &uuid] {
+            let task = json!({ "id": id, "stops": stops });
+            let (host, order) = (client.address(), json!({ "tasks": [task] }));
+            let headers = format!("Host: {host}\r\nOrigin: http://{host}");
+            for said in [
+                err(&fleet.ctl_with(&["submit"], &task.to_string())),
+                client
+                    .answer("PUT", &format!("tasks/{id}"), &json!({ "stops": stops }))
+                    .1
+                    .to_string(),
+                crate::page::post(host, "order/submit", &headers, &order)
+                    .1
+                    .to_string(),
+            ] {
+                assert!(
+                    said.contains("is reserved for the order `unload`"),
+                    "{id}: {said}"
+                );
+            }
+        }
+    };
+    is_refused(&fleet, "unload-5c01e7a0", &puts_down); // before there is any load
+    submit(&client, "unload-20270101", 1.0);
+    until_loads(&client, &json!([[[1.0], "stop", null]]));
+    kill_robot(&mut fleet);
+
+    let order = json!({ "robot": "robot-1", "x": 1, "y": 0 });
+    let unload = || client.answer("POST", "orders/unload", &order).1["task"].take();
+    let first = unload();
+    let first = first.as_str().unwrap();
+    let said = err(&fleet.ctl(&["change", first, "priority=low"]));
+    assert!(said.contains("is an unloading"), "{said}");
+    ctl(&fleet, &["cancel", first]);
+    let second = format!("{}1", first.strip_suffix('0').unwrap());
+    is_refused(&fleet, &second, &puts_down);
+    is_refused(&fleet, &second, &json!([{ "x": 2, "y": 0 }]));
+    assert_eq!(unload(), second);
+
+    for id in ["unload", "unload-1", "unload-truck-12", "unload-5c01e7a01"] {
+        let (status, answer) = client.answer("PUT", &format!("tasks/{id}"), &json!({ "stops": puts_down }));
+        assert!(status < 300, "{id}: {answer}");
+    }
+}
+
+#[test]
 fn a_task_that_unloads_ends_when_a_person_clears_its_load() {
     let (mut fleet, client) = site("stock-cut-short");
     let pick = json!({ "x": 1, "y": 0, "load": [1.0] });

@@ -75,6 +75,10 @@ fn ros_watches_a_fleet_with_certificates_and_gives_it_tasks() {
         (r#"{"id": "a", "stops": [{"x": 3, "y": 1}]}"#, "= task a: id: "),
         (r#"{"stops": [{"x": 3, "y": 1}]}"#, "= id: is missing"),
         ("go to the dock", "no JSON"),
+        (
+            r#"{"id": "unload-5c01e7a0", "stops": [{"x": 3, "y": 1, "load": [-1]}]}"#,
+            "id: is reserved",
+        ),
     ] {
         request(&ros, task);
         diagnosed(&ros, expected);
