@@ -175,7 +175,7 @@ pub enum Event {
     /// [`submit`](crate::Node::submit). Every witness that knows the task reports it.
     Accepted(TaskId),
     /// Another witness has a different task with this id. The fleet accepts at most one of the two. A witness reports
-    /// this.
+    /// this once after each start. [`Displaced`](Self::Displaced) follows if its own task loses.
     Conflict(TaskId),
     /// The robot of this task is lost or has left it, and the task does not go to another robot by itself
     /// ([`OnLoss::Ask`](crate::OnLoss::Ask)). It waits until its robot goes on, or until you call
@@ -292,6 +292,9 @@ pub enum Event {
         /// How the last finished stop has changed the load, if the witness knew that this work was under way.
         change: Option<crate::load::Load>,
     },
+    /// The task that this witness had under this id is refused, and a [different one](Self::Conflict) has taken its place.
+    /// Later events with the id, [`Accepted`](Self::Accepted) too, are about that one.
+    Displaced(TaskId),
 }
 
 /// Why a node is kept out of the fleet.

@@ -86,6 +86,10 @@ pub enum Bug {
     ExpiringGrants,
     /// A new leader begins with an empty table of grants.
     ForgetTable,
+    /// A witness chooses between the contents of one id before it knows what all witnesses have.
+    EarlyTieBreak,
+    /// In that choice, it counts what a witness had before that one lost its journal.
+    CountLostVote,
     /// The table overlooks conflicts between lanes that have no vertex in common.
     MissingConflict,
     /// A robot takes the steps of its former claim for those of its new one, after a restart for example.
@@ -249,6 +253,8 @@ impl Bug {
             Bug::GrantBeforeStoring => "grant-before-storing",
             Bug::ExpiringGrants => "expiring-grants",
             Bug::ForgetTable => "forget-table",
+            Bug::EarlyTieBreak => "early-tie-break",
+            Bug::CountLostVote => "count-lost-vote",
             Bug::MissingConflict => "missing-conflict",
             Bug::ObeyOldGrant => "obey-old-grant",
             Bug::RingOfMoves => "ring-of-moves",

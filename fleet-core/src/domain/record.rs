@@ -204,7 +204,7 @@ impl TaskRecord {
     /// submission. Returns whether anything changed. Commutative, associative, idempotent.
     ///
     /// If two contents were submitted under one id, at most one of them is ever accepted, and that one stays. Until
-    /// then each witness keeps its own. A task that came through an earlier build gets back its name and actions.
+    /// then a join leaves each record its own. A task that came through an earlier build gets back its name and actions.
     pub fn join(&mut self, other: &TaskRecord) -> bool {
         if !self.is_of_same_task(other) {
             let yields = !self.state.is_accepted() && other.state.is_accepted();

@@ -110,6 +110,13 @@ pub enum Waiting {
         /// What is in the way: a closure, a robot that will not move, or the lack of lanes.
         cause: Blockage,
     },
+    /// Different tasks were submitted under this id, and none is known to have a majority. The witnesses choose one when
+    /// each has said which it has.
+    #[non_exhaustive]
+    Conflict {
+        /// The witnesses that are silent, or have not said it. One of them may have accepted either task.
+        awaited: Vec<NodeId>,
+    },
 }
 
 /// One reason why robots do not take a task, and the robots that it holds for.
@@ -235,6 +242,13 @@ impl Waiting {
             Waiting::Committed { robot: owner, why } => format!(
                 "its robot {} has begun it and stopped ({why}): it waits for this robot, or to be reopened",
                 robot(owner)
+            ),
+            Waiting::Conflict { awaited } if awaited.is_empty() => {
+                "different tasks were submitted under this id: one is being chosen".to_string()
+            }
+            Waiting::Conflict { awaited } => format!(
+                "different tasks were submitted under this id: the choice waits for {}, which may have accepted one",
+                list(&mut awaited.iter().map(|node| name(node.uuid())))
             ),
             Waiting::Paused => "it is paused".to_string(),
             Waiting::After { task, phase } => {

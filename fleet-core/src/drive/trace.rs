@@ -152,6 +152,7 @@ impl<'a> Line<'a> {
             Event::Parameters(values) => Line::info("the settings of the fleet have changed").detail(values),
             Event::Accepted(task) => Line::debug("a majority has stored the task").task(*task),
             Event::Conflict(task) => Line::warn("two different tasks have this id").task(*task),
+            Event::Displaced(task) => Line::warn("the task is refused for another with its id").task(*task),
             Event::Lost { task, robot } => {
                 let line = Line::warn("the task waits for its robot, which is lost");
                 line.task(*task).robot(*robot)

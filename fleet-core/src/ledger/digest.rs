@@ -37,6 +37,15 @@ impl Scope {
         }
     }
 
+    /// The smallest part that has `task`.
+    pub(super) fn smallest_with(task: TaskId) -> Scope {
+        Scope::of(task.scrambled(), DEPTH)
+    }
+
+    pub(super) fn is_smallest(self) -> bool {
+        self.depth == DEPTH && self.is_valid()
+    }
+
     /// Its sixteen parts.
     fn parts(self) -> impl Iterator<Item = Scope> {
         let depth = self.depth + 1;

@@ -30,6 +30,7 @@ impl Witness {
             task,
             state: state.clone(),
         });
+        self.contests.remove(&task);
         self.ledger.leave_tombstone(task, state, now);
         self.tombstones.push_back((now, task));
     }

@@ -20,7 +20,8 @@
 //!   writes that down before it answers. The epoch of a new owner is one that a majority had not granted before. So a
 //!   robot with a lower epoch finds a witness that refuses in every majority.
 //! - **S3**, what is accepted is kept: a witness writes a task down before it says that it has the task. A witness
-//!   reports `Accepted` when a majority has the task, itself included.
+//!   reports `Accepted` when a majority has the task, itself included. It gives up a task for another with that id only
+//!   if the other is accepted, or if all witnesses have shown that its own has no majority.
 //! - **S4**, one end: the owner or coordinator that proposes an end under an epoch has the promise of a majority to
 //!   take nothing below that epoch. If one of that majority had taken an end before, a coordinator proposes that end
 //!   again. An end that a majority has taken is *settled*: every later proposal finds it. No witness reports an end
@@ -42,6 +43,7 @@ pub(crate) mod change;
 mod claimant;
 pub(crate) mod commitment;
 mod commitments;
+mod contest;
 mod details;
 mod digest;
 mod document;

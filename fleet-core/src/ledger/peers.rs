@@ -24,6 +24,8 @@ struct Peer {
     /// Restart count and number of its last sign of life.
     sign: (u32, u32),
     ready: bool,
+    /// The highest restart count under which it has asked for its memory.
+    recovered: u32,
     /// What that sign has stated. Earlier builds state nothing.
     statement: Option<Statement>,
     /// How far its list of ended tasks is known: its restart count, and a number.
@@ -54,6 +56,7 @@ impl Peers {
             link_is_down: false,
             sign: (0, 0),
             ready: true,
+            recovered: 0,
             statement: None,
             read: (0, 0),
             edition: (0, Time::ZERO),
@@ -191,6 +194,20 @@ impl Peers {
     pub(super) fn has_edition_since(&self, node: NodeId, edition: u32) -> Option<Time> {
         let (known, since) = self.peers.get(&node)?.edition;
         (known == edition).then_some(since)
+    }
+
+    /// `node` asks for its memory under this restart count. Returns whether that is news.
+    pub(super) fn note_recovery(&mut self, node: NodeId, boot: u32) -> bool {
+        let Some(peer) = self.peers.get_mut(&node).filter(|peer| peer.recovered < boot) else {
+            return false;
+        };
+        peer.recovered = boot;
+        true
+    }
+
+    /// Whether a later start of `node` than `boot` has asked for its memory.
+    pub(super) fn has_lost_memory_since(&self, node: NodeId, boot: u32) -> bool {
+        self.peers.get(&node).is_some_and(|peer| peer.recovered > boot)
     }
 
     /// Whether `node` has said that it has its memory.

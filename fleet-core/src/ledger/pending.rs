@@ -89,8 +89,14 @@ impl Witness {
             scope: None,
             echo: true,
         };
-        for peer in self.peers.ids().into_iter().filter(|peer| !agree.contains(peer)) {
-            self.send(peer, message.clone());
+        let is_contested = self.is_contested(task);
+        for peer in self.peers.ids() {
+            if is_contested || !agree.contains(&peer) {
+                self.send(peer, message.clone());
+            }
+            if is_contested {
+                self.send(peer, self.digest(peer, 0, self.sums_of_vote(task)));
+            }
         }
         // Some have promised not to take this end any more: it takes a new decision.
         (tries >= 3 && phase.is_terminal()).then_some(phase)
@@ -113,6 +119,29 @@ impl Witness {
                 pending.firm.insert(from);
             }
             self.conclude(task, now);
+        }
+    }
+
+    /// `from` has lost its memory, and with it the tasks that are not accepted yet.
+    pub(super) fn drop_agreements(&mut self, from: NodeId) {
+        for pending in self.pending.values_mut() {
+            if pending.about.1 == Phase::Submitted {
+                pending.agree.remove(&from);
+            }
+        }
+    }
+
+    /// Stores `record` in place of another content, unless that is accepted.
+    pub(super) fn change_vote(&mut self, record: &TaskRecord, now: Time) {
+        let task = record.task.id();
+        if self
+            .own_vote(task)
+            .is_some_and(|mine| !mine.is_of_same_task(record))
+        {
+            self.change(task, now, |mine| {
+                mine.clone_from(record);
+                true
+            });
         }
     }
 
@@ -188,7 +217,14 @@ impl Witness {
         let (after, order) = (record.state.clone(), record.order);
         let (other_content, ordered) = (before.task != record.task, before.order != order);
         let is_revised = before.task.revision() != record.task.revision();
+        let is_displaced = other_content && !before.is_of_same_task(&record);
         let before = before.state;
+        if is_displaced {
+            self.pending.remove(&task); // those who have agreed have the former content
+        }
+        if let Some(contest) = self.contests.get_mut(&task).filter(|_| after.is_accepted()) {
+            contest.clear();
+        }
         if other_content {
             self.store(Entry::Record(record));
             self.miss_actions(task);
@@ -198,7 +234,7 @@ impl Witness {
             let state = after.clone();
             self.store(Entry::State { task, state, order });
         }
-        if before != after {
+        if before != after || is_displaced {
             if after.settled {
                 self.ended.push_back((now, task));
                 self.log.push_back(task);
@@ -206,10 +242,10 @@ impl Witness {
             if after.epoch > before.epoch {
                 self.outdated(task);
             }
-            self.changed(task, Some(before), after);
+            self.changed(task, (!is_displaced).then_some(before), after);
             self.stir(task, now, false);
         }
-        if is_revised {
+        if is_revised || is_displaced {
             // The reason to fail may have been the old deadline.
             let fails = |ruling: &Ruling| matches!(ruling.proposal, Phase::Failed(_));
             self.rulings

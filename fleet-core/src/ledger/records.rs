@@ -4,7 +4,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::{Effect, Entry, Said, Witness};
+use super::{Entry, Said, Witness};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
 use crate::message::{News, Refusal};
@@ -303,7 +303,7 @@ impl Witness {
         let mine = &known.record;
         if !mine.is_of_same_task(other) {
             let stays = mine.state.is_accepted() || !other.state.is_accepted();
-            self.emit(Effect::Conflict(task));
+            self.note_conflict(task);
             if stays {
                 return;
             }

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::contest::favourite;
 use super::{Entry, Witness};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, RobotId, TaskId};
@@ -20,6 +21,8 @@ pub(super) struct Recovery {
     pub(super) asks_robots: bool,
     /// What robots have told, in case most witnesses remember nothing.
     recalled: SortedMap<TaskId, TaskRecord>,
+    /// What each of the others has under the ids of the tasks that are not accepted.
+    votes: SortedMap<TaskId, SortedMap<NodeId, TaskRecord>>,
     /// How far each of the others has told its tasks.
     told: SortedMap<NodeId, TaskId>,
     /// Who has told all, and whether that one had its own memory.
@@ -115,6 +118,10 @@ impl Witness {
     }
 
     pub(super) fn on_recover(&mut self, from: NodeId, boot: u32, after: Option<TaskId>) {
+        if self.peers.note_recovery(from, boot) {
+            self.drop_votes(from);
+            self.drop_agreements(from);
+        }
         let (tasks, _) = self.ledger.after(after, self.rules.batch);
         let (tasks, more) = self.ledger.after(after, self.fitting(tasks.into_iter()));
         let (mut records, mut ended) = (Vec::new(), Vec::new());
@@ -159,6 +166,13 @@ impl Witness {
         let last = last.chain(ended.iter().map(|(task, _)| *task)).max();
         for (record, promised) in records {
             self.remember(&record, promised, now);
+            let task = record.task.id();
+            if ready
+                && self.own_vote(task).is_some()
+                && let Some(recovery) = &mut self.recovery
+            {
+                recovery.votes.entry(task).or_default().insert(from, record);
+            }
         }
         ended
             .iter()
@@ -234,6 +248,11 @@ impl Witness {
         }
         recovery.has_memory = true;
         let recalled = core::mem::take(&mut recovery.recalled);
+        for votes in core::mem::take(&mut recovery.votes).values() {
+            if let Some(record) = favourite(&Vec::from_iter(votes.values())) {
+                self.change_vote(record, now);
+            }
+        }
         if nothing {
             self.counts_on_robots = true;
             recalled.values().for_each(|record| self.recall(record, now));

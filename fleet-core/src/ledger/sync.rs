@@ -86,6 +86,7 @@ impl Witness {
         self.begin(now);
         self.rules.panel = quorum;
         self.peers.change(self.me, &self.rules, now);
+        self.contests.values_mut().for_each(|contest| contest.clear());
         self.changed_at = now;
     }
 
@@ -156,11 +157,6 @@ impl Witness {
         }
     }
 
-    /// The number after the last task that has ended here.
-    fn log_end(&self) -> u32 {
-        self.log_from.saturating_add(self.log.len() as u32)
-    }
-
     /// More tasks have ended with `from` than this witness has heard of.
     fn see_ended(&mut self, from: NodeId, digest: &Digest) {
         let same = digest.ended.1 == self.ledger.ended();
@@ -204,23 +200,15 @@ impl Witness {
         }
     }
 
-    fn digest(&self, to: NodeId, number: u32, sums: Vec<(Scope, u64)>) -> Between {
-        Between::Digest(Digest {
-            boot: self.boot,
-            number,
-            echo: self.peers.last_sign(to),
-            ready: self.is_ready(),
-            ended: (self.log_end(), self.ledger.ended()),
-            sums,
-        })
-    }
-
     pub(super) fn on_digest(&mut self, from: NodeId, digest: Digest, of_this_set: bool, now: Time) {
         let same = digest.sums.contains(&(Scope::ALL, self.ledger.sum(Scope::ALL)));
         let has_restarted = digest.number > 0 && digest.boot > self.peers.last_sign(from).0;
         self.peers.receive_sign(from, &digest, now);
         if !self.is_ready() || !digest.ready || !of_this_set {
             return;
+        }
+        for record in self.confirm_votes(from, &digest) {
+            self.change_vote(&record, now);
         }
         if has_restarted && digest.boot > 1 {
             // It may have run an earlier build until now.
@@ -304,17 +292,32 @@ impl Witness {
             known.insert(record.task.id());
             self.join(record, now);
             self.agrees(from, record, now);
+            self.note_vote(from, record);
         }
         if !self.is_ready() {
             return;
         }
-        let told = records.iter().take(self.rules.batch);
+        let (mut told, mut winners) = (Vec::new(), Vec::new());
+        for record in records.iter().take(self.rules.batch) {
+            match self.ended_in_place_of(record) {
+                Some(winner) => winners.push(winner.clone()),
+                None => told.push(record),
+            }
+        }
+        self.send_records(from, winners, None, false);
+        let told = told.into_iter();
         if echo {
             self.answer(from, told.map(|record| record.task.id()), &known, scope);
         } else {
             let live = told.filter(|record| !record.state.settled);
             self.send_ended(from, live.map(|record| record.task.id()));
         }
+    }
+
+    /// Another task that has ended under the id of `theirs`. A witness that got only the end would take it for that of its own.
+    fn ended_in_place_of(&self, theirs: &TaskRecord) -> Option<&TaskRecord> {
+        let mine = &self.ledger.get(theirs.task.id())?.record;
+        (mine.state.settled && !theirs.state.is_accepted() && !mine.is_of_same_task(theirs)).then_some(mine)
     }
 
     /// Whoever tells of a task that has ended here does not know that.

@@ -20,7 +20,8 @@ pub(super) struct Tombstone {
 }
 
 /// Tells whether a task is the same as a former one, as [`Task::matches`] does. The journal stores it, so it must not change.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+/// Nor must its order, by which witnesses choose between contents.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct TaskDigest {
     /// Of the plain fields. Of a changed task, only of those that cannot be changed.
     spec: u64,

@@ -1,8 +1,10 @@
 //! One witness: its settings, what it remembers, and what it wants done.
 
 use alloc::collections::VecDeque;
+use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::contest::Contest;
 use super::peers::Peers;
 use super::pending::PendingQuorum;
 use super::recovery::Recovery;
@@ -12,7 +14,7 @@ use super::tombstone::TaskDigest;
 use super::{Entry, LeaseTerms};
 use crate::epoch::Epoch;
 use crate::ids::{NodeId, TaskId};
-use crate::message::Between;
+use crate::message::{Between, Digest, Scope};
 use crate::quorum::Quorum;
 use crate::record::TaskState;
 use crate::sorted::{SortedMap, SortedSet};
@@ -60,12 +62,12 @@ pub enum Effect {
     Changed {
         /// The task whose state has changed.
         task: TaskId,
-        /// The state before the change; `None` if the task is new here.
+        /// The state before the change; `None` if the task is new here, also in place of another with its id.
         before: Option<TaskState>,
         /// The state after the change.
         after: TaskState,
     },
-    /// A task with other content was submitted at another witness under this id.
+    /// A task with other content was submitted at another witness under this id. Each start of a witness reports it once.
     Conflict(TaskId),
     /// People's order for this task has changed, or they have changed the task.
     Ordered(TaskId),
@@ -103,6 +105,8 @@ pub struct Witness {
     /// Whether the witness began without entries, and has not ticked since.
     pub(super) is_journal_empty: bool,
     pub(super) pending: SortedMap<TaskId, PendingQuorum>,
+    /// The tasks for which another content was seen, as long as their own is kept.
+    pub(super) contests: SortedMap<TaskId, Contest>,
     pub(super) rulings: SortedMap<TaskId, Ruling>,
     /// Decisions of others that are answered when a lease has run out.
     pub(super) owed: SortedMap<TaskId, Owed>,
@@ -150,6 +154,7 @@ impl Witness {
             has_forgotten: false,
             is_journal_empty: false,
             pending: SortedMap::new(),
+            contests: SortedMap::new(),
             rulings: SortedMap::new(),
             owed: SortedMap::new(),
             ended: VecDeque::new(),
@@ -303,6 +308,22 @@ impl Witness {
         if self.ledger.lacks_actions(task) {
             self.missing.insert(task);
         }
+    }
+
+    /// The number after the last task that has ended here.
+    fn log_end(&self) -> u32 {
+        self.log_from.saturating_add(self.log.len() as u32)
+    }
+
+    pub(super) fn digest(&self, to: NodeId, number: u32, sums: Vec<(Scope, u64)>) -> Between {
+        Between::Digest(Digest {
+            boot: self.boot,
+            number,
+            echo: self.peers.last_sign(to),
+            ready: self.is_ready(),
+            ended: (self.log_end(), self.ledger.ended()),
+            sums,
+        })
     }
 
     pub(super) fn store(&mut self, entry: Entry) {

@@ -76,6 +76,8 @@ pub(crate) struct Seat {
     pub(crate) witness: Option<Witness>,
     pub(crate) boot: u32,
     pub(crate) journal: Vec<Entry>,
+    /// A record that went with a lost journal, if a test loses one while the task is being accepted.
+    pub(crate) lost: Option<TaskRecord>,
     /// The restart counts of robots that it knows of.
     pub(crate) robot_boots: BTreeMap<usize, u32>,
     /// The highest epochs that it gave out since its start.
@@ -131,6 +133,7 @@ impl Fleet {
             witness: Some(Witness::new(witness(k), 1, rules.clone())),
             boot: 1,
             journal: Vec::new(),
+            lost: None,
             robot_boots: BTreeMap::new(),
             epoch_bounds: BTreeMap::new(),
         };
@@ -232,7 +235,11 @@ impl Fleet {
                 self.now
             );
         }
-        if before.is_some_and(|before| !before.is_accepted()) && after.phase == Phase::Open {
+        // A task that has displaced another has no state before.
+        let was_submitted = before.map_or(self.conflicts.contains(&(k, task)), |before| {
+            !before.is_accepted()
+        });
+        if was_submitted && after.phase == Phase::Open {
             self.check_accepted(k, task);
         }
         if after.is_accepted() {
@@ -243,7 +250,12 @@ impl Fleet {
     /// A majority has the same content on disk.
     fn check_accepted(&self, k: usize, task: TaskId) {
         let content = self.seats[k].written(task).expect("written down here").task;
-        let has = |seat: &&Seat| seat.written(task).is_some_and(|record| record.task == content);
+        let has = |seat: &&Seat| {
+            seat.written(task)
+                .iter()
+                .chain(&seat.lost)
+                .any(|record| record.task == content)
+        };
         let written = self.seats.iter().filter(has).count();
         let n = self.seats.len();
         assert!(

@@ -166,6 +166,46 @@ fn of_two_contents_with_equal_support_neither_is_accepted() {
     assert!(accepted.values().all(|x| *x == accepted[&0]), "{accepted:?}");
 }
 
+/// Drawn contents at two to five witnesses, which restart on a bad network. In some cases one loses its journal.
+#[test]
+fn of_drawn_contents_exactly_one_is_accepted() {
+    for seed in 0..400 {
+        let n = 2 + seed as usize % 4;
+        let mut fleet = Fleet::new(rules(n), seed);
+        fleet.run(secs(1));
+        fleet.conditions = Conditions::BAD;
+        fleet.conditions.straggle = millis(1_900); // less than a witness waits before it asks for its memory
+        for k in 0..n {
+            let x = (seed as usize + fleet.pick(n + 1)) as f64;
+            fleet.submit(k, content(0, x));
+        }
+        let mut winner = None;
+        let mut watch = |fleet: &mut Fleet, span| {
+            fleet.run_while(span, |fleet| {
+                let accepted = accepted_contents(fleet);
+                assert!(
+                    accepted.values().all(|x| *winner.get_or_insert(*x) == *x),
+                    "seed {seed}"
+                );
+                accepted.len() < n
+            })
+        };
+        let mut may_lose = n > 2 && fleet.chance(0.5);
+        for _ in 0..6 {
+            let (victim, span) = (fleet.pick(n), millis(fleet.pick(500) as u64));
+            watch(&mut fleet, span);
+            let loses = may_lose && fleet.accepted.is_empty() && fleet.chance(0.5);
+            if loses {
+                may_lose = false;
+                fleet.seats[victim].lost = fleet.seats[victim].written(id(0));
+            }
+            fleet.restart(victim, !loses);
+        }
+        fleet.heal();
+        assert!(watch(&mut fleet, secs(20)), "seed {seed}");
+    }
+}
+
 #[test]
 fn an_order_that_comes_with_the_acceptance_is_heeded() {
     let now = Time::from_secs(1);

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use fleet_core::ledger::Phase;
-use fleet_core::message::{Message, News};
-use fleet_core::{Event, NodeId, Report, SubmitError, Task};
+use fleet_core::message::{Between, Message, News};
+use fleet_core::{Event, NodeId, Report, SubmitError, Task, Waiting};
 
 use crate::node::fleet::{CHIEF, Fleet, Order, robot, robot_id, task, task_id};
 use crate::node::witnesses::witness;
@@ -143,6 +143,88 @@ fn without_a_majority_neither_of_two_contents_is_accepted() {
     fleet.run(10.0);
     assert!(fleet.was_told(&Event::Conflict(task_id(1))));
     assert_eq!((contents(&fleet, 1), fleet.starts(1)), (vec![], 0));
+}
+
+fn times_told(fleet: &Fleet, event: &Event) -> [usize; 3] {
+    [0, 1, 2].map(|k| {
+        fleet
+            .news_at(witness(k), |told| (told == event).then_some(()))
+            .len()
+    })
+}
+
+#[test]
+fn of_three_contents_one_is_done_and_the_others_are_refused_once() {
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+    fleet.work_by_themselves(1.0);
+    fleet.run(2.0);
+    fleet.split([witness(2)]);
+    for k in 0..3 {
+        fleet.submit_only(witness(k), task(1, 0.05 * k as f64)).unwrap();
+    }
+    fleet.run(30.0);
+    assert_eq!(contents(&fleet, 1), []);
+    let now = fleet.now;
+    let why = fleet.chief().why_waiting(now, task_id(1));
+    assert!(
+        matches!(&why, Some(Waiting::Conflict { awaited, .. }) if *awaited == [witness(2)]),
+        "{why:?}"
+    );
+
+    fleet.heal();
+    fleet.wait(30.0, |fleet| fleet.is_over(1));
+    assert_eq!((contents(&fleet, 1).len(), fleet.times_done(1)), (1, 1));
+    assert_eq!(times_told(&fleet, &Event::Conflict(task_id(1))), [1; 3]);
+    assert_eq!(times_told(&fleet, &Event::Accepted(task_id(1))), [1; 3]);
+    let refused = [0, 1, 2].map(|k| fleet.submit_at(witness(k), task(1, 0.05 * k as f64)).is_err());
+    assert_eq!(
+        times_told(&fleet, &Event::Displaced(task_id(1))),
+        refused.map(usize::from)
+    );
+}
+
+#[test]
+fn a_conflict_that_waits_can_be_cancelled() {
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+    fleet.crash(witness(2));
+    fleet.submit_only(CHIEF, task(1, 0.0)).unwrap();
+    fleet.submit_only(witness(1), task(1, 30.0)).unwrap();
+    fleet.run(10.0);
+    fleet.cancel_at(CHIEF, 1);
+    fleet.wait(10.0, |fleet| fleet.is_over(1));
+}
+
+#[test]
+fn the_winner_does_not_wait_for_the_predecessor_of_the_loser() {
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+    let mut never = task(2, 0.0);
+    never.needs.insert(fleet_core::Ability::new("lift").unwrap());
+    fleet.submit(never);
+    let mut loser = task(1, 5.0);
+    loser.after.extend([task_id(2)]);
+    fleet.submit_only(CHIEF, loser).unwrap();
+    for k in [1, 2] {
+        fleet.submit_only(witness(k), task(1, 1.0)).unwrap();
+    }
+    fleet.wait(10.0, |fleet| fleet.is_owned(1));
+    fleet.cancel(2);
+    fleet.run(5.0);
+    assert!(fleet.is_owned(1));
+}
+
+#[test]
+fn a_loser_that_returns_late_does_not_count_as_done() {
+    let mut fleet = Fleet::replicated(3, [robot(1, 0.0)]);
+    fleet.work_by_themselves(1.0);
+    fleet.split([witness(2)]);
+    fleet.submit_at(witness(2), task(1, 30.0)).unwrap();
+    fleet.submit_at(CHIEF, task(1, 0.0)).unwrap();
+    fleet.run(20.0);
+    // Its own record is the first that the others hear of it.
+    fleet.lose = Box::new(|_, _, message| matches!(message, Message::Witness(_, Between::Since { .. })));
+    fleet.wait(20.0, |fleet| fleet.is_over(1));
+    assert_eq!(contents(&fleet, 1), [Task::new(task(1, 0.0)).unwrap()]);
+    assert_eq!(times_told(&fleet, &Event::Displaced(task_id(1))), [0, 0, 1]);
 }
 
 #[test]

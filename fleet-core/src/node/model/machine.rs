@@ -6,16 +6,19 @@ use std::time::Duration;
 
 use super::world::{DOCUMENT, Index, Input, RESOURCE, World, id};
 use crate::bandwidth::Limiter;
+use crate::ids::TaskId;
 use crate::node::Node;
 use crate::output::Output;
 use crate::place::Place;
 use crate::resource::Purpose;
 use crate::robot::{Robot, RobotSpec};
 use crate::store::{Outcome, WriteId};
+use crate::task::{Stop, Task, TaskSpec};
 use crate::transport::Destination;
 use crate::travel::Euclidean;
 
 const WATCHED: &str = "cart";
+const TASK: TaskId = TaskId::from_u128(1);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Frame {
@@ -36,6 +39,8 @@ pub(super) struct View {
     pub(super) asked: Option<u64>,
     /// The number and the epoch of the slot that the robot may use now.
     pub(super) permit: Option<(u32, u64)>,
+    /// The hash of the task that the witness has, and whether it is accepted.
+    pub(super) task: Option<(u64, bool)>,
 }
 
 #[derive(Clone)]
@@ -90,6 +95,11 @@ impl Machine {
                     .node
                     .write_document(now, DOCUMENT, self.view.version, text, travel);
                 self.write = write.ok().map(|write| (letter, write)).or(self.write);
+            }
+            Input::Submit(metres) => {
+                let spec = TaskSpec::new(TASK, vec![Stop::at(Place::at(metres.into(), 0.0))]);
+                // It is refused if another content was here first.
+                let _ = self.node.submit(now, Task::new(spec).unwrap(), travel);
             }
             Input::Ask | Input::Release => {
                 self.view.asked = (input == Input::Ask).then_some(self.seconds);
@@ -147,6 +157,9 @@ impl Machine {
         view.outcome = self
             .write
             .and_then(|(letter, write)| Some((letter, node.write_outcome(write)?)));
+        view.task = node
+            .record(TASK)
+            .map(|record| (hash(&record.task), record.state.is_accepted()));
         let purpose = Purpose::Watched {
             robot: WATCHED.into(),
             resource: RESOURCE.into(),

@@ -1,9 +1,11 @@
-//! Model checks of the store and of the leases of resources: whole nodes, in every order of events in small worlds.
+//! Model checks of the store, of the leases of resources, and of tasks with one id: whole nodes, in every
+//! order of events in small worlds.
 //!
 //! A frame that a world carries may arrive at any later moment, any number of times, or never. Between any two frames,
 //! a world may take the next step of one of its scripts: a command, a restart, the loss of a disk, or time that passes.
 //! With `FLEET_MODEL=full` there are larger worlds too.
 
+mod contents;
 mod documents;
 mod leases;
 mod machine;

@@ -125,7 +125,7 @@ impl Transitions {
     fn frame_id(&mut self, frame: Frame) -> Option<FrameId> {
         *self.frame_ids.entry(frame).or_insert_with_key(|frame| {
             Content::of(&frame.bytes)
-                .filter(|content| (self.world.carries)(frame.from, frame.to, content))?;
+                .filter(|content| self.world.can_arrive(frame.from, frame.to, content))?;
             self.frames.push(frame.clone());
             Some((self.frames.len() - 1).try_into().unwrap())
         })

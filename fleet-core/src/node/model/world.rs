@@ -27,6 +27,8 @@ pub(super) enum Input {
     /// A robot asks for the resource, and asks again whenever it loses it.
     Ask,
     Release,
+    /// A witness takes the task, with its stop this many metres away.
+    Submit(u8),
     Restart,
     LoseDisk,
     /// This many seconds of real time pass, and the node does what is due.
@@ -53,6 +55,8 @@ pub(super) enum Content {
     Presence(#[expect(dead_code, reason = "a counterexample prints it")] resource::PresenceMessage),
     /// A witness asks for its memory, or gets it.
     Recovery(#[expect(dead_code, reason = "a counterexample prints it")] Box<Between>),
+    /// Any other message between witnesses. Only worlds with a task carry it.
+    Ledger(Box<Between>),
 }
 
 impl Content {
@@ -71,6 +75,7 @@ impl Content {
                 Message::Witness(_, between @ (Between::Recover { .. } | Between::Memory { .. })) => {
                     Content::Recovery(between.into())
                 }
+                Message::Witness(_, between) => Content::Ledger(between.into()),
                 _ => return None,
             },
         })
@@ -97,6 +102,12 @@ pub(super) struct World {
 impl World {
     pub(super) const fn nodes(&self) -> usize {
         self.witnesses + self.robots
+    }
+
+    pub(super) fn can_arrive(&self, from: Index, to: Index, content: &Content) -> bool {
+        let mut steps = self.prelude.iter().chain(self.scripts.iter().flatten());
+        let has_task = steps.any(|step| matches!(step, Step::At(_, Input::Submit(_))));
+        (has_task || !matches!(content, Content::Ledger(_))) && (self.carries)(from, to, content)
     }
 
     pub(super) fn config(&self) -> Config {

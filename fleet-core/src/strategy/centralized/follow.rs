@@ -123,6 +123,10 @@ impl Coordinator {
         self.posts.note(task);
         if before.is_none() {
             self.market.forget(task, &self.facts, cx);
+            if self.facts.tasks.get(task).is_some() {
+                self.facts.tasks.unfollow(task);
+                cx.out.event(Event::Displaced(task));
+            }
             self.facts.know(task);
             self.see_chain(task, cx);
             if !self.facts.floor.is_plain() {

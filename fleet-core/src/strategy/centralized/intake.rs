@@ -20,7 +20,8 @@ pub enum SubmitError {
     /// This node is no witness. Only witnesses take tasks and commands.
     #[error("this node is no witness")]
     NotCoordinator,
-    /// A different task has this id already.
+    /// A different task has this id already. Until that one is accepted, it may still [lose](Event::Displaced) to a task
+    /// that another witness has.
     #[error("id: another task is called {0} already")]
     OtherContent(TaskId),
     /// This witness knows no task with this id.

@@ -157,6 +157,14 @@ impl Tasks {
         self.followers.entry(before).or_default().push(task);
     }
 
+    /// `task` waits for no other any more.
+    pub(super) fn unfollow(&mut self, task: TaskId) {
+        self.followers.retain(|_, followers| {
+            followers.retain(|follower| *follower != task);
+            !followers.is_empty()
+        });
+    }
+
     /// All tasks that wait for others, each once for each of these. Some may have ended.
     pub(super) fn followers(&self) -> impl Iterator<Item = TaskId> + '_ {
         self.followers.values().flatten().copied()

@@ -32,6 +32,9 @@ impl Coordinator {
         if record.order.cancelled || record.state.phase.is_terminal() {
             return Some(Waiting::Ending);
         }
+        if let Some(awaited) = self.facts.witness.awaited_in_contest(task, now.time) {
+            return Some(Waiting::Conflict { awaited });
+        }
         let exclusive = record.task.assurance() == Assurance::Exclusive;
         let has_quorum = self.facts.witness.has_quorum(now.time);
         if record.state.phase == Phase::Submitted || (owner.is_none() && exclusive && !has_quorum) {

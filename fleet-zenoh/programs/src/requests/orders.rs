@@ -52,9 +52,12 @@ pub(super) fn submit_unless(
                 return Err(Some(mistake));
             }
             let before = ending(turn.node, &task);
+            let is_undecided = turn.node.state(task.id()).is_some_and(|it| !it.is_accepted());
             match turn.submit(task.clone()) {
                 Ok(()) => Ok(before),
                 Err(SubmitError::NotReady) => Err(None),
+                // Other orchestrators may have taken this one, and it may still win.
+                Err(SubmitError::OtherContent(_)) if is_undecided => Ok(Some(Phase::Submitted)),
                 Err(SubmitError::OtherContent(_)) => Err(Some(format!(
                     "id: {}",
                     name_in_use(turn.node, &task, map.as_ref())
@@ -73,6 +76,10 @@ pub(super) fn submit_unless(
                     .get_or_insert_default()
                     .push(Ended::new(task.id(), &Phase::Done));
                 answer.accepted.push(names::task(task.id()));
+            }
+            Ok(Some(Phase::Submitted)) => {
+                let why = "different tasks were submitted under this id, and none is accepted yet: ask again";
+                return Err(Refusal::for_now(format!("{}: {why}", names::task(task.id()))));
             }
             Ok(Some(phase)) => {
                 let error = format!("id: {}: a task of another id can still be done", ended(&phase));

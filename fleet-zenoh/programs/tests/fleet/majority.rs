@@ -69,6 +69,73 @@ fn without_a_majority_the_silent_orchestrators_are_named_and_a_retry_makes_no_ne
 }
 
 #[test]
+fn of_three_tasks_with_one_id_one_is_accepted_when_all_orchestrators_are_back() {
+    let folder = folder("same-id");
+    let (endpoints, text) = three_orchestrators("same-id", &folder);
+    let file = folder.join("fleet.toml");
+    fs::write(&file, text + "timing = { lease = 3.0, heartbeat = 0.5 }").unwrap();
+    let start = |k: usize| {
+        let mut command = program("orchestrator");
+        command.args(["--id", &format!("o{}", k + 1), "--listen", &endpoints[k]]);
+        command.arg("--config").arg(&file);
+        Process(
+            command
+                .stdin(Stdio::null())
+                .stderr(Stdio::null())
+                .spawn()
+                .unwrap(),
+        )
+    };
+    let submit = |k: usize, timeout: &str| {
+        fed(
+            &mut ctl(&file, &["submit", "--timeout", timeout]),
+            &format!("id,x,y\nleak,1.0{k},0\n"),
+        )
+    };
+    let list = || out(&ctl(&file, &["list", "--json"]).output().unwrap());
+    let (all, mut starting) = ([0, 1, 2].map(start), vec!["o1", "o2", "o3"]);
+    let first = fed(
+        &mut ctl(&file, &["submit", "--timeout", "60"]),
+        "id,x,y\nfirst,1,0\n",
+    );
+    assert!(first.status.success(), "{}", err(&first));
+    until("all take part", || {
+        let status = ctl(&file, &["status", "--json"]).output().unwrap();
+        let status: Vec<serde_json::Value> = serde_json::from_slice(&status.stdout).ok()?;
+        for one in status
+            .iter()
+            .filter(|one| one["ready"] == true && one["tasks"]["open"] == 1)
+        {
+            starting.retain(|name| one["orchestrator"] != *name);
+        }
+        starting.is_empty().then_some(())
+    });
+    drop(all);
+    for k in 0..3 {
+        let _alone = start(k);
+        until("it has its task", || {
+            assert!(!submit(k, "1").status.success());
+            list().contains("leak").then_some(())
+        });
+    }
+    let _majority = [start(0), start(1)];
+    until_ok("the reason names the conflict", || {
+        let (list, reason) = (
+            list(),
+            "different tasks were submitted under this id: the choice waits for o3,",
+        );
+        list.contains(reason).then_some(()).ok_or(list)
+    });
+    let undecided = answered(|| submit(2, "1"));
+    assert_eq!(undecided.status.code(), Some(4), "{}", err(&undecided));
+
+    let _third = start(2);
+    let mut codes = [0, 1, 2].map(|k| submit(k, "60").status.code());
+    codes.sort_unstable();
+    assert_eq!(codes, [Some(0), Some(1), Some(1)]);
+}
+
+#[test]
 fn an_orchestrator_with_an_empty_disk_neither_leads_nor_says_that_all_is_done() {
     // It waits this long for the others before it joins.
     let (file, _first) = one_of_three("empty-disk", "timing = { suspicion = 600, lease = 900 }");
