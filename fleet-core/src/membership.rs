@@ -125,7 +125,7 @@ pub enum HaltState {
     Free,
     /// The robot was told to stand still, and has not confirmed that.
     Halting,
-    /// The robot has confirmed that it stands still.
+    /// The robot has confirmed its halt. [`Node::stands_still`](crate::Node::stands_still) says whether its body has too.
     Halted,
     /// The robot was told to go on, and has not confirmed that: it may still stand.
     Resuming,

@@ -114,8 +114,6 @@ pub enum Bug {
     ForgottenIsUndone,
     /// A halt of the site covers only the robots that have reported.
     HaltOfKnownRobots,
-    /// A robot that restarts does not read its halts from its journal.
-    ForgetHalts,
     /// An order to resume ends the halts that are there when it arrives.
     LateResume,
     /// The witnesses keep no receipts of orders.
@@ -191,12 +189,7 @@ impl Bug {
     ];
 
     /// The known bugs that storms with halts find.
-    pub const OF_HALTS: &[Bug] = &[
-        Bug::HaltOfKnownRobots,
-        Bug::ForgetHalts,
-        Bug::LateResume,
-        Bug::NoReceipts,
-    ];
+    pub const OF_HALTS: &[Bug] = &[Bug::HaltOfKnownRobots, Bug::LateResume, Bug::NoReceipts];
 
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
@@ -245,7 +238,6 @@ impl Bug {
             Bug::SilenceIsSuccess => "silence-is-success",
             Bug::WaitForAbsent => "wait-for-absent",
             Bug::HaltOfKnownRobots => "halt-of-known-robots",
-            Bug::ForgetHalts => "forget-halts",
             Bug::LateResume => "late-resume",
             Bug::NoReceipts => "no-receipts",
             Bug::DriveUnsafe => "drive-unsafe",

@@ -25,7 +25,7 @@ pub enum Condition {
     },
     /// People have [halted](crate::Node::halt) the robot, and it has not confirmed that.
     Halting,
-    /// The robot has confirmed that it stands still.
+    /// The robot has confirmed its halt. [`Node::stands_still`](crate::Node::stands_still) says whether its body has too.
     Halted,
     /// People have ended the halt, and the robot has not confirmed that.
     Resuming,

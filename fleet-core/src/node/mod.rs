@@ -83,7 +83,6 @@ use crate::membership::Member;
 use crate::message::{Drain, Message};
 use crate::output::{Event, Outbox, Output};
 use crate::place::Pose;
-use crate::planted::{self, Bug};
 use crate::regime::Regime;
 use crate::robot::Robot;
 use crate::schedule::Planned;
@@ -249,9 +248,6 @@ impl Node {
         });
         if let Some(last) = started.max().filter(|last| *last >= self.boot) {
             self.count_from(last.saturating_add(1));
-        }
-        if planted::is(Bug::ForgetHalts) && self.coordinator.is_none() {
-            entries.retain(|entry| !matches!(entry, Entry::Document { .. }));
         }
         self.extensions.recover(&mut entries);
         self.recover_settings();

@@ -1,9 +1,10 @@
 //! Orders with ids, and the halts that they give and end.
 
 use fleet_core::halt::{Halt, HaltId, Resume};
+use fleet_core::ledger::Entry;
 use fleet_core::membership::HaltState;
 use fleet_core::orders::{Command, Order, Progress, Refusal, Stage};
-use fleet_core::{Config, Euclidean, Event, Node, NodeId, Time};
+use fleet_core::{Config, Euclidean, Event, Node, NodeId, Output, Robot, Time};
 
 use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
 use crate::node::halts::told;
@@ -210,4 +211,20 @@ fn robots_are_halted_also_when_the_table_is_full() {
     assert_eq!(halted(&mut fleet), [true, true]);
     give(&mut fleet, CHIEF, &resume(7, all()));
     assert_eq!(halted(&mut fleet), [false, false]);
+}
+
+#[test]
+fn a_robot_that_restarts_is_halted_before_it_hears_anybody() {
+    let mut fleet = two_robots();
+    let name = halt(&mut fleet, CHIEF, 1, Halt::of_site().locked(true));
+    // The witnesses set a flag too, because these nodes state no features.
+    let is_record = |entry: &&Vec<u8>| matches!(Entry::decode(entry), Ok(Entry::Document { .. }));
+    let journal = fleet.journals[&robot_id(1).node()].iter().filter(is_record);
+    let node = Node::robot(fleet.config.clone(), Robot::new(robot(1, 0.0)).unwrap(), 2).unwrap();
+    let mut node = node.with_memory(journal).unwrap();
+    assert_eq!(node.poll_output(), Some(Output::Event(Event::Halted)));
+    assert_eq!(
+        Vec::from_iter(node.halts().iter().map(|halt| (halt.id(), halt.is_locked()))),
+        [(name, true)]
+    );
 }
