@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fleet_core::{ChangeError, ChangeId, NodeId, Task, TaskId, ledger::Phase};
+use fleet_core::{ChangeError, ChangeId, NodeId, Task, TaskId, Waiting, ledger::Phase};
 use fleet_site::protocol::{self, RefusedTask, TaskChanged};
 use fleet_zenoh::Answer;
 use zenoh::query::Query;
@@ -60,6 +60,8 @@ pub(super) struct Look {
     tasks: Vec<(TaskId, Seen)>,
     /// The orchestrators that this one does not hear, if it hears no majority.
     silent: Vec<NodeId>,
+    /// Why the first task waits, if others were submitted under its id.
+    conflict: Option<String>,
 }
 
 /// What has become of a task.
@@ -86,10 +88,10 @@ fn see(node: &fleet_core::Node, task: TaskId, want: Want) -> Seen {
             }
             Some(Err(error)) => Seen::Refused(change::refusal(node, task, error)),
         },
+        (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
         (Want::Accepted(content), Some(record)) if !record.task.stems_from(&content) => {
             Seen::Conflict(name_in_use(node, &content, None))
         }
-        (Want::Accepted(_), Some(record)) if !record.state.is_accepted() => Seen::NotYet,
         (Want::Accepted(_), _) => Seen::Accepted, // one that is forgotten had ended long ago
         (Want::Ended | Want::Over, Some(record)) if !record.state.settled => Seen::NotYet,
         (Want::Over, _) => Seen::Accepted,
@@ -105,6 +107,16 @@ impl Taken {
     pub(super) fn ask(&self, context: &Context) -> Answer<Look> {
         let left = self.left.clone();
         context.node.ask_first(move |turn| Look {
+            conflict: left.keys().next().and_then(|task| {
+                let why = turn
+                    .why_waiting(*task)
+                    .filter(|why| matches!(why, Waiting::Conflict { .. }))?;
+                Some(format!(
+                    "{}: {}",
+                    names::task(*task),
+                    why.describe(&|id| names::name(id.as_u128()))
+                ))
+            }),
             tasks: left
                 .into_iter()
                 .map(|(task, want)| (task, see(turn.node, task, want)))
@@ -151,7 +163,9 @@ impl Taken {
     }
 
     pub(super) fn why_not_yet(&self, look: &Look) -> String {
-        no_majority(self.left.keys(), &look.silent)
+        look.conflict
+            .clone()
+            .unwrap_or_else(|| no_majority(self.left.keys(), &look.silent))
     }
 }
 
