@@ -54,7 +54,7 @@ VARIES = (
 
 # Why a command is not run here. The patterns match `PAGE: COMMAND`.
 ELSEWHERE = {
-    r"\bcargo (quick )?(test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has its own step in .ci/run or .ci/release",
+    r"\bcargo (quick )?(test|fmt|bench|install)|\.md: bash |--features planted|pip wheel": "has a step in .ci/run or .ci/release",
     r"\.md: export": "sets a variable",
     r"\.md: cargo (build [^&]*|run -p .*)$": "builds for minutes what the tests build and run too",
     r"^operations\.md: .*(orchestrator\.toml|robot-1\.toml|tasks\.csv)$": "is run as written by fleet::operator_errors",

@@ -94,9 +94,8 @@ fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -
     let robot = Process(command.spawn().unwrap());
     let mut body = Body::connect(socket);
     let mut running = None;
-    let join = |order: Option<std::thread::JoinHandle<()>>| {
-        order.into_iter().for_each(|order| order.join().unwrap())
-    };
+    let join =
+        |order: Option<thread::JoinHandle<()>>| order.into_iter().for_each(|order| order.join().unwrap());
     for (line, number) in text(&format!("{recording}/transcript.txt")).lines().zip(1..) {
         let (sign, line) = line.split_once(' ').unwrap();
         let line: Value = line.parse().unwrap();
@@ -112,7 +111,7 @@ fn replay(fleet: &Fleet, socket: &SocketPath, recording: &str, flags: &[&str]) -
                 command.current_dir(recorded(recording)).args(["--timeout", "60"]);
                 join(running.take());
                 let is_halt = arguments[0] == "halt";
-                running = Some(std::thread::spawn(move || {
+                running = Some(thread::spawn(move || {
                     let output = command.args(arguments).output().unwrap();
                     assert!(output.status.success(), "line {number}: {}", err(&output));
                 }));
