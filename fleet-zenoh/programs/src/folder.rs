@@ -49,12 +49,13 @@ impl Folder {
 
     /// Whether this very copy has [got its halt](Self::note_halt). A copy of it has not.
     pub(crate) fn has_had_halt(&self) -> bool {
-        fs::read_to_string(self.note.with_extension("halted")).ok() == self.now
+        let note = fs::read_to_string(&self.note).unwrap_or_default();
+        note.split_inclusive('\n').skip(1).last() == self.now.as_deref()
     }
 
-    /// Writes down that the journal of this copy has the halt of a restore.
+    /// Writes down that the journal of this copy has the halt of a restore. A further copy into the folder undoes that.
     pub(crate) fn note_halt(&self) -> io::Result<()> {
-        let mut file = fs::File::create(self.note.with_extension("halted"))?;
+        let mut file = fs::File::options().append(true).open(&self.note)?;
         file.write_all(self.now.as_deref().unwrap_or_default().as_bytes())?;
         file.sync_all()
     }
@@ -68,7 +69,10 @@ impl Folder {
     pub(crate) fn backup_of(folder: &Path) -> Option<String> {
         fs::read_dir(folder).ok()?.flatten().find_map(|entry| {
             let name = entry.file_name().to_str()?.strip_suffix(".folder")?.to_owned();
-            (fs::read_to_string(entry.path()).ok()? == BACKUP).then_some(name)
+            fs::read_to_string(entry.path())
+                .ok()?
+                .starts_with(BACKUP)
+                .then_some(name)
         })
     }
 }
@@ -106,6 +110,10 @@ mod tests {
         let copied = Folder::of(&copy, "c1");
         assert!(copied.is_copy());
         assert!(Folder::of(&copy, "c1").is_copy(), "until it has asked the others");
+        copied.note_halt().unwrap();
+        assert!(copied.has_had_halt() && Folder::of(&copy, "c1").is_copy());
+        fs::copy(moved.join("c1.folder"), copy.join("c1.folder")).unwrap();
+        assert!(!copied.has_had_halt());
         copied.settle().unwrap();
         assert!(!Folder::of(&copy, "c1").is_copy());
         fs::remove_dir_all(place).unwrap();

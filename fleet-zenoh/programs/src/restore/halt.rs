@@ -11,7 +11,7 @@ use crate::node;
 
 /// Journals have these two texts, and later builds know the halt by them.
 const AUTHOR: &str = "restore";
-const REASON: &str = "the site goes on from a copy of its data";
+const REASON: &str = "the data is a copy: first take silent robots off the floor, and check the loads and tasks that fleetctl status lists";
 
 /// Adds a new halt to the `entries` of the journal of the orchestrator `id`.
 pub(crate) fn add_halt(
