@@ -529,6 +529,10 @@ def merged(answers: list[Json]) -> Json:
     for field in ("ended", "remaining"):
         if halts := {halt["name"]: halt for answer in answers for halt in answer.get(field, [])}:
             whole[field] = list(halts.values())
+    if "remaining" in whole:
+        # An orchestrator that has missed the end of a halt still lists it.
+        agreed = set.intersection(*({halt["name"] for halt in answer.get("remaining", [])} for answer in answers))
+        whole["remaining"] = [halt for halt in whole["remaining"] if halt["name"] in agreed]
     return answers[0] | long_names(answers) | whole
 
 

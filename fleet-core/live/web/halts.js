@@ -6,7 +6,8 @@ const allHalts = () => state.fleet.halts ?? [];
 const haltCovers = (halt, robot) => (halt.all || halt.robots.includes(robot)) && !halt.resumed.includes(robot);
 const haltsOf = (robot) => allHalts().filter((halt) => haltCovers(halt, robot));
 const haltAuthor = ({ by }) => by ?? "somebody unknown";
-const haltText = (halt) => `${halt.locked ? "the locked " : ""}${halt.name} by ${haltAuthor(halt)}${halt.why ? ` (${halt.why})` : ""}`;
+const haltScope = ({ all, robots }) => (all ? "the whole site" : plural(robots.length, "robot"));
+const haltText = (halt) => `${halt.locked ? "the locked " : ""}${halt.name} of ${haltScope(halt)} by ${haltAuthor(halt)}${halt.why ? ` (${halt.why})` : ""}`;
 const endsText = (halts) => (halts.length ? ` This ends ${halts.map(haltText).join(", ")}.` : "");
 const unlocked = (halts) => halts.filter(({ locked }) => !locked);
 

@@ -78,7 +78,15 @@ fn end_halts(robots: &[&str], fleet: &Fleet) -> Vec<IncidentStep> {
             .why
             .as_ref()
             .map_or_else(String::new, |why| format!(" ({why})"));
-        let text = format!("When nobody is in the way, end {lock}{}{by}{why}.", halt.name);
+        let scope = match halt.robots.len() {
+            _ if halt.all => " of the whole site".to_owned(),
+            1 => String::new(),
+            count => format!(" of {count} robots"),
+        };
+        let text = format!(
+            "When nobody is in the way, end {lock}{}{scope}{by}{why}.",
+            halt.name
+        );
         step(&text, [("resume", json!({ "halts": [halt.name] }))])
     };
     let covers = |halt: &&HaltRecord| robots.iter().any(|robot| halt.covers(robot));

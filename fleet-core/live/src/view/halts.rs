@@ -3,6 +3,7 @@
 use fleet_core::halt::Halt;
 use fleet_core::membership::HaltState;
 use fleet_site::protocol::HaltRecord;
+use fleet_site::retirement::holders;
 
 use super::View;
 
@@ -19,8 +20,17 @@ impl View<'_> {
 
     /// The robots under a halt whose bodies have not reported that they stand still.
     pub(super) fn unreported(&self) -> Vec<String> {
-        let robots = self.roster.members().map(|member| member.robot().id());
+        let halts = self.node.halts();
+        if halts.is_empty() {
+            return Vec::new();
+        }
+        // Some have not reported since this node started.
+        let mut robots = holders(self.node, self.now);
+        robots.extend(halts.iter().flat_map(Halt::robots));
+        robots.extend(self.roster.members().map(|member| member.robot().id()));
         robots
+            .into_iter()
+            .filter(|robot| !self.roster.is_retired(*robot))
             .filter(|robot| matches!(self.node.halt_of(*robot), HaltState::Halting | HaltState::Halted))
             .filter(|robot| !self.node.stands_still(*robot))
             .map(|robot| self.names.robot(robot))

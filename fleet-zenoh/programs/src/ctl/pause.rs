@@ -346,8 +346,8 @@ fn until_resumed(asker: &Asker, answer: &mut Paused) -> Option<Halts> {
             (covers || (halt.all && answer.robots.is_empty()))
                 && answer.ended.iter().all(|ended| ended.name != halt.name)
         };
-        let halts = Vec::from_iter(status.halts.iter().filter(remains).cloned());
-        add_new(&mut answer.remaining, &halts);
+        // An orchestrator that has missed the end of a halt still lists it in its answer.
+        answer.remaining = status.halts.iter().filter(remains).cloned().collect();
         let mut robots = answer.robots.iter().filter_map(|name| status.robot(name));
         robots.all(|robot| {
             robot.is("free")

@@ -86,6 +86,13 @@ fn a_halt_cancels_the_running_goal_while_the_next_has_no_answer() {
     let first = server.next(true);
     server.feed_back(&first, 1.5, 0.5);
     let _unanswered = server.goals.recv_timeout(crate::processes::LONG).unwrap();
-    site.fleet.ctl(&["halt", "robot-7"]);
+    // The command waits until the body stands.
+    let _halting = crate::processes::Process(
+        site.fleet
+            .command("fleetctl")
+            .args(["halt", "robot-7"])
+            .spawn()
+            .unwrap(),
+    );
     server.agree_to_cancel(&first);
 }
