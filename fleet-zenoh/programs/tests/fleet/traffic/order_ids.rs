@@ -138,11 +138,11 @@ fn a_repeated_resume_or_open_undoes_nothing_after_ten_thousand_other_orders() {
     let halt = |id| ask("halt", id, json!({ "robots": ["r1"] }))["halt"]["name"].take();
     let release = || {
         assert!(line("traffic open spill --order-id 7").status.success());
-        ask("resume", "8", json!({ "robots": ["r1"] }))["ended"][0]["name"].take()
+        ask("resume", "8", json!({ "robots": ["r1"] }))
     };
     let first = halt("first");
     assert!(line(CLOSE).status.success());
-    assert_eq!(release(), first);
+    assert_eq!(release()["ended"][0]["name"], first);
     let second = halt("second");
     assert!(line(CLOSE).status.success() && first != second);
 
@@ -159,7 +159,12 @@ fn a_repeated_resume_or_open_undoes_nothing_after_ten_thousand_other_orders() {
             });
         }
     });
-    assert_eq!(release(), first);
+    // The changes have pushed its answer out, but not its receipt.
+    assert!(
+        release()["error"]["message"]
+            .to_string()
+            .contains("was given before")
+    );
     assert_eq!(fleet.json(&["traffic"])["closures"][0]["name"], "spill");
     assert_eq!(
         ask("resume", "9", json!({ "robots": ["r1"] }))["ended"][0]["name"],
