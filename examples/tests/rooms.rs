@@ -64,7 +64,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "rounds",
             "protocol/checks protocol/json protocol/moment protocol/question",
             "protocol/schema",
-            "protocol/change protocol/health protocol/loads protocol/resources protocol/robot",
+            "protocol/change protocol/halts protocol/health protocol/loads protocol/resources protocol/robot",
             "protocol/outcomes protocol/restore protocol/status protocol/task",
             "protocol",
         ],
