@@ -101,6 +101,16 @@ pub(super) fn resume(asker: &Asker, resume: &ResumeArgs, json: bool) -> Result<(
 pub(super) fn halt(asker: &Asker, halt: &HaltArgs, json: bool) -> Result<(), Failure> {
     let mut question = robots(&halt.whom.robots, &halt.whom.group);
     (question.why, question.locked) = (halt.why.clone(), halt.lock);
+    if halt
+        .whom
+        .robots
+        .iter()
+        .any(|name| name.eq_ignore_ascii_case("all"))
+    {
+        out::remark(format_args!(
+            "warning: this halts only a robot that is called all. To halt the site, run fleetctl halt --all"
+        ));
+    }
     stop(asker, &question, json)
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fleet_core::halt::HaltId;
 use fleet_core::ledger::Commitment;
 use fleet_core::{Node, RobotId, Task, TaskId};
 use fleet_maps::SiteMap;
@@ -20,6 +21,9 @@ pub(super) fn no_task(node: &Node, task: TaskId, verb: &str) -> String {
         .members()
         .any(|member| member.robot().id().uuid() == task.uuid());
     let hint = match verb {
+        "resume" if HaltId::parse(&name).is_some() => {
+            format!(": to end a halt, write fleetctl resume --halt {name}")
+        }
         _ if !is_robot => String::new(),
         "pause" | "resume" => format!(", but a robot: write fleetctl {verb} --robot {name}"),
         _ => ", but a robot: fleetctl list shows its tasks".to_owned(),

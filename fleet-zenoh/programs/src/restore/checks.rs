@@ -78,7 +78,7 @@ pub(crate) fn print(checks: &RestoreChecks) {
         "- tasks that may have been done: {}{more}",
         listed(&checks.tasks, ", ")
     );
-    outln!("  Cancel each one that a robot may have begun.");
+    outln!("  Cancel each one, or a robot does it again.");
     outln!(
         "Then send people away, and run `fleetctl resume --halt {}`",
         checks.halts.join(",")

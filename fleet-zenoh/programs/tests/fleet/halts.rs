@@ -11,7 +11,7 @@ use fleet_live::{Backend, Credentials, Query, Site, User};
 use serde_json::{Value, json};
 use zenoh::Wait;
 
-use crate::processes::{Fleet, LONG, until};
+use crate::processes::{Fleet, LONG, err, until};
 use crate::stock;
 
 #[test]
@@ -160,4 +160,20 @@ fn an_order_to_resume_that_a_halt_has_overtaken_is_refused() {
     // The client sends the marker before it asks who has confirmed.
     fleet.json(&["halt", "robot-1"]);
     assert!(is_resumed("robot-1"));
+}
+
+#[test]
+fn a_forgotten_flag_is_named() {
+    let fleet = Fleet::new("halt-flags", 1);
+    for (line, hint) in [
+        (["halt", "all"], "halt --all"),
+        (["resume", "halt-0123456789"], "resume --halt halt-0123456789"),
+    ] {
+        let output = fleet.ctl(&line);
+        assert!(
+            !output.status.success() && err(&output).contains(hint),
+            "{}",
+            err(&output)
+        );
+    }
 }
