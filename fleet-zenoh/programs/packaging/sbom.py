@@ -83,7 +83,7 @@ def licences(packages: list[Json]) -> str:
         folder = Path(package["manifest_path"]).parent
         # A crate that wraps a C library may have only the licence in that library's folder.
         texts = licence_texts(folder, "*") or licence_texts(folder, "*/*")
-        for text in texts or [f"{package['license']}: see {package['repository']}"]:
+        for text in texts or [f"{package['license']}: see {package['repository'] or 'fleet-core'}"]:
             users.setdefault(text.strip(), []).append(f"{package['name']} {package['version']}")
     return "".join(f"==== {', '.join(crates)}\n\n{text}\n\n" for text, crates in users.items())
 
