@@ -87,6 +87,7 @@ FOREIGN = {
     "--lib",
     "--locked",
     "--no-recreate",
+    "--no-run",
     "--now",
     "--once",
     "--open",
