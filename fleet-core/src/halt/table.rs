@@ -53,6 +53,14 @@ impl Table {
         self.get(new.id).is_some() || self.in_force().chain([new]).map(bytes).sum::<usize>() <= room / 2
     }
 
+    /// Adds a halt of `robot` that another node has listed by its name, if there is `room`.
+    pub(crate) fn adopt(&mut self, id: HaltId, is_locked: bool, robot: RobotId, room: usize) {
+        let halt = Halt::named(id, robot).locked(is_locked);
+        if !self.get(id).is_some_and(|known| known.is_for(robot)) && self.has_room_for(&halt, room) {
+            self.add(halt);
+        }
+    }
+
     pub(crate) fn add(&mut self, new: Halt) {
         let before = self.get(new.id).cloned();
         let halt = self.halts.entry(new.id).or_insert_with(|| new.clone());

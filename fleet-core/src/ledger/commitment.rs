@@ -181,14 +181,17 @@ impl Commitment {
     /// Returns whether a robot could take `task` for the [unloading](Self::unloading_tasks) of a load, now or later. Its id
     /// has that form, and it puts down what it has not picked up.
     ///
-    /// [`Node::submit`](crate::Node::submit) trusts its caller. If you pass on tasks of others, refuse these.
+    /// [`Node::submit`](crate::Node::submit) trusts its caller. [`Command::Submit`](crate::orders::Command::Submit) refuses these.
     pub fn is_unloading(task: &Task) -> bool {
-        let name = task.id().uuid().into_bytes();
+        Commitment::is_unloading_id(task.id()) && task.lowest_load() != Load::ZERO
+    }
+
+    pub(crate) fn is_unloading_id(task: TaskId) -> bool {
+        let name = task.uuid().into_bytes();
         let digits = name
             .strip_prefix(b"unload-")
             .and_then(|rest| rest.strip_suffix(b"\0"));
         digits.is_some_and(|digits| digits.iter().all(|digit| DIGITS.contains(digit)))
-            && task.lowest_load() != Load::ZERO
     }
 
     /// Returns whether the robot carries exactly [`load`](Self::load). That is not known from just before it picks up

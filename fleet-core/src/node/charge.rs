@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::recording::Input;
-use super::robot::ChargeError;
 use super::turn::Turn;
 use super::{Node, Parts};
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
+use crate::orders::ChargeError;
 use crate::sorted::SortedMap;
 use crate::time::Time;
 use crate::transport::{Class, Destination};

@@ -58,6 +58,7 @@ use alloc::vec::Vec;
 use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
+pub use crate::orders::ChargeError;
 pub use confirmation::{ConfirmationId, Subject};
 use drops::DropCounts;
 pub use drops::{DropCause, Drops};
@@ -68,7 +69,7 @@ pub use recording::{FrameCounts, Recording};
 use recording::{Input, Recorder};
 pub use replay::{Replay, ReplayError};
 use robot::RobotRole;
-pub use robot::{ChargeError, Report, ReportError};
+pub use robot::{Report, ReportError};
 pub use task_change::{ChangeError, ChangeId};
 
 use crate::allocate::custom::CustomAllocator;

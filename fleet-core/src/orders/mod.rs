@@ -10,6 +10,7 @@
 //! If the leader fails in between, the next one takes the order over, unless a later order has set the same thing.
 //! Halts, pauses and drains leave out the first step: each witness acts at once, also in a minority. So does an order
 //! that ends halts, if it names them or [cannot be a repetition](Order::is_fresh).
+//! An order that only submits or cancels needs no receipt, because the records of its tasks answer a repetition.
 //!
 //! # Example
 //! ```
@@ -32,7 +33,9 @@
 mod order;
 mod outcome;
 pub(crate) mod receipts;
+mod refusal;
 
 pub(crate) use order::Mode;
-pub use order::{Command, Order};
-pub use outcome::{Outcome, Progress, Refusal, Stage};
+pub use order::{Command, Order, Unload};
+pub use outcome::{Outcome, Progress, Stage, TaskOutcome};
+pub use refusal::{ChargeError, Refusal};

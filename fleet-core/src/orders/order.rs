@@ -1,15 +1,19 @@
 //! What an order says.
 
+use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use crate::action::Action;
 use crate::agreement::encode;
 use crate::halt::{Halt, HaltId, Resume};
 use crate::ids::{RobotId, TaskId, scramble, scramble_bytes};
 use crate::message::Drain;
 use crate::movement::FloorOrder;
+use crate::place::Place;
+use crate::task::{OnLoss, Task, TaskChange};
 
 /// One thing that an order does. Recordings store this enum: new variants come last.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -35,6 +39,53 @@ pub enum Command {
         /// Whether a repetition could set robots moving. The witnesses keep the ids of such orders much longer.
         releases: bool,
     },
+    /// [Submits](crate::Node::submit) tasks, and waits until they are accepted. It refuses the ids of unloadings.
+    Submit(Vec<Task>),
+    /// [Cancels](crate::Node::cancel) tasks, and waits until they have ended.
+    Cancel(Vec<TaskId>),
+    /// [Changes](crate::Node::change_task) a task that has not begun.
+    Change(TaskId, TaskChange),
+    /// [Reopens](crate::Node::reopen) tasks that wait for a lost robot.
+    Reopen(Vec<TaskId>),
+    /// [Clears](crate::Node::clear_load) a robot's stranded load of this task, or all of its loads.
+    Clear(RobotId, Option<TaskId>),
+    /// Says that a person has [delivered](crate::Node::deliver_load) a stranded load, and waits until its task has ended.
+    Deliver(RobotId, TaskId),
+    /// Makes a robot take its stranded load to another place. The outcome's first task does that.
+    Unload(Unload),
+    /// [Sends robots to charge](crate::Node::send_to_charge), and waits for their answers.
+    Charge(Vec<RobotId>),
+    /// [Frees](crate::Node::free_resources) this resource of a lost robot, or all of them.
+    Free(RobotId, Option<String>),
+}
+
+/// Which stranded load is to be put down, and where.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Unload {
+    /// The robot that has the load.
+    pub robot: RobotId,
+    /// The load's task. A robot with several loads needs it.
+    pub task: Option<TaskId>,
+    /// Where the robot puts the load down.
+    pub place: Place,
+    /// How it does that. The default is the action of the task's last such stop, without its parameters.
+    pub action: Option<Action>,
+    /// What happens if the robot is lost on its way.
+    pub on_loss: OnLoss,
+}
+
+impl Unload {
+    /// Sends the only stranded load of `robot` to `place`.
+    pub fn new(robot: RobotId, place: Place) -> Self {
+        Unload {
+            robot,
+            task: None,
+            place,
+            action: None,
+            on_loss: OnLoss::default(),
+        }
+    }
 }
 
 /// Commands under one id. All tries of an order must be equal.
@@ -42,7 +93,7 @@ pub enum Command {
 #[non_exhaustive]
 pub struct Order {
     /// Draw it at random, or hash the caller and the caller's own id. Without an id, an order acts each time that it is
-    /// given, and only a change of the floor waits for a majority.
+    /// given, and nothing confirms a halt, a pause or a drain.
     pub id: Option<u64>,
     /// The node carries them out in this order, up to the first that it refuses.
     pub commands: Vec<Command>,
@@ -67,6 +118,8 @@ pub struct Order {
 /// Which witness carries an order out, and when.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Mode {
+    /// Each one at once, without a receipt: the ids of its tasks make the order safe to repeat.
+    Idempotent,
     /// Each one at once. The order only stops something, so it is never refused for its id.
     Stop,
     AtOnce,
@@ -91,7 +144,8 @@ impl Order {
             Command::Halt(_) | Command::Pause(_, true) | Command::Drain(_, Some(_)) => Mode::Stop,
             Command::Resume(resume) if resume.is_sweeping() && !self.is_fresh => Mode::Sweep,
             Command::Resume(_) | Command::Pause(..) | Command::Drain(..) => Mode::AtOnce,
-            Command::Floor(_) | Command::Application { .. } => Mode::Leader,
+            Command::Submit(_) | Command::Cancel(_) => Mode::Idempotent,
+            _ => Mode::Leader,
         };
         self.commands.iter().map(mode).max().unwrap_or(Mode::Stop)
     }
@@ -116,6 +170,11 @@ impl Order {
             Command::Pause(..) => 2,
             Command::Drain(..) => 3,
             Command::Floor(_) => 4,
+            Command::Submit(_) | Command::Cancel(_) | Command::Change(..) => 5,
+            Command::Reopen(_) => 6,
+            Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) => 7,
+            Command::Charge(_) => 8,
+            Command::Free(..) => 9,
             Command::Application { kind, .. } => 256 + u16::from(*kind),
         })
     }
@@ -126,6 +185,7 @@ impl Order {
                 Some(scramble_bytes(closure.name.as_bytes()) as u32)
             }
             Command::Floor(FloorOrder::Open(name)) => Some(scramble_bytes(name.as_bytes()) as u32),
+            Command::Change(task, _) => Some(task.scrambled() as u32),
             Command::Application { about, .. } => *about,
             _ => None,
         })
@@ -135,7 +195,9 @@ impl Order {
     pub(crate) fn releases(&self) -> bool {
         self.commands.iter().any(|command| match command {
             Command::Halt(_) | Command::Floor(FloorOrder::Close(_)) => false,
-            Command::Resume(_) | Command::Floor(_) => true,
+            Command::Submit(_) | Command::Cancel(_) | Command::Change(..) | Command::Charge(_) => false,
+            Command::Resume(_) | Command::Floor(_) | Command::Reopen(_) | Command::Free(..) => true,
+            Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) => true,
             Command::Pause(_, is_paused) => !is_paused,
             Command::Drain(_, drain) => drain.is_none(),
             Command::Application { releases, .. } => *releases,

@@ -1,12 +1,17 @@
 //! What has become of an order.
 
+use alloc::boxed::Box;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use crate::halt::{Halt, HaltId};
+use super::refusal::{ChargeError, Refusal};
+use crate::halt::Halt;
 use crate::ids::{RobotId, TaskId};
-use crate::movement::FloorError;
+use crate::ledger::Commitment;
+use crate::record::Phase;
+use crate::task::Task;
 
 /// How far an order has come at one witness.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,9 +19,9 @@ use crate::movement::FloorError;
 pub struct Progress {
     /// What happens next.
     pub stage: Stage,
-    /// Empty until the order is carried out or refused.
+    /// What the order has done so far.
     pub outcome: Outcome,
-    /// Whether this very call has carried the order out, or has refused it. That is the time to write an audit.
+    /// Whether this very call has completed the commands, or has refused one. That is the time to write an audit.
     pub is_new: bool,
     /// Whether the outcome is that of another [attempt](super::Order::attempt).
     pub is_repeated: bool,
@@ -32,6 +37,8 @@ pub enum Stage {
     NotLeading,
     /// A majority has yet to store the receipt or the effect.
     Waiting,
+    /// The node cannot carry the order out now. The outcome's refusal says why, and is not stored.
+    Hindered,
     /// The application is to carry the order out, and then to call [`finish_order`](crate::Node::finish_order).
     Act,
     /// The order is in force, and a majority is about to store that.
@@ -50,51 +57,51 @@ pub struct Outcome {
     pub refusal: Option<Refusal>,
     /// The robots that the order is for, as far as the witness knew them. Other halts may still cover a resumed one.
     pub robots: Vec<RobotId>,
-    /// The tasks that it could not pause or resume, because they are unknown or have ended.
-    pub refused_tasks: Vec<TaskId>,
+    /// What has become of its tasks. A pause lists only those that it has refused.
+    pub tasks: Vec<(TaskId, TaskOutcome)>,
     /// The halt that it has given.
     pub given: Option<Halt>,
     /// The halts that it has ended, wholly or for some robots.
     pub ended: Vec<Halt>,
     /// What the application has [answered](crate::Node::finish_order).
     pub answer: Vec<u8>,
+    /// The loads that it has cleared or sent elsewhere, or that its reopened tasks leave behind.
+    pub loads: Vec<Commitment>,
+    /// The resources that it has freed.
+    pub resources: Vec<String>,
+    /// The robots that do not go to charge.
+    pub not_charging: Vec<(RobotId, ChargeError)>,
 }
 
-/// Why a node has refused an order. Receipts store this enum: new variants come last.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, thiserror::Error)]
+/// What has become of one task of an order. Receipts store this enum: new variants come last.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum Refusal {
-    /// An order with other content has had the id.
-    #[error("another order has had this id: give each order an id of its own")]
-    IdInUse,
-    /// The witnesses keep only the id of the order.
-    #[error("this order was given before, and is not repeated. Its answer is no longer kept")]
-    Forgotten,
-    /// The order was begun, and a later one about the same thing has followed.
-    #[error(
-        "a later order has set the same thing, so this one is not repeated. It may have taken effect before"
-    )]
-    Replaced,
-    /// The order is for no robot.
-    #[error("no robot that has reported is in this group")]
-    NoRobot,
-    /// This robot has not reported to the witness.
-    #[error("the robot {0} has not reported here")]
-    UnknownRobot(RobotId),
-    /// The witness knows no halt of this name.
-    #[error("there is no halt {0}")]
-    UnknownHalt(HaltId),
-    /// A halt of these robots may have [overtaken](super::Order::is_slow) the order.
-    #[error("this order may be older than the halt: ask who has halted it, and resume again")]
-    Overtaken(Vec<RobotId>),
-    /// The witness has no room for the record. It has halted the robots that it knows all the same.
-    #[error(
-        "too many halts are in force: end some. The known robots are halted, but without a lock, and later ones are not"
-    )]
-    TooManyHalts,
-    /// The leader cannot change the floor so.
-    #[error("{0}")]
-    Floor(FloorError),
+pub enum TaskOutcome {
+    /// The witness has taken the command, and a majority has yet to confirm it.
+    Pending,
+    /// A majority has the submitted task.
+    Accepted,
+    /// This witness has other content under the id, and neither is accepted yet. Submit the task again later.
+    Contested,
+    /// The task has ended so. A submitted one had ended before.
+    Ended(Phase),
+    /// The task has this content now.
+    Changed(Box<Task>),
+    /// Other robots may have the task.
+    Reopened,
+    /// The command was refused for this task, and has gone on with the others.
+    Refused(Refusal),
+}
+
+impl Outcome {
+    /// Returns the tasks that are [pending](TaskOutcome::Pending).
+    pub fn pending_tasks(&self) -> impl Iterator<Item = TaskId> {
+        let pending = self
+            .tasks
+            .iter()
+            .filter(|(_, outcome)| *outcome == TaskOutcome::Pending);
+        pending.map(|(task, _)| *task)
+    }
 }
 
 impl From<Refusal> for Outcome {

@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::order::Order;
-use super::outcome::{Outcome, Refusal};
+use super::outcome::Outcome;
+use super::refusal::Refusal;
 use crate::agreement::{decode, encode};
 use crate::halt::HaltId;
 use crate::ids::scramble;

@@ -3,11 +3,15 @@
 use fleet_core::halt::{Halt, HaltId, Resume};
 use fleet_core::ledger::Entry;
 use fleet_core::membership::HaltState;
-use fleet_core::orders::{Command, Order, Progress, Refusal, Stage};
-use fleet_core::{Config, Euclidean, Event, Node, NodeId, Output, Robot, Time};
+use fleet_core::orders::{Command, Order, Progress, Refusal, Stage, TaskOutcome, Unload};
+use fleet_core::{
+    Config, Euclidean, Event, Node, NodeId, OnLoss, Output, Phase, Place, Priority, Robot, Task, TaskChange,
+    Time,
+};
 
-use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task};
+use crate::node::fleet::{CHIEF, Fleet, robot, robot_id, task, task_id};
 use crate::node::halts::told;
+use crate::node::loads::loaded;
 use crate::node::witnesses::witness;
 
 /// Gives the order until it waits for nothing more, or for three seconds.
@@ -227,4 +231,104 @@ fn a_robot_that_restarts_is_halted_before_it_hears_anybody() {
         Vec::from_iter(node.halts().iter().map(|halt| (halt.id(), halt.is_locked()))),
         [(name, true)]
     );
+}
+
+fn outcomes(fleet: &mut Fleet, id: u64, command: Command) -> Vec<TaskOutcome> {
+    let progress = give(fleet, CHIEF, &Order::new(id, command));
+    assert_eq!((progress.stage, progress.outcome.refusal), (Stage::Done, None));
+    progress
+        .outcome
+        .tasks
+        .into_iter()
+        .map(|(_, outcome)| outcome)
+        .collect()
+}
+
+fn submit(tasks: &[(u128, f64)]) -> Command {
+    Command::Submit(
+        tasks
+            .iter()
+            .map(|(k, x)| Task::new(task(*k, *x)).unwrap())
+            .collect(),
+    )
+}
+
+#[test]
+fn each_task_of_an_order_has_its_own_outcome() {
+    use TaskOutcome::{Accepted, Ended, Refused};
+    let mut fleet = Fleet::replicated(3, []);
+    assert_eq!(
+        outcomes(&mut fleet, 1, submit(&[(1, 1.0), (2, 2.0)])),
+        [Accepted, Accepted]
+    );
+    assert_eq!(
+        outcomes(&mut fleet, 2, Command::Cancel([1, 9].map(task_id).into())),
+        [Ended(Phase::Cancelled), Refused(Refusal::UnknownTask(task_id(9)))]
+    );
+    assert_eq!(
+        outcomes(&mut fleet, 3, submit(&[(1, 1.0), (2, 7.0), (3, 3.0)])),
+        [
+            Ended(Phase::Cancelled),
+            Refused(Refusal::OtherContent(task_id(2))),
+            Accepted
+        ]
+    );
+}
+
+#[test]
+fn a_submission_is_not_done_without_a_majority() {
+    let mut fleet = Fleet::replicated(3, []);
+    fleet.crash(witness(1));
+    fleet.crash(witness(2));
+    assert_eq!(
+        give(&mut fleet, CHIEF, &Order::new(1, submit(&[(1, 1.0)]))).stage,
+        Stage::Waiting
+    );
+}
+
+#[test]
+fn a_repeated_change_gets_its_first_outcome_and_undoes_no_later_one() {
+    let mut fleet = Fleet::replicated(3, []);
+    outcomes(&mut fleet, 1, submit(&[(1, 1.0)]));
+    let change = |priority| Command::Change(task_id(1), TaskChange::default().priority(priority));
+    let first = outcomes(&mut fleet, 2, change(Priority::High));
+    assert!(matches!(&first[..], [TaskOutcome::Changed(task)] if task.priority() == Priority::High));
+    outcomes(&mut fleet, 3, change(Priority::Low));
+    fleet.run(10.0);
+    assert_eq!(outcomes(&mut fleet, 2, change(Priority::High)), first);
+    assert_eq!(
+        fleet.chief().record(task_id(1)).unwrap().task.priority(),
+        Priority::Low
+    );
+}
+
+#[test]
+fn only_an_order_to_unload_gets_the_id_of_an_unloading() {
+    let mut fleet = loaded(OnLoss::Ask);
+    fleet.exclusive.clear();
+    let unload = Command::Unload(Unload::new(robot_id(1), Place::at(3.0, 0.0)));
+    let early = Order::new(1, unload.clone());
+    assert_eq!(
+        give(&mut fleet, CHIEF, &early).outcome.refusal,
+        Some(Refusal::NoLoad)
+    );
+    fleet.cancel(1);
+    fleet.run(20.0);
+    assert_eq!(
+        give(&mut fleet, witness(1), &early).outcome.refusal,
+        Some(Refusal::NoLoad)
+    );
+
+    let id = fleet.chief().stranded_loads()[0]
+        .unloading_tasks()
+        .next()
+        .unwrap()
+        .uuid()
+        .as_u128();
+    assert_eq!(
+        outcomes(&mut fleet, 2, submit(&[(id, 3.0)])),
+        [TaskOutcome::Refused(Refusal::ReservedId)]
+    );
+    assert_eq!(outcomes(&mut fleet, 3, unload), [TaskOutcome::Accepted]);
+    fleet.wait(10.0, |fleet| fleet.owner(id) == Some(1));
 }

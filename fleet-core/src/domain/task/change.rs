@@ -36,6 +36,10 @@ pub struct TaskChange {
 }
 
 impl TaskChange {
+    pub(crate) const fn new_robot(&self) -> Option<RobotId> {
+        self.robot.flatten()
+    }
+
     /// Creates a change that names no value yet.
     pub fn new() -> Self {
         Self::default()

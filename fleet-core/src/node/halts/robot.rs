@@ -5,7 +5,6 @@ use core::time::Duration;
 use super::message::{Cover, HaltMessage, LISTED, Report, listed};
 use crate::context::Context;
 use crate::features::Features;
-use crate::halt::Halt;
 use crate::node::Parts;
 use crate::store;
 use crate::time::Time;
@@ -35,13 +34,13 @@ impl Parts<'_> {
             halts.reporter.forget_at = now + REMEMBER;
         }
         for told in cover.halts.iter().take(LISTED) {
-            let halt = Halt::named(told.id, me).locked(told.is_locked);
-            let is_known = halts.table.get(told.id).is_some_and(|known| known.is_for(me));
-            if !is_known
-                && (halts.table.has_room_for(&halt, store::room(cx.config)) || !halts.table.covers(me))
-            {
-                halts.table.add(halt);
-            }
+            // A robot always has room for the halt that stops it.
+            let room = if halts.table.covers(me) {
+                store::room(cx.config)
+            } else {
+                usize::MAX
+            };
+            halts.table.adopt(told.id, told.is_locked, me, room);
         }
         halts.reporter.next = Some(now);
     }

@@ -117,11 +117,9 @@ impl Parts<'_> {
         report.halts.truncate(LISTED);
         // The witness that gave a halt may be gone, and people must be able to end it. A robot can halt only itself so.
         for told in &report.halts {
-            let halt = Halt::named(told.id, robot).locked(told.is_locked);
-            let is_known = halts.table.get(told.id).is_some_and(|known| known.is_for(robot));
-            if !is_known && halts.table.has_room_for(&halt, store::room(cx.config)) {
-                halts.table.add(halt);
-            }
+            halts
+                .table
+                .adopt(told.id, told.is_locked, robot, store::room(cx.config));
         }
         reports.insert(robot, report);
         // An answer to each report would go to and fro while the robot knows of an end that this witness has missed.

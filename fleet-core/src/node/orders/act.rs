@@ -1,54 +1,58 @@
 //! Carries out the commands of an order.
 
+use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use super::pending::{Effect, Pending};
+use super::effect::{Awaited, Effect, Hitch};
+use super::pending::Pending;
+use super::{loads, tasks};
 use crate::halt::{Halt, Resume};
-use crate::ids::{RobotId, TaskId};
+use crate::ids::RobotId;
 use crate::message::Drain;
 use crate::movement::{FloorError, FloorOrder, FloorView};
 use crate::node::Subject;
 use crate::node::turn::Turn;
 use crate::orders::receipts::KEPT;
 use crate::orders::{Command, Order, Refusal, Stage};
+use crate::resource::FreeError;
 use crate::sorted::SortedSet;
 
 /// How long a marker may take. It can be lost.
 const MARKER: Duration = Duration::from_secs(30);
 
-/// Why a command is not done.
-enum Hitch {
-    Later(Stage),
-    Refused(Refusal),
-}
-
-impl From<Refusal> for Hitch {
-    fn from(refusal: Refusal) -> Self {
-        Hitch::Refused(refusal)
-    }
-}
-
-/// Returns what the order has done, or the stage in which it must be given again.
-pub(super) fn carry_out(order: &Order, pending: &Pending, turn: &mut Turn<'_>) -> Result<Effect, Stage> {
-    let mut effect = Effect::default();
-    let result = order
-        .commands
-        .iter()
-        .zip(0..)
-        .try_for_each(|(command, index)| match command {
-            Command::Halt(new) => halt(new, pending.seed ^ index, order.marker, &mut effect, turn),
-            Command::Resume(ends) => resume(ends, pending, order.is_slow, &mut effect, turn),
-            Command::Pause(tasks, is_paused) => pause(tasks, *is_paused, &mut effect, turn),
-            Command::Drain(robots, how) => drain(robots, *how, &mut effect, turn),
-            Command::Floor(change) => change_floor(change, pending.has_run || pending.is_taken_over, turn),
-            Command::Application { .. } => Err(Hitch::Later(Stage::Act)),
-        });
-    match result {
-        Ok(()) => {}
-        Err(Hitch::Refused(refusal)) => effect.outcome.refusal = Some(refusal),
-        Err(Hitch::Later(stage)) => return Err(stage),
-    }
+/// Runs the commands in turn, up to the first that has a hitch.
+pub(super) fn carry_out(
+    order: &Order,
+    pending: &Pending,
+    effect: &mut Effect,
+    turn: &mut Turn<'_>,
+) -> Result<(), Hitch> {
+    let leads = turn.leads() && turn.node.is_ready();
+    let mut commands = order.commands.iter().zip(0..);
+    let result = commands.try_for_each(|(command, index)| match command {
+        Command::Halt(new) => halt(new, pending.seed ^ index, order.marker, effect, turn),
+        Command::Resume(ends) => resume(ends, pending, order.is_slow, effect, turn),
+        Command::Pause(all, is_paused) => tasks::pause(all, *is_paused, effect, turn),
+        Command::Drain(robots, how) => drain(robots, *how, effect, turn),
+        Command::Floor(change) => change_floor(change, pending.has_run || pending.is_taken_over, turn),
+        Command::Application { .. } => Err(Hitch::Later(Stage::Act)),
+        Command::Submit(_) | Command::Cancel(_) => tasks::submit_or_cancel(command, effect, turn),
+        // All witnesses may get the order, and one could leave nothing for the other.
+        _ if !leads => Err(Hitch::Later(Stage::NotLeading)),
+        Command::Change(task, change) => tasks::change(*task, change, effect, turn),
+        Command::Reopen(all) => tasks::reopen(all, effect, turn),
+        Command::Clear(robot, task) => loads::clear(*robot, *task, effect, turn),
+        Command::Deliver(robot, task) => loads::deliver(*robot, *task, effect, turn),
+        Command::Unload(unload) => loads::unload(unload, effect, turn),
+        Command::Free(robot, resource) => free(*robot, resource.as_deref(), effect, turn),
+        Command::Charge(robots) => {
+            effect
+                .awaited
+                .extend(robots.iter().copied().map(Awaited::Charging));
+            Ok(())
+        }
+    });
     // Without a record, the flags of the robots hold the effect.
     let robots = effect
         .outcome
@@ -56,7 +60,7 @@ pub(super) fn carry_out(order: &Order, pending: &Pending, turn: &mut Turn<'_>) -
         .iter()
         .filter(|_| effect.outcome.given.is_none());
     effect.subjects.extend(robots.copied().map(Subject::Service));
-    Ok(effect)
+    result
 }
 
 fn halt(
@@ -107,21 +111,25 @@ fn resume(
     })
 }
 
-fn pause(tasks: &[TaskId], is_paused: bool, effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hitch> {
-    for task in tasks {
-        let is_live = turn
-            .node
-            .state(*task)
-            .is_some_and(|state| !state.phase.is_terminal());
-        match is_live && turn.pause(*task, is_paused).is_ok() {
-            true => effect.subjects.push(Subject::Task(*task)),
-            false => effect.outcome.refused_tasks.push(*task),
-        }
+fn free(
+    robot: RobotId,
+    resource: Option<&str>,
+    effect: &mut Effect,
+    turn: &mut Turn<'_>,
+) -> Result<(), Hitch> {
+    let freed = turn
+        .free_resources(robot, resource)
+        .map_err(|error| match error {
+            FreeError::NotAWitness => Hitch::Later(Stage::NotReady),
+            FreeError::Heard => Refusal::NotLost(robot).into(),
+            FreeError::Unknown(_) => Refusal::Invalid("resource".into(), error.to_string()).into(),
+        })?;
+    if freed.is_empty() {
+        return Err(Refusal::NotHeld.into());
     }
-    turn.node
-        .is_ready()
-        .then_some(())
-        .ok_or(Hitch::Later(Stage::NotReady))
+    effect.outcome.resources.extend(freed);
+    effect.subjects.push(Subject::Resources(robot));
+    Ok(())
 }
 
 fn drain(

@@ -1,9 +1,11 @@
 //! The calls that take an order a step further.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::act;
-use super::pending::{Effect, Pending, Stored};
+use super::effect::{Effect, Hitch};
+use super::pending::{Pending, Stored};
+use super::{act, awaited, tasks};
 use crate::halt::{Halt, HaltId};
 use crate::ids::scramble;
 use crate::node::recording::Input;
@@ -22,6 +24,9 @@ impl Node {
     /// The witness is itself a part of the majority. So before you pass an outcome on, make durable what
     /// [`poll_output`](Self::poll_output) has returned.
     pub fn give_order(&mut self, now: Time, order: &Order, travel: &mut dyn Travel) -> Progress {
+        if order.mode() == Mode::Idempotent {
+            return give_idempotent(order, &mut self.turn(now, travel));
+        }
         self.note(|| Input::Order(now, order.clone()));
         // A replay makes the calls within this one by itself.
         let recorder = self.recorder.take();
@@ -84,7 +89,7 @@ impl Node {
         let known = self.extensions.orders.take(order.key());
         let mut pending = known.unwrap_or_else(|| self.begin(now, order));
         (pending.last, pending.receipt.attempt) = (now, order.attempt);
-        let had_run = pending.has_run;
+        let was_complete = pending.is_complete;
         let acted = effect.map_or_else(
             || try_to_act(order, &mut pending, &mut self.turn(now, travel)),
             Ok,
@@ -92,8 +97,8 @@ impl Node {
         let is_refused = acted
             .as_ref()
             .is_ok_and(|effect| effect.outcome.refusal.is_some());
-        let is_new = is_refused || (pending.has_run && !had_run);
-        let stage = match acted {
+        let is_new = is_refused || (pending.is_complete && !was_complete);
+        let progress = match acted {
             // To stop is always worth another try.
             Ok(effect) if !pending.is_kept || (is_refused && pending.mode == Mode::Stop) => {
                 return Progress {
@@ -103,15 +108,15 @@ impl Node {
             }
             Ok(effect) => {
                 pending.effect = Some(effect);
-                Stage::Waiting
+                Stage::Waiting.into()
             }
-            Err(stage) => stage,
+            Err(progress) => *progress,
         };
         self.extensions.orders.keep(pending);
         self.with(now, travel, |_, _| ());
         Progress {
             is_new,
-            ..self.known_outcome(now, order).unwrap_or_else(|| stage.into())
+            ..self.known_outcome(now, order).unwrap_or(progress)
         }
     }
 
@@ -178,8 +183,10 @@ impl Node {
             first: now,
             last: now,
             has_run: false,
+            is_complete: false,
             is_taken_over: orders.receipts.get(order.key()).is_some(),
             stored: Stored::Nothing,
+            begun: None,
             effect: None,
         };
         pending.see(&orders.receipts);
@@ -197,14 +204,57 @@ impl Node {
     }
 }
 
-fn try_to_act(order: &Order, pending: &mut Pending, turn: &mut Turn<'_>) -> Result<Effect, Stage> {
-    if pending.is_kept && pending.mode >= Mode::Sweep {
+/// A recording has the calls that the commands make, and so not each repetition.
+fn give_idempotent(order: &Order, turn: &mut Turn<'_>) -> Progress {
+    let key = (order.key(), order.content());
+    let mut begun = turn
+        .node
+        .extensions
+        .orders
+        .idempotent
+        .remove(&key)
+        .map(|(_, effect)| effect);
+    let acted = run(&mut begun, turn, |effect, turn| {
+        order
+            .commands
+            .iter()
+            .try_for_each(|command| tasks::submit_or_cancel(command, effect, turn))
+    });
+    turn.node.extensions.orders.keep_idempotent(key, begun, turn.now);
+    acted.map_or_else(
+        |progress| *progress,
+        |effect| Progress {
+            is_new: true,
+            ..done(effect.outcome, false)
+        },
+    )
+}
+
+/// Runs the `commands` unless they have `begun`, and looks at what they wait for.
+fn run(
+    begun: &mut Option<Effect>,
+    turn: &mut Turn<'_>,
+    commands: impl FnOnce(&mut Effect, &mut Turn<'_>) -> Result<(), Hitch>,
+) -> Result<Effect, Box<Progress>> {
+    let mut effect = begun.take().unwrap_or_default();
+    let result = if effect.awaited.is_empty() {
+        commands(&mut effect, turn)
+    } else {
+        Ok(())
+    };
+    let result = result.and_then(|()| awaited::follow(&mut effect, turn));
+    effect.conclude(result, begun)
+}
+
+fn try_to_act(order: &Order, pending: &mut Pending, turn: &mut Turn<'_>) -> Result<Effect, Box<Progress>> {
+    let mut begun = pending.begun.take();
+    if begun.is_none() && pending.is_kept && pending.mode >= Mode::Sweep {
         if pending.mode == Mode::Leader && !(turn.leads() && turn.node.is_ready()) {
-            return Err(Stage::NotLeading);
+            return Err(Box::new(Stage::NotLeading.into()));
         }
         // That write also shows that no later receipt is missing here.
         if pending.stored != Stored::Claim {
-            return Err(Stage::Waiting);
+            return Err(Box::new(Stage::Waiting.into()));
         }
         if (pending.has_run || pending.is_taken_over)
             && turn.node.extensions.orders.receipts.is_replaced(order.key())
@@ -215,8 +265,15 @@ fn try_to_act(order: &Order, pending: &mut Pending, turn: &mut Turn<'_>) -> Resu
             });
         }
     }
-    let acted = act::carry_out(order, pending, turn);
-    pending.has_run |= !matches!(acted, Err(Stage::NotReady | Stage::NotLeading));
+    let acted = run(&mut begun, turn, |effect, turn| {
+        act::carry_out(order, pending, effect, turn)
+    });
+    let stage = acted
+        .as_ref()
+        .map_or_else(|progress| progress.stage, |_| Stage::Done);
+    pending.has_run |= !matches!(stage, Stage::NotReady | Stage::NotLeading);
+    pending.is_complete |= begun.is_none() && matches!(stage, Stage::Waiting | Stage::Done);
+    pending.begun = begun;
     acted
 }
 

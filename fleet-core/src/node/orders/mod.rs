@@ -4,8 +4,12 @@
 //! stores receipts and confirms effects by itself.
 
 mod act;
+mod awaited;
 mod calls;
+mod effect;
+mod loads;
 mod pending;
 mod storing;
+mod tasks;
 
 pub(super) use pending::Orders;

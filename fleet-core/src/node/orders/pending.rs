@@ -4,18 +4,19 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::effect::Effect;
 use crate::halt::HaltId;
-use crate::ids::NodeId;
 use crate::ledger::Stamp;
-use crate::node::{ConfirmationId, Subject};
+use crate::orders::Mode;
 use crate::orders::receipts::{KEPT, Receipt, Receipts, State};
-use crate::orders::{Mode, Outcome};
-use crate::sorted::SortedSet;
+use crate::sorted::SortedMap;
 use crate::store::{RECEIPTS, Store};
 use crate::time::Time;
 
 /// An order that nobody has given for this long has no caller that waits.
 const ABANDONED: Duration = Duration::from_secs(5);
+/// The most idempotent orders that wait.
+const IDEMPOTENT: usize = 1_024;
 /// The receipt of an order that stops robots waits this long, so that the other witnesses still act on it if it reaches
 /// them a little later. Those that do not lead wait as long again with theirs, so that they do not outbid the leader.
 const SPREAD: Duration = Duration::from_secs(1);
@@ -23,6 +24,8 @@ const SPREAD: Duration = Duration::from_secs(1);
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(in crate::node) struct Orders {
     pub(super) pending: Vec<Pending>,
+    /// The idempotent orders that wait for their tasks, by key and content, and when each was last given.
+    pub(super) idempotent: SortedMap<(u64, u32), (Time, Effect)>,
     /// The committed receipts, and the stamp of their document.
     pub(super) receipts: Receipts,
     stamp: Stamp,
@@ -50,8 +53,12 @@ pub(super) struct Pending {
     /// Whether this process has begun to carry it out, and whether another one may have.
     pub(super) has_run: bool,
     pub(super) is_taken_over: bool,
+    /// Whether its commands have run to their end here.
+    pub(super) is_complete: bool,
     /// The receipt that the witnesses have.
     pub(super) stored: Stored,
+    /// What it has done while its outcome is not whole, and when it is.
+    pub(super) begun: Option<Effect>,
     pub(super) effect: Option<Effect>,
 }
 
@@ -62,22 +69,6 @@ pub(super) enum Stored {
     /// One that lets this process act.
     Claim,
     End,
-}
-
-/// What an order has done here, and what a majority has yet to store of that.
-#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Effect {
-    pub(super) outcome: Outcome,
-    pub(super) subjects: Vec<Subject>,
-    pub(super) confirmation: Option<ConfirmationId>,
-    /// The witnesses that have the changed halts, until they are a majority.
-    pub(super) halts: Option<SortedSet<NodeId>>,
-}
-
-impl Effect {
-    pub(super) const fn is_confirmed(&self) -> bool {
-        self.subjects.is_empty() && self.halts.is_none()
-    }
 }
 
 impl Orders {
@@ -100,6 +91,15 @@ impl Orders {
         }
         self.pending
             .retain(|pending| !pending.is_abandoned(now) || pending.must_stay());
+    }
+
+    /// One that finds no room begins anew when it is given again.
+    pub(super) fn keep_idempotent(&mut self, key: (u64, u32), begun: Option<Effect>, now: Time) {
+        self.idempotent
+            .retain(|_, (last, _)| now.since(*last) < ABANDONED);
+        if let Some(effect) = begun.filter(|_| self.idempotent.len() < IDEMPOTENT) {
+            self.idempotent.insert(key, (now, effect));
+        }
     }
 
     pub(super) fn take(&mut self, key: u64) -> Option<Pending> {

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::pending::Effect;
+use super::effect::Effect;
 use crate::context::Context;
 use crate::node::Parts;
 use crate::orders::receipts::Receipts;

@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use ordered_float::OrderedFloat;
-use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
 use crate::context::Context;
 use crate::limits;
+use crate::orders::ChargeError;
 use crate::output::Event;
 use crate::place::Place;
 use crate::resource::{self, Bookings, FIRST_CHARGE, Resource};
@@ -30,34 +30,6 @@ const DOUBLINGS: u32 = 6;
 const LOOK: Duration = Duration::from_millis(500);
 /// A pose that changes by fewer metres from one look to the next is that of a standing robot.
 const JITTER: f64 = 0.02;
-
-/// Why a robot is not [sent to charge](crate::Node::send_to_charge).
-// Frames carry this enum, so new variants come last.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, thiserror::Error)]
-#[non_exhaustive]
-pub enum ChargeError {
-    /// This node is no witness, or does not take part in the fleet yet.
-    #[error("this node is no witness, or is starting: ask another one, or again in a moment")]
-    NotReady,
-    /// The robot has not reported to this witness.
-    #[error("it has not reported here")]
-    Unknown,
-    /// The robot does not answer. It may still have got the order.
-    #[error("it does not answer: it is out of reach, or runs an earlier build")]
-    Silent,
-    /// The robot reports no battery.
-    #[error("it has no battery")]
-    NoBattery,
-    /// The settings name no charger.
-    #[error("the site has no charger: add `chargers`, or a resource of the kind `charger`")]
-    NoCharger,
-    /// The robot may use none of the chargers, or has no way to them.
-    #[error("it has no way to a charger that it may use")]
-    NoWay,
-    /// The battery is at [`charge_to`](crate::Config::charge_to) or above.
-    #[error("its battery is at `charge_to` already")]
-    Full,
-}
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Charging {

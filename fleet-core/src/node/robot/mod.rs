@@ -37,7 +37,6 @@ mod tasks;
 mod team;
 mod work;
 
-pub use charging::ChargeError;
 pub(super) use heartbeat::Leader;
 pub use report::{Report, ReportError};
 pub(super) use role::RobotRole;

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use ordered_float::OrderedFloat;
 
 use super::bidder::Bidder;
-use super::charging::ChargeError;
 use super::choose::Chooser;
 use super::heartbeat::{Heartbeats, Leader};
 use super::report::{Report, ReportError};
@@ -24,6 +23,7 @@ use crate::ledger::commitment::CommitmentMessage;
 use crate::ledger::{Commitment, Entry};
 use crate::message::briefing::Briefing;
 use crate::message::{Forfeit, Halt, Heard, Message};
+use crate::orders::ChargeError;
 use crate::output::{Event, StopReason};
 use crate::place::{Place, Pose};
 use crate::quorum::Quorum;

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use super::briefed::Briefed;
-use super::charging::{ChargeError, Charging, Want};
+use super::charging::{Charging, Want};
 use super::commitments::Commitments;
 use super::fences::Fences;
 use super::motion::Motion;
@@ -28,6 +28,7 @@ use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::{Claimant, Entry};
 use crate::message::{Activity, Forfeit, Heard, Message, News, Refusal};
+use crate::orders::ChargeError;
 use crate::output::StopReason;
 use crate::place::{Place, Pose};
 use crate::quorum::Quorum;

@@ -135,7 +135,7 @@ pub(crate) enum Command {
     /// Let paused tasks, and paused or halted robots, go on
     ///
     /// --halt ends one halt, and leaves the others. --robot and --all end all halts of their robots that are not locked,
-    /// whoever has given them. Such a robot whose drive is blocked, or whose work has failed, tries again at once.
+    /// also those of other people. Such a robot whose drive is blocked, or whose work has failed, tries again at once.
     Resume(ResumeArgs),
     /// Let robots stand still at once. This is no emergency stop
     ///

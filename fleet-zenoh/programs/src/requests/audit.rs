@@ -4,8 +4,8 @@
 
 use fleet_core::TaskId;
 use fleet_site::protocol::{
-    Cancelled, ChangeTask, Charging, Cleared, Drained, Paused, RefusedTask, Reopened, Submitted, TaskChanged,
-    Unloading, Verb, to_json,
+    Cancelled, ChangeTask, Charging, Cleared, Drained, Freed, Paused, RefusedTask, Reopened, Submitted,
+    TaskChanged, Unloading, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -30,8 +30,8 @@ pub(super) enum Outcome {
     Unloading(Box<Unloading>),
     Paused(Box<Paused>),
     Charging(Charging),
-    /// `None` until the change is confirmed.
-    Changed(Option<Box<TaskChanged>>),
+    Changed(Box<TaskChanged>),
+    Freed(Freed),
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -88,12 +88,6 @@ impl Scribe {
         }
     }
 
-    /// Answers an order, after its outcome is written down.
-    pub(super) fn answer(&self, query: &Query, outcome: &Outcome) {
-        self.answered(query, outcome);
-        reply(query, outcome);
-    }
-
     /// Writes down the outcome of an order.
     pub(super) fn answered(&self, query: &Query, outcome: &Outcome) {
         let Some((verb, who)) = self.order(query) else {
@@ -141,8 +135,12 @@ impl Scribe {
                 );
             }
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
-            Outcome::Changed(None) => {}
-            Outcome::Changed(Some(answer)) => {
+            Outcome::Freed(answer) => self.allowed_with(
+                &who,
+                verb,
+                &format!("{} of {}", answer.resources.join(", "), answer.robot),
+            ),
+            Outcome::Changed(answer) => {
                 let task = to_json(&answer.changed);
                 let values = ChangeTask::KEYS.map(|key| format!("{key} = {}", task[key]));
                 self.allowed(&who, verb, &answer.changed.id, &values.join(", "));
@@ -211,7 +209,6 @@ impl Scribe {
         let is_repeated = matches!(
             verb,
             Verb::Hold
-                | Verb::Free
                 | Verb::Retire
                 | Verb::Update
                 | Verb::Configure

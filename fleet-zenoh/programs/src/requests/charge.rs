@@ -1,44 +1,43 @@
-//! The order that sends robots to charge.
+//! The answer to the order that sends robots to charge.
 
-use fleet_core::ChargeError;
-use fleet_site::protocol::{Charge, Charging};
+use fleet_core::RobotId;
+use fleet_core::orders::Outcome;
+use fleet_site::protocol::Charging;
 
-use super::context::{Context, leads, robot_ids};
-use crate::ask::{NOT_LEADING, Refusal};
 use crate::{Wrong, names};
 
 /// An error names the reasons of this many robots.
 const NAMED: usize = 5;
 
-/// Returns the robots that go, and why the others do not. The client repeats the order until all have answered.
-pub(super) fn charge(context: &Context, order: &Charge) -> Result<(Charging, Option<Wrong>), Refusal> {
-    let robots = robot_ids(&order.robots);
-    // All orchestrators get the order. A robot should get it once.
-    let answers = context.ask_each(&robots, |turn, robot| match leads(turn) {
-        true => turn.send_to_charge(robot),
-        false => Err(ChargeError::NotReady),
-    })?;
+/// Returns those of the `robots` that go, and why the others do not.
+pub(super) fn answer(robots: &[RobotId], outcome: &Outcome) -> (Charging, Option<Wrong>) {
     let (mut going, mut reasons) = (Charging::default(), Vec::new());
-    for (robot, answer) in robots.into_iter().map(names::robot).zip(answers) {
-        match answer {
-            Ok(true) => going.robots.push(robot),
-            Ok(false) => {
-                let robot = names::readable(&robot);
-                return Err(Refusal::for_now(format_args!(
-                    "{robot} has not confirmed the order yet"
-                )));
-            }
-            Err(ChargeError::NotReady) => {
-                return Err(Refusal::for_now(NOT_LEADING));
-            }
-            Err(error) => reasons.push(format!("{}: {error}", names::readable(&robot))),
+    for robot in robots {
+        let name = names::robot(*robot);
+        match outcome.not_charging.iter().find(|(other, _)| other == robot) {
+            Some((_, error)) => reasons.push(format!("{}: {error}", names::readable(&name))),
+            None => going
+                .robots
+                .extend(outcome.robots.contains(robot).then_some(name)),
         }
     }
     if reasons.is_empty() {
-        return Ok((going, None));
+        return (going, None);
     }
     let more = reasons.split_off(NAMED.min(reasons.len())).len();
     reasons.extend((more > 0).then(|| format!("{more} more do not go")));
     reasons.extend((!going.robots.is_empty()).then(|| "the others go to charge".to_owned()));
-    Ok((going, Some(Wrong::new("robots", reasons.join("; ")))))
+    (going, Some(Wrong::new("robots", reasons.join("; "))))
+}
+
+/// Names the first of the `robots` that has not answered.
+pub(super) fn awaited(robots: &[RobotId], outcome: &Outcome) -> Option<String> {
+    let has_answered = |robot| {
+        outcome.robots.contains(robot) || outcome.not_charging.iter().any(|(other, _)| other == robot)
+    };
+    let robot = robots.iter().find(|robot| !has_answered(robot))?;
+    Some(format!(
+        "{} has not confirmed the order yet",
+        names::readable(&names::robot(*robot))
+    ))
 }

@@ -24,7 +24,7 @@ const NODE: Duration = Duration::from_secs(2);
 /// How long a question waits for a majority at most: less than most callers wait.
 const PATIENCE: Duration = Duration::from_secs(4);
 /// Tasks of one order that the node takes without a break. A halt waits for no more than these.
-const PART: usize = 64;
+pub(super) const PART: usize = 64;
 
 /// What a request server knows of its orchestrator.
 pub struct Identity {

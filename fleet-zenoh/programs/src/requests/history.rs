@@ -36,7 +36,7 @@ pub(super) fn note(context: &Context, query: &Query, came: UtcTime, outcome: &Ou
         Outcome::Cancelled(answer) => note_all(&answer.cancelled),
         Outcome::Reopened(answer) => note_all(&answer.reopened),
         Outcome::Paused(answer) => note_all(&answer.tasks),
-        Outcome::Changed(Some(answer)) => {
+        Outcome::Changed(answer) => {
             let task = to_json(&answer.changed);
             let set = ChangeTask::KEYS.iter().filter(|key| !task[key].is_null());
             let values = Vec::from_iter(set.map(|key| format!("{key} = {}", task[key])));

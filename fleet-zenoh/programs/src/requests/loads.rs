@@ -1,65 +1,43 @@
-//! The order that clears a stranded load, or says that a person has delivered it.
+//! The orders that clear a stranded load, or send it to another place.
 
-use fleet_core::ledger::Commitment;
-use fleet_core::{Load, Node, Phase, RobotId, TaskId};
-use fleet_site::protocol::{Clear, Cleared, StrandedLoad};
-use fleet_zenoh::Turn;
+use fleet_core::orders::{self, Command};
+use fleet_core::{RobotId, TaskId};
+use fleet_site::protocol::{self, Clear, Submit, Unload, to_json};
+use serde_json::json;
 
 use super::context::Context;
-use crate::ask::{NOT_LEADING, Refusal};
-use crate::feed::Clearing;
+use super::submit;
+use crate::ask::Refusal;
 use crate::{Wrong, names};
 
-pub(super) fn clear(context: &Context, caller: &str, order: &Clear) -> Result<Cleared, Refusal> {
-    let (robot, task) = ids(&order.robot, order.task.as_deref())?;
-    let (history, is_delivered) = (context.history.clone(), order.delivered);
-    let clearing = Clearing {
-        by: caller.to_owned(),
-        is_delivered,
-    };
-    let cleared = context.ask(move |turn| {
-        // All orchestrators get the order. If the others took it too, the first could leave nothing for the leader.
-        if !turn.leads() {
-            return Err(Refusal::for_now(NOT_LEADING));
-        }
-        let mut loads = turn.node.commitments();
-        match task.filter(|_| is_delivered) {
-            Some(task) => deliver(turn, robot, task)?,
-            // It is a witness: nothing is refused.
-            None => drop(turn.clear_load(robot, task)),
-        }
-        let left = turn.node.commitments();
-        loads.retain(|load| {
-            load.robot() == robot && !load.load().amounts().is_empty() && !left.contains(load)
-        });
-        for load in &loads {
-            if let Some(history) = &history {
-                history.note_clearing(load, turn.node, clearing.clone());
-            }
-            // Only a task that was made to unload has a load before its first stop.
-            let is_unloading = load.stops_done() == 0 && load.reported_load() != Load::ZERO;
-            let own = load.task().filter(|_| is_unloading && !is_delivered);
-            for unloading in load.unloading_tasks().chain(own) {
-                // Such a task could never be done. Most of these ids are unknown, which is no fault.
-                let _ = turn.cancel(unloading);
-            }
-        }
-        if is_delivered && loads.is_empty() {
-            // The load was cleared before. The audit and the history must still say who has ended its task.
-            let is_meant =
-                |load: &&Commitment| (load.robot(), load.task()) == (robot, task) && load.is_cleared();
-            loads.extend(turn.node.stored_commitments().find(is_meant).cloned());
-        }
-        Ok(loads)
-    })??;
-    let describe = |load: &Commitment| StrandedLoad::of(load, context.site.map().as_ref());
-    let mut answer = Cleared::default();
-    answer.cleared = cleared.iter().map(describe).collect();
-    answer.delivered = is_delivered;
-    Ok(answer)
+pub(super) fn clear(order: &Clear) -> Result<Command, Wrong> {
+    Ok(match ids(&order.robot, order.task.as_deref())? {
+        (robot, Some(task)) if order.delivered => Command::Deliver(robot, task),
+        (robot, task) => Command::Clear(robot, task),
+    })
 }
 
-pub(super) fn ids(robot: &str, task: Option<&str>) -> Result<(RobotId, Option<TaskId>), Wrong> {
+/// The place and the action are read and checked as those of any task.
+pub(super) fn unload(context: &Context, order: &Unload) -> Result<Command, Refusal> {
+    let (robot, task) = ids(&order.robot, order.task.as_deref())?;
+    let mut stop = protocol::Stop::default();
+    (stop.location, stop.action) = (order.location(), order.action.clone());
+    let written = Submit::new(vec![
+        json!({ "id": "unload-00000000", "stops": [to_json(&stop)] }),
+    ]);
+    let (read, refused) = submit::tasks(context, written).map_err(|mut refusal| {
+        let field = refusal.wrong.field.trim_start_matches("tasks[0].stops[0]");
+        refusal.wrong.field = field.trim_start_matches('.').to_owned();
+        refusal
+    })?;
+    let why = || Wrong::new("", String::from_iter(refused.into_iter().map(|it| it.message)));
+    let read = read.first().ok_or_else(why)?;
+    let mut unload = orders::Unload::new(robot, read.stops()[0].place);
+    (unload.task, unload.action, unload.on_loss) = (task, read.action(0).cloned(), context.on_loss_with_load);
+    Ok(Command::Unload(unload))
+}
+
+fn ids(robot: &str, task: Option<&str>) -> Result<(RobotId, Option<TaskId>), Wrong> {
     let robot = names::id(robot).map_err(|error| Wrong::new("robot", error))?;
     let task = task.map(names::task_id).transpose();
     Ok((
@@ -68,49 +46,57 @@ pub(super) fn ids(robot: &str, task: Option<&str>) -> Result<(RobotId, Option<Ta
     ))
 }
 
-fn deliver(turn: &mut Turn<'_>, robot: RobotId, task: TaskId) -> Result<(), Wrong> {
-    let state = turn
-        .node
-        .state(task)
-        .map(|state| (state.phase.clone(), state.robot));
-    let (robot_name, task_name) = (names::robot(robot), names::task(task));
-    let is_meant = |load: &Commitment| (load.robot(), load.task()) == (robot, Some(task));
-    let is_stranded = turn.node.stranded_loads().iter().any(is_meant);
-    let why = match state {
-        // An end is final, and the load's event still says where the load is.
-        None | Some((Phase::Done | Phase::Cancelled | Phase::Failed(_), _)) if is_stranded => {
-            let _ = turn.clear_load(robot, Some(task));
-            return Ok(());
-        }
-        // The order comes again.
-        Some((Phase::Done, by)) if by == Some(robot) => return Ok(()),
-        // The events would tell of picks that no robot has reported.
-        _ if has_picks_ahead(turn.node, robot, task) => {
+/// Says why an order about the load of this `robot` and `task` was refused. A missing load is a fault of `field`.
+pub(super) fn explain(
+    refusal: &orders::Refusal,
+    robot: RobotId,
+    task: Option<TaskId>,
+    field: &str,
+) -> Option<Wrong> {
+    use orders::Refusal::{
+        Begun, NoLoad, Other, OtherContent, PicksAhead, SeveralLoads, TooManyUnloadings, UncertainLoad,
+    };
+    let of = task.map_or_else(String::new, |task| format!(" of {}", names::task(task)));
+    let (robot, task) = (names::robot(robot), task.map(names::task).unwrap_or_default());
+    let (field, why) = match refusal {
+        NoLoad => (
+            field,
+            format!("{robot} has no stranded load{of}: `fleetctl list` names those that there are"),
+        ),
+        PicksAhead => (
+            "task",
             format!(
-                "{task_name} has more to pick up: clear the load without `delivered`, and reopen or cancel the task"
-            )
-        }
-        _ if turn.deliver_load(robot, task) == Ok(true) => return Ok(()),
-        Some((_, Some(other))) if is_stranded && other != robot => format!(
-            "{} has begun {task_name} anew: cancel the task first, or clear the load without `delivered`",
-            names::robot(other)
+                "{task} has more to pick up: clear the load without `delivered`, and reopen or cancel the task"
+            ),
         ),
-        _ => format!(
-            "{robot_name} has no stranded load of {task_name}: `fleetctl list` names those that there are"
+        Begun(other) => (
+            "task",
+            format!(
+                "{} has begun {task} anew: cancel the task first, or clear the load without `delivered`",
+                names::robot(*other)
+            ),
         ),
+        SeveralLoads => ("task", format!("is needed: {robot} has several loads")),
+        UncertainLoad => (
+            "robot",
+            format!(
+                "{robot} stopped while it picked up or put down, so it may not have the load: look, take it off, and clear it"
+            ),
+        ),
+        TooManyUnloadings => (
+            "robot",
+            format!("{robot} was sent too often with this load: take it off, and clear it"),
+        ),
+        OtherContent(other) => (
+            "",
+            format!(
+                "{} takes this load elsewhere already: cancel that task first",
+                names::task(*other)
+            ),
+        ),
+        // The fields of the new task are none of the order.
+        Other(why) => ("", why.split_once(": ").map_or(&**why, |(_, why)| why).to_owned()),
+        _ => return None,
     };
-    Err(Wrong::new("task", why))
-}
-
-fn has_picks_ahead(node: &Node, robot: RobotId, task: TaskId) -> bool {
-    let own = node
-        .stored_commitments()
-        .filter(|load| (load.robot(), load.task()) == (robot, Some(task)));
-    let (Some(load), Some(record)) = (own.max_by_key(|load| load.began()), node.record(task)) else {
-        return false;
-    };
-    // The person has seen how work in doubt has ended.
-    let done = load.stops_done() as usize + usize::from(!load.is_certain());
-    let mut ahead = record.task.stops().iter().skip(done);
-    ahead.any(|stop| !stop.load.fits(&Load::ZERO))
+    Some(Wrong::new(field, why))
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use fleet_core::halt::HaltId;
-use fleet_core::ledger::Commitment;
+use fleet_core::orders::{Refusal, TaskOutcome};
 use fleet_core::{Node, RobotId, Task, TaskId};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{self, ChangeTask, to_json};
+use fleet_site::protocol::{self, ChangeTask, RefusedTask, to_json};
 use serde_json::Value;
 
 use crate::names;
@@ -50,12 +50,30 @@ pub(super) fn no_name(node: &Node, task: &Task) -> Option<String> {
     ))
 }
 
-/// Refuses a task that could pass for an unloading, or would use up an id that a load needs for one.
-pub(super) fn reserved_id(node: &Node, task: &Task) -> Option<String> {
-    let needs_id = |load: &Commitment| load.unloading_tasks().any(|id| id == task.id());
-    let is_needed = names::task(task.id()).starts_with("unload-") && node.commitments().iter().any(needs_id);
-    let refusal = "id: is reserved for the order `unload`: take another id";
-    (is_needed || Commitment::is_unloading(task)).then(|| refusal.to_owned())
+/// Says why the order `verb` was refused for `task`.
+pub(super) fn refused_task(node: &Node, task: TaskId, refusal: &Refusal, verb: &str) -> RefusedTask {
+    let error = match refusal {
+        Refusal::UnknownTask(_) if node.state(task).is_some() => {
+            "id: it was not there when this order was first given".to_owned()
+        }
+        Refusal::UnknownTask(_) => format!("id: {}", no_task(node, task, verb)),
+        Refusal::NotLost(robot) => format!(
+            "id: its robot {} is there: cancel the task, or drain the robot",
+            names::robot(*robot)
+        ),
+        Refusal::Other(error) => error.clone(),
+        refusal => format!("id: {refusal}"),
+    };
+    RefusedTask::new(task, &error)
+}
+
+/// The same for all of these `tasks` that were refused.
+pub(super) fn refused_tasks(node: &Node, tasks: &[(TaskId, TaskOutcome)], verb: &str) -> Vec<RefusedTask> {
+    let refused = tasks.iter().filter_map(|(task, outcome)| match outcome {
+        TaskOutcome::Refused(refusal) => Some(refused_task(node, *task, refusal, verb)),
+        _ => None,
+    });
+    refused.collect()
 }
 
 /// Says how `new` differs from the task that has its name, and what to do.

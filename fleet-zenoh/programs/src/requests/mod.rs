@@ -1,6 +1,7 @@
 //! The request server of an orchestrator: threads beside the node's that answer what people ask, and tell the news.
 
 mod alerts;
+mod answers;
 mod application;
 mod audit;
 mod change;
@@ -14,17 +15,15 @@ mod loads;
 mod mistakes;
 mod news;
 mod open;
-mod orders;
 mod pause;
 mod resources;
 mod retire;
 mod rollout;
 mod settings;
 mod site;
-mod taken;
+mod submit;
 mod traffic;
 mod translate;
-mod unload;
 mod views;
 
 use std::panic::AssertUnwindSafe;
@@ -35,7 +34,7 @@ use std::thread::{self, JoinHandle};
 
 use fleet_core::{Event, UtcTime, Waiting};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{Cancel, Explain, List, StopResult, Submit, Verb};
+use fleet_site::protocol::{Explain, List, StopResult, Verb};
 use fleet_site::traffic::SiteRules;
 use fleet_zenoh::{Handle, Turn};
 use serde_json::Value;
@@ -320,16 +319,8 @@ impl Worker {
         if verb == Verb::Configure {
             ask::long_names(query).for_each(crate::names::keep);
         }
-        let (json, came) = (|| read(query), node::utc());
+        let json = || read(query);
         match verb {
-            Verb::Submit => {
-                let taken = orders::submit(context, Submit::read(&json()?)?)?;
-                self.open.add(context, query, came, taken)?;
-            }
-            Verb::Cancel => {
-                let taken = orders::cancel(context, &Cancel::read(&json()?)?)?;
-                self.open.add(context, query, came, taken)?;
-            }
             Verb::List => reply(
                 query,
                 &views::list(context, List::read(&json()?)?, &context.health)?,

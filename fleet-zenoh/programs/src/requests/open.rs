@@ -4,20 +4,18 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use fleet_core::UtcTime;
-use fleet_core::orders::Stage;
+use fleet_core::orders::{Progress, Stage};
 use fleet_site::protocol::{Verb, to_json};
-use fleet_zenoh::Answer;
+use fleet_zenoh::{Answer, Turn};
 use serde_json::Value;
 use zenoh::query::Query;
 
-use super::application::{self, Acted};
+use super::answers::{self, Said};
 use super::audit::reply;
-use super::context::{Context, busy, deadline, wait};
-use super::history;
-use super::resources::NOT_STORED;
-use super::taken::{Look, Taken};
-use super::translate::{Given, Said};
-use crate::ask::{NOT_LEADING, Refusal};
+use super::context::{Context, deadline, wait};
+use super::translate::Given;
+use super::{application, history, traffic};
+use crate::ask::{NOT_LEADING, REPEATED, Refusal};
 use crate::node;
 
 /// The most open queries of one thread.
@@ -35,15 +33,9 @@ struct Open {
     query: Query,
     came: UtcTime,
     until: Instant,
-    /// `None` for a submission or a cancellation, which the names of its tasks make safe to repeat.
-    order: Option<Arc<Given>>,
-    tasks: Option<Taken>,
-}
-
-/// A question to the node that is on its way.
-enum Asked {
-    Order(Arc<Given>, Answer<Said>),
-    Tasks(Answer<Look>),
+    given: Arc<Given>,
+    /// The latest progress of each part.
+    parts: Vec<Progress>,
 }
 
 /// The answer, or `None` while the query stays open.
@@ -62,45 +54,22 @@ impl OpenQueries {
         verb: Verb,
         caller: &str,
     ) -> Result<(), Refusal> {
-        let given = Arc::new(Given::read(context, query, verb, caller)?);
+        let (came, given) = (node::utc(), Arc::new(Given::read(context, query, verb, caller)?));
         let mut open = Open {
             query: query.clone(),
-            came: node::utc(),
+            came,
             until: if self.all.len() < OPEN {
                 deadline(query)
             } else {
                 Instant::now()
             },
-            order: Some(given.clone()),
-            tasks: None,
+            parts: vec![Stage::Waiting.into(); given.parts.len()],
+            given,
         };
-        match open.follow(context, &given, &wait(give(context, &given, true))?)? {
+        open.receive(open.post(context, true))?;
+        match open.step(context)? {
             Some(answer) => reply(query, &answer),
             None => self.all.push(open),
-        }
-        Ok(())
-    }
-
-    /// Answers when the tasks that the node has `taken` are accepted, or have ended.
-    pub(super) fn add(
-        &mut self,
-        context: &Context,
-        query: &Query,
-        came: UtcTime,
-        taken: Taken,
-    ) -> Result<(), Refusal> {
-        if taken.left.is_empty() {
-            context.audit_writer.answer(query, &taken.answer);
-        } else if self.all.len() < OPEN {
-            self.all.push(Open {
-                query: query.clone(),
-                came,
-                until: deadline(query),
-                order: None,
-                tasks: Some(taken),
-            });
-        } else {
-            return Err(busy());
         }
         Ok(())
     }
@@ -111,112 +80,126 @@ impl OpenQueries {
             return;
         }
         // All are posted first, so that the node takes them in one turn.
-        let asked = Vec::from_iter(self.all.iter().map(|open| open.ask(context)));
-        let (mut asked, has_stalled) = (asked.into_iter(), context.ask_first(|_| ()).err());
-        self.all.retain_mut(|open| {
-            let step = match (&has_stalled, asked.next().flatten()) {
-                (None, Some(asked)) => open.step(context, asked),
-                (refusal, _) => Err(refusal.clone().unwrap_or_else(busy)),
-            };
-            match step {
-                Ok(None) => return true,
+        let posted = Vec::from_iter(self.all.iter().map(|open| open.post(context, false)));
+        let has_answered = context.ask_first(|_| ());
+        for (mut open, posted) in std::mem::take(&mut self.all).into_iter().zip(posted) {
+            let received = has_answered.clone().and_then(|()| open.receive(posted));
+            match received.and_then(|()| open.step(context)) {
+                Ok(None) => self.all.push(open),
                 Ok(Some(answer)) => reply(&open.query, &answer),
                 Err(refusal) => context.audit_writer.refuse(&open.query, &refusal),
             }
-            false
-        });
+        }
         self.looked = Some(Instant::now());
     }
 }
 
-fn give(context: &Context, given: &Arc<Given>, first: bool) -> Answer<Said> {
-    let given = given.clone();
-    context.node.ask_first(move |turn| given.give(first, turn))
-}
-
 impl Open {
-    fn ask(&self, context: &Context) -> Option<Asked> {
-        let tasks = self.tasks.as_ref().map(|taken| Asked::Tasks(taken.ask(context)));
-        tasks.or_else(|| {
-            self.order
-                .as_ref()
-                .map(|given| Asked::Order(given.clone(), give(context, given, false)))
-        })
+    /// Gives the node the parts that are not done.
+    fn post(&self, context: &Context, first: bool) -> Vec<(usize, Answer<Progress>)> {
+        let is_long = first && matches!(self.given.verb, Verb::Submit | Verb::Cancel);
+        let post = |part: usize| {
+            let given = self.given.clone();
+            let give = move |turn: &mut Turn<'_>| given.give(part, first, turn);
+            (
+                part,
+                if is_long {
+                    context.node.ask(give)
+                } else {
+                    context.node.ask_first(give)
+                },
+            )
+        };
+        (0..self.parts.len())
+            .filter(|part| self.parts[*part].stage != Stage::Done)
+            .map(post)
+            .collect()
     }
 
-    fn step(&mut self, context: &Context, asked: Asked) -> Step {
-        match asked {
-            Asked::Tasks(look) => self.follow_tasks(context, wait(look)?),
-            Asked::Order(given, said) => {
-                let mut said = wait(said)?;
-                // Over several routers a query arrives more than once, and its twin may just have acted.
-                if said.progress.stage == Stage::Act {
-                    said = wait(give(context, &given, false))?;
-                }
-                self.follow(context, &given, &said)
+    fn receive(&mut self, posted: Vec<(usize, Answer<Progress>)>) -> Result<(), Refusal> {
+        for (part, progress) in posted {
+            self.parts[part] = wait(progress)?;
+        }
+        Ok(())
+    }
+
+    fn step(&mut self, context: &Context) -> Step {
+        if self.parts[0].stage == Stage::Act {
+            self.act(context)?;
+        }
+        let mut stages = self.parts.iter().map(|part| part.stage);
+        let stage = stages.find(|stage| *stage != Stage::Done).unwrap_or(Stage::Done);
+        let is_new = self.parts.iter().all(|part| part.is_new);
+        let stays = matches!(stage, Stage::Waiting | Stage::InForce) && Instant::now() < self.until;
+        match stage {
+            Stage::NotReady => return Err(context.not_ready()),
+            Stage::NotLeading => return Err(Refusal::for_now(NOT_LEADING)),
+            _ if stays && !is_new => return Ok(None),
+            _ => {}
+        }
+        let (given, parts, map) = (self.given.clone(), self.parts.clone(), context.site.map());
+        let said = context.ask_first(move |turn| answers::said(&given, &parts, map.as_ref(), turn))?;
+        if is_new || !said.pending.is_empty() {
+            self.note(context, &said);
+        }
+        match stays {
+            true => Ok(None),
+            false => self.answer(context, said).map(Some),
+        }
+    }
+
+    /// Carries out an order of the application, and has the node store the answer or the refusal.
+    fn act(&mut self, context: &Context) -> Result<(), Refusal> {
+        // Over several routers a query arrives more than once, and its twin may just have acted.
+        self.receive(self.post(context, false))?;
+        if self.parts[0].stage != Stage::Act {
+            return Ok(());
+        }
+        let given = self.given.clone();
+        let answer = match application::act(context, given.verb, &given.caller, &given.json) {
+            Err(refusal) if !refusal.again => refusal.json(),
+            other => other?,
+        };
+        let subjects = application::subjects(given.verb, &answer);
+        self.parts[0] = context
+            .ask_first(move |turn| turn.finish_order(&given.parts[0], answer.to_string().into(), subjects))?;
+        Ok(())
+    }
+
+    /// Writes the audit and the history.
+    fn note(&self, context: &Context, said: &Said) {
+        let (audit, query, given) = (&context.audit_writer, &self.query, &self.given);
+        if given.verb == Verb::Floor {
+            return traffic::note(context, &given.caller, &given.json, said.refusal.clone());
+        }
+        if let Some(answer) = &said.answer {
+            audit.answered(query, answer);
+            history::note(context, query, self.came, answer);
+        }
+        if let Some(wrong) = said.refusal.clone() {
+            audit.note_refusal(query, &wrong.into());
+        }
+        audit.late(query, said.pending.iter().copied());
+    }
+
+    fn answer(&self, context: &Context, said: Said) -> Result<Value, Refusal> {
+        let progress = &self.parts[0];
+        let mut json = match (said.delay, said.refusal, said.answer) {
+            (Some(why), ..) => return Err(Refusal::for_now(why)),
+            (_, Some(wrong), _) => return Ok(Refusal::from(wrong).json()),
+            (.., Some(answer)) => to_json(&answer),
+            // The floor is long and soon out of date, so a repetition gets the present one.
+            _ if self.given.verb == Verb::Floor => to_json(&traffic::show(context)?),
+            _ => Value::Object(serde_json::from_slice(&progress.outcome.answer).unwrap_or_default()),
+        };
+        for (key, is_set) in [
+            (REPEATED, progress.is_repeated),
+            ("lacks_majority", progress.stage != Stage::Done),
+        ] {
+            if is_set {
+                json[key] = true.into();
             }
         }
-    }
-
-    fn follow(&mut self, context: &Context, given: &Given, said: &Said) -> Step {
-        if said.progress.is_new {
-            given.note(context, &self.query, self.came, said);
-        }
-        match said.progress.stage {
-            Stage::Waiting | Stage::InForce if Instant::now() < self.until => Ok(None),
-            Stage::Done | Stage::InForce | Stage::Alone => given.answer(context, said).map(Some),
-            Stage::NotReady => Err(context.not_ready()),
-            Stage::NotLeading => Err(Refusal::for_now(NOT_LEADING)),
-            Stage::Act => {
-                match application::act(context, &self.query, given.verb, &given.caller, &given.json) {
-                    Ok(Acted::Taken(taken)) => {
-                        self.tasks = Some(taken);
-                        self.follow_tasks(context, Look::default())
-                    }
-                    Ok(Acted::Answered(answer)) => self.finish(context, Ok(answer)),
-                    Err(refusal) => self.finish(context, Err(refusal)),
-                }
-            }
-            _ => Err(Refusal::for_now(NOT_STORED)),
-        }
-    }
-
-    fn follow_tasks(&mut self, context: &Context, mut look: Look) -> Step {
-        let (Some(mut taken), query) = (self.tasks.take(), &self.query) else {
-            return Ok(None);
-        };
-        if let Err(refusal) = taken.see(&mut look, context, query) {
-            return self.finish(context, Err(refusal));
-        }
-        if !taken.left.is_empty() && Instant::now() < self.until {
-            self.tasks = Some(taken);
-            return Ok(None);
-        }
-        history::note(context, query, self.came, &taken.answer);
-        context.audit_writer.answered(query, &taken.answer);
-        if !taken.left.is_empty() {
-            context.audit_writer.late(query, taken.left.keys().copied());
-            return Err(Refusal::for_now(taken.why_not_yet(&look)));
-        }
-        self.finish(context, Ok(to_json(&taken.answer)))
-    }
-
-    /// Has the node store the answer or the refusal.
-    fn finish(&mut self, context: &Context, result: Result<Value, Refusal>) -> Step {
-        let is_final = result.as_ref().err().is_none_or(|refusal| !refusal.again);
-        let Some(given) = self.order.clone().filter(|_| is_final) else {
-            return result.map(Some);
-        };
-        let answer = result.unwrap_or_else(|refusal| {
-            context.audit_writer.note_refusal(&self.query, &refusal);
-            refusal.json()
-        });
-        let (order, subjects) = (
-            given.order.clone(),
-            application::subjects(given.verb, &given.json, &answer),
-        );
-        let progress =
-            context.ask_first(move |turn| turn.finish_order(&order, answer.to_string().into(), subjects))?;
-        self.follow(context, &given, &progress.into())
+        Ok(json)
     }
 }

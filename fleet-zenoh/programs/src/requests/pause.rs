@@ -3,18 +3,17 @@
 use std::collections::BTreeSet;
 
 use fleet_core::halt::{Halt, HaltId, Resume};
-use fleet_core::ledger::Phase;
 use fleet_core::membership::Member;
 use fleet_core::orders::{Command, Order, Outcome};
-use fleet_core::{Abilities, Ability, Node, RobotId, TaskId, Time};
+use fleet_core::{Abilities, Ability};
 use fleet_maps::SiteMap;
-use fleet_site::protocol::{HaltRecord, Pause, Paused, RefusedTask, Reopen, Reopened, StrandedLoad, Verb};
+use fleet_site::protocol::{HaltRecord, Pause, Paused, Verb};
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 
 use super::context::{Context, robot_ids, task_ids};
-use super::mistakes::no_task;
-use crate::ask::{NOT_LEADING, Refusal};
+use super::mistakes::refused_tasks;
+use crate::ask::Refusal;
 use crate::{Wrong, names};
 
 /// Robots that have all of these abilities, and are in this region.
@@ -119,51 +118,20 @@ pub(super) fn answer(verb: Verb, order: &Order, outcome: &Outcome, turn: &Turn<'
         .collect();
     answer.robots = robots.into_iter().map(names::robot).collect();
     if let Some(Command::Pause(tasks, is_pause)) = order.commands.last() {
-        let result = |task: &TaskId| match outcome.refused_tasks.contains(task) {
-            true => ended(turn.node, *task, if *is_pause { "pause" } else { "resume" }).and(Err(
-                "id: it was not there when this order was first given".to_owned(),
-            )),
-            false => Ok(()),
-        };
-        (answer.tasks, answer.refused) = sorted_out(tasks.iter().map(|task| (*task, result(task))).collect());
+        let refused = BTreeSet::from_iter(outcome.tasks.iter().map(|(task, _)| *task));
+        answer.tasks = tasks
+            .iter()
+            .copied()
+            .filter(|task| !refused.contains(task))
+            .map(names::task)
+            .collect();
+        answer.refused = refused_tasks(
+            turn.node,
+            &outcome.tasks,
+            if *is_pause { "pause" } else { "resume" },
+        );
     }
     answer
-}
-
-/// Lets others have tasks that wait for their lost robot.
-pub(super) fn reopen(context: &Context, order: &Reopen) -> Result<Reopened, Refusal> {
-    let tasks = task_ids(&order.tasks);
-    let (reopened, mut loads) = context.ask(move |turn| {
-        let (leads, loads) = (turn.leads(), turn.node.commitments());
-        let reopen = |task: TaskId| (task, reopen_one(turn, task));
-        (
-            leads.then(|| tasks.into_iter().map(reopen).collect::<Vec<_>>()),
-            loads,
-        )
-    })?;
-    let not_leading = || Refusal::for_now(NOT_LEADING);
-    let mut answer = Reopened::default();
-    (answer.reopened, answer.refused) = sorted_out(reopened.ok_or_else(not_leading)?);
-    // A robot that is silent and not yet lost has no stranded load, but will have one.
-    loads.retain(|load| {
-        let is_reopened = |task| answer.reopened.contains(&names::task(task));
-        load.task().is_some_and(is_reopened) && !load.load().amounts().is_empty()
-    });
-    let describe = |load| StrandedLoad::of(load, context.site.map().as_ref());
-    answer.stranded = loads.iter().map(describe).collect();
-    Ok(answer)
-}
-
-/// The tasks for which an order was carried out, and the others.
-fn sorted_out(results: Vec<(TaskId, Result<(), String>)>) -> (Vec<String>, Vec<RefusedTask>) {
-    let (mut done, mut refused) = (Vec::new(), Vec::new());
-    for (task, result) in results {
-        match result {
-            Ok(()) => done.push(names::task(task)),
-            Err(error) => refused.push(RefusedTask::new(task, &error)),
-        }
-    }
-    (done, refused)
 }
 
 impl Group {
@@ -187,43 +155,4 @@ impl Group {
         let needs = &self.abilities - member.lost_abilities();
         member.robot().lacks(&needs).is_none() && self.region.is_none_or(inside)
     }
-}
-
-/// Why a task is not to be told anything any more, if so.
-fn ended(node: &Node, task: TaskId, verb: &str) -> Result<(), String> {
-    match node.state(task).map(|state| &state.phase) {
-        None => Err(format!("id: {}", no_task(node, task, verb))),
-        Some(phase) if phase.is_terminal() => Err(format!("id: it has ended: {}", phase.name())),
-        Some(_) => Ok(()),
-    }
-}
-
-fn reopen_one(turn: &mut Turn<'_>, task: TaskId) -> Result<(), String> {
-    ended(turn.node, task, "reopen")?;
-    let is_left = matches!(
-        turn.why_waiting(task),
-        Some(fleet_core::Waiting::Committed { .. })
-    );
-    if let Some(robot) = works(turn.node, task, turn.now).filter(|_| !is_left) {
-        let robot = names::robot(robot);
-        return Err(format!(
-            "id: its robot {robot} is there: cancel the task, or drain the robot"
-        ));
-    }
-    match turn.reopen(task) {
-        Ok(true) => Ok(()),
-        Ok(false) => Err("id: it is open already".to_owned()),
-        Err(error) => Err(error.to_string()),
-    }
-}
-
-/// The robot of a task, if it is not lost.
-fn works(node: &Node, task: TaskId, now: Time) -> Option<RobotId> {
-    let state = node.state(task)?;
-    let owner = state
-        .robot
-        .filter(|_| matches!(state.phase, Phase::Held | Phase::Running(_)))?;
-    let mut members = node.members().filter(|member| member.robot().id() == owner);
-    let there = members.any(|member| member.is_responsive(now, node.config()));
-    there.then_some(owner)
 }

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use fleet_core::RobotId;
-use fleet_core::resource::FreeError;
+use fleet_core::orders::{self, Command};
 use fleet_core::store::{Document, WriteError};
-use fleet_site::protocol::{Free, Freed, Held, Hold as Order, Verb};
+use fleet_site::protocol::{Free, Held, Hold as Order, Verb};
 use fleet_zenoh::Turn;
 
-use super::context::{Context, leads};
+use super::context::Context;
 use crate::ask::Refusal;
 use crate::holds::{DOCUMENT, Hold, List};
 use crate::{Wrong, names};
@@ -48,50 +48,22 @@ pub(super) fn hold(context: &Context, caller: &str, order: Order) -> Result<Held
     Err(Refusal::for_now(NOT_STORED))
 }
 
-/// Only the leader acts, so that one orchestrator answers and writes the audit. It tells the others.
-pub(super) fn free(context: &Context, caller: &str, order: Free) -> Result<Freed, Refusal> {
-    let Free {
-        robot: name,
-        resource,
-        ..
-    } = order;
-    let robot = RobotId::from_u128(names::id(&name).map_err(|error| Wrong::new("robot", error))?);
-    let meant = resource.clone();
-    let outcome =
-        context.ask(move |turn| leads(turn).then(|| turn.free_resources(robot, meant.as_deref())))?;
-    let wrong = match outcome {
-        None | Some(Err(FreeError::NotAWitness)) => {
-            return Err(Refusal::for_now("no orchestrator leads yet: ask again"));
-        }
-        Some(Ok(resources)) if !resources.is_empty() => {
-            context.audit_writer.changed(
-                caller,
-                Verb::Free,
-                Ok(&format!("{} of {name}", resources.join(", "))),
-            );
-            let mut answer = Freed::default();
-            (answer.robot, answer.resources) = (name, resources);
-            return Ok(answer);
-        }
-        Some(Ok(_)) => {
-            let what = resource.as_deref().unwrap_or("any resource");
-            Wrong::new(
-                "robot",
-                format_args!("{name} does not hold {what}: see `fleetctl resources`"),
-            )
-        }
-        Some(Err(FreeError::Heard)) => Wrong::new(
-            "robot",
-            format_args!(
-                "{name} is heard, and reports itself when it has left: move it out, or switch it off first"
-            ),
+pub(super) fn free(order: Free) -> Result<Command, Wrong> {
+    let robot = names::id(&order.robot).map_err(|error| Wrong::new("robot", error))?;
+    Ok(Command::Free(RobotId::from_u128(robot), order.resource))
+}
+
+/// Says why nothing of `robot` was freed.
+pub(super) fn explain(refusal: &orders::Refusal, robot: RobotId, resource: Option<&str>) -> Option<Wrong> {
+    let (name, what) = (names::robot(robot), resource.unwrap_or("any resource"));
+    let why = match refusal {
+        orders::Refusal::NotHeld => format!("{name} does not hold {what}: see `fleetctl resources`"),
+        orders::Refusal::NotLost(_) => format!(
+            "{name} is heard, and reports itself when it has left: move it out, or switch it off first"
         ),
-        Some(Err(error)) => Wrong::new("resource", error),
+        _ => return None,
     };
-    context
-        .audit_writer
-        .changed(caller, Verb::Free, Err(&wrong.to_string()));
-    Err(wrong.into())
+    Some(Wrong::new("robot", why))
 }
 
 fn apply(order: Order, turn: &mut Turn<'_>) -> Result<HoldState, Refusal> {

@@ -1,73 +1,74 @@
-//! From the JSON of an order to the node's commands, and from the node's outcome to the answer.
+//! From the JSON of an order to the node's commands.
 
-use fleet_core::UtcTime;
-use fleet_core::orders::{self, Command, Order, Outcome as NodeOutcome, Progress, Stage};
-use fleet_site::protocol::{Drain, Drained, Pause, Verb, to_json};
+use fleet_core::orders::{self, Command, Order, Progress, Stage};
+use fleet_site::protocol::{
+    Cancel, ChangeTask, Charge, Clear, Drain, Pause, RefusedTask, Reopen, Submit, Verb,
+};
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
 use serde_json::Value;
 use zenoh::query::Query;
 
-use super::audit::Outcome;
-use super::context::{Context, parse, read, robot_ids};
+use super::context::{Context, PART, parse, read, robot_ids, task_ids};
 use super::ids::{self, FormerId};
-use super::{application, history, pause, traffic};
-use crate::ask::{REPEATED, Refusal};
-use crate::{Wrong, names};
+use super::{application, change, loads, pause, resources, submit, traffic};
+use crate::ask::{self, Refusal};
+use crate::feed::{Clearing, Feed};
 
 /// An order, as its caller has sent it and as the node takes it.
 pub(super) struct Given {
     pub(super) verb: Verb,
     pub(super) caller: String,
     pub(super) json: Value,
-    pub(super) order: Order,
+    /// At least one. Only a submission or a cancellation has more, so that a halt can pass between them.
+    pub(super) parts: Vec<Order>,
+    /// The tasks that do not fit the site.
+    pub(super) refused: Vec<RefusedTask>,
     former: Option<FormerId>,
-}
-
-/// What the node says of an order.
-pub(super) struct Said {
-    pub(super) progress: Progress,
-    /// The answer to an order that halts, pauses, resumes or drains.
-    answer: Option<Outcome>,
-}
-
-impl From<Progress> for Said {
-    fn from(progress: Progress) -> Self {
-        Said {
-            progress,
-            answer: None,
-        }
-    }
+    /// Where to note who has cleared a load.
+    history: Option<Feed>,
 }
 
 impl Given {
     pub(super) fn read(context: &Context, query: &Query, verb: Verb, caller: &str) -> Result<Self, Refusal> {
-        let json = read(query)?;
-        let mut order = ids::order(query, verb, caller, &json);
-        order.commands = match verb {
-            Verb::Halt | Verb::Pause | Verb::Resume => {
-                pause::commands(context, verb, caller, Pause::read(&json)?, order.id.is_some())?
+        let (json, mut refused, mut former) = (read(query)?, Vec::new(), None);
+        let parts = match verb {
+            Verb::Submit => {
+                let tasks;
+                (tasks, refused) = submit::tasks(context, Submit::read(&json)?)?;
+                in_parts(&tasks, Command::Submit)
             }
-            Verb::Drain => vec![drain(context, &Drain::read(&json)?)?],
-            Verb::Floor => vec![traffic::command(context, caller, &parse(&json)?)?],
-            _ => vec![application::command(verb, &json)],
+            Verb::Cancel => in_parts(&task_ids(&Cancel::read(&json)?.tasks), Command::Cancel),
+            _ => {
+                let mut order = ids::order(query, verb, caller, &json);
+                order.commands = commands(context, verb, caller, &json, order.id.is_some())?;
+                former = FormerId::of(query, verb, caller, &json);
+                vec![order]
+            }
         };
+        let (caller, history) = (
+            caller.to_owned(),
+            context.history.clone().filter(|_| verb == Verb::Clear),
+        );
         Ok(Given {
             verb,
-            former: FormerId::of(query, verb, caller, &json),
-            caller: caller.to_owned(),
+            caller,
             json,
-            order,
+            parts,
+            refused,
+            former,
+            history,
         })
     }
 
     /// Runs on the node's thread. Only the `first` call reads the former receipts, so that an earlier build beside this one
     /// cannot end an order that this one has yet to carry out.
-    pub(super) fn give(&self, first: bool, turn: &mut Turn<'_>) -> Said {
+    pub(super) fn give(&self, part: usize, first: bool, turn: &mut Turn<'_>) -> Progress {
+        let order = &self.parts[part];
         if let Some(former) = self
             .former
             .filter(|_| first)
-            .and_then(|id| id.outcome(&self.order, turn))
+            .and_then(|id| id.outcome(order, turn))
         {
             let mut progress = Progress::from(Stage::Done);
             progress.is_repeated = true;
@@ -76,93 +77,60 @@ impl Given {
                 Err(orders::Refusal::Forgotten) if self.verb == Verb::Floor => {}
                 Err(refusal) => progress.outcome.refusal = Some(refusal),
             }
-            return progress.into();
+            return progress;
         }
-        let progress = turn.give_order(&self.order);
-        let answer = match self.order.commands[..] {
-            [Command::Floor(_) | Command::Application { .. }] => None,
-            [Command::Drain(_, how)] => {
-                let mut answer = Drained::default();
-                (answer.robots, answer.how) = (
-                    progress
-                        .outcome
-                        .robots
-                        .iter()
-                        .copied()
-                        .map(names::robot)
-                        .collect(),
-                    how,
-                );
-                Some(Outcome::Drained(answer))
-            }
-            _ => Some(Outcome::Paused(
-                pause::answer(self.verb, &self.order, &progress.outcome, turn).into(),
-            )),
+        let Some(history) = &self.history else {
+            return turn.give_order(order);
         };
-        Said { progress, answer }
-    }
-
-    /// Writes the audit and the history of an order that the node has just carried out or refused.
-    pub(super) fn note(&self, context: &Context, query: &Query, came: UtcTime, said: &Said) {
-        match (self.refusal(&said.progress.outcome), &said.answer) {
-            (refusal, _) if self.verb == Verb::Floor => {
-                traffic::note(context, &self.caller, &self.json, refusal)
-            }
-            (Some(wrong), _) => context.audit_writer.note_refusal(query, &wrong.into()),
-            (None, Some(answer)) => {
-                context.audit_writer.answered(query, answer);
-                history::note(context, query, came, answer);
-            }
-            (None, None) => {}
+        // The history must know the person before it gets the node's events of this turn.
+        let (before, progress) = (turn.node.commitments(), turn.give_order(order));
+        let is_delivered = matches!(order.commands[..], [Command::Deliver(..)]);
+        for load in progress.outcome.loads.iter().filter(|load| before.contains(load)) {
+            history.note_clearing(
+                load,
+                turn.node,
+                Clearing {
+                    by: self.caller.clone(),
+                    is_delivered,
+                },
+            );
         }
+        progress
     }
+}
 
-    /// The answer to an order that is done, or at least in force.
-    pub(super) fn answer(
-        &self,
-        context: &Context,
-        Said { progress, answer }: &Said,
-    ) -> Result<Value, Refusal> {
-        let mut json = match (self.refusal(&progress.outcome), answer) {
-            (Some(wrong), _) => return Ok(Refusal::from(wrong).json()),
-            (None, Some(answer)) => to_json(answer),
-            // The floor is long and soon out of date, so a repetition gets the present one.
-            (None, None) if self.verb == Verb::Floor => to_json(&traffic::show(context)?),
-            (None, None) => {
-                Value::Object(serde_json::from_slice(&progress.outcome.answer).unwrap_or_default())
-            }
-        };
-        for (key, is_set) in [
-            (REPEATED, progress.is_repeated),
-            ("lacks_majority", progress.stage != Stage::Done),
-        ] {
-            if is_set {
-                json[key] = true.into();
-            }
+fn in_parts<T: Clone>(all: &[T], command: fn(Vec<T>) -> Command) -> Vec<Order> {
+    let id = ids::hash(&[&ask::new_token()]);
+    let parts = all.chunks(PART).chain(all.is_empty().then_some(all)).zip(0..);
+    let order = |(part, number): (&[T], u32)| {
+        let mut order = Order::new(id, command(part.to_vec()));
+        order.digest = Some(number);
+        order
+    };
+    parts.map(order).collect()
+}
+
+fn commands(
+    context: &Context,
+    verb: Verb,
+    caller: &str,
+    json: &Value,
+    has_id: bool,
+) -> Result<Vec<Command>, Refusal> {
+    Ok(vec![match verb {
+        Verb::Halt | Verb::Pause | Verb::Resume => {
+            return pause::commands(context, verb, caller, Pause::read(json)?, has_id);
         }
-        Ok(json)
-    }
-
-    fn refusal(&self, outcome: &NodeOutcome) -> Option<Wrong> {
-        Some(match outcome.refusal.as_ref()? {
-            orders::Refusal::Floor(error) => traffic::explain(error, &self.json),
-            orders::Refusal::UnknownRobot(robot) => Wrong::new(
-                "robots",
-                format_args!("names {}, which has not reported here", names::robot(*robot)),
-            ),
-            why @ orders::Refusal::UnknownHalt(_) => {
-                Wrong::new("halts", format_args!("{why}: `fleetctl status` lists the halts"))
-            }
-            why @ orders::Refusal::Overtaken(robots) => {
-                let first = robots
-                    .first()
-                    .copied()
-                    .map_or_else(|| "the site".into(), names::robot);
-                Wrong::new("", format_args!("{first} stays halted, because {why}"))
-            }
-            why => Wrong::new("", why),
-        })
-    }
+        Verb::Drain => drain(context, &Drain::read(json)?)?,
+        Verb::Floor => traffic::command(context, caller, &parse(json)?)?,
+        Verb::Change => change::command(context, &ChangeTask::read(json)?)?,
+        Verb::Reopen => Command::Reopen(task_ids(&Reopen::read(json)?.tasks)),
+        Verb::Clear => loads::clear(&Clear::read(json)?)?,
+        Verb::Unload => loads::unload(context, &parse(json)?)?,
+        Verb::Charge => Command::Charge(robot_ids(&Charge::read(json)?.robots)),
+        Verb::Free => resources::free(parse(json)?)?,
+        _ => application::command(verb, json),
+    }])
 }
 
 fn drain(context: &Context, order: &Drain) -> Result<Command, Refusal> {

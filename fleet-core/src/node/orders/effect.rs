@@ -1,0 +1,99 @@
+//! What the commands of an order have done at this witness, or why they have not.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use crate::ids::{NodeId, RobotId, TaskId};
+use crate::node::{ChangeId, ConfirmationId, Subject};
+use crate::orders::{Outcome, Progress, Refusal, Stage, TaskOutcome};
+use crate::sorted::SortedSet;
+use crate::task::Task;
+
+/// What an order has done here, and what a majority has yet to store of that.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Effect {
+    pub(super) outcome: Outcome,
+    /// What must happen before the outcome is whole.
+    pub(super) awaited: Vec<Awaited>,
+    pub(super) subjects: Vec<Subject>,
+    pub(super) confirmation: Option<ConfirmationId>,
+    /// The witnesses that have the changed halts, until they are a majority.
+    pub(super) halts: Option<SortedSet<NodeId>>,
+}
+
+/// The number is the task's index in the outcome.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Awaited {
+    Accepted(usize, Box<Task>),
+    Ended(usize),
+    Changed(usize, ChangeId),
+    Charging(RobotId),
+}
+
+/// Why a command is not done.
+pub(super) enum Hitch {
+    Later(Stage),
+    Hindered(Refusal),
+    Refused(Refusal),
+}
+
+impl From<Refusal> for Hitch {
+    fn from(refusal: Refusal) -> Self {
+        Hitch::Refused(refusal)
+    }
+}
+
+impl Effect {
+    pub(super) fn await_task(&mut self, task: TaskId, awaited: impl FnOnce(usize) -> Awaited) {
+        self.awaited.push(awaited(self.outcome.tasks.len()));
+        self.outcome.tasks.push((task, TaskOutcome::Pending));
+    }
+
+    /// Runs `command` for one task of many. A refusal is of that task alone.
+    pub(super) fn for_task(
+        &mut self,
+        task: TaskId,
+        command: impl FnOnce(&mut Self) -> Result<(), Hitch>,
+    ) -> Result<(), Hitch> {
+        match command(self) {
+            Err(Hitch::Refused(refusal)) => self.outcome.tasks.push((task, TaskOutcome::Refused(refusal))),
+            other => other?,
+        }
+        Ok(())
+    }
+
+    /// Returns the effect if its outcome is whole, else the progress. An effect that still waits is left in `begun`.
+    pub(super) fn conclude(
+        mut self,
+        result: Result<(), Hitch>,
+        begun: &mut Option<Effect>,
+    ) -> Result<Self, Box<Progress>> {
+        let (stage, outcome) = match result {
+            Ok(()) if self.awaited.is_empty() => return Ok(self),
+            Err(Hitch::Refused(refusal)) => {
+                self.outcome.refusal = Some(refusal);
+                self.outcome
+                    .tasks
+                    .retain(|(_, outcome)| *outcome != TaskOutcome::Pending);
+                return Ok(self);
+            }
+            Ok(()) => (Stage::Waiting, begun.insert(self).outcome.clone()),
+            Err(Hitch::Hindered(refusal)) => (
+                Stage::Hindered,
+                Outcome {
+                    refusal: Some(refusal),
+                    ..self.outcome
+                },
+            ),
+            Err(Hitch::Later(stage)) => (stage, Outcome::default()),
+        };
+        Err(Box::new(Progress {
+            outcome,
+            ..stage.into()
+        }))
+    }
+
+    pub(super) const fn is_confirmed(&self) -> bool {
+        self.subjects.is_empty() && self.halts.is_none()
+    }
+}
