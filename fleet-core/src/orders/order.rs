@@ -159,6 +159,10 @@ impl Order {
     pub(crate) fn key(&self) -> u64 {
         match self.id {
             Some(id) if self.mode() != Mode::Stop => id,
+            // Each attempt waits for its own outcome. Only the floor shows whether an earlier one has acted.
+            None if self.mode() == Mode::Leader && !matches!(self.commands[..], [Command::Floor(_)]) => {
+                scramble(u64::from(self.content()) << 32 | u64::from(self.attempt))
+            }
             id => scramble(id.unwrap_or(0)) ^ scramble(u64::from(self.content()) << 32),
         }
     }

@@ -116,8 +116,10 @@ pub(super) fn unload(order: &Unload, effect: &mut Effect, turn: &mut Turn<'_>) -
         effect,
         turn,
     )?;
-    if let Some((_, TaskOutcome::Ended(_))) = effect.outcome.tasks.last() {
-        return Err(Refusal::OtherContent(id).into());
+    match effect.outcome.tasks.last() {
+        Some((_, TaskOutcome::Ended(_))) => return Err(Refusal::OtherContent(id).into()),
+        Some((_, TaskOutcome::Contested)) => return Err(Hitch::Hindered(Refusal::OtherContent(id))),
+        _ => {}
     }
     // A task that is only for this robot could never begin anew. Another robot that has begun it has a load of its own.
     let must_end = load.is_awaited() || former.is_some_and(|task| task.robot() == Some(order.robot));

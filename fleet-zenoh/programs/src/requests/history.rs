@@ -32,7 +32,8 @@ pub(super) fn note(context: &Context, query: &Query, came: UtcTime, outcome: &Ou
     };
     let note_all = |tasks: &[String]| tasks.iter().for_each(|task| note(task, None, None));
     match outcome {
-        Outcome::Submitted(answer) => note_all(&answer.accepted),
+        // The tasks that were done before come first.
+        Outcome::Submitted(answer) => note_all(&answer.accepted[answer.ended.as_ref().map_or(0, Vec::len)..]),
         Outcome::Cancelled(answer) => note_all(&answer.cancelled),
         Outcome::Reopened(answer) => note_all(&answer.reopened),
         Outcome::Paused(answer) => note_all(&answer.tasks),

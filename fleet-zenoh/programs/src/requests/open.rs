@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use fleet_core::UtcTime;
 use fleet_core::orders::{Progress, Stage};
 use fleet_site::protocol::{Verb, to_json};
-use fleet_zenoh::{Answer, Turn};
+use fleet_zenoh::Answer;
 use serde_json::Value;
 use zenoh::query::Query;
 
@@ -38,6 +38,17 @@ struct Open {
     parts: Vec<Progress>,
 }
 
+/// How far the node has come with a query.
+struct Look {
+    parts: Vec<Progress>,
+    /// That of the first part that is not done.
+    stage: Stage,
+    /// Whether the query stays open, and whether its order has just been completed.
+    stays: bool,
+    is_new: bool,
+    said: Said,
+}
+
 /// The answer, or `None` while the query stays open.
 type Step = Result<Option<Value>, Refusal>;
 
@@ -66,8 +77,10 @@ impl OpenQueries {
             parts: vec![Stage::Waiting.into(); given.parts.len()],
             given,
         };
-        open.receive(open.post(context, true))?;
-        match open.step(context)? {
+        if matches!(verb, Verb::Submit | Verb::Cancel) {
+            open.give_in_parts(context)?;
+        }
+        match open.step(context, open.post(context, true))? {
             Some(answer) => reply(query, &answer),
             None => self.all.push(open),
         }
@@ -83,8 +96,7 @@ impl OpenQueries {
         let posted = Vec::from_iter(self.all.iter().map(|open| open.post(context, false)));
         let has_answered = context.ask_first(|_| ());
         for (mut open, posted) in std::mem::take(&mut self.all).into_iter().zip(posted) {
-            let received = has_answered.clone().and_then(|()| open.receive(posted));
-            match received.and_then(|()| open.step(context)) {
+            match has_answered.clone().and_then(|()| open.step(context, posted)) {
                 Ok(None) => self.all.push(open),
                 Ok(Some(answer)) => reply(&open.query, &answer),
                 Err(refusal) => context.audit_writer.refuse(&open.query, &refusal),
@@ -95,75 +107,84 @@ impl OpenQueries {
 }
 
 impl Open {
-    /// Gives the node the parts that are not done.
-    fn post(&self, context: &Context, first: bool) -> Vec<(usize, Answer<Progress>)> {
-        let is_long = first && matches!(self.given.verb, Verb::Submit | Verb::Cancel);
+    /// Gives the node the parts so that a halt can pass between them.
+    fn give_in_parts(&mut self, context: &Context) -> Result<(), Refusal> {
         let post = |part: usize| {
             let given = self.given.clone();
-            let give = move |turn: &mut Turn<'_>| given.give(part, first, turn);
-            (
-                part,
-                if is_long {
-                    context.node.ask(give)
-                } else {
-                    context.node.ask_first(give)
-                },
-            )
+            context.node.ask(move |turn| given.give(part, true, turn))
         };
-        (0..self.parts.len())
-            .filter(|part| self.parts[*part].stage != Stage::Done)
-            .map(post)
-            .collect()
-    }
-
-    fn receive(&mut self, posted: Vec<(usize, Answer<Progress>)>) -> Result<(), Refusal> {
-        for (part, progress) in posted {
-            self.parts[part] = wait(progress)?;
-        }
+        let posted = Vec::from_iter((0..self.parts.len()).map(post));
+        self.parts = posted.into_iter().map(wait).collect::<Result<_, _>>()?;
         Ok(())
     }
 
-    fn step(&mut self, context: &Context) -> Step {
-        if self.parts[0].stage == Stage::Act {
-            self.act(context)?;
+    /// Gives the node the parts that are not done. The words come from the same turn, so that no order acts unaudited.
+    fn post(&self, context: &Context, first: bool) -> Answer<Look> {
+        let (given, mut parts, map) = (self.given.clone(), self.parts.clone(), context.site.map());
+        let may_wait = Instant::now() < self.until;
+        context.node.ask_first(move |turn| {
+            for (k, part) in parts
+                .iter_mut()
+                .enumerate()
+                .filter(|(_, part)| part.stage != Stage::Done)
+            {
+                *part = given.give(k, first, turn);
+            }
+            let stage = parts
+                .iter()
+                .map(|part| part.stage)
+                .find(|stage| *stage != Stage::Done);
+            let stays = may_wait && matches!(stage, Some(Stage::Waiting | Stage::InForce));
+            let is_new = parts.iter().all(|part| part.is_new);
+            let said = match is_new || !stays {
+                true => answers::said(&given, &parts, map.as_ref(), turn),
+                false => Said::default(),
+            };
+            Look {
+                parts,
+                stage: stage.unwrap_or(Stage::Done),
+                stays,
+                is_new,
+                said,
+            }
+        })
+    }
+
+    fn step(&mut self, context: &Context, posted: Answer<Look>) -> Step {
+        let mut look = wait(posted)?;
+        if look.stage == Stage::Act {
+            // Over several routers a query arrives more than once, and its twin may just have acted.
+            look = wait(self.post(context, false))?;
         }
-        let mut stages = self.parts.iter().map(|part| part.stage);
-        let stage = stages.find(|stage| *stage != Stage::Done).unwrap_or(Stage::Done);
-        let is_new = self.parts.iter().all(|part| part.is_new);
-        let stays = matches!(stage, Stage::Waiting | Stage::InForce) && Instant::now() < self.until;
-        match stage {
-            Stage::NotReady => return Err(context.not_ready()),
-            Stage::NotLeading => return Err(Refusal::for_now(NOT_LEADING)),
-            _ if stays && !is_new => return Ok(None),
-            _ => {}
+        if look.stage == Stage::Act {
+            self.parts[0] = self.act(context)?;
+            look = wait(self.post(context, false))?;
         }
-        let (given, parts, map) = (self.given.clone(), self.parts.clone(), context.site.map());
-        let said = context.ask_first(move |turn| answers::said(&given, &parts, map.as_ref(), turn))?;
-        if is_new || !said.pending.is_empty() {
-            self.note(context, &said);
+        self.parts = look.parts;
+        if look.is_new || !look.said.pending.is_empty() {
+            self.note(context, &look.said);
         }
-        match stays {
-            true => Ok(None),
-            false => self.answer(context, said).map(Some),
+        match look.stage {
+            _ if look.stays => Ok(None),
+            Stage::NotReady | Stage::Act => Err(context.not_ready()),
+            Stage::NotLeading => Err(Refusal::for_now(NOT_LEADING)),
+            _ => self.answer(context, look.said).map(Some),
         }
     }
 
     /// Carries out an order of the application, and has the node store the answer or the refusal.
-    fn act(&mut self, context: &Context) -> Result<(), Refusal> {
-        // Over several routers a query arrives more than once, and its twin may just have acted.
-        self.receive(self.post(context, false))?;
-        if self.parts[0].stage != Stage::Act {
-            return Ok(());
-        }
+    fn act(&self, context: &Context) -> Result<Progress, Refusal> {
         let given = self.given.clone();
-        let answer = match application::act(context, given.verb, &given.caller, &given.json) {
-            Err(refusal) if !refusal.again => refusal.json(),
+        let act = || application::act(context, given.verb, &given.caller, &given.json);
+        let answer = match given.mistake.clone().map_or_else(act, Err) {
+            Err(refusal) if !refusal.again => {
+                context.audit_writer.note_refusal(&self.query, &refusal);
+                refusal.json()
+            }
             other => other?,
         };
         let subjects = application::subjects(given.verb, &answer);
-        self.parts[0] = context
-            .ask_first(move |turn| turn.finish_order(&given.parts[0], answer.to_string().into(), subjects))?;
-        Ok(())
+        context.ask_first(move |turn| turn.finish_order(&given.parts[0], answer.to_string().into(), subjects))
     }
 
     /// Writes the audit and the history.
@@ -186,7 +207,7 @@ impl Open {
         let progress = &self.parts[0];
         let mut json = match (said.delay, said.refusal, said.answer) {
             (Some(why), ..) => return Err(Refusal::for_now(why)),
-            (_, Some(wrong), _) => return Ok(Refusal::from(wrong).json()),
+            (_, Some(wrong), _) => Refusal::from(wrong).json(),
             (.., Some(answer)) => to_json(&answer),
             // The floor is long and soon out of date, so a repetition gets the present one.
             _ if self.given.verb == Verb::Floor => to_json(&traffic::show(context)?),
@@ -196,7 +217,7 @@ impl Open {
             (REPEATED, progress.is_repeated),
             ("lacks_majority", progress.stage != Stage::Done),
         ] {
-            if is_set {
+            if is_set && (key == REPEATED || progress.outcome.refusal.is_none()) {
                 json[key] = true.into();
             }
         }

@@ -24,6 +24,8 @@ pub(super) struct Given {
     pub(super) parts: Vec<Order>,
     /// The tasks that do not fit the site.
     pub(super) refused: Vec<RefusedTask>,
+    /// Why the order does not fit the site now. It may have before, so the node looks for its receipt first.
+    pub(super) mistake: Option<Refusal>,
     former: Option<FormerId>,
     /// Where to note who has cleared a load.
     history: Option<Feed>,
@@ -31,7 +33,7 @@ pub(super) struct Given {
 
 impl Given {
     pub(super) fn read(context: &Context, query: &Query, verb: Verb, caller: &str) -> Result<Self, Refusal> {
-        let (json, mut refused, mut former) = (read(query)?, Vec::new(), None);
+        let (json, mut refused, mut former, mut mistake) = (read(query)?, Vec::new(), None, None);
         let parts = match verb {
             Verb::Submit => {
                 let tasks;
@@ -41,7 +43,13 @@ impl Given {
             Verb::Cancel => in_parts(&task_ids(&Cancel::read(&json)?.tasks), Command::Cancel),
             _ => {
                 let mut order = ids::order(query, verb, caller, &json);
-                order.commands = commands(context, verb, caller, &json, order.id.is_some())?;
+                order.commands = match commands(context, verb, caller, &json, order.id.is_some()) {
+                    Err(refusal) if !refusal.again && matches!(verb, Verb::Change | Verb::Unload) => {
+                        mistake = Some(refusal);
+                        vec![application::command(verb, &json)]
+                    }
+                    other => other?,
+                };
                 former = FormerId::of(query, verb, caller, &json);
                 vec![order]
             }
@@ -56,6 +64,7 @@ impl Given {
             json,
             parts,
             refused,
+            mistake,
             former,
             history,
         })
