@@ -1,23 +1,31 @@
 //! Ready-made loops. A [`Driver`] runs a node over a transport, and an [`Executor`] carries out the node's orders with a
 //! [`Body`]. A [`Pilot`] is both: a whole robot.
 
+mod arrival;
 mod body;
+mod command;
 mod course;
 mod doubts;
 mod executor;
+mod falls;
 mod lines;
 mod load_check;
+mod machine;
 mod misses;
 mod motion;
 mod pilot;
+mod poses;
 mod query;
+mod reach;
 mod reports;
 mod retries;
 mod stage;
 #[cfg(feature = "std")]
 mod start;
+mod state;
 #[cfg(feature = "tracing")]
 mod trace;
+mod trip;
 mod work;
 
 use alloc::collections::VecDeque;
@@ -25,11 +33,13 @@ use alloc::vec::Vec;
 
 pub use crate::ledger::Outcome;
 pub use body::{Body, Notice, Progress};
+pub use command::{BodyCommand, Target};
 pub use executor::Executor;
 pub use pilot::Pilot;
 pub use query::{NodeAccess, Standstill};
 #[cfg(feature = "std")]
 pub use start::StartError;
+pub use state::{BodyState, Mode};
 
 use crate::journal::{AppendError, CompactError, Journal, MemoryStorage, Storage, SyncError};
 use crate::ledger::Entry;

@@ -161,7 +161,7 @@ use domain::{
 pub use ability::{Abilities, Ability};
 pub use action::{Action, Parameter};
 pub use bid::{Bid, Decline};
-pub use condition::{Awaited, Blockage, BlockedDrive, Condition, LoadMismatch, Occupant};
+pub use condition::{Awaited, Blockage, BlockedDrive, Condition, LoadMismatch, Occupant, PoseDoubt};
 pub use config::{Config, Limits, Scheduling};
 #[cfg(feature = "std")]
 pub use drive::StartError;

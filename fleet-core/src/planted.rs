@@ -118,6 +118,12 @@ pub enum Bug {
     LateResume,
     /// The witnesses keep no receipts of orders.
     NoReceipts,
+    /// A robot believes each pose of its body.
+    BelieveJump,
+    /// A robot that starts claims its place, however far that is from the floor that it holds.
+    BelieveRestart,
+    /// A body outside its room stops no other robot.
+    IgnoreIntruder,
 }
 
 impl Bug {
@@ -191,6 +197,9 @@ impl Bug {
     /// The known bugs that storms with halts find.
     pub const OF_HALTS: &[Bug] = &[Bug::HaltOfKnownRobots, Bug::LateResume, Bug::NoReceipts];
 
+    /// The known bugs that storms with walking bodies find.
+    pub const OF_WALKERS: &[Bug] = &[Bug::BelieveJump, Bug::BelieveRestart, Bug::IgnoreIntruder];
+
     /// The known bugs that storms of updates find.
     pub const OF_UPDATES: [Bug; 5] = [
         Bug::UpdateAtWork,
@@ -240,6 +249,9 @@ impl Bug {
             Bug::HaltOfKnownRobots => "halt-of-known-robots",
             Bug::LateResume => "late-resume",
             Bug::NoReceipts => "no-receipts",
+            Bug::BelieveJump => "believe-jump",
+            Bug::BelieveRestart => "believe-restart",
+            Bug::IgnoreIntruder => "ignore-intruder",
             Bug::DriveUnsafe => "drive-unsafe",
             Bug::NoWayBack => "no-way-back",
             Bug::GrantBeforeStoring => "grant-before-storing",

@@ -61,6 +61,24 @@ pub enum Condition {
     Obstructed(BlockedDrive),
     /// The robot stands, because the load of its body is not what the fleet knows. This comes before `Unhealthy`.
     WrongLoad(LoadMismatch),
+    /// The body has fallen. This and the next two come before all but `Silent` and the conditions of a halt.
+    Fallen,
+    /// The robot stands, because its body reports a pose that it cannot have reached.
+    DoubtedPose(PoseDoubt),
+    /// A person steers the body, so it gets no command.
+    Manual,
+}
+
+/// The two places of a body whose pose is doubted.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub struct PoseDoubt {
+    /// Where the body was last known to be.
+    pub believed: Point,
+    /// Where its pose has jumped to.
+    pub reported: Point,
+    /// Counts the jumps in one process. A person confirms one of them.
+    pub(crate) number: u32,
 }
 
 /// Where a body could not drive on, and why.
@@ -195,6 +213,9 @@ impl Condition {
             Condition::Drained => "out of service",
             Condition::Idle => "idle",
             Condition::Blocked(_) => "blocked",
+            Condition::Fallen => "fallen",
+            Condition::DoubtedPose(_) => "pose in doubt",
+            Condition::Manual => "in manual mode",
         }
     }
 
@@ -219,6 +240,16 @@ impl Condition {
             Condition::Blocked(blockage) => blockage.describe(name),
             Condition::Obstructed(obstacle) => obstacle.describe(),
             Condition::WrongLoad(mismatch) => mismatch.describe().to_string(),
+            Condition::Fallen => "has fallen: stand it up".to_string(),
+            Condition::DoubtedPose(PoseDoubt {
+                believed, reported, ..
+            }) => format!(
+                "was at ({:.1}, {:.1}), and cannot have reached its pose ({:.1}, {:.1}): localise it, or confirm the pose",
+                believed.x(),
+                believed.y(),
+                reported.x(),
+                reported.y()
+            ),
             _ => return None,
         })
     }
@@ -235,6 +266,9 @@ impl Condition {
                 | Condition::Unhealthy
                 | Condition::WrongLoad(_)
                 | Condition::Blocked(_)
+                | Condition::Fallen
+                | Condition::DoubtedPose(_)
+                | Condition::Manual
         )
     }
 }

@@ -1,9 +1,10 @@
-//! What a task has beyond its plain fields: a name, and the actions of its stops.
+//! What a task has beyond its plain fields: a name, and the actions and headings of its stops.
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use crate::action::Action;
@@ -11,17 +12,22 @@ use crate::invalid::{Invalid, Problem, at_most};
 use crate::limits;
 use crate::sorted::Sort;
 
-/// Frames and journals store this struct, so it gets no new field.
+/// Frames and journals store this struct, so a new field must travel beside it.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Details {
     pub(crate) name: Option<String>,
     /// Each with the number of its stop, in that order.
     pub(crate) actions: Vec<(usize, Action)>,
+    /// In the same way.
+    #[serde(skip)]
+    pub(crate) headings: Headings,
 }
+
+pub(crate) type Headings = Vec<(usize, OrderedFloat<f64>)>;
 
 impl Details {
     pub(crate) const fn is_empty(&self) -> bool {
-        self.name.is_none() && self.actions.is_empty()
+        self.name.is_none() && self.actions.is_empty() && self.headings.is_empty()
     }
 
     /// Checks the details of a task with this many `stops`, and puts the actions in order.
@@ -47,6 +53,24 @@ impl Details {
             return Err(Invalid::new("actions", Problem::Duplicate(pair[0].0.to_string())));
         }
         at_most("actions", self.action_bytes(), limits::TASK_ACTION_BYTES)?;
+        self.headings.order_by_key(|(stop, _)| *stop);
+        self.headings.dedup_by_key(|(stop, _)| *stop);
+        for (stop, heading) in &self.headings {
+            let field = format!("stops[{stop}].heading");
+            if *stop >= stops {
+                return Err(Invalid::new(
+                    field,
+                    Problem::Other("is for a stop that the task does not have"),
+                ));
+            }
+            // A larger number is probably in degrees.
+            if !(-6.3..=6.3).contains(&heading.0) {
+                return Err(Invalid::new(
+                    field,
+                    Problem::Other("must be in radians, from -6.3 to 6.3"),
+                ));
+            }
+        }
         Ok(self)
     }
 
@@ -56,6 +80,6 @@ impl Details {
 
     /// The most bytes that the details add to a task in a frame.
     pub(crate) fn size_bound(&self) -> usize {
-        32 + self.name.as_ref().map_or(0, String::len) + self.action_bytes()
+        32 + self.name.as_ref().map_or(0, String::len) + self.action_bytes() + 12 * self.headings.len()
     }
 }

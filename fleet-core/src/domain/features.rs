@@ -24,6 +24,8 @@ impl Features {
     pub(crate) const SIZES: Features = Features(1 << 6);
     /// A node keeps halts as records, and a robot reports whether its body stands.
     pub(crate) const HALTS: Features = Features(1 << 7);
+    /// A node reads the headings of stops. A witness takes the news of falls and doubted poses, and stores sightings.
+    pub(crate) const BODY_STATE: Features = Features(1 << 8);
     /// Those of this build.
     pub(crate) const OWN: Features = Self::COMMITMENTS
         .and(Self::PRESENCE)
@@ -32,7 +34,8 @@ impl Features {
         .and(Self::BODY_NEWS)
         .and(Self::BRIEFINGS)
         .and(Self::SIZES)
-        .and(Self::HALTS);
+        .and(Self::HALTS)
+        .and(Self::BODY_STATE);
 
     pub(crate) const fn and(self, other: Features) -> Features {
         Features(self.0 | other.0)

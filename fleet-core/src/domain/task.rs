@@ -449,6 +449,23 @@ impl Task {
         Task::detailed(spec, details)
     }
 
+    /// Returns the direction that the robot faces at `stops()[stop]`, in radians from the x axis, if the task has one.
+    pub fn heading(&self, stop: usize) -> Option<f64> {
+        let found = self.details()?.headings.iter().find(|(at, _)| *at == stop);
+        found.map(|(_, heading)| heading.0)
+    }
+
+    /// Gives a stop its [`heading`](Self::heading). A fleet takes such a task only if all of its nodes know headings.
+    ///
+    /// # Errors
+    /// If the task has no such stop, or the angle is more than a full turn.
+    pub fn with_heading(self, stop: usize, radians: f64) -> Result<Task, Invalid> {
+        let (spec, mut details) = self.into_parts();
+        details.headings.retain(|(at, _)| *at != stop);
+        details.headings.push((stop, radians.into()));
+        Task::detailed(spec, details)
+    }
+
     /// Returns the task that `spec` describes, with the name and the actions of this one.
     ///
     /// # Errors

@@ -5,6 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use super::command::BodyCommand;
+use super::state::BodyState;
 use crate::epoch::Epoch;
 use crate::health::Status;
 use crate::ids::TaskId;
@@ -69,6 +71,7 @@ pub trait Body {
     fn look(&mut self, now: Time) -> Progress;
 
     /// Returns where the body is. Return coordinates that are NaN if it does not know: it is then halted.
+    /// So it is after a jump to a pose that it [cannot have reached](super::Standstill::DoubtedPose).
     fn pose(&self) -> Pose;
 
     /// The body may follow its present command, or the next one, for `left`, counted from the start of this step. If no
@@ -128,7 +131,10 @@ pub trait Body {
     ///
     /// Return `false` for a vehicle that goes on with its orders. The robot then [commits](crate::ledger::Commitment) to
     /// each exclusive task, and a begun task goes to no other robot until a person reopens it.
+    ///
+    /// The default is `true`. With the feature `tracing`, the robot warns of a body that leaves it at that.
     fn stops_by_itself(&self) -> bool {
+        swap_default_mark(true);
         true
     }
 
@@ -154,6 +160,73 @@ pub trait Body {
     /// [`Monitor`](crate::health::Monitor) from within this method.
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
+    }
+
+    /// Returns the whole state of the body. The robot loop reads it only in this way.
+    ///
+    /// To tell of a fall, of manual mode, of a new localisation or of the pose's age, begin with [`BodyState::of`], and set
+    /// those fields.
+    fn read_state(&self) -> BodyState {
+        BodyState::of(self)
+    }
+
+    /// Starts a command, and returns whether the body has taken it. The robot loop commands it only in this way.
+    ///
+    /// Implement this to get the headings of stops, and leave other commands to [`BodyCommand::give_to`].
+    fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+        command.give_to(self)
+    }
+}
+
+impl BodyState {
+    /// Collects the state from the single methods of `body`, such as [`pose`](Body::pose).
+    pub fn of(body: &(impl Body + ?Sized)) -> Self {
+        swap_default_mark(false);
+        let stops_by_itself = body.stops_by_itself();
+        BodyState {
+            stops_by_itself: Some(stops_by_itself).filter(|stops| !(*stops && swap_default_mark(false))),
+            pose: body.pose().check().ok(),
+            battery: body.battery(),
+            load: body.load(),
+            footprint: body.footprint(),
+            rides_lifts: body.rides_lifts(),
+            ..BodyState::default()
+        }
+    }
+}
+
+/// Sets whether the default of [`Body::stops_by_itself`] has run, and returns the former mark. Nothing else tells that from
+/// a stated `true`. Only a warning depends on it.
+#[cfg(feature = "std")]
+fn swap_default_mark(has_run: bool) -> bool {
+    std::thread_local!(static HAS_RUN: core::cell::Cell<bool> = const { core::cell::Cell::new(false) });
+    HAS_RUN.replace(has_run)
+}
+
+#[cfg(not(feature = "std"))]
+const fn swap_default_mark(_has_run: bool) -> bool {
+    false
+}
+
+impl BodyCommand<'_> {
+    /// Calls the single methods of `body` for this command, such as [`drive`](Body::drive). Those know no heading.
+    pub fn give_to(self, body: &mut (impl Body + ?Sized)) -> bool {
+        if let Self::Drive(to) | Self::Follow(to) | Self::Extend(to) = self {
+            to.leeway.into_iter().for_each(|metres| body.set_leeway(metres));
+        }
+        match self {
+            Self::Drive(to) => body.drive(to.place),
+            Self::Follow(to) => return to.place.point().map(|to| body.follow(to)).is_some(),
+            Self::Extend(to) => return to.place.point().is_some_and(|to| body.extend(to)),
+            Self::Turn(_) => return false,
+            Self::Work(task, stop, number) => {
+                body.number_work(number);
+                body.work(task, stop);
+            }
+            Self::Charge(level) => body.charge(level),
+            Self::Halt => body.halt(),
+        }
+        true
     }
 }
 
@@ -313,5 +386,13 @@ impl<B: Body + ?Sized> Body for Box<B> {
 
     fn health(&mut self) -> Vec<Status> {
         (**self).health()
+    }
+
+    fn read_state(&self) -> BodyState {
+        (**self).read_state()
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+        (**self).obey(command)
     }
 }

@@ -13,6 +13,8 @@ pub(super) struct Course {
     /// The epoch of the resources that the robot holds for its way.
     grant: Option<u64>,
     lacks_path: bool,
+    /// How far the pose may be from the robot's lines, while it has a room.
+    tolerance: Option<f64>,
     /// How often the resources of the node had changed.
     resource_changes: u64,
     /// Whether the robot has yet to give back a stretch of floor that was for its former goal.
@@ -26,6 +28,15 @@ impl Course {
 
     pub(super) const fn grant(&self) -> Option<u64> {
         self.grant
+    }
+
+    pub(super) const fn tolerance(&self) -> Option<f64> {
+        self.tolerance
+    }
+
+    /// Whether the robot is under traffic control, and must claim its place anew.
+    pub(super) const fn lacks_room(&self) -> bool {
+        self.way.is_some() && self.tolerance.is_none()
     }
 
     pub(super) const fn resource_changes(&self) -> u64 {
@@ -51,7 +62,7 @@ impl Course {
     /// Takes the reply to a query that told whether the body `is_still`. Returns whether the resources have changed.
     pub(super) fn note_reply(&mut self, reply: &mut Reply, is_still: bool) -> bool {
         self.grant = reply.grant.as_ref().map(|grant| grant.epoch);
-        (self.way, self.lacks_path) = (reply.way.take(), reply.lacks_path);
+        (self.way, self.lacks_path, self.tolerance) = (reply.way.take(), reply.lacks_path, reply.tolerance);
         self.has_spare_floor &= !is_still;
         core::mem::replace(&mut self.resource_changes, reply.resource_changes) != reply.resource_changes
     }

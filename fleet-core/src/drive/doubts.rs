@@ -4,7 +4,6 @@ use core::time::Duration;
 
 use super::query::{Reply, Standstill};
 use crate::health::{Level, Status};
-use crate::place::Pose;
 use crate::time::Time;
 
 /// How often the node learns pose and battery of an idle body.
@@ -71,8 +70,8 @@ impl Doubts {
         (self.map, self.is_suspended, self.next_tell) = (None, reply.is_suspended, now + TELL);
     }
 
-    /// The node has not answered a query with this `pose`. That may still run, and suspend the robot.
-    pub(super) fn note_silence(&mut self, pose: Pose) {
-        self.is_suspended |= pose.check().is_err();
+    /// The node has not answered a query. That may still run, and suspend the robot unless it `has_pose`.
+    pub(super) const fn note_silence(&mut self, has_pose: bool) {
+        self.is_suspended |= !has_pose;
     }
 }

@@ -5,37 +5,32 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use core::time::Duration;
 
+use super::arrival::{Arrival, LEAVES_ROOM, turn_to};
 use super::body::{Body, Notice, Progress};
+use super::command::BodyCommand;
 use super::course::Course;
 use super::doubts::{Doubts, TELL};
-use super::lines::Lines;
 use super::load_check::LoadCheck;
-use super::misses::{FALLS_SHORT, Misses, Verdict};
-use super::motion::Motion;
+use super::machine::{Machine, NOWHERE};
 use super::query::{NodeAccess, Query, Reply, Standstill};
 use super::reports::Reports;
 use super::retries::Retries;
-use super::stage::{Goal, Job, Stage};
+use super::stage::{ASK_AGAIN, Goal, Job, LOOK, Stage};
+use super::trip::{Next, Trip};
 use super::work::{self, Start, Work};
 use crate::epoch::Epoch;
 use crate::ids::TaskId;
-use crate::movement::{BodyNews, Intent, Way};
+use crate::movement::{BodyNews, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
-use crate::place::Place;
-use crate::resource::{Change, Grant, Move, Purpose};
+use crate::place::Pose;
+use crate::resource::{Change, Move, Purpose};
 use crate::task::Task;
 use crate::time::Time;
 
-/// The longest time between two steps.
-const LOOK: Duration = Duration::from_millis(50);
 /// Keeps a body whose `time_left` is always zero from using a whole core.
 const SHORTEST_LOOK: Duration = Duration::from_millis(1);
-/// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
-const NO_VERTEX: &str =
-    "the stop is not at a vertex of the roadmap, nor on open floor with room for the robot";
 const FORGOTTEN: &str = "the body does not know how its halted work has ended";
 
 /// Carries out a node's orders with a [`Body`]. It has no clock, no I/O and no node of its own.
@@ -50,15 +45,14 @@ const FORGOTTEN: &str = "the body does not know how its halted work has ended";
 /// [says why](Self::standstill). It also halts the body when it is created and when it is dropped.
 #[derive(Debug)]
 pub struct Executor<B: Body> {
-    body: B,
+    machine: Machine<B>,
     goal: Goal,
     stage: Stage,
     stepped: Time,
     doubts: Doubts,
-    motion: Motion,
+    arrival: Arrival,
     course: Course,
-    lines: Lines,
-    misses: Misses,
+    trip: Trip,
     retries: Retries,
     work: Work,
     load: LoadCheck,
@@ -67,18 +61,16 @@ pub struct Executor<B: Body> {
 
 impl<B: Body> Executor<B> {
     /// Creates an executor, and halts `body`: it may still follow a command of an earlier process.
-    pub fn new(mut body: B) -> Self {
-        body.halt();
+    pub fn new(body: B) -> Self {
         Executor {
-            body,
+            machine: Machine::new(body),
             goal: Goal::Idle,
             stage: Stage::Ask,
             stepped: Time::ZERO,
             doubts: Doubts::default(),
-            motion: Motion::default(),
+            arrival: Arrival::default(),
             course: Course::default(),
-            lines: Lines::default(),
-            misses: Misses::default(),
+            trip: Trip::default(),
             retries: Retries::default(),
             work: Work::default(),
             load: LoadCheck::default(),
@@ -106,41 +98,25 @@ impl<B: Body> Executor<B> {
                 Goal::Task(_) => self.halt(),
                 _ => self.head_for(Goal::Idle),
             },
-            Event::Resource {
-                purpose: Purpose::Way,
-                change: Change::Granted(_),
-            } if matches!(self.stage, Stage::Wait(_)) => self.stage = Stage::Ask,
-            // The settings of the fleet may have resources that the node did not know before.
-            Event::Joined { .. } if self.stage == Stage::Rest => self.stage = Stage::Ask,
-            Event::Together(_) if matches!(self.stage, Stage::AtStop(Standstill::Team, _)) => {
-                self.stage = Stage::AtStop(Standstill::Team, now);
-            }
-            Event::Committed(_) if matches!(self.stage, Stage::AtStop(Standstill::Commitment, _)) => {
-                self.stage = Stage::AtStop(Standstill::Commitment, now);
-            }
             Event::Way => {
                 self.course.set_stale(true);
                 self.doubts.ask_at(now);
-                if matches!(self.stage, Stage::Wait(_)) {
-                    self.stage = Stage::Ask;
-                }
             }
-            Event::Parameters(parameters) => {
-                // The speed limit may change.
-                self.motion.stop_timing();
-                self.body.configure(parameters);
-            }
+            Event::Parameters(parameters) => self.machine.configure(parameters),
             _ => {}
         }
+        self.stage = self.stage.after(event, now);
     }
 
     /// Checks that the body may go on, looks at it, and gives it the next command if that is due.
     pub fn step(&mut self, now: Time, node: &mut impl NodeAccess) {
         self.stepped = now;
         self.course.set_stale(false);
-        self.doubts.read(now, &self.body.health());
+        self.doubts.read(now, &self.machine.body_mut().health());
         // The check comes first, because a body may act while it is looked at.
-        if !matches!(self.stage, Stage::Rest | Stage::Wait(_) | Stage::Blocked(_)) || self.doubts.is_due(now)
+        if !matches!(self.stage, Stage::Rest | Stage::Wait(_) | Stage::Blocked(_))
+            || self.doubts.is_due(now)
+            || self.machine.has_news()
         {
             self.check(now, node);
         }
@@ -148,7 +124,10 @@ impl<B: Body> Executor<B> {
         if let Some(reason) = self.work.take_doubt(self.task()) {
             self.give_back_in_doubt(reason);
         }
-        let progress = self.motion.look(now, &mut self.body);
+        let progress = self.machine.look(now);
+        if self.machine.has_news() {
+            return self.check(now, node);
+        }
         if self.is_held_back() {
             return;
         }
@@ -163,7 +142,7 @@ impl<B: Body> Executor<B> {
                 // A body must be told of resources before a drive that leads into them.
                 let is_told = self.course.grant().is_none_or(|held| Some(held) == grant);
                 if let Some(Way::Drive(path)) = self.course.way().filter(|_| is_told) {
-                    self.lines.extend(path, &mut self.body);
+                    self.trip.extend(path, &self.goal, &mut self.machine);
                 }
             }
             (_, Progress::Busy) => {}
@@ -180,18 +159,11 @@ impl<B: Body> Executor<B> {
                 self.stop_short(now, reason, false, node)
             }
             (_, Progress::Blocked(reason)) => self.stop_short(now, reason, true, node),
-            (Stage::Follow { .. }, Progress::Finished) => {
-                self.misses.note_finished(now, None);
-                self.ask_way(now, node);
+            (Stage::Follow { .. } | Stage::Drive { .. }, Progress::Finished) => {
+                let next = self.trip.end_drive(now, self.stage, &mut self.machine);
+                self.go_on(now, next, node);
             }
-            (Stage::Drive { to, is_last, .. }, Progress::Finished) => {
-                self.motion.arrive(now, to);
-                self.misses.note_finished(now, (!is_last).then_some(to));
-                match is_last {
-                    true => self.begin(now, node),
-                    false => self.ask_way(now, node),
-                }
-            }
+            (Stage::Turn, Progress::Finished) => self.begin(now, node),
             (Stage::Work, Progress::Finished) => self.finish(now, node),
         }
     }
@@ -200,6 +172,7 @@ impl<B: Body> Executor<B> {
     /// way is asked for again. The next step tells the node the pose and the [`hash`](crate::Node::set_map).
     pub fn set_map(&mut self, now: Time, hash: u64) {
         self.doubts.set_map(now, hash);
+        self.machine.note_new_map();
         if matches!(
             self.stage,
             Stage::Drive { .. } | Stage::Follow { .. } | Stage::Rest
@@ -223,7 +196,7 @@ impl<B: Body> Executor<B> {
 
     /// Returns the latest time for the next [`step`](Self::step): at most 50 ms after the last one.
     pub fn wake(&self) -> Time {
-        let left = self.body.time_left().unwrap_or(LOOK);
+        let left = self.body().time_left().unwrap_or(LOOK);
         self.due().min(self.stepped + left.clamp(SHORTEST_LOOK, LOOK))
     }
 
@@ -234,7 +207,7 @@ impl<B: Body> Executor<B> {
 
     /// Returns whether the body has nothing to do, stands still, and is in no resource.
     pub fn is_at_rest(&self) -> bool {
-        self.stage == Stage::Rest && !self.motion.is_busy()
+        self.stage == Stage::Rest && !self.machine.motion().is_busy()
     }
 
     /// Returns why the body must stand still. `None` if nothing keeps it.
@@ -248,12 +221,18 @@ impl<B: Body> Executor<B> {
 
     /// Returns the body.
     pub const fn body(&self) -> &B {
-        &self.body
+        self.machine.body()
     }
 
     /// Returns the body, to feed it with readings. Leave its commands to the executor.
     pub const fn body_mut(&mut self) -> &mut B {
-        &mut self.body
+        self.machine.body_mut()
+    }
+
+    /// Reads the pose for a node that acts before the next step. It is not valid while the robot has none, or doubts it.
+    pub(crate) fn read_pose(&mut self, now: Time) -> Pose {
+        self.machine.read(now);
+        self.machine.pose().unwrap_or(NOWHERE.into())
     }
 
     #[cfg(feature = "sim")]
@@ -273,12 +252,14 @@ impl<B: Body> Executor<B> {
 
     /// When a step is due although the body has not finished and no event has come.
     pub(crate) fn due(&self) -> Time {
-        let (is_busy, later) = (self.motion.is_busy(), self.stepped + ASK_AGAIN);
+        let (is_busy, later) = (self.machine.motion().is_busy(), self.stepped + ASK_AGAIN);
         match self.stage {
             _ if self.course.is_stale() => self.stepped,
             // A robot that may move again must say that it can make way.
             Stage::Rest if self.course.way().is_some() => later,
-            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Work | Stage::Rest => Time::NEVER,
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Turn | Stage::Work | Stage::Rest => {
+                Time::NEVER
+            }
             _ if self.is_held_back() || (is_busy && self.course.grant().is_some()) => later,
             Stage::Ask => self.stepped,
             Stage::AtStop(..) if is_busy => later,
@@ -307,19 +288,21 @@ impl<B: Body> Executor<B> {
             .job()
             .filter(|job| self.stage == Stage::Work && job.changes_load());
         if let Some(task) = job.map(|job| job.task.id()) {
-            match self.motion.look_again(&mut self.body) {
-                Progress::Finished => self.reports.add_late(task, work::success(&mut self.body)),
+            match self.machine.look_again() {
+                Progress::Finished => self
+                    .reports
+                    .add_late(task, work::success(self.machine.body_mut())),
                 Progress::InDoubt(reason) => self.work.note_doubt(task, reason),
                 _ => {}
             }
         }
-        self.motion.halt(&mut self.body);
+        self.machine.halt();
         self.stage = Stage::Ask;
     }
 
     /// The node would take a failure to mean that the load is as before.
     fn give_back_in_doubt(&mut self, reason: String) {
-        self.body.notice(&Notice::InDoubt(reason));
+        self.body_mut().notice(&Notice::InDoubt(reason));
         self.give_back();
         // The halt has found the same doubt again.
         self.work.take_doubt(None);
@@ -328,7 +311,7 @@ impl<B: Body> Executor<B> {
     /// Halts the body, which leaves its goal.
     fn break_off(&mut self) {
         // Such a robot may hold far more floor than the rules want it to have ahead.
-        if self.lines.stops_at_corners() && matches!(self.stage, Stage::Follow { .. }) {
+        if self.trip.lines().stops_at_corners() && matches!(self.stage, Stage::Follow { .. }) {
             self.course.leave_stretch();
         }
         self.halt();
@@ -339,7 +322,7 @@ impl<B: Body> Executor<B> {
         self.break_off();
         self.doubts.set(None);
         self.retries.end_trip();
-        self.body.notice(notice);
+        self.body_mut().notice(notice);
     }
 
     fn stop(&mut self, why: Option<StopReason>) {
@@ -354,7 +337,7 @@ impl<B: Body> Executor<B> {
         self.retries.end_trip();
         // The doubt may have been about the former goal. The next step checks before it moves the body.
         self.doubts.set(None);
-        self.goal = goal;
+        (self.goal, self.arrival) = (goal, Arrival::default());
     }
 
     fn start(&mut self, now: Time, task: &Arc<Task>, epoch: Epoch, stops_done: usize) {
@@ -366,7 +349,7 @@ impl<B: Body> Executor<B> {
         }));
         let task = task.id();
         self.reports.forget(task);
-        self.body.notice(&Notice::Started { task, epoch });
+        self.body_mut().notice(&Notice::Started { task, epoch });
     }
 
     /// Tells the node the state of the body, makes `call` if the node allows, and halts the body if the node has a doubt.
@@ -376,41 +359,18 @@ impl<B: Body> Executor<B> {
         node: &mut impl NodeAccess,
         call: impl FnOnce(&mut Turn<'_>) -> R + Send + 'static,
     ) -> Option<(Reply, Option<R>)> {
-        let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
-        let (pose, footprint) = (self.body.pose(), self.body.footprint());
-        let query = Query {
-            pose,
-            battery: self.body.battery(),
-            is_unsafe: self.doubts.is_unsafe(),
-            map: self.doubts.new_map(),
-            is_suspended: self.doubts.is_suspended(),
-            task: self.goal.job().map(task),
-            intent: match self.course.has_spare_floor() || self.motion.may_be_in_dock(footprint) {
-                true => Intent::Stand,
-                false => self.goal.intent(self.stage),
-            },
-            is_still: self.motion.is_still(),
-            stands: self.motion.has_stopped() && !self.stage.is_active(),
-            stops_by_itself: self.body.stops_by_itself(),
-            footprint,
-            has_charger: matches!(self.goal, Goal::Charger(_)),
-            drive: self.stage.drives_to(),
-            resource_changes: self.course.resource_changes(),
-            news: BodyNews {
-                stops_at_ends: self.lines.stops_at_corners(),
-                obstruction: self.retries.news(now, pose.place.point()),
-                mismatch: self.load.mismatch(now),
-            },
-            driven: self.motion.take_driven(),
-        };
+        let query = self.query(now);
         let Some((mut reply, result)) = node.with_turn(move |turn| query.run(turn, call)) else {
-            self.doubts.note_silence(pose);
+            self.doubts.note_silence(self.machine.state().pose.is_some());
             self.set_doubt(Some(Standstill::Node));
             return None;
         };
         self.doubts.note_reply(now, &reply);
         self.work.note_reply(&reply);
-        let has_new_resources = self.course.note_reply(&mut reply, self.motion.is_still());
+        self.machine.note_bearings(reply.bearings);
+        let has_new_resources = self
+            .course
+            .note_reply(&mut reply, self.machine.motion().is_still());
         self.compare_load(now, reply.carries);
         if self.retries.note_order(now, reply.order) && matches!(self.stage, Stage::Blocked(_)) {
             self.stage = Stage::Blocked(now);
@@ -424,9 +384,42 @@ impl<B: Body> Executor<B> {
             && !self.course.has_lost_resource(self.stage, &reply)
             && !self.has_lost_charger(&reply)
         {
-            self.body.renew(reply.left);
+            self.machine.body_mut().renew(reply.left);
         }
         Some((reply, result))
+    }
+
+    fn query(&mut self, now: Time) -> Query {
+        self.machine.read(now);
+        let task = |job: &Job| (job.task.id(), job.epoch, job.task.stops()[job.stop].place);
+        let (state, motion) = (*self.machine.state(), self.machine.motion());
+        let intent = match self.course.has_spare_floor() || motion.may_be_in_dock(state.footprint) {
+            true => Intent::Stand,
+            false => self.goal.intent(self.stage),
+        };
+        Query {
+            state,
+            is_unsafe: self.doubts.is_unsafe(),
+            map: self.doubts.new_map(),
+            is_suspended: self.doubts.is_suspended(),
+            task: self.goal.job().map(task),
+            posture: Posture {
+                intent,
+                ..self.machine.posture(now)
+            },
+            stands: motion.has_stopped() && !self.stage.is_active(),
+            has_charger: matches!(self.goal, Goal::Charger(_)),
+            is_charging: self.is_charging(),
+            drive: self.stage.drives_to(),
+            resource_changes: self.course.resource_changes(),
+            news: BodyNews {
+                stops_at_ends: self.trip.lines().stops_at_corners(),
+                obstruction: self.retries.news(now, self.machine.here()),
+                mismatch: self.load.mismatch(now),
+                trouble: self.machine.take_trouble(),
+            },
+            driven: self.machine.take_driven(),
+        }
     }
 
     fn compare_load(&mut self, now: Time, (surely, perhaps): (bool, bool)) {
@@ -435,7 +428,7 @@ impl<B: Body> Executor<B> {
         let is_changing = is_changing || self.reports.has_late() || self.reports.has_unsent();
         let surely = surely || self.work.surely_carries(self.goal.job());
         let carries = (surely && !is_changing, perhaps || is_changing);
-        self.load.compare(now, self.body.load(), carries);
+        self.load.compare(now, self.machine.state().load, carries);
     }
 
     fn follow_course(&mut self, has_new_resources: bool, is_drive_barred: bool) {
@@ -443,7 +436,15 @@ impl<B: Body> Executor<B> {
         match self.stage {
             // A robot can set out before it has learned that its fleet has traffic control.
             Stage::Drive { .. } if way.is_some() || (has_new_resources && is_drive_barred) => self.halt(),
-            Stage::Follow { .. } if !self.lines.are_part_of(way) => self.halt(),
+            Stage::Follow { .. } if !self.trip.lines().are_part_of(way) => self.halt(),
+            Stage::Turn | Stage::AtStop(..) if self.course.lacks_room() => self.halt(),
+            Stage::Work
+                if self
+                    .arrival
+                    .has_left(self.machine.here(), !self.course.lacks_room()) =>
+            {
+                self.halt()
+            }
             Stage::Rest if matches!(way, Some(Way::Drive(_) | Way::Resource(_))) => self.stage = Stage::Ask,
             // The node's last answer on the way may be for other resources than it has now.
             Stage::Rest | Stage::Wait(_) if has_new_resources => self.stage = Stage::Ask,
@@ -476,7 +477,7 @@ impl<B: Body> Executor<B> {
         let Some((reply, _)) = self.exchange(now, node, |_| ()) else {
             return;
         };
-        reply.settle(&mut self.body, node);
+        reply.settle(self.machine.body_mut(), node);
         if self.course.has_lost_resource(self.stage, &reply) {
             self.halt();
         }
@@ -487,6 +488,13 @@ impl<B: Body> Executor<B> {
         // A charge takes long, and another charger may be free.
         if reply.is_goal_taken && matches!(self.goal, Goal::Charger(_)) {
             self.fail(now, "another robot stands on the charger".into(), node);
+        }
+        // Such a robot must not keep a charger from the others.
+        if let (Some(doubt), Goal::Charger(_)) = (reply.doubt.filter(|it| it.needs_person()), &self.goal)
+            && !self.is_charging()
+        {
+            self.fail(now, format!("{doubt}"), node);
+            self.doubts.set(Some(doubt));
         }
         // A `Stop` is usually on its way with the reason. But while the journal fails, it can overtake its `Start`.
         if !reply.is_in_hand && self.goal.job().is_some_and(|job| now > job.permitted + ASK_AGAIN) {
@@ -515,76 +523,51 @@ impl<B: Body> Executor<B> {
         let Some((reply, Some(answer))) = self.exchange(now, node, ask) else {
             return;
         };
-        if let Some(way) = self.course.way().cloned() {
-            return self.take_way(now, &way, reply.grant.as_ref(), node);
-        }
-        let (to, is_last) = match (answer, goal) {
-            // A body that still brakes may roll into a resource, which it must then leave.
-            (Move::Direct, None) if self.motion.is_busy() => return self.stage = Stage::Wait(now + LOOK),
-            (Move::Direct, None) => return self.stage = Stage::Rest,
-            _ if reply.doubt.is_some() => return self.stage = Stage::Wait(now + ASK_AGAIN),
-            (Move::Direct, Some(goal)) => (goal, true),
-            (Move::Via(place), _) => (place, false),
-            (Move::Forbidden(name), _) if self.goal.job().is_some() => {
-                return self.fail(now, format!("the robot may not use {name}"), node);
-            }
-            (Move::Wait | Move::Forbidden(_), _) => return self.stage = Stage::Wait(now + ASK_AGAIN),
+        let (goal, machine) = (&self.goal, &mut self.machine);
+        let next = match self.course.way() {
+            Some(way) => self.trip.take_way(now, (way, &reply), goal, machine),
+            None => self.trip.take_move(now, (answer, &reply), goal, machine),
         };
-        if !self.may_set_out(now, (!is_last && self.misses.repeats(to)).then_some(to), node) {
-            return;
-        }
-        reply.grant.iter().for_each(|grant| self.body.enter(grant));
-        self.motion.set_out(Some((self.body.pose().place, now)));
-        self.body.drive(to);
-        let grant = self.course.grant();
-        self.stage = Stage::Drive { to, is_last, grant };
+        // The next step tells the leader that the robot cannot make way now.
+        self.course.set_stale(matches!(next, Next::Begin));
+        self.go_on(now, next, node);
     }
 
-    /// The body has no command, and traffic control allows `way`.
-    fn take_way(&mut self, now: Time, way: &Way, grant: Option<&Grant>, node: &mut impl NodeAccess) {
-        match (way, self.goal.place()) {
-            // Where it comes to stand decides where it can go on from.
-            _ if !self.motion.is_still() => self.stage = Stage::Wait(now + LOOK),
-            (Way::NoVertex, _) | (_, Some(Place::Site(_))) => self.fail(now, NO_VERTEX.into(), node),
-            (Way::Drive(path), _) if !self.may_set_out(now, self.lines.repeated(path), node) => {}
-            (Way::Drive(path), _) => {
-                grant.iter().for_each(|grant| self.body.enter(grant));
-                self.lines.begin(path, &mut self.body);
-                self.motion.set_out(None);
-                self.stage = Stage::Follow {
-                    grant: self.course.grant(),
-                };
-            }
-            (Way::Arrived, _) => {
-                self.begin(now, node);
-                // The next step tells the leader that the robot cannot make way now.
-                self.course.set_stale(true);
-            }
-            (Way::End | Way::Wait | Way::Strayed, None) => self.stage = Stage::Rest,
-            _ => self.stage = Stage::Wait(now + ASK_AGAIN),
+    fn go_on(&mut self, now: Time, next: Next, node: &mut impl NodeAccess) {
+        match next {
+            Next::Stage(stage) => self.stage = stage,
+            Next::AskWay => self.ask_way(now, node),
+            Next::Begin => self.begin(now, node),
+            Next::StopShort(reason) => self.stop_short(now, reason, false, node),
+            Next::Fail(reason) => self.fail(now, reason, node),
         }
-    }
-
-    /// Returns whether the body may get its next drive, which leads to a point that it has `missed` or to a new one.
-    fn may_set_out(&mut self, now: Time, missed: Option<Place>, node: &mut impl NodeAccess) -> bool {
-        match self.misses.judge(now, missed) {
-            Verdict::Drive => return true,
-            Verdict::Wait => self.stage = Stage::Wait(now + LOOK),
-            Verdict::Fail => self.stop_short(now, FALLS_SHORT.into(), false, node),
-        }
-        false
     }
 
     /// The body is at its goal.
     fn begin(&mut self, now: Time, node: &mut impl NodeAccess) {
+        let (facing, tolerance) = (
+            self.machine.pose().zip(self.goal.heading()),
+            self.course.tolerance(),
+        );
+        // A body gets one try, because some tell no heading.
+        let facing = facing.filter(|_| !matches!(self.stage, Stage::Turn | Stage::AtStop(..)));
+        let turn = facing.and_then(|(pose, heading)| turn_to(pose, heading, tolerance));
+        if turn.is_some_and(|turn| self.machine.turn(now, turn)) {
+            return self.stage = Stage::Turn;
+        }
         self.retries.end_trip();
+        self.arrival
+            .begin_work(self.machine.here(), tolerance, self.machine.state());
         match &self.goal {
+            _ if self.arrival.keeps_leaving() => self.fail(now, LEAVES_ROOM.into(), node),
             Goal::Task(_) if self.load.differs() => self.stage = Stage::AtStop(Standstill::Load, now + TELL),
             Goal::Task(job) => self.begin_work(now, job.task.id(), node),
             Goal::Charger(_) => {
                 let reply = self.exchange(now, node, |_| ());
-                if let Some((reply, _)) = reply.filter(|_| self.doubts.get().is_none()) {
-                    self.body.charge(reply.charge_to);
+                if let Some((reply, _)) =
+                    reply.filter(|_| self.doubts.get().is_none() && !self.course.lacks_room())
+                {
+                    self.machine.body_mut().obey(BodyCommand::Charge(reply.charge_to));
                     self.stage = Stage::Work;
                 }
             }
@@ -593,7 +576,7 @@ impl<B: Body> Executor<B> {
     }
 
     fn begin_work(&mut self, now: Time, task: TaskId, node: &mut impl NodeAccess) {
-        let stops_by_itself = self.body.stops_by_itself();
+        let stops_by_itself = self.machine.state().stops_by_itself != Some(false);
         let ready = Report::Ready { stops_by_itself };
         let answer = self.exchange(now, node, move |turn| turn.report(task, ready));
         let (Some((reply, Some(result))), Some(job), None) = (answer, self.goal.job(), self.doubts.get())
@@ -602,11 +585,13 @@ impl<B: Body> Executor<B> {
         };
         self.stage = match result {
             // After a halt of the executor's own, the node still takes the work for begun.
-            Ok(()) | Err(ReportError::OutOfOrder) if !reply.lacks_resource => {
-                match self
-                    .work
-                    .start(job, reply.work, self.motion.is_busy(), &mut self.body)
-                {
+            Ok(()) | Err(ReportError::OutOfOrder) if !reply.lacks_resource && !self.course.lacks_room() => {
+                match self.work.start(
+                    job,
+                    reply.work,
+                    self.machine.motion().is_busy(),
+                    self.machine.body_mut(),
+                ) {
                     Start::Begun => Stage::Work,
                     Start::Later => Stage::AtStop(Standstill::Work, now + ASK_AGAIN),
                     Start::InDoubt => return self.give_back_in_doubt(FORGOTTEN.into()),
@@ -629,7 +614,7 @@ impl<B: Body> Executor<B> {
             self.exchange(now, node, |turn| turn.leave_charger());
             return self.head_for(Goal::Idle);
         };
-        self.reports.add(task, work::success(&mut self.body));
+        self.reports.add(task, work::success(self.machine.body_mut()));
         self.stage = Stage::Ask;
         match self.reports.send(node) {
             // The node has stopped the task at this very moment, and its event is on the way.
@@ -640,6 +625,7 @@ impl<B: Body> Executor<B> {
 
     fn leave_stop(&mut self) {
         self.work.leave_stop();
+        self.arrival = Arrival::default();
         match &mut self.goal {
             Goal::Task(job) if job.stop + 1 < job.task.stops().len() => {
                 job.stop += 1;
@@ -651,7 +637,7 @@ impl<B: Body> Executor<B> {
 
     /// A drive has ended before its goal. Either something is in its way (`is_blocked`), or it has only failed.
     fn stop_short(&mut self, now: Time, reason: String, is_blocked: bool, node: &mut impl NodeAccess) {
-        let here = self.body.pose().check().ok().and_then(|pose| pose.place.point());
+        let here = self.machine.here();
         let goal = self.goal.place().and_then(Place::point);
         let again = here.map(|here| self.retries.note(now, here, goal, &reason));
         let is_patient = !self.retries.has_lost_patience(now);
@@ -662,7 +648,7 @@ impl<B: Body> Executor<B> {
         // Also a robot that gives up tells of the spot, so that its next way leads around it.
         self.exchange(now, node, |_| ());
         match again.is_some() && tries_again {
-            true => self.body.notice(&Notice::Blocked(reason)),
+            true => self.body_mut().notice(&Notice::Blocked(reason)),
             false => self.fail(now, reason, node),
         }
     }
@@ -670,9 +656,9 @@ impl<B: Body> Executor<B> {
     fn fail(&mut self, now: Time, reason: String, node: &mut impl NodeAccess) {
         match &self.goal {
             Goal::Task(job) => {
-                let report = self
-                    .work
-                    .failure(reason.clone(), self.stage == Stage::Work, &mut self.body);
+                let report =
+                    self.work
+                        .failure(reason.clone(), self.stage == Stage::Work, self.machine.body_mut());
                 self.reports.add(job.task.id(), report);
                 self.end(&Notice::Failed(reason));
                 self.reports.send(node);

@@ -1,8 +1,12 @@
 //! Gives a body the lines of its granted way, each once.
 
 use super::body::Body;
+use super::command::Target;
+use super::machine::Machine;
+use super::stage::Goal;
 use crate::movement::{Path, Way, is_on};
-use crate::place::Place;
+use crate::place::{Place, Point};
+use crate::time::Time;
 
 /// Points within this many metres of a line count as on it.
 const STRAIGHT: f64 = 1e-6;
@@ -46,41 +50,44 @@ impl Lines {
     }
 
     /// Starts a body that stands.
-    pub(super) fn begin(&mut self, path: &Path, body: &mut impl Body) {
+    pub(super) fn begin(&mut self, now: Time, path: &Path, goal: &Goal, machine: &mut Machine<impl Body>) {
         let points = &path.points;
         // One drive along a straight run saves such a body a stop at each vertex.
         let is_straight = |end: &usize| is_on(points[end - 1], [path.from, points[*end]], STRAIGHT);
         let run = (1..points.len()).take_while(is_straight).last();
         let last = run.filter(|_| self.stops_at_corners).unwrap_or(0);
         let leeway = path.leeways.iter().take(last + 1).min();
-        leeway
-            .into_iter()
-            .for_each(|leeway| body.set_leeway(f64::from(*leeway) / 1e3));
-        match points.get(last) {
-            Some(to) if path.by_lift => body.drive((*to).into()),
-            Some(to) => body.follow(*to),
-            None => return,
-        }
+        let Some((to, leeway)) = points.get(last).zip(leeway) else {
+            return;
+        };
+        machine.follow(now, target(*to, *leeway, goal), path.by_lift);
         (self.given, self.rides) = (
             (path.ticket, path.passed.wrapping_add(last as u32 + 1)),
             path.by_lift,
         );
-        self.extend(path, body);
+        self.extend(path, goal, machine);
     }
 
     /// Gives a body that drives the points that are new.
-    pub(super) fn extend(&mut self, path: &Path, body: &mut impl Body) {
+    pub(super) fn extend(&mut self, path: &Path, goal: &Goal, machine: &mut Machine<impl Body>) {
         if self.rides || path.by_lift {
             return;
         }
         let lines = path.points.iter().zip(&path.leeways);
         for (point, leeway) in lines.skip(self.given.1.wrapping_sub(path.passed) as usize) {
-            body.set_leeway(f64::from(*leeway) / 1e3);
-            self.stops_at_corners = !body.extend(*point);
+            self.stops_at_corners = !machine.extend(target(*point, *leeway, goal));
             if self.stops_at_corners {
                 return;
             }
             self.given.1 = self.given.1.wrapping_add(1);
         }
+    }
+}
+
+/// The end of a line with this many `millimetres` of leeway.
+fn target(to: Point, millimetres: u16, goal: &Goal) -> Target {
+    Target {
+        leeway: Some(f64::from(millimetres) / 1e3),
+        ..goal.target(to.into())
     }
 }

@@ -10,7 +10,7 @@ use crate::resource::is_near;
 use crate::time::Time;
 
 /// The wait for the pose. It doubles with each miss of the same point.
-const FIRST_PAUSE: Duration = Duration::from_millis(500);
+pub(super) const FIRST_PAUSE: Duration = Duration::from_millis(500);
 /// This many misses of one point make a failed drive.
 const TRIES: u32 = 3;
 

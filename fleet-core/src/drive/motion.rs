@@ -2,10 +2,14 @@
 
 use core::time::Duration;
 
-use super::body::{Body, Progress};
+use super::body::Progress;
+use super::poses::JITTER;
 use crate::movement::Footprint;
 use crate::place::Place;
 use crate::time::Time;
+
+/// Some localisations are silent at rest. After this long without a newer pose, the last one of a drive counts.
+const QUIET: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 pub(super) struct Motion {
@@ -15,6 +19,9 @@ pub(super) struct Motion {
     is_still: bool,
     /// Whether the body has been seen without anything to do since its last halt.
     has_stopped: bool,
+    /// When its last drive began, and when it came to stand. One that has failed may never have moved it.
+    drive: Option<(Time, Time)>,
+    has_failed: bool,
     /// Where and when the present drive began.
     set_out: Option<(Place, Time)>,
     /// The ends of a drive that has just arrived, and how long it has taken.
@@ -22,27 +29,47 @@ pub(super) struct Motion {
 }
 
 impl Motion {
-    pub(super) fn look(&mut self, now: Time, body: &mut impl Body) -> Progress {
-        let progress = body.look(now);
-        (self.looked, self.is_busy) = (now, progress == Progress::Busy);
+    pub(super) fn note_look(&mut self, now: Time, progress: &Progress) {
+        (self.looked, self.is_busy) = (now, *progress == Progress::Busy);
+        if let Some((_, stood)) = self.drive.as_mut().filter(|_| !self.is_still) {
+            (*stood, self.has_failed) = (now, !matches!(progress, Progress::Busy | Progress::Finished));
+        }
         self.is_still |= !self.is_busy;
         self.has_stopped = !self.is_busy;
-        progress
     }
 
-    /// The command may have ended since the last look. A body that acts while it is looked at gets no more time.
-    pub(super) fn look_again(&self, body: &mut impl Body) -> Progress {
-        body.look(self.looked)
+    pub(super) const fn looked(&self) -> Time {
+        self.looked
     }
 
-    pub(super) fn halt(&mut self, body: &mut impl Body) {
-        body.halt();
+    pub(super) const fn note_halt(&mut self) {
         (self.is_busy, self.has_stopped) = (false, false);
     }
 
-    /// The body has got a drive. One that is timed begins at this place and time.
-    pub(super) const fn set_out(&mut self, start: Option<(Place, Time)>) {
-        (self.set_out, self.is_still) = (start, false);
+    /// The body has got a drive. One that is timed begins `from` this place.
+    pub(super) fn set_out(&mut self, now: Time, from: Option<Place>) {
+        (self.set_out, self.is_still, self.drive) = (from.map(|from| (from, now)), false, Some((now, now)));
+    }
+
+    /// Whether the body follows a drive, or brakes.
+    pub(super) const fn moves(&self) -> bool {
+        !self.is_still && self.drive.is_some()
+    }
+
+    /// For how long the body has stood since its last drive.
+    pub(super) fn stood_for(&self, now: Time) -> Duration {
+        self.drive.map_or(Duration::MAX, |(_, stood)| now.since(stood))
+    }
+
+    /// Whether the body may have gone on after its pose was `measured`. If it states no age, it has a `period` to tell that.
+    pub(super) fn is_pose_late(&self, now: Time, measured: Time, period: Option<Duration>) -> bool {
+        self.drive.is_some_and(|(began, stood)| {
+            let is_final = match period {
+                Some(period) => now + JITTER >= stood + period,
+                None => now >= stood + QUIET && (measured > began || self.has_failed),
+            };
+            measured + JITTER < stood && !is_final
+        })
     }
 
     /// The time of the present drive tells nothing of stops and turns.

@@ -94,7 +94,7 @@ impl<B: Body, M: Travel, T: Transport, S: Storage> Pilot<B, M, T, S> {
             node.set_utc(now, utc);
         }
         // The node must not bid from an old place. The executor deals with a pose that is not valid.
-        let _ = node.moved(self.executor.body().pose());
+        let _ = node.moved(self.executor.read_pose(now));
         self.driver.step(now, &mut self.map);
         self.obey(now, &mut events);
         let now = clock();

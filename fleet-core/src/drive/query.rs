@@ -5,11 +5,15 @@ use core::fmt;
 use core::time::Duration;
 
 use super::body::Body;
+use super::machine::NOWHERE;
+use super::poses::Bearings;
+use super::state::{BodyState, Mode};
 use crate::epoch::Epoch;
+use crate::health::Effect;
 use crate::ids::TaskId;
-use crate::movement::{BodyNews, Footprint, Intent, Posture, Way};
+use crate::movement::{BodyNews, Intent, Posture, Trouble, Way};
 use crate::node::turn::Turn;
-use crate::place::{Place, Pose};
+use crate::place::{Place, Point};
 use crate::resource::{Grant, Purpose};
 use crate::time::UtcTime;
 
@@ -71,6 +75,25 @@ pub enum Standstill {
     Load,
     /// The robot is at its stop, and the body has not ended the work in which it was halted.
     Work,
+    /// The body cannot have reached its pose. The robot goes on when the pose is back, the body was
+    /// [localised anew](BodyState::localisations), or a person [confirms](crate::orders::Command::ConfirmPoses) the pose.
+    DoubtedPose,
+    /// The body has [fallen](Mode::Fallen).
+    Fallen,
+    /// The body is in [manual mode](Mode::Manual).
+    Manual,
+    /// The body is [unavailable](Mode::Unavailable), and has no task to finish.
+    Unavailable,
+}
+
+impl Standstill {
+    /// Whether the body stands until a person comes.
+    pub(super) const fn needs_person(self) -> bool {
+        matches!(
+            self,
+            Standstill::DoubtedPose | Standstill::Fallen | Standstill::Manual | Standstill::Unavailable
+        )
+    }
 }
 
 impl fmt::Display for Standstill {
@@ -92,6 +115,10 @@ impl fmt::Display for Standstill {
             Standstill::Work => "the robot waits for the end of its halted work",
             Standstill::Team => "the robot waits for its team",
             Standstill::Safety => "a safety check fails",
+            Standstill::DoubtedPose => "the body cannot have reached its pose",
+            Standstill::Fallen => "the body has fallen",
+            Standstill::Manual => "the body is in manual mode",
+            Standstill::Unavailable => "the body is unavailable",
         })
     }
 }
@@ -99,8 +126,7 @@ impl fmt::Display for Standstill {
 /// The state of the body, as the node must know it before any question.
 #[derive(Clone, Debug)]
 pub(super) struct Query {
-    pub(super) pose: Pose,
-    pub(super) battery: Option<f64>,
+    pub(super) state: BodyState,
     /// Whether the body reports that its safety check fails.
     pub(super) is_unsafe: bool,
     /// The hash of a new map.
@@ -109,15 +135,13 @@ pub(super) struct Query {
     pub(super) is_suspended: bool,
     /// The task in hand, and the place of its next stop.
     pub(super) task: Option<(TaskId, Epoch, Place)>,
-    /// What the robot wants of the floor if nothing is in doubt, and whether the body neither drives nor brakes.
-    pub(super) intent: Intent,
-    pub(super) is_still: bool,
+    /// With what the robot wants of the floor if nothing is in doubt.
+    pub(super) posture: Posture,
     /// Whether the body has no command, and has reported the end of its last one.
     pub(super) stands: bool,
-    pub(super) stops_by_itself: bool,
-    pub(super) footprint: Footprint,
-    /// Whether the body charges, or is on its way to that.
+    /// Whether the body charges or is on its way to that, and whether it charges.
     pub(super) has_charger: bool,
+    pub(super) is_charging: bool,
     /// Where the body drives to, and how often the resources had changed at the last reply.
     pub(super) drive: Option<Place>,
     pub(super) resource_changes: u64,
@@ -149,6 +173,9 @@ pub(super) struct Reply {
     pub(super) left: Duration,
     /// `None` without traffic control.
     pub(super) way: Option<Way>,
+    /// How far the pose may be from the robot's lines, if it has a room.
+    pub(super) tolerance: Option<f64>,
+    pub(super) bearings: Bearings,
     pub(super) is_goal_taken: bool,
     pub(super) resource_changes: u64,
     /// Whether the resources have changed, and the drive now needs one that the robot does not hold.
@@ -166,20 +193,30 @@ impl Query {
         turn: &mut Turn<'_>,
         call: impl FnOnce(&mut Turn<'_>) -> R,
     ) -> (Reply, Option<R>) {
+        let left_at = self.compare_with_former_floor(turn);
         let has_pose = self.update_node(turn);
-        let may_call = has_pose && self.is_permitted(turn);
+        let may_call =
+            has_pose && self.news.trouble.is_none_or(|_| self.task.is_none()) && self.is_permitted(turn);
         let result = may_call.then(|| call(turn));
         let mut reply = self.reply(turn, has_pose);
         let posture = Posture {
-            intent: reply.doubt.map_or(self.intent, |_| Intent::Stand),
-            here: self.pose.place.point().filter(|_| has_pose),
-            is_still: self.is_still,
+            intent: reply.doubt.map_or(self.posture.intent, |_| Intent::Stand),
             footprint: self
+                .state
                 .footprint
                 .at_present(reply.carries, [self.task.is_some(), self.has_charger]),
+            ..self.posture
         };
         reply.way = turn.node.way(turn.now, posture, turn.travel);
-        reply.is_goal_taken = turn.node.is_goal_taken();
+        let follower = turn.node.follower();
+        (reply.is_goal_taken, reply.tolerance) = (follower.is_goal_taken(), follower.tolerance());
+        reply.bearings = Bearings {
+            top_speed: turn.node.top_speed(),
+            has_traffic: follower.is_on,
+            is_unplaced: follower.is_unplaced(),
+            left_at,
+            confirmed: turn.node.confirmed_pose(),
+        };
         let drive = self
             .drive
             .filter(|_| reply.resource_changes != self.resource_changes);
@@ -187,33 +224,48 @@ impl Query {
         (reply, result)
     }
 
-    /// Returns whether the pose is valid.
+    /// Doubts a pose that is far from where an earlier process has left the body, and returns that place.
+    fn compare_with_former_floor(&mut self, turn: &Turn<'_>) -> Option<Point> {
+        let here = self.posture.here.filter(|_| !self.posture.is_vouched_for)?;
+        let left_at = turn.node.follower().contradiction(here, self.state.footprint)?;
+        self.posture.doubted = self.posture.here.take();
+        Some(left_at)
+    }
+
+    /// Returns whether the robot has a pose that it believes.
     fn update_node(&mut self, turn: &mut Turn<'_>) -> bool {
         // Under traffic control, its granted floor keeps other robots out of the resources ahead of such a body.
-        let drives_on = !self.stops_by_itself && !self.is_still && !turn.node.keeps_to_grants();
+        let drives_on = self.state.stops_by_itself == Some(false)
+            && !self.posture.is_still
+            && !turn.node.keeps_to_grants();
         turn.node.set_drives_on(drives_on);
-        let has_pose = turn.moved(self.pose).is_ok();
+        let pose = self.state.pose.filter(|_| self.posture.doubted.is_none());
+        let has_pose = turn.moved(pose.unwrap_or(NOWHERE.into())).is_ok();
         if has_pose && core::mem::take(&mut self.is_suspended) {
             turn.node.take_tasks(true);
-        } else if !has_pose && turn.node.takes_tasks() {
+        } else if self.state.pose.is_none() && turn.node.takes_tasks() {
             self.is_suspended = true;
             turn.node.take_tasks(false);
         }
         if let Some(hash) = self.map {
             turn.node.set_map(hash);
         }
-        let is_unsafe = self.is_unsafe || self.news.mismatch.is_some();
-        turn.node.set_body_unsafe(turn.now, is_unsafe, turn.travel);
-        turn.node
-            .set_body_news(turn.now, core::mem::take(&mut self.news), turn.travel);
-        // A body that has lost its link has no command either.
-        let stands = Some(self.stands).filter(|stands| !stands || (has_pose && !self.is_unsafe));
+        let effect = match self.state.mode {
+            _ if self.is_unsafe || self.news.mismatch.is_some() => Effect::Abort,
+            Mode::Automatic if self.news.trouble.is_none() => Effect::None,
+            _ => Effect::Drain,
+        };
+        turn.node.set_body_effect(turn.now, effect, turn.travel);
+        turn.node.set_body_news(turn.now, self.news.clone(), turn.travel);
+        // A body that has lost its link has no command either, nor has one that a person steers.
+        let is_known = self.state.pose.is_some() && !self.is_unsafe && self.state.mode != Mode::Manual;
+        let stands = Some(self.stands).filter(|stands| !stands || is_known);
         turn.node.set_body_stands(turn.now, stands, turn.travel);
         if let Some((ends, taken)) = self.driven {
             turn.node.note_drive(ends, taken, turn.travel);
         }
         let known = turn.node.body().and_then(|robot| robot.battery());
-        if let Some((known, level)) = known.zip(self.battery)
+        if let Some((known, level)) = known.zip(self.state.battery)
             && known.level() != level
         {
             // The node keeps the last valid level.
@@ -237,10 +289,17 @@ impl Query {
     fn reply(&self, turn: &Turn<'_>, has_pose: bool) -> Reply {
         let (node, now) = (&*turn.node, turn.now);
         let doubts = [
+            (self.news.trouble == Some(Trouble::Fallen), Standstill::Fallen),
+            (self.posture.doubted.is_some(), Standstill::DoubtedPose),
             (!has_pose, Standstill::Pose),
             (node.is_unsafe(), Standstill::Safety),
             (node.is_halted(), Standstill::Halted),
             (!node.takes_part(), Standstill::Outside),
+            (self.state.mode == Mode::Manual, Standstill::Manual),
+            (
+                self.state.mode == Mode::Unavailable && self.task.is_none() && !self.is_charging,
+                Standstill::Unavailable,
+            ),
             (!self.is_permitted(turn), Standstill::Permit),
         ];
         Reply {
@@ -260,6 +319,8 @@ impl Query {
             utc: node.calendar_time(now),
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
             way: None,
+            tolerance: None,
+            bearings: Bearings::default(),
             is_goal_taken: false,
             resource_changes: node.resource_changes(),
             is_drive_barred: false,

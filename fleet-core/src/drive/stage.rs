@@ -1,14 +1,23 @@
 //! What an executor's body is after, and how far it has come.
 
 use alloc::sync::Arc;
+use core::time::Duration;
 
+use super::command::Target;
 use super::query::Standstill;
 use crate::epoch::Epoch;
 use crate::load::Load;
 use crate::movement::Intent;
+use crate::output::Event;
 use crate::place::Place;
+use crate::resource::{Change, Purpose};
 use crate::task::Task;
 use crate::time::Time;
+
+/// The longest time between two steps.
+pub(super) const LOOK: Duration = Duration::from_millis(50);
+/// How often a waiting robot asks for its way again, if no grant wakes it. Each question searches the map.
+pub(super) const ASK_AGAIN: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(super) enum Goal {
@@ -35,10 +44,22 @@ impl Goal {
         }
     }
 
+    pub(super) fn heading(&self) -> Option<f64> {
+        self.job().and_then(|job| job.task.heading(job.stop))
+    }
+
+    /// The target of a drive to a `place` on the way, or to the goal itself.
+    pub(super) fn target(&self, place: Place) -> Target {
+        Target {
+            heading: self.heading().filter(|_| self.place() == Some(place)),
+            ..Target::new(place)
+        }
+    }
+
     /// What the robot wants of the floor in this `stage`.
     pub(super) fn intent(&self, stage: Stage) -> Intent {
         match stage {
-            Stage::AtStop(..) | Stage::Work | Stage::Blocked(_) => Intent::Stand,
+            Stage::Turn | Stage::AtStop(..) | Stage::Work | Stage::Blocked(_) => Intent::Stand,
             _ => self
                 .place()
                 .and_then(Place::point)
@@ -50,9 +71,13 @@ impl Goal {
     pub(super) const fn is_held_back_by(&self, doubt: Option<Standstill>) -> bool {
         match doubt {
             None => false,
-            Some(Standstill::Halted | Standstill::Outside | Standstill::Safety) => {
-                !matches!(self, Goal::Idle)
-            }
+            Some(
+                Standstill::Halted
+                | Standstill::Outside
+                | Standstill::Safety
+                | Standstill::Unavailable
+                | Standstill::Manual,
+            ) => !matches!(self, Goal::Idle),
             Some(_) => true,
         }
     }
@@ -107,6 +132,8 @@ pub(super) enum Stage {
     },
     /// The body follows the lines of its granted way. It was told of this epoch of resources.
     Follow { grant: Option<u64> },
+    /// The body turns to the heading of its stop.
+    Turn,
     /// The body is at its stop and may not begin, for this reason, until about this time.
     AtStop(Standstill, Time),
     /// The body works or charges.
@@ -116,11 +143,32 @@ pub(super) enum Stage {
 }
 
 impl Stage {
+    /// The stage after an `event` that may end a wait.
+    pub(super) const fn after(self, event: &Event, now: Time) -> Stage {
+        match (self, event) {
+            (
+                Stage::Wait(_),
+                Event::Way
+                | Event::Resource {
+                    purpose: Purpose::Way,
+                    change: Change::Granted(_),
+                },
+            ) => Stage::Ask,
+            // The settings of the fleet may have resources that the node did not know before.
+            (Stage::Rest, Event::Joined { .. }) => Stage::Ask,
+            (Stage::AtStop(why @ Standstill::Team, _), Event::Together(_))
+            | (Stage::AtStop(why @ Standstill::Commitment, _), Event::Committed(_)) => {
+                Stage::AtStop(why, now)
+            }
+            _ => self,
+        }
+    }
+
     /// Whether the body has a command, or is about to begin its work.
     pub(super) const fn is_active(self) -> bool {
         matches!(
             self,
-            Stage::Drive { .. } | Stage::Follow { .. } | Stage::AtStop(..) | Stage::Work
+            Stage::Drive { .. } | Stage::Follow { .. } | Stage::Turn | Stage::AtStop(..) | Stage::Work
         )
     }
 

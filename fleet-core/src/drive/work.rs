@@ -3,6 +3,7 @@
 use alloc::string::String;
 
 use super::body::{Body, Notice};
+use super::command::BodyCommand;
 use super::query::Reply;
 use super::stage::Job;
 use crate::ids::TaskId;
@@ -64,8 +65,7 @@ impl Work {
         if job.stop == 0 {
             body.notice(&Notice::Begun);
         }
-        body.number_work(number);
-        body.work(&job.task, job.stop);
+        body.obey(BodyCommand::Work(&job.task, job.stop, number));
         Start::Begun
     }
 

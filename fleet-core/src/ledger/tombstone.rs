@@ -40,7 +40,10 @@ impl TaskDigest {
             true => task.fixed_fields(),
             false => task.clone().into_spec(),
         };
-        let details = task.details().map(|details| fingerprint(&encode(details)));
+        let details = task.details().map(|details| match details.headings.is_empty() {
+            true => fingerprint(&encode(details)),
+            false => fingerprint(&encode(&(details, &details.headings))),
+        });
         TaskDigest {
             spec: fingerprint(&encode(&spec)),
             details: details.unwrap_or(0) & !1,

@@ -298,6 +298,12 @@ impl Kinds {
         }
         lanes
     }
+
+    /// The same for the places at which the body of `base` was sighted.
+    pub(super) fn lanes_sighted(&self, base: &Base) -> impl Iterator<Item = (u32, u8)> {
+        base.sighted()
+            .flat_map(|(line, radius)| self.lanes_near(line, radius, false))
+    }
 }
 
 /// The radii of the classes for robots that are larger than the roadmap's, in metres. Of two that are alike, the larger stands for both.

@@ -10,7 +10,7 @@ use ordered_float::OrderedFloat;
 use serde::{Deserialize, Serialize};
 
 use super::footprint::Size;
-use crate::condition::LoadMismatch;
+use crate::condition::{LoadMismatch, PoseDoubt};
 use crate::context::Context;
 use crate::ids::NodeId;
 use crate::place::Point;
@@ -33,6 +33,23 @@ pub(crate) enum Message {
     SizedReport(Report, Size),
     /// An answer with the leeway of each step. Only a robot that wants leeway gets it.
     WideAnswer(Answer, Vec<u16>),
+    /// The report of a robot whose body may be outside its room.
+    StrayReport(Report, Size, Sightings),
+    /// As `Body`, for one that needs a person.
+    TroubledBody(u32, Time, BodyNews, Trouble),
+    /// A person has confirmed the pose that the robot doubts, with this restart count and under this number.
+    ConfirmPose(u32, u32),
+}
+
+/// Where a body may be without a claim: its last believed place, and the one that its robot doubts.
+pub(crate) type Sightings = [Option<Point>; 2];
+
+/// Why a body gets no command until a person acts. New variants come last.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum Trouble {
+    Fallen,
+    Doubted(PoseDoubt),
+    Manual,
 }
 
 /// What is unusual about a robot's body. It grants nothing, so a witness forgets it unless the robot repeats it.
@@ -43,6 +60,9 @@ pub(crate) struct BodyNews {
     /// The latest drive of the present trip that could not go on.
     pub(crate) obstruction: Option<Obstruction>,
     pub(crate) mismatch: Option<LoadMismatch>,
+    /// It travels beside the news, which earlier builds must still read.
+    #[serde(skip)]
+    pub(crate) trouble: Option<Trouble>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -109,9 +129,11 @@ pub(crate) struct Report {
     pub(super) speed: OrderedFloat<f64>,
     pub(super) intent: Intent,
     pub(super) claim: Option<Claim>,
-    /// It travels beside the report, which earlier builds must still read.
+    /// These two travel beside the report, which earlier builds must still read.
     #[serde(skip)]
     pub(super) size: Size,
+    #[serde(skip)]
+    pub(super) sightings: Sightings,
 }
 
 /// What the stored table has for a robot.
@@ -160,6 +182,7 @@ pub(crate) struct Step {
 impl Message {
     pub(super) fn of_report(report: Report) -> Self {
         match report.size == Size::default() {
+            _ if report.sightings != [None; 2] => Message::StrayReport(report, report.size, report.sightings),
             true => Message::Report(report),
             false => Message::SizedReport(report, report.size),
         }
@@ -188,6 +211,19 @@ impl Message {
                 steps.zip(leeways).for_each(|(step, leeway)| step.leeway = leeway);
                 Message::Answer(answer)
             }
+            Message::StrayReport(report, size, sightings) => Message::Report(Report {
+                size,
+                sightings,
+                ..report
+            }),
+            Message::TroubledBody(boot, sent, news, trouble) => Message::Body(
+                boot,
+                sent,
+                BodyNews {
+                    trouble: Some(trouble),
+                    ..news
+                },
+            ),
             other => other,
         }
     }

@@ -11,6 +11,7 @@
 //! - A majority of the witnesses stores each grant before the robot hears of it. A new leader goes on with that table.
 //! - Grants never expire. Floor is free again when its robot reports that it has left, or a person
 //!   [removes](FloorOrder::Remove) the robot.
+//! - A body outside its room is a fact too. The table keeps that *sighting*, and each robot whose way it touches is told to stop.
 //!
 //! The table knows no roadmap. So robots can have their own [`Footprint`], and cross the open floor between the [`Walls`] in
 //! straight lines. A new roadmap leaves all grants valid.
@@ -21,7 +22,7 @@
 //! Robots need neither rules nor roadmap. They get their way as points, and an [`Executor`](crate::drive::Executor)
 //! [leads the body](crate::Body::follow) along it.
 //!
-//! **This is no safety function of a machine.** It knows nothing of people, and trusts the poses that bodies report.
+//! **This is no safety function of a machine.** It knows nothing of people, and trusts each pose that a body can have reached.
 
 mod division;
 mod follower;
@@ -44,7 +45,7 @@ pub(crate) use division::Division;
 pub(crate) use follower::{Follower, Path, Posture, Way};
 pub use footprint::Footprint;
 pub(crate) use leader::{Leader, Roster, Survey};
-pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction};
+pub(crate) use message::{BodyNews, Intent, KIND, Message, Obstruction, Trouble};
 pub use order::{Closure, FloorError, FloorOrder};
 pub(crate) use pace::Pace;
 pub use planner::{Aim, Heading, Move, Mover, Planner, PlannerSettings, Spacing};

@@ -40,6 +40,8 @@ pub struct Holder {
     /// For each point of `way`, the metres that the robot holds around the line that ends there: its radius, the tolerance,
     /// twice its pose error, and its leeway. Between two levels it holds only the ends.
     pub room: Vec<f64>,
+    /// The places outside that room at which its body may be, each with the metres that are kept free around it.
+    pub sightings: Vec<(Point, f64)>,
     /// Whether the leader does not hear the robot. It keeps its floor until it returns, or is removed.
     pub is_silent: bool,
     /// For how long the robot has come no nearer to its goal, and why. Only the leader knows this, and tells it from 3 s

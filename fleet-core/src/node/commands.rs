@@ -3,6 +3,7 @@
 use super::recording::Input;
 use super::{Node, calendar};
 use crate::context::Context;
+use crate::features::Features;
 use crate::ids::{RobotId, TaskId};
 use crate::message::Drain;
 use crate::record::Order;
@@ -25,6 +26,16 @@ impl Node {
         self.note(|| Input::Submit(now, task.clone().into()));
         if let Some(fellow) = self.crowding_fellow(&task) {
             return Err(SubmitError::TeamTooNear(fellow));
+        }
+        if task.details().is_some_and(|details| !details.headings.is_empty()) {
+            let robots = self
+                .members()
+                .filter(|member| member.is_alive())
+                .map(|member| member.robot().id().node());
+            let mut nodes = self.config().witnesses.iter().copied().chain(robots);
+            if let Some(node) = nodes.find(|node| self.gate.register.lacks_now(*node, Features::BODY_STATE)) {
+                return Err(SubmitError::NoHeadings(node));
+            }
         }
         let timed = calendar::timed(&task);
         self.command(now, travel, |coordinator, cx| coordinator.submit(task, cx))?;

@@ -1,7 +1,7 @@
 //! The effect of a robot's health on its tasks.
 
 use super::{Node, RobotRole, not_a_robot};
-use crate::health::Restriction;
+use crate::health::{Effect, Restriction};
 use crate::invalid::Invalid;
 use crate::time::Time;
 use crate::travel::Travel;
@@ -32,16 +32,16 @@ impl Node {
     }
 
     /// The body reports whether its safety check fails. That counts as `Effect::Abort`, whatever the program restricts.
-    pub(crate) fn set_body_unsafe(&mut self, now: Time, is_unsafe: bool, travel: &mut dyn Travel) {
+    pub(crate) fn set_body_effect(&mut self, now: Time, effect: Effect, travel: &mut dyn Travel) {
         if self
             .robot
             .as_ref()
-            .is_some_and(|robot| robot.is_body_unsafe() != is_unsafe)
+            .is_some_and(|robot| robot.body_effect() != effect)
         {
             let takes_part = self.takes_part();
             self.with(now, travel, |parts, cx| {
                 if let Some(robot) = parts.robot.as_mut() {
-                    robot.set_body_unsafe(is_unsafe, takes_part, cx);
+                    robot.set_body_effect(effect, takes_part, cx);
                 }
             });
         }

@@ -40,12 +40,20 @@ impl Node {
             .coordinator
             .as_ref()?
             .why_waiting(task, queue, moment, self.config());
+        let owner = self
+            .state(task)
+            .filter(|state| state.phase.is_owned())
+            .and_then(|state| state.robot);
+        if let Some((robot, condition)) =
+            owner.and_then(|robot| Some((robot, self.body_condition(now, robot)?)))
+        {
+            return Some(Waiting::RobotHindered { robot, condition });
+        }
         let goes_on = matches!(
             why,
             None | Some(Waiting::Planned { .. } | Waiting::RobotCharging(_))
         );
-        let state = self.state(task).filter(|state| goes_on && state.phase.is_owned());
-        if let Some(robot) = state.and_then(|state| state.robot)
+        if let Some(robot) = owner.filter(|_| goes_on)
             && let Some(condition) = self.hindrance(robot, now)
         {
             return Some(Waiting::RobotHindered { robot, condition });
@@ -78,9 +86,19 @@ impl Node {
 
     fn bare_condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
         let (queue, now) = (self.extensions.resources.queue(), self.calendar.at(now));
-        self.coordinator
-            .as_ref()?
-            .condition(robot, queue, now, self.config())
+        Some(
+            match self
+                .coordinator
+                .as_ref()?
+                .condition(robot, queue, now, self.config())?
+            {
+                first @ (Condition::Silent { .. }
+                | Condition::Halting
+                | Condition::Halted
+                | Condition::Resuming) => first,
+                other => self.body_condition(now.time, robot).unwrap_or(other),
+            },
+        )
     }
 
     /// Says who holds the resources that `robot` waits for. If some of them are full, only those are the reason.

@@ -57,6 +57,9 @@ pub enum Command {
     Charge(Vec<RobotId>),
     /// [Frees](crate::Node::free_resources) this resource of a lost robot, or all of them.
     Free(RobotId, Option<String>),
+    /// Says that the [doubted poses](crate::Condition::DoubtedPose) of these robots are right, and waits until they have
+    /// heard that. `None` stands for all robots with such a pose.
+    ConfirmPoses(Option<Vec<RobotId>>),
 }
 
 /// Which stranded load is to be put down, and where.
@@ -179,6 +182,7 @@ impl Order {
             Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) => 7,
             Command::Charge(_) => 8,
             Command::Free(..) => 9,
+            Command::ConfirmPoses(_) => 10,
             Command::Application { kind, .. } => 256 + u16::from(*kind),
         })
     }
@@ -201,7 +205,7 @@ impl Order {
             Command::Halt(_) | Command::Floor(FloorOrder::Close(_)) => false,
             Command::Submit(_) | Command::Cancel(_) | Command::Change(..) | Command::Charge(_) => false,
             Command::Resume(_) | Command::Floor(_) | Command::Reopen(_) | Command::Free(..) => true,
-            Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) => true,
+            Command::Clear(..) | Command::Deliver(..) | Command::Unload(_) | Command::ConfirmPoses(_) => true,
             Command::Pause(_, is_paused) => !is_paused,
             Command::Drain(_, drain) => drain.is_none(),
             Command::Application { releases, .. } => *releases,

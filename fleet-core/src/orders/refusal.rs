@@ -97,6 +97,9 @@ pub enum Refusal {
     /// Another error of the call that the command stands for, in words.
     #[error("{0}")]
     Other(String),
+    /// This robot reports no doubted pose.
+    #[error("robot {0} reports no doubted pose")]
+    NoDoubt(RobotId),
 }
 
 impl From<Invalid> for Refusal {

@@ -588,6 +588,10 @@ impl drive::Body for Body {
         self.level()
     }
 
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn health(&mut self) -> Vec<Status> {
         let level = if self.safety.fails {
             Level::Error

@@ -76,7 +76,7 @@ pub(super) trait External: Any {
     /// Returns the true pose and route. `node` is that of a process that runs.
     fn advance(&mut self, now: Time, node: Option<&Node>, level: Option<f64>) -> (Pose, Vec<(Time, Point)>);
     /// Where the process believes the body to be.
-    fn reading(&self) -> Option<Pose>;
+    fn reading(&mut self, now: Time) -> Option<Pose>;
     fn aim(&self) -> Aim;
     fn is_working(&self) -> bool;
 }
@@ -107,8 +107,8 @@ impl<H: Hardware> External for Attached<H> {
         (self.hardware.pose(), self.hardware.route())
     }
 
-    fn reading(&self) -> Option<Pose> {
-        Some(self.executor.as_ref()?.body().pose())
+    fn reading(&mut self, now: Time) -> Option<Pose> {
+        Some(self.executor.as_mut()?.read_pose(now))
     }
 
     fn aim(&self) -> Aim {

@@ -30,6 +30,8 @@ pub(super) struct Piloted {
     /// Whether a halt has ever asked the body to report that it stands.
     was_halted: bool,
     pub(super) strays: u64,
+    /// The task for which hardware has begun the work that it still does.
+    worked_for: Option<TaskId>,
     /// Counts its entries on the agenda. Only the last one holds.
     pub(super) turn: u64,
 }
@@ -58,6 +60,7 @@ impl Piloted {
             is_off_way: false,
             was_halted: false,
             strays: 0,
+            worked_for: None,
             turn: 0,
         }
     }
@@ -191,15 +194,19 @@ impl Piloted {
             )
         );
         let works = self.external.as_ref().is_some_and(|it| it.is_working());
-        let doing = self.occupation().unwrap_or(match task {
-            Some(task) if works => Doing::Working(task),
-            None if works && needs_charger => Doing::Charging,
-            Some(task) if goes => Doing::Travelling(task),
-            Some(task) if waits => Doing::Waiting(task),
-            None if (goes || waits) && needs_charger => Doing::ToCharger,
-            None if goes => Doing::Retreating,
-            _ => Doing::Idle,
-        });
+        // Hardware that ignores a halt works on without a task in hand.
+        self.worked_for = self.worked_for.or(task).filter(|_| works);
+        let doing = self
+            .occupation()
+            .or(self.worked_for.map(Doing::Working))
+            .unwrap_or(match task {
+                None if works && needs_charger => Doing::Charging,
+                Some(task) if goes => Doing::Travelling(task),
+                Some(task) if waits => Doing::Waiting(task),
+                None if (goes || waits) && needs_charger => Doing::ToCharger,
+                None if goes => Doing::Retreating,
+                _ => Doing::Idle,
+            });
         self.set_doing(doing);
     }
 }

@@ -106,9 +106,9 @@ impl Sim {
             *calendar = now;
             node.set_utc(shown, utc(now));
         }
-        if let Some(external) = body.as_ref().and_then(|body| body.external.as_ref()) {
+        if let Some(external) = body.as_mut().and_then(|body| body.external.as_mut()) {
             // The node must not learn the true place. The robot loop deals with a pose that is not valid.
-            let _ = external.reading().map(|pose| node.moved(pose));
+            let _ = external.reading(now).map(|pose| node.moved(pose));
         } else if let Some(body) = body {
             body.settle(now);
             // A body is always at a finite pose with a charge from 0 to 1.

@@ -148,7 +148,7 @@ impl Joiner {
     pub fn starting_as(mut self, body: &impl Body) -> Self {
         // As in each step, the node keeps what it has if a value is not valid.
         let _ = self.node.moved(OnMap::pose_of(body, &self.map));
-        if let Some(level) = body.battery() {
+        if let Some(level) = body.read_state().battery {
             let mut planner = Planner::of_robot(self.map.clone());
             let _ = self.node.charged((self.clock)(), level, &mut planner);
         }

@@ -2,6 +2,7 @@
 
 mod braking;
 mod route;
+mod whereabouts;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -9,6 +10,7 @@ use core::time::Duration;
 use self::braking::BrakingEstimate;
 pub(crate) use self::route::Path;
 use self::route::Route;
+use self::whereabouts::Whereabouts;
 use super::footprint::{Footprint, Size};
 use super::message::{Answer, Claim, ClaimId, Intent, Message, Report, Stamp, Target};
 use crate::context::Context;
@@ -18,12 +20,20 @@ use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
+/// Until the table has a claim, that covers a body within this many metres.
+const CLAIMED: f64 = 0.15;
+
 /// What the robot loop knows of the body.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Posture {
     pub(crate) intent: Intent,
-    /// `None` without a valid pose.
+    /// `None` without a pose that the robot believes. It may have one that it doubts.
     pub(crate) here: Option<Point>,
+    pub(crate) doubted: Option<Point>,
+    /// Whether the pose is from before the body came to stand.
+    pub(crate) is_pose_late: bool,
+    /// Whether a person or a new localisation vouches for the pose, wherever an earlier process has left the body.
+    pub(crate) is_vouched_for: bool,
     /// Whether the body neither follows a way nor brakes.
     pub(crate) is_still: bool,
     pub(crate) footprint: Footprint,
@@ -61,6 +71,9 @@ pub(crate) struct Follower {
     holding: Option<Holding>,
     estimate: BrakingEstimate,
     has_strayed: bool,
+    whereabouts: Whereabouts,
+    /// Whether a witness could not read a table with sightings.
+    pub(crate) hides_sightings: bool,
     /// The witnesses of an earlier build. They take all robots for one size, and would drop a report with another.
     pub(crate) earlier: Vec<NodeId>,
     target: Option<Target>,
@@ -94,6 +107,8 @@ impl Follower {
         if !self.is_on {
             return None;
         }
+        self.whereabouts
+            .note_pose(posture.here, posture.doubted, posture.footprint);
         let steers = posture.footprint.size.leeway > 0 && !posture.is_still;
         let braking =
             self.estimate
@@ -159,6 +174,23 @@ impl Follower {
         Some(next)
     }
 
+    /// Where an earlier process has left the body, if that cannot be `here`.
+    pub(crate) fn contradiction(&self, here: Point, footprint: Footprint) -> Option<Point> {
+        self.whereabouts
+            .contradiction(here, footprint)
+            .filter(|_| self.is_on)
+    }
+
+    /// Whether this process has yet to claim a place.
+    pub(crate) const fn is_unplaced(&self) -> bool {
+        self.is_on && self.claims == 0
+    }
+
+    /// How far the pose may be from the robot's lines. `None` while it has none.
+    pub(crate) fn tolerance(&self) -> Option<f64> {
+        Some(self.holding.as_ref()?.route.as_ref()?.tolerance())
+    }
+
     /// Whether another robot stands on the goal, and cannot make way.
     pub(crate) fn is_goal_taken(&self) -> bool {
         self.target().is_some_and(|target| target.is_taken)
@@ -179,11 +211,16 @@ impl Follower {
         self.turn_on(cx);
         self.leader = Some(from);
         let (told, had_lease) = (answer.claim, cx.now.time < self.lease_end);
-        if self
+        // An answer to an earlier process may leave out the steps, and this one must not claim before it has seen them.
+        let is_whole =
+            answer.steps.is_some() || told.number == 0 || answer.echo.is_some_and(|echo| echo.boot == boot);
+        let is_latest = self
             .known
-            .is_none_or(|known| known.table != told.table || known.number < told.number)
-        {
+            .is_none_or(|known| known.table != told.table || known.number <= told.number);
+        if is_latest && (is_whole || self.whereabouts.has_held()) {
             self.known = Some(told);
+            let is_own = self.holding.as_ref().is_some_and(|holding| holding.id == told);
+            self.whereabouts.note_table(answer.steps.as_ref(), is_own);
         }
         if planted::is(Bug::ObeyOldGrant) && self.holding.is_none() {
             let here = self.posture.and_then(|posture| posture.here);
@@ -217,17 +254,40 @@ impl Follower {
         let (Some(posture), now) = (self.posture.filter(|_| self.is_on), cx.now.time) else {
             return;
         };
-        if let Some(here) = posture.here.filter(|_| posture.is_still) {
+        if let Some(here) = posture.here.filter(|_| posture.is_still && !posture.is_pose_late)
+            && (posture.is_vouched_for || self.contradiction(here, posture.footprint).is_none())
+        {
             self.claim(here, posture.intent, boot);
         }
+        let covers = |here: Point| {
+            let is_near = |holding: &Holding| {
+                holding.at.distance(here) <= CLAIMED + 2.0 * posture.footprint.pose_error()
+            };
+            self.holding
+                .as_ref()
+                .is_some_and(|holding| holding.route.is_some() || is_near(holding))
+        };
+        let sightings = if self.hides_sightings {
+            [None; 2]
+        } else {
+            self.whereabouts.sightings(covers)
+        };
         let claim = self.holding.as_ref().map(|holding| Claim {
             id: holding.id,
             at: holding.at,
             reached: holding.route.as_ref().map_or(0, |route| route.reached),
         });
-        let content = |report: Report| (report.stamp.boot, report.intent, report.claim, report.size);
+        let content = |report: Report| {
+            (
+                report.stamp.boot,
+                report.intent,
+                report.claim,
+                report.size,
+                report.sightings,
+            )
+        };
         let size = posture.footprint.size;
-        let is_new = self.sent.map(content) != Some((boot, posture.intent, claim, size));
+        let is_new = self.sent.map(content) != Some((boot, posture.intent, claim, size, sightings));
         // The answer that grants the next step may be lost, and a robot that waits for it loses time.
         let route = self.holding.as_ref().and_then(|holding| holding.route.as_ref());
         let waits = route
@@ -253,6 +313,7 @@ impl Follower {
             intent: posture.intent,
             claim,
             size,
+            sightings,
         };
         let is_repeat = !is_new && !self.is_answered;
         (self.sent, self.is_answered, self.next) = (Some(report), false, now + cx.config.retry);

@@ -107,8 +107,9 @@ impl Route {
         };
         // A route can pass a point twice. Only the first time is sure.
         let Some(behind) = starts.zip(&self.ahead).position(is_under) else {
-            // Between two levels a body has no place on the map.
-            return is_at(self.from) || self.ahead.front().is_some_and(|to| to.by_lift);
+            // Between two levels a body has no place on the map, and may tell one between the ends of its ride.
+            let is_in_ride = |to: &Waypoint| to.by_lift && is_on(here, [self.from, to.point], tolerance);
+            return is_at(self.from) || self.ahead.front().is_some_and(is_in_ride);
         };
         let behind = self.earlier_line_near(here, behind).unwrap_or(behind);
         // A point that was only just within the tolerance could be beyond it by the next reading.
@@ -123,6 +124,10 @@ impl Route {
         let keeps_last = !is_still && self.ahead.back().is_some_and(|last| last.leeway > 0);
         self.pass((behind + at).min(self.ahead.len() - usize::from(keeps_last)));
         true
+    }
+
+    pub(super) const fn tolerance(&self) -> f64 {
+        self.tolerance.0
     }
 
     fn pass(&mut self, points: usize) {

@@ -47,6 +47,7 @@ impl ClosedLanes {
             is_apart,
         ) in all.iter().zip(apart)
         {
+            lanes.extend(kinds.lanes_sighted(base));
             if !*is_apart || (*is_fixed && !base.steps.is_empty()) {
                 lanes.extend(kinds.lanes_held(base, tracked.planned_radius(base, kinds)));
             }

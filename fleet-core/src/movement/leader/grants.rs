@@ -80,6 +80,10 @@ impl<'a> Grants<'a> {
             for (line, radius) in base.capsules() {
                 grants.squares.add(robot, Capsule { line, radius }, what);
             }
+            for (line, radius) in base.sighted() {
+                grants.squares.add(robot, Capsule { line, radius }, Use::Stands);
+                grants.squares.add(robot, Capsule { line, radius }, Use::Rests);
+            }
             let counted = base.counted_lines().take_while(|_| has_zones);
             grants.counted.extend(counted.map(|line| (robot, line, None)));
             let tracked = robots.get(&robot);

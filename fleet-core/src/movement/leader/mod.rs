@@ -9,6 +9,7 @@ mod entry;
 mod grants;
 mod headway;
 mod horizon;
+mod intruders;
 mod parking;
 mod planning;
 mod queues;
@@ -32,6 +33,7 @@ use core::time::Duration;
 
 use self::corners::Driven;
 use self::horizon::Horizon;
+use self::intruders::{Bodies, Intruders};
 use self::planning::Planning;
 pub(crate) use self::planning::Roster;
 use self::robots::{Robots, Tracked};
@@ -46,7 +48,7 @@ use super::message::{BodyNews, Claim, Intent, Report};
 use super::order::{FloorError, FloorOrder, MAX_CLOSURES};
 use super::pace::Pace;
 use super::rules::Rules;
-use super::table::{Base, Log, Step, Table};
+use super::table::{Base, Log, Position, Step, Table};
 use super::view::{FloorView, Holder};
 use super::zones::Zones;
 use crate::condition::{Blockage, Condition};
@@ -87,6 +89,7 @@ struct State {
     robots: Robots,
     pace: Pace,
     spots: Spots,
+    intruders: Intruders,
     /// Counts the robots without a way that were looked at, so that each gets its turn.
     looked_at: usize,
     next_plan: Time,
@@ -155,19 +158,23 @@ impl Leader {
     pub(crate) fn next_timeout(&self) -> Option<Time> {
         let (state, term) = (&self.state, self.state.term.as_ref()?);
         let has_work = !term.is_writing() && (state.may_grant || term.has_changes);
-        Some(if has_work {
-            state.next_round.min(state.next_plan)
-        } else {
-            state.next_plan
-        })
+        let times = [
+            Some(state.next_plan),
+            has_work.then_some(state.next_round),
+            state.intruders.next_timeout(),
+        ];
+        times.into_iter().flatten().min()
     }
 
     pub(crate) fn receive(&mut self, robot: RobotId, report: Report, cx: &mut Context<'_>) {
         let (state, rules, now) = (&mut self.state, &self.rules, cx.now.time);
         let has_room = state.robots.len() < cx.config.limits.robots || state.robots.contains_key(&robot);
-        let is_valid = report
-            .claim
-            .is_none_or(|claim| Place::Point(claim.at).check().is_ok())
+        let mut points = report
+            .sightings
+            .into_iter()
+            .flatten()
+            .chain(report.claim.map(|claim| claim.at));
+        let is_valid = points.all(|point| Place::Point(point).check().is_ok())
             && !matches!(report.intent, Intent::Goal(goal) if goal.x().is_nan() || goal.y().is_nan());
         if state.term.is_none() || !has_room || !is_valid {
             return;
@@ -182,7 +189,7 @@ impl Leader {
                     .note(robot, &driven, &rules.roadmap, rules.usual_lane);
             }
         }
-        let Some((term, tracked)) = state.term.as_ref().zip(state.robots.get_mut(&robot)) else {
+        let Some((term, tracked)) = state.term.as_mut().zip(state.robots.get_mut(&robot)) else {
             return;
         };
         let vertex = term.draft.bases.get(&robot).and_then(Base::vertex);
@@ -193,6 +200,14 @@ impl Leader {
             state.next_plan = now;
         }
         term.answer(robot, tracked, state.pace.told, rules, cx);
+        if tracked
+            .report
+            .is_some_and(|latest| intruders::take_sightings(robot, &latest, &mut term.draft, rules))
+        {
+            term.has_changes = true;
+            state.intruders.note_news();
+            horizon::drop_all(&mut state.robots);
+        }
     }
 
     /// Takes the news of a robot about its body.
@@ -246,6 +261,10 @@ impl Leader {
             state.term = Some(Term::begin(me, store, &mut state.robots, rules, cx));
             // The robots' reports must come first, or the planner takes all of them for obstacles.
             (state.next_plan, state.rests) = (now + cx.config.retry, false);
+            state.intruders.note_news();
+        }
+        if let Some(term) = &state.term {
+            state.intruders.step(term, &mut state.robots, rules, cx);
         }
         if now >= state.next_plan {
             self.plan(roster, cx);
@@ -385,6 +404,10 @@ impl Leader {
                     .into_iter()
                     .chain(steps.further.into_iter().flat_map(|step| step.points))
                     .collect(),
+                sightings: base
+                    .sighted()
+                    .map(|([point, _], radius)| (point, radius))
+                    .collect(),
                 is_silent: scene.as_ref().is_some_and(|scene| !scene.hears(robot)),
                 wait: scene.as_ref().and_then(|scene| scene.wait(robot, SHOWN)),
             })
@@ -450,6 +473,13 @@ impl State {
             if let Some((_, goal)) = tracked.obstruction {
                 self.spots.turn_back(base, claim.at, goal, closed, rules);
             }
+            // The rest of its lane may be what it has stopped for.
+            let is_barred = !base.steps.is_empty()
+                && Bodies::of(&term.draft, rules).touch(robot, &term.draft.bases[&robot]);
+            if let Some(base) = term.draft.bases.get_mut(&robot).filter(|_| is_barred) {
+                (base.start, base.first, base.steps) = (Some(Position::beside(claim.at)), 0, Vec::new());
+            }
+            self.intruders.note_news();
         } else {
             let base = term.draft.bases.get_mut(&robot).filter(|_| claim.id == known)?;
             let (first, lane) = (base.first, base.steps.first().and_then(|step| step.lane));

@@ -9,7 +9,7 @@ use crate::context::Context;
 use crate::ids::RobotId;
 use crate::movement::footprint::Size;
 use crate::movement::kinds::Kinds;
-use crate::movement::message::{Intent, Report};
+use crate::movement::message::{ClaimId, Intent, Report};
 use crate::movement::planner::Heading;
 use crate::movement::rules::Rules;
 use crate::movement::table::{Base, Position};
@@ -68,6 +68,8 @@ pub(super) struct Tracked {
     pub(super) is_cut_off: bool,
     /// Whether it has found that no moves get it past the other robots.
     pub(super) lacks_room: bool,
+    /// Whether another body is on its granted way.
+    pub(super) must_stop: bool,
 }
 
 /// The straight line that a robot follows across open floor.
@@ -107,6 +109,7 @@ impl Tracked {
             obstruction: None,
             is_cut_off: false,
             lacks_room: false,
+            must_stop: false,
         }
     }
 
@@ -216,7 +219,14 @@ impl Tracked {
         let claim = self.report.and_then(|report| report.claim);
         claim.is_some_and(|claim| (claim.id.number, claim.id.ticket) == (base.number, base.ticket))
             && self.intent() != Intent::Stand
+            && !self.must_stop
             && now.since(self.heard) <= config.suspicion
+    }
+
+    /// Whether the robot may still drive under this `claim`.
+    pub(super) fn may_use(&self, claim: ClaimId) -> bool {
+        self.report
+            .is_none_or(|report| report.claim.is_some_and(|own| own.id == claim))
     }
 
     fn is_stalled(&self, base: &Base, rules: &Rules, now: Time) -> bool {

@@ -190,11 +190,13 @@ impl Term {
         let Some(table) = hasty.or(self.stored()).filter(is_current) else {
             return;
         };
-        // Without steps, the robot claims its place anew, and then gets room of its present size.
-        let has_its_size = |base: &&Base| {
-            tracked
+        // Without steps, the robot stops and claims its place anew, and then gets room of its present size. A robot that has
+        // started anew needs them, to know where it was.
+        let is_told = |base: &&Base| {
+            let has_its_size = tracked
                 .report
-                .is_none_or(|report| rules.radius_for(report.size) == base.radius)
+                .is_none_or(|report| rules.radius_for(report.size) == base.radius);
+            (has_its_size && !tracked.must_stop) || !tracked.may_use(table.claim_of(robot))
         };
         let answer = Answer {
             claim: table.claim_of(robot),
@@ -210,7 +212,7 @@ impl Term {
             steps: table
                 .bases
                 .get(&robot)
-                .filter(has_its_size)
+                .filter(is_told)
                 .and_then(|base| base.told(rules)),
             pace,
         };

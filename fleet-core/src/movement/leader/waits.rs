@@ -97,7 +97,10 @@ impl Scene<'_> {
         );
         let on_way: SortedSet<u32> = way.iter().copied().collect();
         for (other, base) in others() {
-            let held = kinds.lanes_held(base, base.radius()).into_iter();
+            let held = kinds
+                .lanes_held(base, base.radius())
+                .into_iter()
+                .chain(kinds.lanes_sighted(base));
             for (lane, _) in held.filter(|(lane, least)| *least <= size && on_way.contains(lane)) {
                 holders.entry(lane).or_default().push(other);
             }

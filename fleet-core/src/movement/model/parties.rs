@@ -370,6 +370,7 @@ impl Robot {
             here: Some(self.here),
             is_still: true,
             footprint: self.layout.footprint(self.number),
+            ..Posture::default()
         };
         act(ROBOTS + self.number, self.seconds, frames, |cx| {
             answer

@@ -24,7 +24,12 @@ pub(in crate::movement) struct Base {
     /// step 1 is the rest of a lane, or the way to a vertex.
     pub(in crate::movement) first: u32,
     pub(in crate::movement) steps: Vec<Step>,
+    /// Where else the body may be. That floor is taken too, and the robot may not drive on it.
+    pub(in crate::movement) sightings: Discs,
 }
+
+/// The [sightings](message::Sightings) of a body, each with its radius in micrometres.
+pub(in crate::movement) type Discs = [Option<(Point, u32)>; 2];
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(in crate::movement) struct Position {
@@ -205,6 +210,7 @@ impl Base {
                 it.first,
                 it.start.map(|start| start.point),
                 it.steps.len(),
+                it.sightings,
             )
         };
         let is_same = |(a, b): (&Step, &Step)| {
@@ -296,6 +302,14 @@ impl Base {
         let leeway = |step: Option<&Step>| step.map_or(0.0, |step| metres(step.leeway));
         self.pieces()
             .map(move |(line, step)| (line, self.radius() + leeway(step)))
+    }
+
+    /// The sightings, in the form of [`capsules`](Self::capsules).
+    pub(in crate::movement) fn sighted(&self) -> impl Iterator<Item = (Line, f64)> + use<> {
+        self.sightings
+            .into_iter()
+            .flatten()
+            .map(|(point, radius)| ([point; 2], f64::from(radius) / 1e6))
     }
 
     /// Whether the robot is where it has claimed to stand, beside the roadmap.

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::base::{Base, Position, Step};
+use super::base::{Base, Discs, Position, Step};
 use crate::place::{Place, Point};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -16,6 +16,9 @@ pub(super) struct StoredBase {
     start: Option<StoredPoint>,
     /// Each with its bends, its end, whether it is a ride, and its leeway.
     steps: Vec<(Vec<StoredPoint>, StoredPoint, bool, u16)>,
+    /// They follow the entry, which has no room for them in format 2.
+    #[serde(skip)]
+    pub(super) sightings: Discs,
 }
 
 /// No point is rounded: robots and vehicles know their stops by the exact numbers.
@@ -71,6 +74,7 @@ impl StoredBase {
             first: base.first,
             start,
             steps: base.steps.iter().map(step).collect(),
+            sightings: base.sightings,
         }
     }
 
@@ -99,7 +103,11 @@ impl StoredBase {
                 lane: None,
             })
         };
+        for (point, _) in self.sightings.iter().flatten() {
+            Place::Point(*point).check().ok()?;
+        }
         Some(Base {
+            sightings: self.sightings,
             number: self.number,
             ticket: self.ticket,
             radius: self.radius,

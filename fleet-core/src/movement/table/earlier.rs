@@ -94,6 +94,7 @@ impl EarlierBase {
         let along =
             |lane: &u32| ((*lane as usize) < roadmap.lane_count()).then(|| Step::along(*lane, roadmap));
         Some(Base {
+            sightings: [None; 2],
             number: self.number,
             ticket: self.ticket,
             radius: rules.radius_for(Size::default()),

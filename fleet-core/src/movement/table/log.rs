@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::base::Discs;
 use super::coding::StoredBase;
 use super::{Base, Head, Table, earlier};
 use crate::agreement::{decode, encode};
@@ -19,6 +20,10 @@ use crate::store::{Document, FLOOR, Store};
 
 /// The first byte of each document.
 const FORMAT: u8 = 2;
+/// That of an entry with sightings. A list of those follows it, each with the index of its base.
+const WITH_SIGHTINGS: u8 = 3;
+/// The most bytes that one sighting adds.
+const SIGHTING: usize = 28;
 const RING: u64 = FLOOR.len() as u64;
 /// The most bytes of an entry beside its head and its bases.
 const OVERHEAD: usize = 64;
@@ -67,7 +72,7 @@ impl Page {
     /// Adds or replaces a base, if all then take up to `room` bytes. Returns whether it did.
     fn add(&mut self, robot: RobotId, base: &Base, room: usize) -> bool {
         let base = StoredBase::of(base);
-        let bytes = encode(&(robot, &base)).len();
+        let bytes = encode(&(robot, &base)).len() + SIGHTING * base.sightings.iter().flatten().count();
         let with_it = self.bytes + bytes - self.bases.get(&robot).map_or(0, |(bytes, _)| *bytes);
         if with_it <= room {
             self.bytes = with_it;
@@ -83,13 +88,24 @@ const fn slot(number: u64) -> usize {
 
 impl Entry {
     fn read(document: &[u8]) -> Option<Entry> {
-        let entry: Entry = decode(document.strip_prefix(&[FORMAT])?)?;
+        let (mut entry, sightings): (Entry, Vec<(usize, Discs)>) = match document {
+            [FORMAT, rest @ ..] => (decode(rest)?, Vec::new()),
+            [WITH_SIGHTINGS, rest @ ..] => decode(rest)?,
+            _ => return None,
+        };
+        for (index, discs) in sightings {
+            entry.bases.get_mut(index)?.1.sightings = discs;
+        }
         let is_valid = entry.place.begins <= entry.place.number && entry.place.number < u64::MAX / 2;
         (is_valid && entry.bases.iter().all(|(_, base)| base.read().is_some())).then_some(entry)
     }
 
     pub(in crate::movement) fn encode(&self) -> Vec<u8> {
-        encode(&(FORMAT, self))
+        let all = self.bases.iter().map(|(_, base)| base.sightings).enumerate();
+        match Vec::from_iter(all.filter(|(_, discs)| *discs != [None; 2])) {
+            none if none.is_empty() => encode(&(FORMAT, self)),
+            sightings => encode(&(WITH_SIGHTINGS, self, sightings)),
+        }
     }
 
     /// The robots with a new claim or a new step, if this entry follows `table`.

@@ -62,6 +62,7 @@ fn any_base(random: &mut Random) -> Base {
         radius: 400_000,
         start: Some(start),
         steps: ends.iter().take(random.below(4)).map(step).collect(),
+        sightings: [None, (start.point.y() < 0.5).then_some((ends[2].point, 300_000))],
         ..Base::default()
     }
 }

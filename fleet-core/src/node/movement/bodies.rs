@@ -7,7 +7,7 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::ids::{NodeId, RobotId};
 use crate::limits::shortened_to;
-use crate::movement::{BodyNews, Message, Obstruction};
+use crate::movement::{BodyNews, Message, Obstruction, Trouble};
 use crate::place::Place;
 use crate::sorted::SortedMap;
 use crate::time::Time;
@@ -18,6 +18,8 @@ pub(super) struct OwnBody {
     news: BodyNews,
     /// When the robot sends the news next. `None` while nothing is unusual.
     next: Option<Time>,
+    /// The number of the latest doubted pose that a person has confirmed.
+    pub(super) confirmed: Option<u32>,
 }
 
 /// At a witness.
@@ -42,6 +44,11 @@ impl OwnBody {
         &self.news
     }
 
+    /// The witness that asks has missed the end of the doubt, if there was one.
+    pub(super) const fn repeat(&mut self, now: Time) {
+        self.next = Some(now);
+    }
+
     /// Returns whether the news is new.
     pub(super) fn set(&mut self, news: BodyNews, now: Time) -> bool {
         let is_new = news != self.news;
@@ -51,15 +58,25 @@ impl OwnBody {
         is_new
     }
 
-    /// Sends the news to these `witnesses`, if that is due.
-    pub(super) fn send(&mut self, boot: u32, witnesses: impl Iterator<Item = NodeId>, cx: &mut Context<'_>) {
+    /// Sends the news to these `witnesses`, if that is due. Each comes with whether it knows troubles.
+    pub(super) fn send(
+        &mut self,
+        boot: u32,
+        witnesses: impl Iterator<Item = (NodeId, bool)>,
+        cx: &mut Context<'_>,
+    ) {
         let now = cx.now.time;
         if self.next.is_none_or(|next| now < next) {
             return;
         }
         self.next = (self.news != BodyNews::default()).then(|| now + cx.config.heartbeat);
-        let message = Message::Body(boot, now, self.news.clone());
-        witnesses.for_each(|witness| message.send(witness, cx));
+        for (witness, knows_troubles) in witnesses {
+            let message = match self.news.trouble.filter(|_| knows_troubles) {
+                Some(trouble) => Message::TroubledBody(boot, now, self.news.clone(), trouble),
+                None => Message::Body(boot, now, self.news.clone()),
+            };
+            message.send(witness, cx);
+        }
     }
 }
 
@@ -81,6 +98,12 @@ impl Bodies {
             // The words reach terminals and logs.
             found.words = shortened_to(found.words.replace(char::is_control, " "), Obstruction::WORDS);
         }
+        if let Some(Trouble::Doubted(doubt)) = news.trouble {
+            Place::Point(doubt.believed)
+                .check()
+                .and(Place::Point(doubt.reported).check())
+                .ok()?;
+        }
         if self.0.len() >= config.limits.robots {
             self.0.retain(|_, heard| heard.is_fresh(now, config));
         }
@@ -101,6 +124,23 @@ impl Bodies {
             )
         })?;
         Some(&self.0[&robot].news)
+    }
+
+    pub(super) fn trouble(&self, robot: RobotId, now: Time, config: &Config) -> Option<Condition> {
+        Some(match self.of(robot, now, config)?.trouble? {
+            Trouble::Fallen => Condition::Fallen,
+            Trouble::Doubted(doubt) => Condition::DoubtedPose(doubt),
+            Trouble::Manual => Condition::Manual,
+        })
+    }
+
+    /// The restart count of `robot` and the number of its doubt, by its last news, however old that is.
+    pub(super) fn last_doubt(&self, robot: RobotId) -> Option<(u32, u32)> {
+        let heard = self.0.get(&robot)?;
+        match heard.news.trouble? {
+            Trouble::Doubted(doubt) => Some((heard.stamp.0, doubt.number)),
+            _ => None,
+        }
     }
 
     /// The condition of `robot` if its body stands before an obstacle.

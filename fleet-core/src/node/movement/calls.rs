@@ -7,7 +7,9 @@ use crate::condition::{Condition, LoadMismatch};
 use crate::ids::{RobotId, TaskId};
 use crate::invalid::{Invalid, Problem};
 use crate::membership::HaltState;
-use crate::movement::{BodyNews, FloorError, FloorOrder, FloorView, Leader, Posture, Rules, Way};
+use crate::movement::{
+    BodyNews, FloorError, FloorOrder, FloorView, Follower, Leader, Message, Posture, Rules, Way,
+};
 use crate::node::Node;
 use crate::node::recording::Input;
 use crate::node::turn::Turn;
@@ -134,9 +136,41 @@ impl Node {
         })
     }
 
-    /// Whether another robot stands on this robot's goal, and cannot make way.
-    pub(crate) fn is_goal_taken(&self) -> bool {
-        self.extensions.movement.follower.is_goal_taken()
+    /// Returns whether the body of `robot` has [fallen](Condition::Fallen), has a [doubted pose](Condition::DoubtedPose) or
+    /// is in [manual mode](Condition::Manual). Unlike [`condition`](Self::condition), this also tells it of a halted robot.
+    pub fn body_condition(&self, now: Time, robot: RobotId) -> Option<Condition> {
+        self.extensions.movement.bodies.trouble(robot, now, self.config())
+    }
+
+    /// The restart count of `robot` and the number of its doubt, unless it has reported the end of that.
+    pub(in crate::node) fn last_doubt(&self, robot: RobotId) -> Option<(u32, u32)> {
+        self.extensions.movement.bodies.last_doubt(robot)
+    }
+
+    pub(in crate::node) fn confirm_pose(
+        &mut self,
+        now: Time,
+        robot: RobotId,
+        (boot, number): (u32, u32),
+        travel: &mut dyn Travel,
+    ) {
+        self.with(now, travel, |_, cx| {
+            Message::ConfirmPose(boot, number).send(robot.node(), cx)
+        });
+    }
+
+    /// The number of this robot's latest doubt that a person has ended.
+    pub(crate) const fn confirmed_pose(&self) -> Option<u32> {
+        self.extensions.movement.own_body.confirmed
+    }
+
+    pub(crate) const fn follower(&self) -> &Follower {
+        &self.extensions.movement.follower
+    }
+
+    /// The speed of this robot without any limit.
+    pub(crate) fn top_speed(&self) -> f64 {
+        self.robot.as_ref().map_or(0.0, |robot| robot.top_speed())
     }
 
     /// Whether this robot knows that its fleet has traffic control.

@@ -135,6 +135,11 @@ impl Parts<'_> {
                     .into_iter()
                     .for_each(|percent| robot.set_pace(percent, cx));
             }
+            (Message::ConfirmPose(boot, number), Some(robot)) => {
+                let own = &mut movement.own_body;
+                own.confirmed = own.confirmed.max((boot == robot.boot()).then_some(number));
+                own.repeat(cx.now.time);
+            }
             (Message::Report(report), _) => {
                 if let Some(leader) = &mut movement.leader {
                     leader.receive(from.robot(), report, cx);
@@ -161,9 +166,15 @@ impl Parts<'_> {
             let witnesses = cx.config.witnesses.iter().copied();
             let witnesses =
                 witnesses.filter(|witness| !self.register.lacks_now(*witness, Features::BODY_NEWS));
-            movement.own_body.send(robot.boot(), witnesses, cx);
+            let is_current = |witness: NodeId| !self.register.lacks_now(witness, Features::BODY_STATE);
+            movement.own_body.send(
+                robot.boot(),
+                witnesses.map(|witness| (witness, is_current(witness))),
+                cx,
+            );
             let lacks_sizes = |witness: &NodeId| self.register.lacks_now(*witness, Features::SIZES);
             let all = cx.config.witnesses.iter().chain(&cx.config.successors).copied();
+            movement.follower.hides_sightings = movement.follower.is_on && !all.clone().all(is_current);
             movement.follower.earlier = all
                 .filter(|witness| movement.follower.is_on && lacks_sizes(witness))
                 .collect();
@@ -194,7 +205,8 @@ impl Parts<'_> {
             leader.step(me, &roster, &mut self.extensions.store, cx);
             let (bodies, queue) = (&movement.bodies, self.extensions.resources.queue());
             let condition = |robot| {
-                let obstacle = bodies.obstacle(robot, cx.now.time, cx.config);
+                let trouble = bodies.trouble(robot, cx.now.time, cx.config);
+                let obstacle = trouble.or_else(|| bodies.obstacle(robot, cx.now.time, cx.config));
                 obstacle.or_else(|| coordinator.condition(robot, queue, cx.now, cx.config))
             };
             let survey = leader.survey(&condition, cx);

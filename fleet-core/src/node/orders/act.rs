@@ -46,6 +46,7 @@ pub(super) fn carry_out(
         Command::Deliver(robot, task) => loads::deliver(*robot, *task, effect, turn),
         Command::Unload(unload) => loads::unload(unload, effect, turn),
         Command::Free(robot, resource) => free(*robot, resource.as_deref(), effect, turn),
+        Command::ConfirmPoses(robots) => confirm_poses(robots.as_deref(), effect, turn),
         Command::Charge(robots) => {
             effect
                 .awaited
@@ -129,6 +130,26 @@ fn free(
     }
     effect.outcome.resources.extend(freed);
     effect.subjects.push(Subject::Resources(robot));
+    Ok(())
+}
+
+fn confirm_poses(robots: Option<&[RobotId]>, effect: &mut Effect, turn: &Turn<'_>) -> Result<(), Hitch> {
+    let doubt = |robot: RobotId| {
+        turn.node.body_condition(turn.now, robot)?;
+        Some(Awaited::Placed(robot, turn.node.last_doubt(robot)?))
+    };
+    for robot in robots.unwrap_or_default() {
+        effect
+            .awaited
+            .push(doubt(*robot).ok_or(Refusal::NoDoubt(*robot))?);
+    }
+    if robots.is_none() {
+        effect.awaited.extend(
+            turn.node
+                .members()
+                .filter_map(|member| doubt(member.robot().id())),
+        );
+    }
     Ok(())
 }
 

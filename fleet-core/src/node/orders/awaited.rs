@@ -20,6 +20,14 @@ pub(super) fn follow(effect: &mut Effect, turn: &mut Turn<'_>) -> Result<(), Hit
 fn has_happened(awaited: &Awaited, outcome: &mut Outcome, turn: &mut Turn<'_>) -> Result<bool, Hitch> {
     let (index, new) = match *awaited {
         Awaited::Charging(robot) => return has_answered(robot, outcome, turn),
+        Awaited::Placed(robot, doubt) if turn.node.last_doubt(robot) == Some(doubt) => {
+            turn.node.confirm_pose(turn.now, robot, doubt, turn.travel);
+            return Ok(false);
+        }
+        Awaited::Placed(robot, _) => {
+            outcome.robots.push(robot);
+            return Ok(true);
+        }
         Awaited::Accepted(index, ref task) => (index, accepted(turn.node, task)),
         Awaited::Ended(index) => (index, ended(turn.node, outcome.tasks[index].0)),
         Awaited::Changed(index, change) => match turn.node.change_outcome(change) {

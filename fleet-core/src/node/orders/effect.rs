@@ -28,6 +28,8 @@ pub(super) enum Awaited {
     Ended(usize),
     Changed(usize, ChangeId),
     Charging(RobotId),
+    /// The end of the doubt with this restart count and number.
+    Placed(RobotId, (u32, u32)),
 }
 
 /// Why a command is not done.

@@ -16,7 +16,7 @@ use super::{charging, energy, recall};
 use crate::config::Config;
 use crate::context::Context;
 use crate::epoch::Epoch;
-use crate::health::Restriction;
+use crate::health::{Effect, Restriction};
 use crate::ids::{NodeId, TaskId};
 use crate::invalid::Invalid;
 use crate::ledger::commitment::CommitmentMessage;
@@ -138,8 +138,8 @@ impl RobotRole {
         self.service.is_unsafe()
     }
 
-    pub(crate) const fn is_body_unsafe(&self) -> bool {
-        self.service.is_body_unsafe()
+    pub(crate) const fn body_effect(&self) -> Effect {
+        self.service.body_effect()
     }
 
     pub(crate) const fn restriction(&self) -> &Restriction {
@@ -486,8 +486,8 @@ impl RobotRole {
     }
 
     /// The body reports whether its safety check fails.
-    pub(crate) fn set_body_unsafe(&mut self, is_unsafe: bool, takes_part: bool, cx: &mut Context<'_>) {
-        let given = self.service.set_body_unsafe(is_unsafe);
+    pub(crate) fn set_body_effect(&mut self, effect: Effect, takes_part: bool, cx: &mut Context<'_>) {
+        let given = self.service.set_body_effect(effect);
         self.restrict(given, takes_part, cx);
     }
 
@@ -500,6 +500,10 @@ impl RobotRole {
     /// The speed at which the body drives. The robot plans with a lower one if its trips take longer.
     pub(crate) const fn speed(&self) -> f64 {
         self.speed.0
+    }
+
+    pub(crate) const fn top_speed(&self) -> f64 {
+        self.top_speed.0
     }
 
     pub(crate) fn keep_pace(&mut self, percent: u16, cx: &mut Context<'_>) {

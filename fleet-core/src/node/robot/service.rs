@@ -17,7 +17,7 @@ pub(super) struct Service {
     /// What the robot's program forbids.
     given: Restriction,
     /// Whether the body itself reports that its safety check fails.
-    is_body_unsafe: bool,
+    body_effect: Effect,
     /// What follows from both.
     restriction: Restriction,
     /// How the robot is to leave service, if so.
@@ -49,7 +49,7 @@ impl Service {
             robot,
             taking: true,
             given: Restriction::default(),
-            is_body_unsafe: false,
+            body_effect: Effect::None,
             restriction: Restriction::default(),
             drain: Latest::default(),
             halt: Latest::default(),
@@ -91,13 +91,13 @@ impl Service {
         self.restriction.effect == Effect::Abort && !planted::is(Bug::DriveUnsafe)
     }
 
-    pub(super) const fn is_body_unsafe(&self) -> bool {
-        self.is_body_unsafe
+    pub(super) const fn body_effect(&self) -> Effect {
+        self.body_effect
     }
 
     /// Takes effect with the next [`set_restriction`](Self::set_restriction). Returns what the program gave to the last.
-    pub(super) fn set_body_unsafe(&mut self, is_unsafe: bool) -> Restriction {
-        self.is_body_unsafe = is_unsafe;
+    pub(super) fn set_body_effect(&mut self, effect: Effect) -> Restriction {
+        self.body_effect = effect;
         self.given.clone()
     }
 
@@ -116,9 +116,7 @@ impl Service {
     /// Returns whether the restriction has changed.
     pub(super) fn set_restriction(&mut self, mut restriction: Restriction) -> bool {
         self.given = restriction.clone();
-        if self.is_body_unsafe {
-            restriction.effect = Effect::Abort;
-        }
+        restriction.effect = restriction.effect.max(self.body_effect);
         core::mem::replace(&mut self.restriction, restriction) != self.restriction
     }
 

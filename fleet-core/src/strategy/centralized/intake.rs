@@ -70,6 +70,9 @@ pub enum SubmitError {
         "team: names {0}, whose first stop is too near for two robots: move the stops apart, and cancel that task"
     )]
     TeamTooNear(TaskId),
+    /// The task has a [heading](Task::heading), and this node could not read it.
+    #[error("stops: a heading needs a later build on node {0}: upgrade it, or leave the heading out")]
+    NoHeadings(crate::ids::NodeId),
 }
 
 impl Coordinator {

@@ -3,12 +3,11 @@
 use std::sync::mpsc::Sender;
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::{Notice, Outcome};
+use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome, Target};
 use fleet_core::health::{Level, Status};
-use fleet_core::movement::Footprint;
 use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
-use fleet_core::{Action, Place, Point, Pose, Progress, Task, Time, UtcTime};
+use fleet_core::{Action, Place, Pose, Progress, Task, Time, UtcTime};
 
 use super::{Body, Doing, MapCheck, PoseLog};
 
@@ -48,49 +47,38 @@ impl<B: Body> Adapter<B> {
 }
 
 impl<B: Body> fleet_core::Body for Adapter<B> {
+    fn read_state(&self) -> BodyState {
+        self.body.read_state()
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+        if let BodyCommand::Work(task, stop, _) = command
+            && let Some(action) = task.action(stop)
+        {
+            self.log(Logged::Action(stop, action.clone()));
+        }
+        self.is_at_work = matches!(command, BodyCommand::Work(..));
+        let is_taken = self.body.obey(command, Instant::now());
+        self.note_pose();
+        is_taken
+    }
+
     fn drive(&mut self, to: Place) {
-        self.is_at_work = false;
-        self.body.drive(to, Instant::now());
-    }
-
-    fn follow(&mut self, to: Point) {
-        self.is_at_work = false;
-        self.body.follow(to, Instant::now());
-        self.note_pose();
-    }
-
-    fn extend(&mut self, to: Point) -> bool {
-        let is_extended = self.body.extend(to, Instant::now());
-        self.note_pose();
-        is_extended
-    }
-
-    fn footprint(&self) -> Footprint {
-        self.body.footprint()
-    }
-
-    fn set_leeway(&mut self, metres: f64) {
-        self.body.set_leeway(metres);
+        self.obey(BodyCommand::Drive(Target::new(to)));
     }
 
     fn work(&mut self, task: &Task, stop: usize) {
-        if let Some(action) = task.action(stop) {
-            self.log(Logged::Action(stop, action.clone()));
-        }
-        self.is_at_work = true;
-        self.body.execute(task, &task.stops()[stop], Instant::now());
+        self.obey(BodyCommand::Work(task, stop, 0));
+    }
+
+    fn halt(&mut self) {
+        self.obey(BodyCommand::Halt);
     }
 
     fn result(&mut self) -> Option<String> {
         let result = self.body.result()?;
         self.log(Logged::Result(result.clone()));
         Some(result)
-    }
-
-    fn halt(&mut self) {
-        self.is_at_work = false;
-        self.body.halt(Instant::now());
-        self.note_pose();
     }
 
     fn look(&mut self, _now: Time) -> Progress {
@@ -108,18 +96,6 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     fn pose(&self) -> Pose {
         self.body.pose()
-    }
-
-    fn battery(&self) -> Option<f64> {
-        self.body.battery()
-    }
-
-    fn load(&self) -> Option<f64> {
-        self.body.load()
-    }
-
-    fn charge(&mut self, level: f64) {
-        self.body.charge(level, Instant::now());
     }
 
     fn enter(&mut self, grant: &Grant) {
@@ -143,20 +119,8 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
         self.body.time_left()
     }
 
-    fn stops_by_itself(&self) -> bool {
-        self.body.stops_by_itself()
-    }
-
-    fn number_work(&mut self, number: u64) {
-        self.body.number_work(number);
-    }
-
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
         self.body.outcome(number)
-    }
-
-    fn rides_lifts(&self) -> bool {
-        self.body.rides_lifts()
     }
 
     /// The loop gets the verdict of all checks, whatever their source, so that it acts in the same step.

@@ -9,10 +9,11 @@ mod simulated;
 pub mod socket;
 mod way;
 
+use std::cell::Cell;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use fleet_core::drive::{Notice, Outcome};
+use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome};
 use fleet_core::health::Status;
 use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
@@ -107,6 +108,7 @@ pub trait Body: Send {
     }
     /// Returns whether the body stops by itself when the program dies. See [`fleet_core::Body::stops_by_itself`].
     fn stops_by_itself(&self) -> bool {
+        HAS_DEFAULT_WATCHDOG.set(true);
         true
     }
     /// Tells the body whether its robot takes part in the fleet. Only then may a body take over a vehicle that another
@@ -126,6 +128,56 @@ pub trait Body: Send {
     fn health(&mut self) -> Vec<Status> {
         Vec::new()
     }
+    /// Returns the whole state of the body. See [`fleet_core::Body::read_state`]; begin with [`state_of`].
+    fn read_state(&self) -> BodyState {
+        state_of(self)
+    }
+    /// Starts a command. See [`fleet_core::Body::obey`]; leave other commands to [`give`].
+    fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        give(command, self, now)
+    }
+}
+
+thread_local! {
+    /// Whether the default of [`Body::stops_by_itself`] has run. Nothing else tells that from a stated `true`.
+    static HAS_DEFAULT_WATCHDOG: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Collects the state from the single methods of `body`, such as [`pose`](Body::pose).
+pub fn state_of(body: &(impl Body + ?Sized)) -> BodyState {
+    let is_known = |pose: &Pose| {
+        pose.place
+            .point()
+            .is_none_or(|point| (point.x() + point.y()).is_finite())
+    };
+    let mut state = BodyState::default();
+    HAS_DEFAULT_WATCHDOG.set(false);
+    state.stops_by_itself =
+        Some(body.stops_by_itself()).filter(|stops| !(*stops && HAS_DEFAULT_WATCHDOG.get()));
+    (state.pose, state.battery, state.load) =
+        (Some(body.pose()).filter(is_known), body.battery(), body.load());
+    (state.footprint, state.rides_lifts) = (body.footprint(), body.rides_lifts());
+    state
+}
+
+/// Calls the single methods of `body` for a `command`, such as [`drive`](Body::drive). Those know no heading.
+pub fn give(mut command: BodyCommand<'_>, body: &mut (impl Body + ?Sized), now: Instant) -> bool {
+    if let Some(metres) = command.target_mut().and_then(|to| to.leeway) {
+        body.set_leeway(metres);
+    }
+    match command {
+        BodyCommand::Drive(to) => body.drive(to.place, now),
+        BodyCommand::Follow(to) => return to.place.point().map(|to| body.follow(to, now)).is_some(),
+        BodyCommand::Extend(to) => return to.place.point().is_some_and(|to| body.extend(to, now)),
+        BodyCommand::Work(task, stop, number) => {
+            body.number_work(number);
+            body.execute(task, &task.stops()[stop], now);
+        }
+        BodyCommand::Charge(level) => body.charge(level, now),
+        BodyCommand::Halt => body.halt(now),
+        _ => return false,
+    }
+    true
 }
 
 /// The footprint of a body that navigates by itself, and has stated nothing. A metre gets it around a person.

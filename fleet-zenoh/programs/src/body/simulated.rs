@@ -175,6 +175,10 @@ impl Simulated {
 }
 
 impl Body for Simulated {
+    fn stops_by_itself(&self) -> bool {
+        true
+    }
+
     fn drive(&mut self, to: Place, now: Instant) {
         self.act(Act::Driving, now);
         let map = self.map.as_ref().and_then(|(map, _)| map.get());

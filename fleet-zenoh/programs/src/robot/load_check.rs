@@ -14,7 +14,7 @@ pub(super) struct LoadCheck(Option<f64>);
 
 impl LoadCheck {
     pub(super) fn follow(&mut self, robot: &mut Member<impl Body>, checks: &Checks) {
-        self.0 = robot.body_mut().load().or(self.0);
+        self.0 = robot.body_mut().read_state().load.or(self.0);
         let Some(load) = self.0 else { return };
         let mismatch = match load > 0.0 {
             true => LoadMismatch::Unexplained,

@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
-use fleet_core::drive::{Notice, Outcome};
+use fleet_core::drive::{BodyCommand, BodyState, Notice, Outcome, Target};
 use fleet_core::health::Status;
-use fleet_core::movement::Footprint;
 use fleet_core::settings::Parameters;
-use fleet_core::{Body, Place, Point, Pose, Progress, Task, Time};
+use fleet_core::{Body, Place, Pose, Progress, Task, Time};
 use fleet_site::settings::RobotTable;
 use tracing::warn;
 
@@ -28,7 +27,7 @@ pub(crate) struct OnMap<B> {
 
 impl<B: Body> OnMap<B> {
     pub(crate) fn new(body: B, map: RobotMap, table: RobotTable) -> Self {
-        map.set_rides_lifts(body.rides_lifts());
+        map.set_rides_lifts(body.read_state().rides_lifts);
         OnMap {
             body,
             map,
@@ -41,15 +40,12 @@ impl<B: Body> OnMap<B> {
 
     /// The pose of `body` in the fleet's plane.
     pub(crate) fn pose_of(body: &B, map: &RobotMap) -> Pose {
-        let pose = body.pose();
-        let placed = map.placed().filter(|_| !body.rides_lifts());
-        let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
-        point.map_or(pose, |point| Pose::new(point.into(), pose.heading()))
+        in_plane(&body.read_state(), map).unwrap_or(Place::at(f64::NAN, f64::NAN).into())
     }
 
     /// The place in the body's coordinates; `None` if it is on another level.
     fn for_body(&self, place: Place) -> Option<Place> {
-        let Some(placed) = self.map.placed().filter(|_| !self.body.rides_lifts()) else {
+        let Some(placed) = self.map.placed().filter(|_| !self.body.read_state().rides_lifts) else {
             return Some(place);
         };
         let location = placed.map.locate(placed.map.point_of(place)?);
@@ -72,61 +68,52 @@ impl<B: Body> OnMap<B> {
     }
 }
 
+fn in_plane(state: &BodyState, map: &RobotMap) -> Option<Pose> {
+    let (pose, placed) = (state.pose?, map.placed().filter(|_| !state.rides_lifts));
+    let point = placed.and_then(|placed| placed.map.point(placed.level(), pose.place.point()?).ok());
+    Some(point.map_or(pose, |point| Pose::new(point.into(), pose.heading())))
+}
+
 impl<B: Body> Body for OnMap<B> {
-    fn drive(&mut self, to: Place) {
-        let to = self.for_body(to);
-        self.refused = to.is_none();
-        match to {
-            Some(to) => self.body.drive(to),
-            None => self.body.halt(),
-        }
-    }
-
-    fn follow(&mut self, to: Point) {
-        let to = self.for_body(to.into()).and_then(|to| to.point());
-        self.refused = to.is_none();
-        match to {
-            Some(to) => self.body.follow(to),
-            None => self.body.halt(),
-        }
-    }
-
-    fn extend(&mut self, to: Point) -> bool {
-        let to = self.for_body(to.into()).and_then(|to| to.point());
-        to.is_some_and(|to| !self.refused && self.body.extend(to))
-    }
-
-    fn footprint(&self) -> Footprint {
-        let stated = self.body.footprint();
+    fn read_state(&self) -> BodyState {
+        let mut state = self.body.read_state();
+        state.pose = in_plane(&state, &self.map);
         // The table was checked at the start.
-        self.table.footprint(stated).unwrap_or(stated)
+        state.footprint = self.table.footprint(state.footprint).unwrap_or(state.footprint);
+        state
     }
 
-    fn set_leeway(&mut self, metres: f64) {
-        self.body.set_leeway(metres);
+    fn obey(&mut self, mut command: BodyCommand<'_>) -> bool {
+        let convert = |to: &mut Target| self.for_body(to.place).map(|place| to.place = place);
+        let is_on_level = command.target_mut().is_none_or(|to| convert(to).is_some());
+        if matches!(command, BodyCommand::Extend(_)) {
+            return is_on_level && !self.refused && self.body.obey(command);
+        }
+        self.refused = !is_on_level;
+        self.body
+            .obey(if is_on_level { command } else { BodyCommand::Halt })
+    }
+
+    fn drive(&mut self, to: Place) {
+        self.obey(BodyCommand::Drive(Target::new(to)));
+    }
+
+    fn work(&mut self, task: &Task, stop: usize) {
+        self.obey(BodyCommand::Work(task, stop, 0));
+    }
+
+    fn halt(&mut self) {
+        self.obey(BodyCommand::Halt);
     }
 
     fn enter(&mut self, grant: &fleet_core::resource::Grant) {
         self.body.enter(grant);
     }
 
-    fn work(&mut self, task: &Task, stop: usize) {
-        self.body.work(task, stop);
-    }
-
-    fn charge(&mut self, level: f64) {
-        self.body.charge(level);
-    }
-
-    fn halt(&mut self) {
-        self.refused = false;
-        self.body.halt();
-    }
-
     fn look(&mut self, now: Time) -> Progress {
         let progress = self.body.look(now);
         // A body that is a program of its own can be replaced.
-        self.map.set_rides_lifts(self.body.rides_lifts());
+        self.map.set_rides_lifts(self.body.read_state().rides_lifts);
         if now >= *self.checked.get_or_insert(now) + CHECK {
             self.checked = Some(now);
             self.check_position();
@@ -154,20 +141,8 @@ impl<B: Body> Body for OnMap<B> {
         self.body.notice(notice);
     }
 
-    fn stops_by_itself(&self) -> bool {
-        self.body.stops_by_itself()
-    }
-
-    fn number_work(&mut self, number: u64) {
-        self.body.number_work(number);
-    }
-
     fn outcome(&mut self, number: u64) -> Option<Outcome> {
         self.body.outcome(number)
-    }
-
-    fn rides_lifts(&self) -> bool {
-        self.body.rides_lifts()
     }
 
     fn pose(&self) -> Pose {
@@ -180,13 +155,5 @@ impl<B: Body> Body for OnMap<B> {
 
     fn result(&mut self) -> Option<String> {
         self.body.result()
-    }
-
-    fn battery(&self) -> Option<f64> {
-        self.body.battery()
-    }
-
-    fn load(&self) -> Option<f64> {
-        self.body.load()
     }
 }

@@ -1,0 +1,70 @@
+//! Judges a body at its goal: whether it is there, faces the right way, and stays there while it works.
+
+use core::f64::consts::TAU;
+
+use super::command::Target;
+use super::state::BodyState;
+use crate::place::{Place, Point, Pose};
+
+/// A body within this many radians of a heading faces it.
+const FACING: f64 = 0.1;
+/// Work fails when its body has left its room this often at one stop.
+const STRAYS: u32 = 3;
+
+pub(super) const LEAVES_ROOM: &str =
+    "the body leaves its room while it works: make it hold its place, or state its `dock`";
+
+#[derive(Debug, Default)]
+pub(super) struct Arrival {
+    /// Where the body's work has begun under traffic control, and how far its pose may get from there.
+    post: Option<(Point, f64)>,
+    /// Whether the robot has been without its room since.
+    has_lost_room: bool,
+    strays: u32,
+}
+
+/// By how many metres a body has missed the end of a drive without traffic control, if it has.
+pub(super) fn miss(state: &BodyState, end: Place) -> Option<f64> {
+    let metres = state.pose?.place.point()?.distance(end.point()?);
+    (metres > state.goal_tolerance?).then_some(metres)
+}
+
+/// The turn that a body with this `pose` needs for a `heading`.
+pub(super) fn turn_to(pose: Pose, heading: f64, leeway: Option<f64>) -> Option<Target> {
+    let is_off = libm::remainder(heading - pose.heading(), TAU).abs() > FACING;
+    is_off.then_some(Target {
+        place: pose.place,
+        heading: Some(heading),
+        leeway,
+    })
+}
+
+impl Arrival {
+    /// The body begins to work or to charge `here`, in a room of this `tolerance`.
+    pub(super) fn begin_work(&mut self, here: Option<Point>, tolerance: Option<f64>, state: &BodyState) {
+        // A body moves all over its dock, so it must stop as soon as it has lost that.
+        let play = |tolerance: f64| {
+            if state.footprint.dock() > 0.0 {
+                0.0
+            } else {
+                tolerance + state.footprint.pose_error()
+            }
+        };
+        (self.post, self.has_lost_room) = (here.zip(tolerance.map(play)), false);
+    }
+
+    /// Returns whether a body that works `here` must be halted. Noise at the edge of its room only costs a new claim.
+    pub(super) fn has_left(&mut self, here: Option<Point>, has_room: bool) -> bool {
+        self.has_lost_room |= !has_room;
+        let is_far = self
+            .post
+            .zip(here)
+            .is_some_and(|((post, play), here)| here.distance(post) >= play);
+        self.strays += u32::from(self.has_lost_room && is_far);
+        self.has_lost_room && is_far
+    }
+
+    pub(super) const fn keeps_leaving(&self) -> bool {
+        self.strays >= STRAYS
+    }
+}

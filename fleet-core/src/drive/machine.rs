@@ -1,0 +1,191 @@
+//! The body as the executor has it. All commands and readings pass here, so each pose is judged by what the body was told.
+
+use core::time::Duration;
+
+use super::body::{Body, Progress};
+use super::command::{BodyCommand, Target};
+use super::motion::Motion;
+use super::poses::{Bearings, Poses};
+use super::reach::Passage;
+use super::state::{BodyState, Mode};
+use crate::movement::{Posture, Trouble};
+use crate::place::{Place, Point, Pose};
+use crate::settings::Parameters;
+use crate::time::Time;
+
+/// What a node takes for no pose.
+pub(super) const NOWHERE: Place = Place::at(f64::NAN, f64::NAN);
+
+#[derive(Debug)]
+pub(super) struct Machine<B> {
+    body: B,
+    state: BodyState,
+    motion: Motion,
+    poses: Poses,
+    /// What the node was last told of the body's mode.
+    told: (Option<Trouble>, Mode),
+}
+
+impl<B: Body> Machine<B> {
+    /// Halts `body`: it may still follow a command of an earlier process.
+    pub(super) fn new(mut body: B) -> Self {
+        body.obey(BodyCommand::Halt);
+        #[cfg(feature = "tracing")]
+        if body.read_state().stops_by_itself.is_none() {
+            tracing::warn!(
+                "the body counts as having a watchdog only by default: implement `stops_by_itself`, and return `true` only \
+                 if it stops when this program dies"
+            );
+        }
+        Machine {
+            body,
+            state: BodyState::default(),
+            motion: Motion::default(),
+            poses: Poses::default(),
+            told: Default::default(),
+        }
+    }
+
+    pub(super) const fn body(&self) -> &B {
+        &self.body
+    }
+
+    /// For all but commands that move it.
+    pub(super) const fn body_mut(&mut self) -> &mut B {
+        &mut self.body
+    }
+
+    pub(super) const fn state(&self) -> &BodyState {
+        &self.state
+    }
+
+    pub(super) const fn motion(&self) -> &Motion {
+        &self.motion
+    }
+
+    /// Reads the state, and judges its pose.
+    pub(super) fn read(&mut self, now: Time) {
+        self.state = self.body.read_state();
+        self.state.pose.take_if(|pose| pose.check().is_err());
+        self.poses.read(now, &self.state, self.motion.moves());
+    }
+
+    pub(super) fn look(&mut self, now: Time) -> Progress {
+        let progress = self.body.look(now);
+        self.read(now);
+        self.motion.note_look(now, &progress);
+        progress
+    }
+
+    /// The command may have ended since the last look. A body that acts while it is looked at gets no more time.
+    pub(super) fn look_again(&mut self) -> Progress {
+        self.body.look(self.motion.looked())
+    }
+
+    /// The pose, unless it is doubted.
+    pub(super) fn pose(&self) -> Option<Pose> {
+        self.state.pose.filter(|_| self.poses.doubt().is_none())
+    }
+
+    pub(super) fn here(&self) -> Option<Point> {
+        self.pose()?.place.point()
+    }
+
+    /// Whether the node must learn of the body at once.
+    pub(super) fn has_news(&self) -> bool {
+        self.told != (self.poses.trouble(self.state.mode), self.state.mode)
+    }
+
+    /// Returns the trouble for the node.
+    pub(super) fn take_trouble(&mut self) -> Option<Trouble> {
+        self.told = (self.poses.trouble(self.state.mode), self.state.mode);
+        self.told.0
+    }
+
+    /// What traffic control needs to know, but for the robot's intent.
+    pub(super) fn posture(&self, now: Time) -> Posture {
+        let (point, has_jumped) = (
+            self.state.pose.and_then(|pose| pose.place.point()),
+            self.poses.has_jumped(),
+        );
+        let period = self.state.pose_age.is_none().then(|| self.poses.period());
+        Posture {
+            here: point.filter(|_| !has_jumped),
+            doubted: point.filter(|_| has_jumped),
+            is_pose_late: self.motion.is_pose_late(now, self.poses.measured(), period),
+            is_vouched_for: self.poses.is_vouched_for(),
+            is_still: self.motion.is_still(),
+            footprint: self.state.footprint,
+            ..Posture::default()
+        }
+    }
+
+    pub(super) fn note_bearings(&mut self, bearings: Bearings) {
+        self.poses.note_bearings(bearings);
+    }
+
+    pub(super) fn note_new_map(&mut self) {
+        self.poses.note_new_map();
+    }
+
+    pub(super) fn configure(&mut self, parameters: &Parameters) {
+        // The speed limit may change.
+        self.motion.stop_timing();
+        self.body.configure(parameters);
+    }
+
+    pub(super) fn halt(&mut self) {
+        self.body.obey(BodyCommand::Halt);
+        self.motion.note_halt();
+    }
+
+    /// Without traffic control.
+    pub(super) fn drive(&mut self, now: Time, to: Target) {
+        let passage = if self.state.rides_lifts {
+            Passage::Levels
+        } else {
+            Passage::Free
+        };
+        self.poses.set_out(now, to.place, passage);
+        self.motion.set_out(now, self.pose().map(|pose| pose.place));
+        self.body.obey(BodyCommand::Drive(to));
+    }
+
+    /// Starts the first line of a granted way, or a ride.
+    pub(super) fn follow(&mut self, now: Time, to: Target, by_lift: bool) {
+        let (passage, command) = match by_lift {
+            true => (Passage::Ride, BodyCommand::Drive(to)),
+            false => (Passage::Line(to.leeway.unwrap_or(0.0)), BodyCommand::Follow(to)),
+        };
+        self.poses.set_out(now, to.place, passage);
+        self.motion.set_out(now, None);
+        self.body.obey(command);
+    }
+
+    /// Returns whether the body has taken the line.
+    pub(super) fn extend(&mut self, to: Target) -> bool {
+        let is_taken = self.body.obey(BodyCommand::Extend(to));
+        if is_taken {
+            self.poses.extend(to.place, to.leeway.unwrap_or(0.0));
+        }
+        is_taken
+    }
+
+    /// Returns whether the body turns.
+    pub(super) fn turn(&mut self, now: Time, to: Target) -> bool {
+        let is_taken = self.body.obey(BodyCommand::Turn(to));
+        if is_taken {
+            self.motion.set_out(now, None);
+        }
+        is_taken
+    }
+
+    pub(super) fn arrive(&mut self, now: Time, to: Place) {
+        self.motion.arrive(now, to);
+    }
+
+    /// The ends of a drive that has just arrived, and how long it has taken.
+    pub(super) const fn take_driven(&mut self) -> Option<([Place; 2], Duration)> {
+        self.motion.take_driven()
+    }
+}

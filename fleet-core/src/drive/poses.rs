@@ -1,0 +1,210 @@
+//! Judges each pose of a body: whether the body can have got there from the last one that was believed.
+
+use core::time::Duration;
+
+use super::falls::Falls;
+use super::reach::{Passage, Reach};
+use super::state::{BodyState, Mode};
+use crate::condition::PoseDoubt;
+use crate::movement::Trouble;
+use crate::place::{Place, Point};
+use crate::planted::{self, Bug};
+use crate::time::Time;
+
+/// The metres that two poses of a standing body may differ beyond their stated error.
+const SWAY: f64 = 0.15;
+/// A person pushes a body at up to this many metres a second, or steers it at its own speed.
+const BY_HAND: f64 = 1.5;
+/// The time between two poses of a body that has shown no longer one, and the longest that counts.
+const USUAL_PERIOD: Duration = Duration::from_millis(500);
+const LONGEST_PERIOD: Duration = Duration::from_secs(2);
+/// How far a stated age can be off.
+pub(super) const JITTER: Duration = Duration::from_millis(100);
+
+/// What the node knows of the robot's place.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Bearings {
+    pub(super) top_speed: f64,
+    pub(super) has_traffic: bool,
+    /// Whether this process has yet to claim its place.
+    pub(super) is_unplaced: bool,
+    /// Where an earlier process has left the body, if the pose cannot be right for that.
+    pub(super) left_at: Option<Point>,
+    /// The number of the latest doubt that a person has ended.
+    pub(super) confirmed: Option<u32>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Poses {
+    /// The latest believed point, and when it was measured.
+    believed: Option<(Point, Time)>,
+    /// The latest point, and when it was first and last read.
+    latest: Option<(Point, [Time; 2])>,
+    /// For how long the last two poses of a driving body stayed the same.
+    held: [Duration; 2],
+    /// Of a jump in this process, and of one across its start.
+    jump: Option<PoseDoubt>,
+    restart: Option<PoseDoubt>,
+    doubts: u32,
+    localisations: u64,
+    is_vouched_for: bool,
+    bearings: Bearings,
+    reach: Reach,
+    falls: Falls,
+}
+
+impl Poses {
+    /// Takes a `state` of the body, which `moves` by a command or has just stopped.
+    pub(super) fn read(&mut self, now: Time, state: &BodyState, moves: bool) {
+        if moves {
+            self.reach.note_moving(now);
+        }
+        if core::mem::replace(&mut self.localisations, state.localisations) < state.localisations {
+            self.believe_next();
+        }
+        let Some(here) = state.pose.and_then(|pose| pose.place.point()) else {
+            // Only traffic control depends on where a body was before it started anew.
+            self.believed
+                .take_if(|_| self.jump.is_none() && (!self.bearings.has_traffic || state.pose.is_some()));
+            return;
+        };
+        self.falls.read(now, state);
+        let (step, first_read) = self.note_reading(now, here, moves);
+        let measured = state.pose_age.map_or(first_read, |age| {
+            Time::ZERO + now.since(Time::ZERO).saturating_sub(age)
+        });
+        // Until the robot has its place, the floor of its earlier process is the measure.
+        let is_judged = self.is_vouched_for || !(self.bearings.is_unplaced || self.restart.is_some());
+        match self
+            .believed
+            .filter(|_| is_judged && !planted::is(Bug::BelieveJump))
+        {
+            Some(believed) => self.judge(now, [believed, (here, measured)], step, state, moves),
+            None => (self.believed, self.jump) = (Some((here, measured)), None),
+        }
+    }
+
+    /// Returns the metres from the reading before, and since when the pose is `here`.
+    fn note_reading(&mut self, now: Time, here: Point, moves: bool) -> (f64, Time) {
+        let (before, [first, last]) = self.latest.unwrap_or((here, [now; 2]));
+        if before != here && moves {
+            self.held = [self.held[1], last.since(first)];
+        }
+        let first = if before == here { first } else { now };
+        self.latest = Some((here, [first, now]));
+        (before.distance(here), first)
+    }
+
+    fn judge(&mut self, now: Time, readings: [(Point, Time); 2], step: f64, state: &BodyState, moves: bool) {
+        let ([(from, since), (here, measured)], speed) = (readings, self.bearings.top_speed);
+        // Time without a new pose does not count: a body that is moved without reporting can be anywhere.
+        let period = match (state.mode, state.pose_age) {
+            (Mode::Manual, _) => measured.since(since).clamp(USUAL_PERIOD, LONGEST_PERIOD),
+            (_, Some(_)) => self
+                .period()
+                .max(USUAL_PERIOD)
+                .min(measured.since(since) + JITTER),
+            (_, None) => self.period().max(USUAL_PERIOD),
+        };
+        let error = SWAY + 2.0 * state.footprint.pose_error();
+        let (slack, metres) = (
+            error + speed.max(BY_HAND) * period.as_secs_f64(),
+            from.distance(here),
+        );
+        if moves && self.jump.is_none() && self.reach.is_between_levels(here, error) {
+            return;
+        }
+        // A wrong pose must not become right because time passes. It has to jump back.
+        let has_jumped = self
+            .jump
+            .is_none_or(|jump| step > jump.believed.distance(jump.reported).min(2.0 * slack) / 2.0);
+        let is_reachable = has_jumped && (metres <= slack || self.reach.allows(readings, speed, slack));
+        let has_crept_back = metres <= error && !self.reach.has_moved_since(since);
+        if is_reachable || has_crept_back || self.falls.explain(now, metres - error) {
+            (self.believed, self.jump) = (Some((here, measured)), None);
+            self.reach.advance(here, slack);
+        } else if has_jumped {
+            self.jump = Some(self.new_doubt(from, here));
+        }
+    }
+
+    const fn new_doubt(&mut self, believed: Point, reported: Point) -> PoseDoubt {
+        self.doubts = self.doubts.wrapping_add(1);
+        PoseDoubt {
+            believed,
+            reported,
+            number: self.doubts,
+        }
+    }
+
+    pub(super) fn note_bearings(&mut self, bearings: Bearings) {
+        self.bearings = bearings;
+        let is_same = |doubt: &PoseDoubt, here: Point| {
+            doubt.reported.distance(here) <= BY_HAND * USUAL_PERIOD.as_secs_f64()
+        };
+        self.restart = bearings.left_at.zip(self.latest).map(|(left_at, (here, _))| {
+            self.restart
+                .filter(|doubt| is_same(doubt, here))
+                .unwrap_or_else(|| self.new_doubt(left_at, here))
+        });
+        if self
+            .doubt()
+            .is_some_and(|doubt| Some(doubt.number) == bearings.confirmed)
+        {
+            self.believe_next();
+            self.believed = self.latest.map(|(here, [_, read])| (here, read));
+        }
+    }
+
+    fn believe_next(&mut self) {
+        (self.believed, self.jump, self.restart, self.is_vouched_for) = (None, None, None, true);
+        self.reach.clear();
+    }
+
+    /// The levels of a new map may lie elsewhere in the fleet's plane.
+    pub(super) fn note_new_map(&mut self) {
+        self.believed.take_if(|_| self.jump.is_none());
+    }
+
+    /// The body has got a drive.
+    pub(super) fn set_out(&mut self, now: Time, to: Place, passage: Passage) {
+        self.reach.set_out(now, self.measured());
+        self.reach.add(self.believed.map(|(here, _)| here), to, passage);
+        // The time that it has stood says nothing of how often its poses come.
+        self.held = [self.period(); 2];
+    }
+
+    pub(super) fn extend(&mut self, to: Place, leeway: f64) {
+        self.reach.add(None, to, Passage::Line(leeway));
+    }
+
+    /// The time between two poses of the body while it drives.
+    pub(super) fn period(&self) -> Duration {
+        self.held[0].min(self.held[1]).min(LONGEST_PERIOD)
+    }
+
+    /// When the latest believed pose was measured. Without a stated age, that is when it was first read.
+    pub(super) fn measured(&self) -> Time {
+        self.believed.map_or(Time::ZERO, |(_, measured)| measured)
+    }
+
+    pub(super) const fn has_jumped(&self) -> bool {
+        self.jump.is_some()
+    }
+
+    pub(super) fn doubt(&self) -> Option<PoseDoubt> {
+        self.jump.or(self.restart)
+    }
+
+    pub(super) const fn is_vouched_for(&self) -> bool {
+        self.is_vouched_for
+    }
+
+    /// What keeps a body in this `mode` from all commands.
+    pub(super) fn trouble(&self, mode: Mode) -> Option<Trouble> {
+        let fallen = (mode == Mode::Fallen || self.falls.is_fallen()).then_some(Trouble::Fallen);
+        fallen
+            .or(self.doubt().map(Trouble::Doubted))
+            .or((mode == Mode::Manual).then_some(Trouble::Manual))
+    }
+}

@@ -1,0 +1,51 @@
+//! All that a body says of itself at one moment: [`BodyState`].
+
+use core::time::Duration;
+
+use crate::movement::Footprint;
+use crate::place::Pose;
+
+/// The state of a body. What it does not know is `None`. [`Body::read_state`](super::Body::read_state) returns it.
+#[derive(Clone, Copy, Default, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct BodyState {
+    /// Where the body is. Without a pose it is halted.
+    pub pose: Option<Pose>,
+    /// How long ago that pose was measured. With it the robot notices smaller jumps, and waits for a late pose before it
+    /// gives floor back.
+    pub pose_age: Option<Duration>,
+    /// How often the body was localised anew since this process began, as at a marker or by a person. The robot believes
+    /// the next pose after each increase, wherever that is. Do not count a reset of the odometry.
+    pub localisations: u64,
+    /// Whether the body takes commands.
+    pub mode: Mode,
+    /// See [`Body::battery`](super::Body::battery).
+    pub battery: Option<f64>,
+    /// See [`Body::load`](super::Body::load).
+    pub load: Option<f64>,
+    /// See [`Body::footprint`](super::Body::footprint). A body that lies states the radius that covers it.
+    pub footprint: Footprint,
+    /// Without traffic control, a drive that ends more than this many metres from its goal is a miss. With `None` the
+    /// body's word counts.
+    pub goal_tolerance: Option<f64>,
+    /// See [`Body::stops_by_itself`](super::Body::stops_by_itself). `None` counts as `true`, with a warning.
+    pub stops_by_itself: Option<bool>,
+    /// See [`Body::rides_lifts`](super::Body::rides_lifts).
+    pub rides_lifts: bool,
+}
+
+/// Whether a body takes commands. In each mode but the first, its robot takes no tasks and hands over those that it has
+/// not begun.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Mode {
+    /// It takes all commands.
+    #[default]
+    Automatic,
+    /// It finishes its task, and gets no other drive.
+    Unavailable,
+    /// A person steers it. It is halted, and goes on with its task afterwards.
+    Manual,
+    /// It lies on the floor. It is halted, and goes on with its task when it stands again.
+    Fallen,
+}
