@@ -15,6 +15,8 @@ pub(crate) enum Subject {
     Traffic,
     /// Traffic control on open floor, with robots of three sizes that steer by themselves.
     Halls,
+    /// The same with humanoids that fall, drift, and have late or wrong poses.
+    Walkers,
     /// VDA 5050 vehicles, their gateways and their broker.
     Vehicles,
     /// Halts, while orders are repeated and delayed, robots join and nodes restart.
@@ -31,6 +33,7 @@ impl Subject {
         match self {
             Subject::Traffic => sim::movement::COVERED,
             Subject::Halls => sim::movement::COVERED_IN_HALLS,
+            Subject::Walkers => sim::movement::COVERED_WITH_WALKERS,
             Subject::Vehicles => fleet_vda5050::sim::COVERED,
             Subject::Halts => sim::halts::COVERED,
             Subject::Settings | Subject::Updates => &[],
@@ -39,8 +42,10 @@ impl Subject {
 
     /// Whether its storms use this option of the fleet.
     pub(crate) fn takes(self, option: &str) -> bool {
-        matches!(self, Subject::Traffic | Subject::Halls | Subject::Halts)
-            || self == Subject::Vehicles && option != "among_robots"
+        matches!(
+            self,
+            Subject::Traffic | Subject::Halls | Subject::Walkers | Subject::Halts
+        ) || self == Subject::Vehicles && option != "among_robots"
     }
 
     pub(crate) fn draw(self, seed: u64, scale: Scale) -> Box<dyn Case> {
@@ -50,6 +55,7 @@ impl Subject {
             Subject::Updates => Box::new(sim::updates::UpdateStorm::draw(seed)),
             Subject::Traffic => Box::new(sim::movement::FloorStorm::draw(seed, scale)),
             Subject::Halls => Box::new(sim::movement::FloorStorm::draw_in_hall(seed, scale)),
+            Subject::Walkers => Box::new(sim::movement::FloorStorm::draw_with_walkers(seed, scale)),
             Subject::Vehicles => Box::new(fleet_vda5050::sim::VehicleStorm::draw(seed, scale)),
         }
     }

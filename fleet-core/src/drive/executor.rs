@@ -24,7 +24,7 @@ use crate::movement::{BodyNews, Intent, Posture, Way};
 use crate::node::turn::Turn;
 use crate::node::{Report, ReportError};
 use crate::output::{Event, StopReason};
-use crate::place::Pose;
+use crate::place::{Place, Pose};
 use crate::resource::{Change, Move, Purpose};
 use crate::task::Task;
 use crate::time::Time;

@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use super::body::{Body, Progress};
 use super::command::{BodyCommand, Target};
-use super::motion::Motion;
+use super::motion::{Motion, QUIET};
 use super::poses::{Bearings, Poses};
 use super::reach::Passage;
 use super::state::{BodyState, Mode};
@@ -118,6 +118,11 @@ impl<B: Body> Machine<B> {
             footprint: self.state.footprint,
             ..Posture::default()
         }
+    }
+
+    /// Whether a pose is due that shows where the body has come to stand. An older one would send it back.
+    pub(super) fn awaits_pose(&self, now: Time) -> bool {
+        self.posture(now).is_pose_late && self.motion.stood_for(now) < QUIET
     }
 
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {

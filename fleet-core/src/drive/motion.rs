@@ -9,7 +9,7 @@ use crate::place::Place;
 use crate::time::Time;
 
 /// Some localisations are silent at rest. After this long without a newer pose, the last one of a drive counts.
-const QUIET: Duration = Duration::from_secs(2);
+pub(super) const QUIET: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 pub(super) struct Motion {
@@ -31,7 +31,9 @@ pub(super) struct Motion {
 impl Motion {
     pub(super) fn note_look(&mut self, now: Time, progress: &Progress) {
         (self.looked, self.is_busy) = (now, *progress == Progress::Busy);
-        if let Some((_, stood)) = self.drive.as_mut().filter(|_| !self.is_still) {
+        if !self.is_still {
+            // An earlier process may have left it driving.
+            let (_, stood) = self.drive.get_or_insert_default();
             (*stood, self.has_failed) = (now, !matches!(progress, Progress::Busy | Progress::Finished));
         }
         self.is_still |= !self.is_busy;
@@ -66,7 +68,7 @@ impl Motion {
         self.drive.is_some_and(|(began, stood)| {
             let is_final = match period {
                 Some(period) => now + JITTER >= stood + period,
-                None => now >= stood + QUIET && (measured > began || self.has_failed),
+                None => now >= stood + QUIET && (measured >= began || self.has_failed),
             };
             measured + JITTER < stood && !is_final
         })

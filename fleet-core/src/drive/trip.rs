@@ -82,6 +82,7 @@ impl Trip {
             // Where it comes to stand decides where it can go on from.
             _ if !machine.motion().is_still() => Next::Stage(Stage::Wait(now + LOOK)),
             (Way::NoVertex, _) | (_, Some(Place::Site(_))) => Next::Fail(NO_VERTEX.into()),
+            (Way::Drive(_), _) if machine.awaits_pose(now) => Next::Stage(Stage::Wait(now + LOOK)),
             (Way::Drive(path), _) => self.hold_back(now, self.lines.repeated(path)).unwrap_or_else(|| {
                 let grant = enter(reply, machine);
                 self.lines.begin(now, path, goal, machine);

@@ -13,7 +13,7 @@ use crate::ids::{RobotId, TaskId, scramble};
 use crate::invalid::{Invalid, Problem};
 
 /// The time between two steps of hardware and its robot loop.
-const TICK: Duration = Duration::from_millis(100);
+pub(super) const TICK: Duration = Duration::from_millis(100);
 
 impl Sim {
     /// Lets `robot` move `hardware` in place of the simulator's own body. Call this before the first step.

@@ -4,13 +4,16 @@ use std::time::Duration;
 
 use super::checks::Checks;
 use super::clutter::Clutter;
+use super::contacts::Broken;
 use super::halls::Hall;
 use super::maps::{self, RADIUS, TOLERANCE};
+use super::walkers::{self, Walkers};
 use crate::action::Action;
 use crate::movement::{Closure, Defect, FloorOrder, Footprint, Roadmap, Rules};
 use crate::output::Event;
 use crate::place::{Place, Point, Pose};
 use crate::resource::{Change, Kind, Region, Resource};
+use crate::sim::attach::TICK;
 use crate::sim::draw::{Random, time};
 use crate::sim::happening::{Happening, Observer};
 use crate::sim::invariants::{Invariants, Violation};
@@ -90,6 +93,7 @@ pub struct FloorStorm {
     clutter: Clutter,
     /// By robot. Empty if all have the usual size.
     footprints: Vec<Footprint>,
+    walkers: Option<Walkers>,
     /// In order.
     incidents: Vec<(Time, Incident)>,
     traits: Vec<&'static str>,
@@ -149,6 +153,7 @@ impl FloorStorm {
         let stalls = (random.corner(0.0, 0.1), random.span(0.3, 10.0));
         FloorStorm {
             clutter: Clutter::draw(seed, &places),
+            walkers: None,
             footprints: Vec::new(),
             storm,
             rules,
@@ -204,6 +209,7 @@ impl FloorStorm {
         }
         FloorStorm {
             clutter: Clutter::draw(seed, &places),
+            walkers: None,
             stalls: (random.corner(0.0, 0.1), random.span(0.3, 10.0)),
             has_room: false,
             traits: Vec::new(),
@@ -212,6 +218,20 @@ impl FloorStorm {
             rules,
             incidents,
         }
+    }
+
+    /// Draws a storm in a hall whose robots are humanoids. Their poses are late, jump, and are wrong after restarts, and
+    /// their bodies drift and fall. It checks T1, T5, P1 and P2 from the true bodies.
+    pub fn draw_with_walkers(seed: u64, scale: Scale) -> Self {
+        let mut drawn = FloorStorm::draw_in_hall(seed, scale);
+        drawn.walkers = Some(Walkers::draw(&mut drawn.storm, &mut Random::new(!seed ^ FLOOR)));
+        (drawn.clutter, drawn.stalls, drawn.rules.defect) = Default::default();
+        drawn.storm.config.resources.clear();
+        // After a loss of the table, a person vouches for all poses.
+        drawn
+            .incidents
+            .retain(|(_, incident)| matches!(incident, Incident::Close(_) | Incident::Calm));
+        drawn
     }
 
     /// Runs the storm and the calm after it, and tells `observer` everything that happens. Checks T1 to T4, and the
@@ -247,6 +267,9 @@ impl FloorStorm {
     }
 
     fn go(&self, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        if let Some(walkers) = &self.walkers {
+            return self.go_with(walkers, sim, watch);
+        }
         let calm = self.storm.calm();
         sim.tending.from = calm;
         for (robot, footprint) in self.storm.robots.iter().zip(&self.footprints) {
@@ -281,6 +304,32 @@ impl FloorStorm {
             let holders = sim.floor().map(|floor| floor.holders);
             return Err(("T3", format!("{} tasks never end: {holders:?}", sim.open())));
         }
+        Ok(())
+    }
+
+    fn go_with(&self, walkers: &Walkers, sim: &mut Sim, watch: &mut Watch<'_>) -> Result<(), Broken> {
+        let (mut walk, mut incidents) = (
+            walkers.put_into(&self.storm, sim)?,
+            self.incidents.iter().peekable(),
+        );
+        sim.remove_broken_after(Duration::from_secs(15));
+        while sim.now() < walkers::END {
+            let until = sim.now() + TICK;
+            while sim.step(until, watch.observer) {}
+            walk.step(sim, watch.observer)?;
+            walk.covered
+                .drain(..)
+                .for_each(|name| watch.coverage.count(name, 1));
+            if let Some((_, incident)) = incidents.next_if(|(at, _)| *at <= until) {
+                watch.cause(incident, sim);
+            }
+            if until == self.storm.calm() + Duration::from_secs(10) {
+                sim.order_floor(&FloorOrder::Open("spill".into()), watch.observer);
+            }
+        }
+        watch
+            .coverage
+            .count("robot: removed", sim.floor.removed.len() as u64);
         Ok(())
     }
 
@@ -323,6 +372,7 @@ impl Case for FloorStorm {
             self.stalls.0 = 0.0;
         }
         self.clutter.sift(parts);
+        self.walkers.iter_mut().for_each(|walkers| walkers.sift(parts));
     }
 
     fn run(&self, observer: &mut dyn Observer) -> Verdict {
@@ -385,9 +435,6 @@ fn resources(chargers: &mut Vec<Place>, roadmap: &Roadmap, random: &mut Random) 
     chargers.clear();
     all
 }
-
-/// A promise, and how it was broken.
-type Broken = (&'static str, String);
 
 struct Watch<'a> {
     invariants: Invariants,
