@@ -1,10 +1,13 @@
 //! A pilot moves its body only when that is safe.
 
 mod blocked;
+mod falls;
 mod misses;
 mod new_resources;
+mod poses;
 mod rig;
 mod safety;
+mod stops;
 mod traffic;
 
 use std::time::Duration;

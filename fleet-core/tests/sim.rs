@@ -6,6 +6,7 @@
 
 mod allocator;
 mod determinism;
+mod hardware;
 mod large;
 pub(crate) mod one_frame;
 mod regressions;

@@ -381,6 +381,7 @@ impl<B: Body> Executor<B> {
             job.permitted = now;
         }
         if reply.doubt.is_none()
+            && !reply.is_way_barred
             && !self.course.has_lost_resource(self.stage, &reply)
             && !self.has_lost_charger(&reply)
         {

@@ -67,6 +67,9 @@ impl<B: Body> Machine<B> {
     pub(super) fn read(&mut self, now: Time) {
         self.state = self.body.read_state();
         self.state.pose.take_if(|pose| pose.check().is_err());
+        if !self.motion.is_taken_over() {
+            self.poses.forget();
+        }
         self.poses.read(now, &self.state, self.motion.moves());
     }
 
@@ -129,8 +132,9 @@ impl<B: Body> Machine<B> {
         self.poses.note_bearings(bearings);
     }
 
+    /// The levels of a new map may lie elsewhere in the fleet's plane.
     pub(super) fn note_new_map(&mut self) {
-        self.poses.note_new_map();
+        self.poses.forget();
     }
 
     pub(super) fn configure(&mut self, parameters: &Parameters) {

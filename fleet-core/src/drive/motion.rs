@@ -22,6 +22,8 @@ pub(super) struct Motion {
     /// When its last drive began, and when it came to stand. One that has failed may never have moved it.
     drive: Option<(Time, Time)>,
     has_failed: bool,
+    /// Whether it has ended what an earlier process told it, or has got a new drive.
+    is_taken_over: bool,
     /// Where and when the present drive began.
     set_out: Option<(Place, Time)>,
     /// The ends of a drive that has just arrived, and how long it has taken.
@@ -37,6 +39,7 @@ impl Motion {
             (*stood, self.has_failed) = (now, !matches!(progress, Progress::Busy | Progress::Finished));
         }
         self.is_still |= !self.is_busy;
+        self.is_taken_over |= self.is_still;
         self.has_stopped = !self.is_busy;
     }
 
@@ -50,7 +53,12 @@ impl Motion {
 
     /// The body has got a drive. One that is timed begins `from` this place.
     pub(super) fn set_out(&mut self, now: Time, from: Option<Place>) {
+        self.is_taken_over = true;
         (self.set_out, self.is_still, self.drive) = (from.map(|from| (from, now)), false, Some((now, now)));
+    }
+
+    pub(super) const fn is_taken_over(&self) -> bool {
+        self.is_taken_over
     }
 
     /// Whether the body follows a drive, or brakes.

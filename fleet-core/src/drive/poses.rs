@@ -107,10 +107,8 @@ impl Poses {
             (_, None) => self.period().max(USUAL_PERIOD),
         };
         let error = SWAY + 2.0 * state.footprint.pose_error();
-        let (slack, metres) = (
-            error + speed.max(BY_HAND) * period.as_secs_f64(),
-            from.distance(here),
-        );
+        let unbidden = (speed.max(BY_HAND) * period.as_secs_f64()).max(state.footprint.dock());
+        let (slack, metres) = (error + unbidden, from.distance(here));
         if moves && self.jump.is_none() && self.reach.is_between_levels(here, error) {
             return;
         }
@@ -161,8 +159,8 @@ impl Poses {
         self.reach.clear();
     }
 
-    /// The levels of a new map may lie elsewhere in the fleet's plane.
-    pub(super) fn note_new_map(&mut self) {
+    /// The last pose is no measure for the next. A doubt stays.
+    pub(super) fn forget(&mut self) {
         self.believed.take_if(|_| self.jump.is_none());
     }
 

@@ -176,6 +176,8 @@ pub(super) struct Reply {
     /// How far the pose may be from the robot's lines, if it has a room.
     pub(super) tolerance: Option<f64>,
     pub(super) bearings: Bearings,
+    /// Whether another body is on the way that this one may still be driving.
+    pub(super) is_way_barred: bool,
     pub(super) is_goal_taken: bool,
     pub(super) resource_changes: u64,
     /// Whether the resources have changed, and the drive now needs one that the robot does not hold.
@@ -210,6 +212,7 @@ impl Query {
         reply.way = turn.node.way(turn.now, posture, turn.travel);
         let follower = turn.node.follower();
         (reply.is_goal_taken, reply.tolerance) = (follower.is_goal_taken(), follower.tolerance());
+        reply.is_way_barred = follower.is_barred() && !posture.is_still;
         reply.bearings = Bearings {
             top_speed: turn.node.top_speed(),
             has_traffic: follower.is_on,
@@ -320,6 +323,7 @@ impl Query {
             left: node.time_to_act(self.task.map(|(task, ..)| task), now),
             way: None,
             tolerance: None,
+            is_way_barred: false,
             bearings: Bearings::default(),
             is_goal_taken: false,
             resource_changes: node.resource_changes(),

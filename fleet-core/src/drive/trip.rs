@@ -109,7 +109,7 @@ impl Trip {
             // The pose may be late.
             Some(_) if machine.motion().stood_for(now) < FIRST_PAUSE => Next::Stage(stage),
             Some(metres) => Next::StopShort(format!(
-                "the body has ended its drive {metres:.2} m from the goal: see robot.goal_tolerance"
+                "the body has ended its drive {metres:.2} m from the goal: see robot.goal_tolerance, or ros2.goal_tolerance"
             )),
             None => {
                 machine.arrive(now, to);

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use fleet_core::drive::Standstill;
 use fleet_core::movement::{Footprint, Ground, Roadmap, Rules, Walls};
 use fleet_core::resource::{Kind, Region, Resource};
 use fleet_core::sim::{Arrivals, Blocker, BodyModel, Setup, Sim};
@@ -391,6 +392,31 @@ fn walkers_of_two_sizes_that_state_their_pose_error_deliver_among_people() {
     println!("{} halts in 80 trips, {:?}", sim.strays(), sim.now());
     assert!(sim.records().all(|record| record.state.failures == 0));
     assert!(sim.strays() < 4, "{} halts in 80 trips", sim.strays());
+}
+
+#[test]
+fn an_hour_of_twenty_robots_with_stated_noise_raises_no_doubt() {
+    let row = ".".repeat(40);
+    let mut hall = Hall::new(&[row.as_str(); 30]);
+    let spot = |k: usize| (3.5 + 8.0 * (k % 5) as f64, 3.5 + 7.0 * (k / 5 % 4) as f64);
+    for k in 0..20 {
+        // Two readings can differ by a metre, which would be doubted if the error were not stated.
+        hall = hall.robot(spot(k), sized(0.3).with_pose_error(0.55).unwrap(), &[]);
+    }
+    for k in 0..360 {
+        hall = hall.task(delivery(spot(7 * k), spot(7 * k + 1 + k % 6)), None);
+        hall.tasks[k].0 = Duration::from_secs(10 * k as u64);
+    }
+    let mut sim = hall.start();
+    sim.set_bodies(braking().with_pose_noise(0.55).unwrap());
+    while sim.step(Time::from_secs(3600), &mut ()) {
+        assert!(
+            (0..20).all(|k| sim.standstill(id(k)) != Some(Standstill::DoubtedPose)),
+            "{:?}",
+            sim.now()
+        );
+    }
+    assert!(sim.open() < 30, "{} tasks are open", sim.open());
 }
 
 #[test]

@@ -43,6 +43,28 @@ fn robots_of_three_sizes_keep_apart_on_open_floor() {
     }
 }
 
+fn with_walkers(seed: u64) -> Option<Violation> {
+    FloorStorm::draw_with_walkers(seed, SMALL).run(&mut ()).violation
+}
+
+#[test]
+fn walkers_that_fall_and_lose_their_place_keep_apart_and_work_only_at_their_stops() {
+    for seed in 0..12 {
+        assert_eq!(with_walkers(seed), None, "seed {seed}");
+    }
+}
+
+#[test]
+fn mistakes_about_poses_and_falls_show_in_the_true_bodies() {
+    for (bug, promise) in [
+        (Bug::BelieveJump, "P1"),
+        (Bug::BelieveRestart, "T1"),
+        (Bug::IgnoreIntruder, "T5"),
+    ] {
+        search(bug, promise, with_walkers);
+    }
+}
+
 #[test]
 fn mistakes_about_room_send_two_robots_onto_the_same_floor() {
     for bug in [Bug::OneSize, Bug::FreeLeeway, Bug::ForgetEntry] {

@@ -4,9 +4,10 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use fleet_core::drive::{Notice, Outcome, Standstill};
+use fleet_core::drive::{BodyCommand, BodyState, Mode, Notice, Outcome, Standstill};
 use fleet_core::health::{Level, Status};
 use fleet_core::journal::MemoryStorage;
+use fleet_core::movement::Footprint;
 use fleet_core::resource::{Grant, Kind, Region, Resource};
 use fleet_core::transport::{Incoming, Outgoing, SendError};
 use fleet_core::{
@@ -60,6 +61,13 @@ pub(super) struct Cart {
     pub(super) x: f64,
     /// What its pose is off by.
     pub(super) noise: f64,
+    pub(super) mode: Mode,
+    pub(super) localisations: u64,
+    pub(super) pose_age: Option<Duration>,
+    pub(super) footprint: Footprint,
+    /// How far it is beside the corridor, and where it faces.
+    pub(super) y: f64,
+    pub(super) heading: f64,
     pub(super) speed: f64,
     pub(super) level: Option<f64>,
     pub(super) is_lost: bool,
@@ -110,6 +118,24 @@ impl Cart {
 }
 
 impl Body for Cart {
+    fn read_state(&self) -> BodyState {
+        let mut state = BodyState::of(self);
+        state.pose = state
+            .pose
+            .map(|_| Pose::new(Place::at(self.x + self.noise, self.y), self.heading));
+        (state.mode, state.localisations) = (self.mode, self.localisations);
+        (state.pose_age, state.footprint) = (self.pose_age, self.footprint);
+        state
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>) -> bool {
+        let BodyCommand::Turn(target) = command else {
+            return command.give_to(self);
+        };
+        self.heading = target.heading.unwrap();
+        true
+    }
+
     fn drive(&mut self, to: Place) {
         self.drives += 1;
         self.target.set(to.point().map(Point::x));
@@ -225,32 +251,38 @@ pub(super) struct Member {
     pub(super) is_cut: Rc<Cell<bool>>,
 }
 
+impl Member {
+    fn new(cart: Cart, id: u128, boot: u32, network: &MemoryNetwork) -> Self {
+        let node = Node::robot(config(), robot(id, &cart), boot)
+            .unwrap()
+            .joining(id as u64 * u64::from(boot));
+        let is_cut = Rc::new(Cell::new(false));
+        let link = Link(network.join(node.id()), is_cut.clone());
+        let (journal, _) = Journal::open(MemoryStorage::new()).unwrap();
+        let pilot = Pilot::new(Driver::with_journal(node, link, journal), Euclidean, cart);
+        Member { pilot, is_cut }
+    }
+}
+
 pub(super) struct Site {
     pub(super) now: Time,
     pub(super) chief: Driver<MemoryTransport>,
     pub(super) robots: Vec<Member>,
+    network: MemoryNetwork,
 }
 
 impl Site {
     /// The robots know only their witness, and learn the other settings when they join.
     pub(super) fn new(fleet: Config, carts: impl IntoIterator<Item = Cart>) -> Self {
         let network = MemoryNetwork::new();
-        let member = |(cart, id): (Cart, u128)| {
-            let node = Node::robot(config(), robot(id, &cart), 1)
-                .unwrap()
-                .joining(id as u64);
-            let is_cut = Rc::new(Cell::new(false));
-            let link = Link(network.join(node.id()), is_cut.clone());
-            let (journal, _) = Journal::open(MemoryStorage::new()).unwrap();
-            let pilot = Pilot::new(Driver::with_journal(node, link, journal), Euclidean, cart);
-            Member { pilot, is_cut }
-        };
+        let member = |(cart, id): (Cart, u128)| Member::new(cart, id, 1, &network);
         let mut chief = Node::coordinator(fleet, CHIEF, 1).unwrap();
         chief.set_utc(Time::ZERO, utc(Time::ZERO));
         Site {
             now: Time::ZERO,
             robots: carts.into_iter().zip(10..).map(member).collect(),
             chief: Driver::new(chief, network.join(CHIEF)),
+            network,
         }
     }
 
@@ -275,6 +307,13 @@ impl Site {
                 ..Cart::at(0.0)
             }],
         )
+    }
+
+    /// A second process of `robot` starts with this body.
+    pub(super) fn restart(&mut self, robot: usize, cart: Cart) {
+        self.robots.remove(robot);
+        self.robots
+            .insert(robot, Member::new(cart, 10 + robot as u128, 2, &self.network));
     }
 
     pub(super) fn cart(&self, robot: usize) -> &Cart {

@@ -10,7 +10,7 @@ use fleet_core::{Blockage, Node, Point};
 use super::rig::{CHIEF, Cart, Site, config, task, utc};
 
 /// A corridor with a vertex at each metre. The table waits for this many `robots`.
-fn rules(robots: usize) -> Rules {
+pub(super) fn rules(robots: usize) -> Rules {
     let mut roads = RoadMapSpec::default();
     let [from, to] = [0.0, 20.0].map(|x| roads.vertex(Point::new(x, 0.0)));
     roads.two_way(from, to, 20.0);
@@ -81,6 +81,7 @@ fn a_body_that_leaves_its_floor_is_halted_and_goes_on_from_where_it_stands() {
     site.submit(task(1, &[3.0]));
     site.until("it drives", |site| site.cart(0).x > 1.2);
     site.cart_mut(0).x = 12.5;
+    site.cart_mut(0).localisations += 1;
     site.tick();
     assert_eq!(site.cart(0).target.get(), None);
     assert_eq!(site.robots[0].pilot.standstill(), Some(Standstill::OffWay));

@@ -71,6 +71,9 @@ pub(crate) struct Follower {
     holding: Option<Holding>,
     estimate: BrakingEstimate,
     has_strayed: bool,
+    /// Its latest claim, and whether the leader forbids it to drive out what was granted under that.
+    latest: Option<ClaimId>,
+    is_barred: bool,
     whereabouts: Whereabouts,
     /// Whether a witness could not read a table with sightings.
     pub(crate) hides_sightings: bool,
@@ -181,6 +184,11 @@ impl Follower {
             .filter(|_| self.is_on)
     }
 
+    /// Whether a body that cannot break off its drive must pause.
+    pub(crate) const fn is_barred(&self) -> bool {
+        self.is_on && self.is_barred && self.holding.is_none()
+    }
+
     /// Whether this process has yet to claim a place.
     pub(crate) const fn is_unplaced(&self) -> bool {
         self.is_on && self.claims == 0
@@ -219,8 +227,9 @@ impl Follower {
             .is_none_or(|known| known.table != told.table || known.number <= told.number);
         if is_latest && (is_whole || self.whereabouts.has_held()) {
             self.known = Some(told);
-            let is_own = self.holding.as_ref().is_some_and(|holding| holding.id == told);
-            self.whereabouts.note_table(answer.steps.as_ref(), is_own);
+            self.is_barred = self.latest == Some(told) && answer.steps.is_none();
+            self.whereabouts
+                .note_table(answer.steps.as_ref(), self.latest == Some(told));
         }
         if planted::is(Bug::ObeyOldGrant) && self.holding.is_none() {
             let here = self.posture.and_then(|posture| posture.here);
@@ -380,6 +389,7 @@ impl Follower {
             ticket: scramble(scramble(self.process) ^ (u64::from(boot) << 32 | u64::from(self.claims)))
                 as u32,
         };
+        self.latest = Some(id);
         self.holding = Some(Holding {
             id,
             at: here,

@@ -38,20 +38,22 @@ impl Intruders {
     /// Tells each robot to stop whose way a body touches, until it has given that way up.
     pub(super) fn step(&mut self, term: &Term, robots: &mut Robots, rules: &Rules, cx: &mut Context<'_>) {
         let now = cx.now.time;
-        if core::mem::take(&mut self.has_news) {
-            let bodies = Bodies::of(&term.draft, rules);
-            for (robot, tracked) in &mut *robots {
-                tracked.must_stop = term
-                    .draft
-                    .bases
-                    .get(robot)
-                    .is_some_and(|base| bodies.touch(*robot, base));
-            }
-        } else if self.next.is_none_or(|next| now < next) {
+        // A body that drives off again is no news.
+        let is_due = self.next.is_some_and(|next| now >= next);
+        if !(core::mem::take(&mut self.has_news) || is_due) {
             return;
+        }
+        let bodies = Bodies::of(&term.draft, rules);
+        for (robot, tracked) in &mut *robots {
+            tracked.must_stop = term
+                .draft
+                .bases
+                .get(robot)
+                .is_some_and(|base| bodies.touch(*robot, base));
         }
         self.next = None;
         for (robot, tracked) in robots.iter().filter(|(_, tracked)| tracked.must_stop) {
+            self.next.get_or_insert(now + cx.config.heartbeat);
             if tracked.may_use(term.draft.claim_of(*robot))
                 && now.since(tracked.heard) < cx.config.lease.guard()
             {

@@ -326,7 +326,12 @@ impl Leader {
         is_halted: impl Fn(RobotId) -> bool,
         cx: &Context<'_>,
     ) -> Result<(), FloorError> {
-        let State { term, robots, .. } = &mut self.state;
+        let State {
+            term,
+            robots,
+            intruders,
+            ..
+        } = &mut self.state;
         let term = term.as_mut().ok_or(FloorError::NotLeader)?;
         let table = &mut term.draft;
         match order {
@@ -339,6 +344,7 @@ impl Leader {
                 }
                 base.remove();
                 robots.remove(&robot);
+                intruders.note_news();
             }
             FloorOrder::Close(closure) => {
                 table.head.closures.retain(|other| other.name != closure.name);

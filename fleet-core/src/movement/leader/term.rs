@@ -196,7 +196,13 @@ impl Term {
             let has_its_size = tracked
                 .report
                 .is_none_or(|report| rules.radius_for(report.size) == base.radius);
-            (has_its_size && !tracked.must_stop) || !tracked.may_use(table.claim_of(robot))
+            match tracked.may_use(table.claim_of(robot)) {
+                true => has_its_size && !tracked.must_stop,
+                // A vehicle that has given up its claim still has the way, and stays paused.
+                false => {
+                    !(tracked.must_stop && tracked.report.is_some_and(|report| report.sightings[0].is_some()))
+                }
+            }
         };
         let answer = Answer {
             claim: table.claim_of(robot),
