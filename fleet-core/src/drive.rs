@@ -26,6 +26,7 @@ mod state;
 #[cfg(feature = "tracing")]
 mod trace;
 mod trip;
+pub mod velocity;
 mod work;
 
 use alloc::collections::VecDeque;

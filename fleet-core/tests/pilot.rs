@@ -6,6 +6,7 @@ mod new_resources;
 mod rig;
 mod safety;
 mod traffic;
+mod velocity;
 
 use std::time::Duration;
 
