@@ -3,7 +3,9 @@
 use core::f64::consts::TAU;
 
 use super::command::Target;
+use super::course::Course;
 use super::state::BodyState;
+use crate::movement::Way;
 use crate::place::{Place, Point, Pose};
 
 /// A body within this many radians of a heading faces it.
@@ -18,8 +20,9 @@ pub(super) const LEAVES_ROOM: &str =
 pub(super) struct Arrival {
     /// Where the body's work has begun under traffic control, and how far its pose may get from there.
     post: Option<(Point, f64)>,
-    /// Whether the robot has been without its room since.
+    /// Whether the robot has been without its room since, and whether its own body was the cause.
     has_lost_room: bool,
+    has_strayed: bool,
     strays: u32,
 }
 
@@ -50,17 +53,18 @@ impl Arrival {
                 tolerance + state.footprint.pose_error()
             }
         };
-        (self.post, self.has_lost_room) = (here.zip(tolerance.map(play)), false);
+        (self.post, self.has_lost_room, self.has_strayed) = (here.zip(tolerance.map(play)), false, false);
     }
 
     /// Returns whether a body that works `here` must be halted. Noise at the edge of its room only costs a new claim.
-    pub(super) fn has_left(&mut self, here: Option<Point>, has_room: bool) -> bool {
-        self.has_lost_room |= !has_room;
+    pub(super) fn has_left(&mut self, here: Option<Point>, course: &Course) -> bool {
+        self.has_lost_room |= course.lacks_room();
+        self.has_strayed |= course.way() == Some(&Way::Strayed);
         let is_far = self
             .post
             .zip(here)
             .is_some_and(|((post, play), here)| here.distance(post) >= play);
-        self.strays += u32::from(self.has_lost_room && is_far);
+        self.strays += u32::from(self.has_strayed && is_far);
         self.has_lost_room && is_far
     }
 

@@ -439,13 +439,7 @@ impl<B: Body> Executor<B> {
             Stage::Drive { .. } if way.is_some() || (has_new_resources && is_drive_barred) => self.halt(),
             Stage::Follow { .. } if !self.trip.lines().are_part_of(way) => self.halt(),
             Stage::Turn | Stage::AtStop(..) if self.course.lacks_room() => self.halt(),
-            Stage::Work
-                if self
-                    .arrival
-                    .has_left(self.machine.here(), !self.course.lacks_room()) =>
-            {
-                self.halt()
-            }
+            Stage::Work if self.arrival.has_left(self.machine.here(), &self.course) => self.halt(),
             Stage::Rest if matches!(way, Some(Way::Drive(_) | Way::Resource(_))) => self.stage = Stage::Ask,
             // The node's last answer on the way may be for other resources than it has now.
             Stage::Rest | Stage::Wait(_) if has_new_resources => self.stage = Stage::Ask,
@@ -464,7 +458,7 @@ impl<B: Body> Executor<B> {
             self.goal = Goal::Idle;
         }
         // A body on its charger stands already, and should not run flat there.
-        if doubt.is_some() && self.stage.is_active() && !self.is_charging() {
+        if doubt.is_some_and(|doubt| doubt.needs_person() || !self.is_charging()) && self.stage.is_active() {
             self.halt();
         }
     }
@@ -491,9 +485,7 @@ impl<B: Body> Executor<B> {
             self.fail(now, "another robot stands on the charger".into(), node);
         }
         // Such a robot must not keep a charger from the others.
-        if let (Some(doubt), Goal::Charger(_)) = (reply.doubt.filter(|it| it.needs_person()), &self.goal)
-            && !self.is_charging()
-        {
+        if let (Some(doubt), Goal::Charger(_)) = (reply.doubt.filter(|it| it.needs_person()), &self.goal) {
             self.fail(now, format!("{doubt}"), node);
             self.doubts.set(Some(doubt));
         }

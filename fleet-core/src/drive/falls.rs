@@ -9,8 +9,8 @@ use crate::time::Time;
 
 /// The metres by which a pose can jump when its body falls, or is stood up.
 const LENGTH: f64 = 2.0;
-/// The pose may follow the news of either by this long.
-const LAG: Duration = Duration::from_secs(2);
+/// The jump and the news of either may be this far apart.
+pub(super) const LAG: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 pub(super) struct Falls {

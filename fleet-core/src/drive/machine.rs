@@ -117,6 +117,7 @@ impl<B: Body> Machine<B> {
             doubted: point.filter(|_| has_jumped),
             is_pose_late: self.motion.is_pose_late(now, self.poses.measured(), period),
             is_vouched_for: self.poses.is_vouched_for(),
+            origin: self.poses.origin(),
             is_still: self.motion.is_still(),
             footprint: self.state.footprint,
             ..Posture::default()
@@ -191,6 +192,7 @@ impl<B: Body> Machine<B> {
 
     pub(super) fn arrive(&mut self, now: Time, to: Place) {
         self.motion.arrive(now, to);
+        self.poses.arrive();
     }
 
     /// The ends of a drive that has just arrived, and how long it has taken.

@@ -11,6 +11,9 @@ use crate::time::Time;
 /// Some localisations are silent at rest. After this long without a newer pose, the last one of a drive counts.
 pub(super) const QUIET: Duration = Duration::from_secs(2);
 
+/// A drive that ends this soon has hardly moved its body, so such a localisation may not notice it.
+const BRIEF: Duration = Duration::from_millis(500);
+
 #[derive(Debug, Default)]
 pub(super) struct Motion {
     looked: Time,
@@ -76,7 +79,9 @@ impl Motion {
         self.drive.is_some_and(|(began, stood)| {
             let is_final = match period {
                 Some(period) => now + JITTER >= stood + period,
-                None => now >= stood + QUIET && (measured >= began || self.has_failed),
+                None => {
+                    now >= stood + QUIET && (measured >= began || self.has_failed || stood <= began + BRIEF)
+                }
             };
             measured + JITTER < stood && !is_final
         })

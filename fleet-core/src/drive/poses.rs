@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use super::falls::Falls;
+use super::falls::{Falls, LAG};
 use super::reach::{Passage, Reach};
 use super::state::{BodyState, Mode};
 use crate::condition::PoseDoubt;
@@ -18,6 +18,7 @@ const BY_HAND: f64 = 1.5;
 /// The time between two poses of a body that has shown no longer one, and the longest that counts.
 const USUAL_PERIOD: Duration = Duration::from_millis(500);
 const LONGEST_PERIOD: Duration = Duration::from_secs(2);
+const USUAL_STEP: f64 = BY_HAND * USUAL_PERIOD.as_secs_f64();
 /// How far a stated age can be off.
 pub(super) const JITTER: Duration = Duration::from_millis(100);
 
@@ -40,12 +41,15 @@ pub(super) struct Poses {
     believed: Option<(Point, Time)>,
     /// The latest point, and when it was first and last read.
     latest: Option<(Point, [Time; 2])>,
+    /// The first point since the last long step.
+    origin: Option<Point>,
     /// For how long the last two poses of a driving body stayed the same.
     held: [Duration; 2],
     /// Of a jump in this process, and of one across its start.
     jump: Option<PoseDoubt>,
     restart: Option<PoseDoubt>,
     doubts: u32,
+    jumped_at: Time,
     localisations: u64,
     is_vouched_for: bool,
     bearings: Bearings,
@@ -90,6 +94,10 @@ impl Poses {
         if before != here && moves {
             self.held = [self.held[1], last.since(first)];
         }
+        self.origin = self
+            .origin
+            .filter(|_| before.distance(here) <= USUAL_STEP)
+            .or(Some(here));
         let first = if before == here { first } else { now };
         self.latest = Some((here, [first, now]));
         (before.distance(here), first)
@@ -118,11 +126,12 @@ impl Poses {
             .is_none_or(|jump| step > jump.believed.distance(jump.reported).min(2.0 * slack) / 2.0);
         let is_reachable = has_jumped && (metres <= slack || self.reach.allows(readings, speed, slack));
         let has_crept_back = metres <= error && !self.reach.has_moved_since(since);
-        if is_reachable || has_crept_back || self.falls.explain(now, metres - error) {
+        let is_recent = has_jumped || now < self.jumped_at + LAG;
+        if is_reachable || has_crept_back || (is_recent && self.falls.explain(now, metres - error)) {
             (self.believed, self.jump) = (Some((here, measured)), None);
-            self.reach.advance(here, slack);
+            self.reach.advance(readings, speed, slack);
         } else if has_jumped {
-            self.jump = Some(self.new_doubt(from, here));
+            (self.jump, self.jumped_at) = (Some(self.new_doubt(from, here)), now);
         }
     }
 
@@ -137,9 +146,7 @@ impl Poses {
 
     pub(super) fn note_bearings(&mut self, bearings: Bearings) {
         self.bearings = bearings;
-        let is_same = |doubt: &PoseDoubt, here: Point| {
-            doubt.reported.distance(here) <= BY_HAND * USUAL_PERIOD.as_secs_f64()
-        };
+        let is_same = |doubt: &PoseDoubt, here: Point| doubt.reported.distance(here) <= USUAL_STEP;
         self.restart = bearings.left_at.zip(self.latest).map(|(left_at, (here, _))| {
             self.restart
                 .filter(|doubt| is_same(doubt, here))
@@ -156,7 +163,6 @@ impl Poses {
 
     fn believe_next(&mut self) {
         (self.believed, self.jump, self.restart, self.is_vouched_for) = (None, None, None, true);
-        self.reach.clear();
     }
 
     /// The last pose is no measure for the next. A doubt stays.
@@ -184,6 +190,14 @@ impl Poses {
     /// When the latest believed pose was measured. Without a stated age, that is when it was first read.
     pub(super) fn measured(&self) -> Time {
         self.believed.map_or(Time::ZERO, |(_, measured)| measured)
+    }
+
+    pub(super) const fn arrive(&mut self) {
+        self.reach.arrive();
+    }
+
+    pub(super) const fn origin(&self) -> Option<Point> {
+        self.origin
     }
 
     pub(super) const fn has_jumped(&self) -> bool {

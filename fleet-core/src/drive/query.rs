@@ -229,8 +229,7 @@ impl Query {
 
     /// Doubts a pose that is far from where an earlier process has left the body, and returns that place.
     fn compare_with_former_floor(&mut self, turn: &Turn<'_>) -> Option<Point> {
-        let here = self.posture.here.filter(|_| !self.posture.is_vouched_for)?;
-        let left_at = turn.node.follower().contradiction(here, self.state.footprint)?;
+        let left_at = turn.node.follower().contradiction(&self.posture)?;
         self.posture.doubted = self.posture.here.take();
         Some(left_at)
     }

@@ -1,6 +1,7 @@
 //! Where a body can have got to by the drives that it was given.
 
 use alloc::collections::VecDeque;
+use core::time::Duration;
 
 use crate::movement::is_on;
 use crate::place::{Place, Point};
@@ -10,6 +11,8 @@ use crate::time::Time;
 const FASTEST: f64 = 2.0;
 /// A pose within this many metres of a drive's end needs no time. Simulated bodies get there at once.
 const EXACT: f64 = 1e-3;
+/// Poses can be held up for this long, and then come all at once.
+const BACKLOG: Duration = Duration::from_secs(3);
 /// The most legs that are kept.
 const LEGS: usize = 256;
 
@@ -33,17 +36,20 @@ pub(super) struct Reach {
     /// When the body set out, and until when it was seen to move.
     began: Time,
     moved: Time,
+    /// The seconds of driving that the latest poses have not shown yet.
+    owed: f64,
+    has_arrived: bool,
 }
 
 impl Reach {
     /// The body sets out. Its latest believed pose was `measured` then, and may not show its earlier drives yet.
     pub(super) fn set_out(&mut self, now: Time, measured: Time) {
         if measured >= self.moved {
-            self.began = now;
+            (self.began, self.owed) = (now, 0.0);
             // A lift goes on with a halted body.
             self.legs.retain(|(_, passage)| *passage == Passage::Ride);
         }
-        self.moved = now;
+        (self.moved, self.has_arrived) = (now, false);
     }
 
     /// Adds a leg that begins `from` a point, or at the end of the leg before.
@@ -60,8 +66,17 @@ impl Reach {
         self.moved = now;
     }
 
-    /// The pose is believed to be `here`, give or take `slack`.
-    pub(super) fn advance(&mut self, here: Point, slack: f64) {
+    /// The second of these readings is believed, give or take `slack`.
+    pub(super) fn advance(
+        &mut self,
+        [(from, since), (here, until)]: [(Point, Time); 2],
+        speed: f64,
+        slack: f64,
+    ) {
+        let owed = self
+            .driven(since, until)
+            .max(self.owed - until.since(since).as_secs_f64());
+        self.owed = (owed - from.distance(here) / speed.max(f64::EPSILON)).clamp(0.0, BACKLOG.as_secs_f64());
         let present = self.legs.iter().position(|leg| match *leg {
             (Some(line), Passage::Line(leeway)) => is_on(here, line, leeway + slack),
             (Some([start, _]), Passage::Ride) => here.distance(start) <= slack,
@@ -70,8 +85,13 @@ impl Reach {
         self.legs.drain(..present.unwrap_or(0));
     }
 
-    pub(super) fn clear(&mut self) {
-        self.legs.clear();
+    pub(super) const fn arrive(&mut self) {
+        self.has_arrived = true;
+    }
+
+    /// The seconds for which the body had a drive between two moments.
+    fn driven(&self, since: Time, until: Time) -> f64 {
+        until.min(self.moved).since(since.max(self.began)).as_secs_f64()
     }
 
     pub(super) fn has_moved_since(&self, time: Time) -> bool {
@@ -85,7 +105,8 @@ impl Reach {
         speed: f64,
         slack: f64,
     ) -> bool {
-        let seconds = until.min(self.moved).since(since.max(self.began)).as_secs_f64();
+        let is_fresh = until <= self.moved + BACKLOG;
+        let seconds = self.driven(since, until) + if is_fresh { self.owed } else { 0.0 };
         let (has_driven, has_time) = (
             self.moved >= since,
             from.distance(to) <= slack + FASTEST * speed * seconds,
@@ -95,7 +116,9 @@ impl Reach {
             (Some([_, end]), _) if has_driven && to.distance(end) <= EXACT => true,
             (Some(line), Passage::Line(leeway)) => has_time && is_on(to, line, leeway + slack),
             (Some(_), Passage::Free) => has_time,
-            (None, _) | (_, Passage::Levels) => self.has_moved_since(since),
+            (None, _) | (_, Passage::Levels) => {
+                !self.has_arrived || (is_fresh && self.has_moved_since(since))
+            }
         })
     }
 

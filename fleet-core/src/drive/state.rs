@@ -15,7 +15,8 @@ pub struct BodyState {
     /// gives floor back.
     pub pose_age: Option<Duration>,
     /// How often the body was localised anew since this process began, as at a marker or by a person. The robot believes
-    /// the next pose after each increase, wherever that is. Do not count a reset of the odometry.
+    /// the pose that comes with an increase, wherever that is. So count only when the new pose is there, and do not
+    /// count a reset of the odometry.
     pub localisations: u64,
     /// Whether the body takes commands.
     pub mode: Mode,

@@ -94,3 +94,24 @@ fn a_body_that_takes_no_drive_is_not_sent_to_charge() {
 fn a_watchdog_by_default_is_unknown() {
     assert_eq!(BodyState::of(&Box::new(Cart::at(0.0))).stops_by_itself, None);
 }
+
+#[test]
+fn a_body_that_falls_in_its_dock_gets_room_for_its_length() {
+    let mut site = corridor([Cart::at(0.0)], 1);
+    site.cart_mut(0).footprint = Footprint::new().with_dock(0.3).unwrap();
+    site.submit(task(1, &[2.0]));
+    site.until("it works", |site| site.cart(0).works());
+    let cart = site.cart_mut(0);
+    (cart.mode, cart.footprint) = (Mode::Fallen, cart.footprint.with_radius(0.9).unwrap());
+    site.wait(2);
+    assert!(site.chief.node().floor(site.now).unwrap().holders[0].room[0] > 0.9);
+}
+
+#[test]
+fn a_body_that_falls_at_its_charger_is_halted() {
+    let mut site = Site::with_charger(config(), 1.0, 0.1);
+    site.until("it charges", |site| site.cart(0).charges_to.is_some());
+    site.cart_mut(0).mode = Mode::Fallen;
+    site.tick();
+    assert_eq!(site.cart(0).charges_to, None);
+}

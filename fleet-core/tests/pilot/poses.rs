@@ -206,11 +206,26 @@ fn in_a_lift_a_pose_may_jump_only_to_the_other_level() {
         site.chief.node_mut().control_movement(rules.clone()).unwrap();
         site.submit(task(1, &[102.0]));
         site.until("it rides", |site| site.cart(0).target.get() == Some(101.0));
-        site.cart_mut(0).speed = 0.0;
+        // A marker in the lift does not end the ride.
+        (site.cart_mut(0).speed, site.cart_mut(0).localisations) = (0.0, 1);
         site.wait(20);
         let cart = site.cart_mut(0);
         (cart.x, cart.y, cart.speed) = (x, y, 1.0);
         site.wait(30);
         assert_eq!((is_doubted(&site, 0), site.is_done(1)), (doubts, !doubts));
     }
+}
+
+#[test]
+fn a_robot_that_is_pushed_between_its_start_and_its_first_link_needs_nobody() {
+    let mut site = corridor([Cart::at(8.0)], 1);
+    site.wait(5);
+    site.restart(0, Cart::at(8.0));
+    site.robots[0].is_cut.set(true);
+    for _ in 0..40 {
+        site.cart_mut(0).x += 0.1;
+        site.tick();
+    }
+    site.robots[0].is_cut.set(false);
+    site.until("it holds its new place", |site| way(site, 0) == [12.0]);
 }

@@ -20,6 +20,8 @@ use crate::place::Point;
 use crate::planted::{self, Bug};
 use crate::time::Time;
 
+/// The first claim that the table takes is one of this many latest.
+const LATE_CLAIMS: usize = 16;
 /// Until the table has a claim, that covers a body within this many metres.
 const CLAIMED: f64 = 0.15;
 
@@ -34,6 +36,8 @@ pub(crate) struct Posture {
     pub(crate) is_pose_late: bool,
     /// Whether a person or a new localisation vouches for the pose, wherever an earlier process has left the body.
     pub(crate) is_vouched_for: bool,
+    /// The first of the poses that have led here without a jump.
+    pub(crate) origin: Option<Point>,
     /// Whether the body neither follows a way nor brakes.
     pub(crate) is_still: bool,
     pub(crate) footprint: Footprint,
@@ -157,7 +161,8 @@ impl Follower {
         let new = posture.footprint.size;
         let wants_more = new.dock > old.dock || new.loaded_radius > old.loaded_radius;
         let stays = posture.intent == Intent::Stand || (self.target.is_some_and(is_for_dock) && !wants_more);
-        if is_docked && stays {
+        // A body that has fallen is larger than its dock allows for.
+        if is_docked && stays && new.radius <= old.radius.max(old.loaded_radius) {
             // The dock has room for the load, and a new claim would give the dock back in the middle of the work.
             posture.footprint = before.footprint;
         } else if is_docked || (old.radius, old.pose_error) != (new.radius, new.pose_error) {
@@ -177,11 +182,11 @@ impl Follower {
         Some(next)
     }
 
-    /// Where an earlier process has left the body, if that cannot be `here`.
-    pub(crate) fn contradiction(&self, here: Point, footprint: Footprint) -> Option<Point> {
-        self.whereabouts
-            .contradiction(here, footprint)
-            .filter(|_| self.is_on)
+    /// Where an earlier process has left the body, if the pose of this `posture` cannot have come from there.
+    pub(crate) fn contradiction(&self, posture: &Posture) -> Option<Point> {
+        let here = posture.here.filter(|_| self.is_on && !posture.is_vouched_for)?;
+        let of = |point| self.whereabouts.contradiction(point, posture.footprint);
+        of(here).and(of(posture.origin.unwrap_or(here)))
     }
 
     /// Whether a body that cannot break off its drive must pause.
@@ -228,8 +233,12 @@ impl Follower {
         if is_latest && (is_whole || self.whereabouts.has_held()) {
             self.known = Some(told);
             self.is_barred = self.latest == Some(told) && answer.steps.is_none();
-            self.whereabouts
-                .note_table(answer.steps.as_ref(), self.latest == Some(told));
+            let is_own = self.whereabouts.has_held()
+                || (1..=self.claims)
+                    .rev()
+                    .take(LATE_CLAIMS)
+                    .any(|claim| self.ticket(boot, claim) == told.ticket);
+            self.whereabouts.note_table(answer.steps.as_ref(), is_own);
         }
         if planted::is(Bug::ObeyOldGrant) && self.holding.is_none() {
             let here = self.posture.and_then(|posture| posture.here);
@@ -264,7 +273,7 @@ impl Follower {
             return;
         };
         if let Some(here) = posture.here.filter(|_| posture.is_still && !posture.is_pose_late)
-            && (posture.is_vouched_for || self.contradiction(here, posture.footprint).is_none())
+            && self.contradiction(&posture).is_none()
         {
             self.claim(here, posture.intent, boot);
         }
@@ -386,8 +395,7 @@ impl Follower {
         let id = ClaimId {
             table: known.table,
             number: known.number.wrapping_add(1),
-            ticket: scramble(scramble(self.process) ^ (u64::from(boot) << 32 | u64::from(self.claims)))
-                as u32,
+            ticket: self.ticket(boot, self.claims),
         };
         self.latest = Some(id);
         self.holding = Some(Holding {
@@ -395,6 +403,11 @@ impl Follower {
             at: here,
             route: None,
         });
+    }
+
+    /// That of this process's claim with this `count`.
+    fn ticket(&self, boot: u32, count: u32) -> u32 {
+        scramble(scramble(self.process) ^ (u64::from(boot) << 32 | u64::from(count))) as u32
     }
 
     fn repeat(&self, to: NodeId, cx: &mut Context<'_>) {

@@ -116,7 +116,10 @@ impl Contacts {
                 .min(now + body.sensor.period + body.sensor.delay + REACTION + BRAKING);
         }
         seen.biased = (body.bias != [0.0; 2]).then_some(now).or(seen.biased);
-        (seen.was_fallen, seen.was_alone) = (body.is_fallen, seen.was_alone || !body.has_process);
+        (seen.was_fallen, seen.was_alone) = (
+            body.is_fallen,
+            seen.was_alone || !body.has_process || body.starts > 1,
+        );
         std::mem::replace(&mut seen.at, body.at)
     }
 

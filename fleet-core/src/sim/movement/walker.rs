@@ -44,6 +44,7 @@ pub(super) struct Walker {
     /// How many lines it has got from its present process.
     pub(super) lines: u32,
     pub(super) has_process: bool,
+    pub(super) starts: u32,
     pub(super) sensor: Sensor,
     speed: f64,
     stands_at: Option<Time>,
@@ -86,6 +87,7 @@ impl Walker {
             work: None,
             lines: 0,
             has_process: true,
+            starts: 0,
             sensor,
             speed,
             stands_at: None,
@@ -184,7 +186,7 @@ impl Hardware for Walker {
     type Body = Legs;
 
     fn start(&mut self) -> Legs {
-        (self.localisations, self.lines) = (0, 0);
+        (self.localisations, self.lines, self.starts) = (0, 0, self.starts + 1);
         Legs::default()
     }
 
