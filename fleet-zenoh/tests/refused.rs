@@ -229,6 +229,7 @@ fn an_observer_that_submits_and_an_operator_under_another_name_get_no_answer() {
         "place",
         "acknowledge",
         "charge",
+        "confirm-pose",
         "change",
     ] {
         let key = format!("fleet/blue/ask/{verb}/eve");

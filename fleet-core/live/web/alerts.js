@@ -8,6 +8,7 @@ const STEP_BUTTONS = {
   free: (order) => freeButton(order),
   reopen: ({ tasks: [task] }) => reopenButton(task),
   cancel: ({ tasks: [task] }) => cancelButton(task),
+  "confirm-pose": ({ robots }) => confirmPoseButton(robots),
   retire: ({ robot }) => retireButton(robot),
   resume: ({ robots, halts }) => (halts ? endButton(halts[0]) : resumeButton(robots)),
 };

@@ -126,6 +126,12 @@ function retireButton(robot) {
   return orderButton("Retire", "retire", { robot }, confirm, undefined, () => isSelected("robot", robot) && select());
 }
 
+function confirmPoseButton(robots) {
+  const question = robots.length === 1 ? `Is ${robots[0]} where its new pose says?` : `Are all ${robots.length} robots where their new poses say?`;
+  const confirm = sure(question, "The robot drives on from there, and others drive through its former place.", "Yes, I have looked");
+  return orderButton("Confirm pose", "confirm-pose", { robots }, confirm, robots.length === 1 ? undefined : `Confirm ${robots.length} poses`);
+}
+
 function robotButtons(robot) {
   const order = { robots: [robot.name] };
   const drain = async () => {
@@ -135,6 +141,7 @@ function robotButtons(robot) {
   };
   const answers = robot.silence === null;
   return actions(
+    robot.condition === "pose in doubt" ? confirmPoseButton([robot.name]) : null,
     answers ? formButton("Send to…", "submit", () => openTaskForm(robot.name)) : null,
     answers && robot.battery !== null ? orderButton("Charge", "charge", order) : null,
     !answers && Object.hasOwn(state.fleet.floor?.rooms ?? {}, robot.name) ? removeButton(robot.name) : null,

@@ -164,6 +164,7 @@ const OPERATOR: &[Grant] = &[from_it(
         "ask/place/{id}",
         "ask/acknowledge/{id}",
         "ask/charge/{id}",
+        "ask/confirm-pose/{id}",
         "ask/change/{id}",
     ],
 )];

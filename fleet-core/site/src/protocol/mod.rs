@@ -30,6 +30,7 @@ mod moment;
 mod news;
 mod orders;
 mod outcomes;
+mod poses;
 mod question;
 mod resources;
 mod restore;
@@ -59,6 +60,7 @@ pub use orders::{Cancel, Drain, Explain, Halt, List, Pause, Reopen, Submit};
 pub use outcomes::{
     Cancelled, Drained, Ended, ErrorAnswer, Paused, Problem, Refusals, RefusedTask, Reopened, Submitted,
 };
+pub use poses::{ConfirmPose, PoseConfirmed};
 pub use question::{Question, Verb};
 pub use resources::{Free, Freed, Held, Hold, Resource, ResourceUse, ResourceUser};
 pub use restore::RestoreChecks;

@@ -76,10 +76,12 @@ pub enum Verb {
     Unload,
     /// Retires a robot.
     Retire,
+    /// Confirms doubted poses.
+    ConfirmPose,
 }
 
 impl Verb {
-    const ALL: [(Verb, &str); 25] = [
+    const ALL: [(Verb, &str); 26] = [
         (Verb::Submit, "submit"),
         (Verb::Cancel, "cancel"),
         (Verb::Drain, "drain"),
@@ -105,6 +107,7 @@ impl Verb {
         (Verb::Change, "change"),
         (Verb::Unload, "unload"),
         (Verb::Retire, "retire"),
+        (Verb::ConfirmPose, "confirm-pose"),
     ];
 
     /// Returns all verbs.

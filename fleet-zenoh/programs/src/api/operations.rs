@@ -144,6 +144,7 @@ impl Table<'_> {
         self.order::<typed::Drain>(Verb::Drain, "Take robots out of service, or back into it");
         self.order::<typed::Retire>(Verb::Retire, "Retire a robot that was taken off the floor");
         self.order::<typed::Charge>(Verb::Charge, "Send robots to charge");
+        self.order::<typed::ConfirmPose>(Verb::ConfirmPose, "Say that doubted poses are right");
         self.order::<typed::Reopen>(Verb::Reopen, "Let other robots have the tasks of a lost robot");
         self.order::<typed::Clear>(Verb::Clear, "Say that a stranded load was taken off its robot");
         self.order::<typed::Unload>(
@@ -168,7 +169,8 @@ impl Table<'_> {
     /// Adds `POST /v1/orders/<verb>`.
     fn order<Q: Question<Answer: JsonSchema> + JsonSchema>(&mut self, verb: Verb, summary: &'static str) {
         let (body, path) = (self.schemas.request::<Q>(), format!("/v1/orders/{}", verb.name()));
-        let post = self.add::<NoQuery, Q::Answer>(&path, verb.name(), summary, move |relay, call| {
+        let name = verb.name().replace('-', "_");
+        let post = self.add::<NoQuery, Q::Answer>(&path, &name, summary, move |relay, call| {
             let answer = relay.order(&call, verb)?;
             if matches!(verb, Verb::Halt | Verb::Pause) {
                 relay.check_robots(&call)?;

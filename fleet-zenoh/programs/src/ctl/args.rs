@@ -101,6 +101,17 @@ pub(crate) enum Command {
         #[arg(required = true, value_name = "ROBOT")]
         robots: Vec<String>,
     },
+    /// Tell the fleet that robots are where their doubted poses say
+    ///
+    /// Look first: the robots drive on from there, and others drive through their former places. `status` shows both.
+    ConfirmPose {
+        /// The robots that you have looked at
+        #[arg(required_unless_present = "all", value_name = "ROBOT")]
+        robots: Vec<String>,
+        /// All robots whose pose is doubted now
+        #[arg(long, conflicts_with = "robots")]
+        all: bool,
+    },
     /// Update the robots group by group, while the fleet works
     #[command(subcommand)]
     Rollout(super::rollout::Rollout),

@@ -12,7 +12,7 @@ type Group = (&'static str, &'static [&'static str]);
 #[rustfmt::skip]
 const GROUPS: &[Group] = &[
     ("Daily work", &["status", "list", "watch", "explain", "submit", "change", "cancel", "pause", "resume", "halt", "charge"]),
-    ("When something is stuck", &["health", "resources", "traffic", "reopen", "clear", "unload"]),
+    ("When something is stuck", &["health", "resources", "traffic", "confirm-pose", "reopen", "clear", "unload"]),
     ("Change the fleet", &["settings", "drain", "retire", "rollout"]),
     ("Look back", &["report", "events", "replay"]),
     ("Access and encryption", &["token", "certs", "keys"]),

@@ -30,7 +30,7 @@ mod watch;
 use std::process::ExitCode;
 
 use clap::FromArgMatches;
-use fleet_site::protocol::{Cancel, Charge, Explain, GetStatus, Received, Retire};
+use fleet_site::protocol::{Cancel, Charge, ConfirmPose, Explain, GetStatus, Received, Retire};
 use serde_json::Value;
 
 use args::CommandLine;
@@ -130,6 +130,7 @@ fn obey(args: &CommandLine) -> Result<(), Failure> {
             args::completions(*shell);
             Ok(())
         }
+        Command::ConfirmPose { robots, all } => confirm_pose(&asker()?, robots, *all, json),
         Command::Drain(drain) => drain::drain(&asker()?, drain, json),
         Command::Events(command) => events::run(command, common, json),
         Command::Explain { task } => explain(&asker()?, task, json),
@@ -186,6 +187,20 @@ fn charge(asker: &Asker, robots: &[String], json: bool) -> Result<(), Failure> {
             .robots
             .iter()
             .for_each(|robot| outln!("{robot} goes to charge"));
+    });
+    Ok(())
+}
+
+fn confirm_pose(asker: &Asker, robots: &[String], all: bool, json: bool) -> Result<(), Failure> {
+    let mut order = ConfirmPose::default();
+    (order.robots, order.all) = (robots.to_vec(), all);
+    show::answer(&asker.ask(&order)?, json, |answer| {
+        for robot in &answer.robots {
+            outln!("the pose of {robot} is confirmed");
+        }
+        if answer.robots.is_empty() {
+            outln!("no robot reports a doubted pose");
+        }
     });
     Ok(())
 }

@@ -29,6 +29,7 @@ const ORDERS: &[&str] = &[
     "change",
     "unload",
     "retire",
+    "confirm-pose",
 ];
 /// Bytes for the routes that the page draws.
 const ROUTE_CACHE: usize = 16 << 20;

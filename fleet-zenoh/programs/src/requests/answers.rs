@@ -4,7 +4,7 @@ use fleet_core::orders::{self, Command, Progress, Refusal, Stage, TaskOutcome};
 use fleet_core::{Node, TaskId, Waiting};
 use fleet_maps::SiteMap;
 use fleet_site::protocol::{
-    self, Cleared, Drained, Freed, Reopened, StrandedLoad, Submitted, TaskChanged, Unloading,
+    self, Cleared, Drained, Freed, PoseConfirmed, Reopened, StrandedLoad, Submitted, TaskChanged, Unloading,
 };
 use fleet_zenoh::Turn;
 
@@ -54,6 +54,9 @@ pub(super) fn said(given: &Given, parts: &[Progress], map: Option<&SiteMap>, tur
     let waits = parts
         .iter()
         .any(|part| matches!(part.stage, Stage::Waiting | Stage::Hindered));
+    if waits && matches!(command, Some(Command::ConfirmPoses(_))) && turn.node.hears_majority() {
+        said.delay = Some("not all of these robots have received the order yet: ask again".to_owned());
+    }
     said.delay = said
         .delay
         .or_else(|| contested(&tasks))
@@ -117,6 +120,11 @@ fn answer(
             (answer.robot, answer.resources) = (names::robot(robot), outcome.resources.clone());
             Outcome::Freed(answer)
         }
+        [Command::ConfirmPoses(_)] => {
+            let mut answer = PoseConfirmed::default();
+            answer.robots = outcome.robots.iter().copied().map(names::robot).collect();
+            Outcome::PoseConfirmed(answer)
+        }
         [Command::Drain(_, how)] => {
             let mut answer = Drained::default();
             (answer.robots, answer.how) = (outcome.robots.iter().copied().map(names::robot).collect(), how);
@@ -140,6 +148,10 @@ fn explain(refusal: &Refusal, given: &Given, node: &Node) -> Wrong {
         Refusal::UnknownRobot(robot) => Wrong::new(
             "robots",
             format_args!("names {}, which has not reported here", names::robot(*robot)),
+        ),
+        Refusal::NoDoubt(robot) => Wrong::new(
+            "robots",
+            format_args!("names {}, which reports no doubted pose", names::robot(*robot)),
         ),
         Refusal::UnknownHalt(_) => Wrong::new(
             "halts",

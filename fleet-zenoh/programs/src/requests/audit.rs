@@ -4,8 +4,8 @@
 
 use fleet_core::TaskId;
 use fleet_site::protocol::{
-    Cancelled, ChangeTask, Charging, Cleared, Drained, Freed, Paused, RefusedTask, Reopened, Submitted,
-    TaskChanged, Unloading, Verb, to_json,
+    Cancelled, ChangeTask, Charging, Cleared, Drained, Freed, Paused, PoseConfirmed, RefusedTask, Reopened,
+    Submitted, TaskChanged, Unloading, Verb, to_json,
 };
 use fleet_zenoh::Access;
 use fleet_zenoh::audit::{Audit, AuditRecord};
@@ -32,6 +32,7 @@ pub(super) enum Outcome {
     Charging(Charging),
     Changed(Box<TaskChanged>),
     Freed(Freed),
+    PoseConfirmed(PoseConfirmed),
 }
 
 /// Sends an answer. Whether anybody still waits for it is not known.
@@ -135,6 +136,7 @@ impl Scribe {
                 );
             }
             Outcome::Charging(answer) => told(&answer.robots, "goes to charge"),
+            Outcome::PoseConfirmed(answer) => told(&answer.robots, "is where its pose says"),
             Outcome::Freed(answer) => self.allowed_with(
                 &who,
                 verb,

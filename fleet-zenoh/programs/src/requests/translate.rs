@@ -2,7 +2,7 @@
 
 use fleet_core::orders::{self, Command, Order, Progress, Stage};
 use fleet_site::protocol::{
-    Cancel, ChangeTask, Charge, Clear, Drain, Pause, RefusedTask, Reopen, Submit, Verb,
+    Cancel, ChangeTask, Charge, Clear, ConfirmPose, Drain, Pause, RefusedTask, Reopen, Submit, Verb,
 };
 use fleet_site::retirement::Roster;
 use fleet_zenoh::Turn;
@@ -137,6 +137,10 @@ fn commands(
         Verb::Clear => loads::clear(&Clear::read(json)?)?,
         Verb::Unload => loads::unload(context, &parse(json)?)?,
         Verb::Charge => Command::Charge(robot_ids(&Charge::read(json)?.robots)),
+        Verb::ConfirmPose => {
+            let order = ConfirmPose::read(json)?;
+            Command::ConfirmPoses((!order.all).then(|| robot_ids(&order.robots)))
+        }
         Verb::Free => resources::free(parse(json)?)?,
         _ => application::command(verb, json),
     }])
