@@ -90,8 +90,16 @@ fn stops(keys: &TaskKeys, zones: &Zones<'_>) -> Result<Vec<Value>, Wrong> {
                 ));
             }
         }
+        if stop.heading.is_some_and(|radians| !radians.is_finite()) {
+            return Err(Wrong::new(
+                format!("stops[{k}].heading"),
+                "must be a finite number",
+            ));
+        }
         let (x, y) = (point.x(), point.y());
-        stops.push(json!({ "x": x, "y": y, "service": service, "action": action, "parameters": parameters }));
+        stops.push(json!({
+            "x": x, "y": y, "heading": stop.heading, "service": service, "action": action, "parameters": parameters,
+        }));
     }
     let load = values::load("load", &keys.load)?;
     match &mut stops[..] {

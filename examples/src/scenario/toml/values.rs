@@ -93,6 +93,7 @@ impl<'de> Visitor<'de> for SpotVisitor {
 pub(super) struct StopKeys {
     pub(super) spot: Spot,
     pub(super) service: Option<f64>,
+    pub(super) heading: Option<f64>,
     pub(super) action: Option<String>,
     pub(super) parameters: Option<toml::Value>,
 }
@@ -102,6 +103,7 @@ impl StopKeys {
         StopKeys {
             spot,
             service: None,
+            heading: None,
             action: None,
             parameters: None,
         }
@@ -116,6 +118,7 @@ struct StopTable {
     cell: Option<[u32; 2]>,
     site: Option<String>,
     service: Option<f64>,
+    heading: Option<f64>,
     action: Option<String>,
     parameters: Option<toml::Value>,
 }
@@ -172,6 +175,7 @@ impl<'de> Visitor<'de> for StopVisitor {
         Ok(StopKeys {
             spot,
             service: table.service,
+            heading: table.heading,
             action: table.action,
             parameters: table.parameters,
         })

@@ -103,6 +103,9 @@ struct NewStop {
     y: Option<f64>,
     /// The level, if the map has levels.
     level: Option<Label>,
+    /// The direction that the robot faces there, in radians, counter-clockwise from the x axis.
+    #[schemars(range(min = -6.3, max = 6.3))]
+    heading: Option<f64>,
     /// Seconds of work there.
     #[schemars(range(min = 0))]
     service: Option<f64>,

@@ -12,7 +12,16 @@ use super::{BadLine, left_out, stops, units};
 use crate::{Wrong, names};
 
 /// Columns of the first stop. The second one has them with `to_` before their names.
-const STOP: [&str; 7] = ["x", "y", "site", "level", "service", "action", "parameters"];
+const STOP: [&str; 8] = [
+    "x",
+    "y",
+    "site",
+    "level",
+    "heading",
+    "service",
+    "action",
+    "parameters",
+];
 /// Columns with several values, which spaces, commas or semicolons separate.
 const LISTS: [&str; 3] = ["needs", "after", "team"];
 /// What is taken up at the first stop, and put down at the second.
@@ -145,7 +154,7 @@ fn value<'a>(cells: impl Iterator<Item = (&'static str, &'a str)>, decimal: Deci
     for (name, cell) in cells {
         let number = || {
             let number = match name {
-                LOAD => decimal.number(cell),
+                LOAD | "heading" | "to_heading" => decimal.number(cell),
                 "service" | "to_service" => units::seconds(cell, decimal),
                 _ => units::metres(cell, decimal),
             };

@@ -87,6 +87,9 @@ pub struct Stop {
     /// Where it is.
     #[serde(flatten)]
     pub location: Location,
+    /// The direction that the robot faces there, in radians, counter-clockwise from the x axis.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub heading: Option<f64>,
     /// Seconds of work there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<f64>,
@@ -156,6 +159,7 @@ impl Task {
         let parameter = |(key, value): (&str, &Parameter)| (key.to_owned(), value.clone());
         let stop = |(k, stop): (usize, &fleet_core::Stop)| Stop {
             location: Location::of(stop.place, map),
+            heading: task.heading(k),
             service: (!stop.service.is_zero()).then_some(stop.service.as_secs_f64()),
             load: stop.load.amounts(),
             action: task.action(k).map(|action| action.name().to_owned()),

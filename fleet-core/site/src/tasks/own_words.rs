@@ -11,7 +11,7 @@ use crate::Wrong;
 /// The column that orders the rows of a task.
 pub(super) const ORDER: &str = "stop";
 /// All columns. The last one is only known where rows are stops.
-const COLUMNS: [&str; 29] = [
+const COLUMNS: [&str; 31] = [
     "id",
     "x",
     "y",
@@ -20,6 +20,7 @@ const COLUMNS: [&str; 29] = [
     "service",
     "action",
     "parameters",
+    "heading",
     "to_x",
     "to_y",
     "to_site",
@@ -27,6 +28,7 @@ const COLUMNS: [&str; 29] = [
     "to_service",
     "to_action",
     "to_parameters",
+    "to_heading",
     "load",
     "priority",
     "release",
@@ -49,7 +51,7 @@ pub(super) const HOW: &str = ". Say once what your headings mean, in the setting
     For words of your own, add words.priority = { \"Your word\" = \"high\" }. If the rows of an order are its stops, add rows = \"stops\"";
 
 pub(super) fn is_number(column: &str) -> bool {
-    ["load", "x", "y", "service"].contains(&column.strip_prefix("to_").unwrap_or(column))
+    ["load", "x", "y", "service", "heading"].contains(&column.strip_prefix("to_").unwrap_or(column))
 }
 
 /// The table `[lists]` of the settings: how a site writes its tables of tasks. It has no effect on JSON.

@@ -28,7 +28,16 @@ pub const FIELDS: &[&str] = &[
     "alone",
     "note",
 ];
-const STOP: [&str; 7] = ["x", "y", "site", "service", "load", "action", "parameters"];
+const STOP: [&str; 8] = [
+    "x",
+    "y",
+    "site",
+    "service",
+    "load",
+    "action",
+    "parameters",
+    "heading",
+];
 
 /// The task that `value` describes. Moments without a zone are of this machine's.
 ///
@@ -59,11 +68,13 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     };
     fields.only(FIELDS)?;
     let id = fields.name("id")?.ok_or_else(|| Wrong::new("id", "is missing"))?;
-    let (mut stops, mut actions) = (Vec::new(), Vec::new());
+    let (mut stops, mut actions, mut headings) = (Vec::new(), Vec::new(), Vec::new());
     for (k, value) in fields.list("stops")?.iter().enumerate() {
         let within = |wrong: Wrong| wrong.within(format_args!("stops[{k}]"));
         stops.push(stop(value).map_err(within)?);
         actions.extend(action::of_stop(value).map_err(within)?.map(|action| (k, action)));
+        let heading = Fields::of(value)?.number("heading").map_err(within)?;
+        headings.extend(heading.map(|radians| (k, radians)));
     }
     let mut spec = TaskSpec::new(task_id("id", &id)?, stops);
     spec.release = moment("release")?;
@@ -97,6 +108,9 @@ pub fn task_with(value: &Value, context: &dyn Context) -> Result<Task, Wrong> {
     let mut task = Task::new(spec)?;
     for (stop, action) in actions {
         task = task.with_action(stop, action)?;
+    }
+    for (stop, radians) in headings {
+        task = task.with_heading(stop, radians)?;
     }
     Ok(names::give(task, &id)?)
 }

@@ -1,5 +1,6 @@
 use std::time::{Duration, Instant};
 
+use fleet_core::drive::BodyCommand;
 use fleet_core::settings::Parameters;
 use fleet_core::travel::{Dynamics, Profile};
 use fleet_core::{Battery, Place, Point, Pose, Progress, Robot, Stop, Task};
@@ -10,6 +11,7 @@ use crate::map::RobotMap;
 
 /// A simulated body. It drives at the robot's speed or the fleet's limit, works for the service time of each stop, and
 /// drains and charges its battery. The result of an action is `simulated`, followed by the action.
+/// The turn to the heading of a stop takes no time.
 #[derive(Clone, Debug)]
 pub struct Simulated {
     place: Place,
@@ -176,6 +178,15 @@ impl Simulated {
 
 impl Body for Simulated {
     fn stops_by_itself(&self) -> bool {
+        true
+    }
+
+    fn obey(&mut self, command: BodyCommand<'_>, now: Instant) -> bool {
+        let BodyCommand::Turn(to) = command else {
+            return super::give(command, self, now);
+        };
+        self.act(Act::Nothing, now);
+        self.heading = to.heading.unwrap_or(self.heading);
         true
     }
 

@@ -98,7 +98,7 @@ pub(super) fn stranded(loads: &[StrandedLoad]) {
 
 /// The places of a task.
 pub(super) fn stops(task: &Task) -> String {
-    let stop = |Stop { location, .. }: &Stop| {
+    let place = |Stop { location, .. }: &Stop| {
         let (x, y) = (to_json(&location.x), to_json(&location.y));
         match (&location.site, &location.level) {
             (Some(Label::Name(name)), _) => name.clone(),
@@ -106,6 +106,10 @@ pub(super) fn stops(task: &Task) -> String {
             (None, Some(level)) => format!("({x}, {y}, {})", plain(level)),
             (None, None) => format!("({x}, {y})"),
         }
+    };
+    let stop = |one: &Stop| match one.heading {
+        Some(radians) => format!("{}@{radians:.2}", place(one)),
+        None => place(one),
     };
     let with_action = |one: &Stop| match &one.action {
         Some(action) => format!("{}:{}", stop(one), plain(action)),

@@ -61,7 +61,7 @@ pub(super) fn refused_task(node: &Node, task: TaskId, refusal: &Refusal, verb: &
             "id: its robot {} is there: cancel the task, or drain the robot",
             names::robot(*robot)
         ),
-        Refusal::Other(error) => error.clone(),
+        Refusal::Other(error) => names::readable(error),
         refusal => format!("id: {refusal}"),
     };
     RefusedTask::new(task, &error)
