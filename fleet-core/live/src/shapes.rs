@@ -106,6 +106,9 @@ pub(crate) struct Floor {
     pub(crate) ways: Vec<Vec<[f64; 2]>>,
     /// The size and the room of each robot that holds floor, by its name.
     pub(crate) rooms: BTreeMap<String, Room>,
+    /// Where else the body of a robot may be: x, y, and the metres that are kept free around that.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) sightings: Vec<(String, [f64; 3])>,
     /// The longest waits first.
     pub(crate) waits: Vec<Wait>,
     /// The name of each closure, and its left, bottom, right and top.

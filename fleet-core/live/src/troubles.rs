@@ -7,6 +7,12 @@ use fleet_core::health::Level;
 /// An alert names this many robots or tasks, and counts the others.
 pub(crate) const NAMED: usize = 5;
 
+/// The ids of the troubles of bodies.
+pub(crate) const FALLEN: &str = "fallen";
+pub(crate) const DOUBTED: &str = "doubted-pose";
+pub(crate) const MANUAL: &str = "manual";
+pub(crate) const TOO_NEAR: &str = "too-near";
+
 /// What the node of the server has found.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Findings {

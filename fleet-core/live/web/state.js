@@ -8,6 +8,7 @@ const CONDITIONS = {
   idle: "idle", travelling: "travel", working: "work", charging: "charging", "going to a charger": "to_charger",
   waiting: "waiting", blocked: "waiting", "waiting for a charger": "waiting", halting: "halted", halted: "halted", resuming: "halted",
   "out of service": "low", "in bad health": "broken", "without a path": "broken", empty: "broken", silent: "cut_off",
+  fallen: "broken", "pose in doubt": "broken", "in manual mode": "halted",
 };
 const symbolOf = (condition) => CONDITIONS[condition] ?? "waiting";
 const hasEnded = (task) => ["done", "failed", "cancelled"].includes(task.phase);

@@ -43,6 +43,14 @@ function drawTraffic(context) {
   stroke(floor.ways);
   Object.assign(context, { strokeStyle: colours.high, lineWidth: 2, globalAlpha: 1 });
   stroke(floor.waits.map(({ robot, other }) => [robot, other].map((name) => state.robots.get(name)?.at)).filter((ends) => ends.every(Boolean)));
+  context.strokeStyle = colours.broken;
+  context.setLineDash([5, 4]);
+  for (const [robot, [x, y, metres]] of floor.sightings ?? []) {
+    stroke([[state.robots.get(robot)?.at ?? [x, y], [x, y]]]);
+    context.beginPath();
+    context.arc(toX(x), toY(y), Math.max(metres * mapView.scale, 6), 0, 7);
+    context.stroke();
+  }
   context.restore();
 }
 
@@ -50,11 +58,12 @@ function renderTraffic() {
   const { floor } = state.fleet;
   $("traffic-panel").hidden = !floor;
   if (!floor) return;
-  const { ways, waits, closures } = floor;
+  const { ways, waits, closures, sightings = [] } = floor;
   const wait = ({ robot, seconds, other, why }) => el("li", { "data-key": `robot ${robot}` },
     robotLink(robot), other ? [" waits for ", robotLink(other)] : ` ${why ?? "waits"}`, " ", el("small", {}, `(${roughly(seconds)})`));
   update($("traffic"),
     el("li", { "data-key": "all" }, `${count(ways.length)} with a granted way, ${count(waits.length)} waiting`),
     closures.map(([name]) => el("li", { "data-key": `closure ${name}` }, mark("broken", "box", `${name} is closed`), " ", openButton(name))),
+    sightings.slice(0, WAITS_SHOWN).map(([robot, [x, y]], k) => el("li", { "data-key": `sighting ${k}` }, robotLink(robot), ` may be at ${placeText([x, y])}`)),
     waits.slice(0, WAITS_SHOWN).map(wait));
 }

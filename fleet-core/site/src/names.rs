@@ -135,6 +135,12 @@ pub fn shown(id: u128) -> String {
     long(id).unwrap_or_else(|| name(id))
 }
 
+/// Returns words that continue a sentence about a robot in this `condition`, such as `is halted`.
+pub fn condition(condition: &fleet_core::Condition) -> String {
+    let words = condition.describe(&|id| name(id.as_u128()), &|id| name(id.as_u128()));
+    words.unwrap_or_else(|| format!("is {}", condition.name()))
+}
+
 /// Returns `text` with names in the place of the UUIDs that they stand for. A UUID in a path or a key stays.
 pub fn readable(text: &str) -> String {
     let (mut readable, mut done) = (String::with_capacity(text.len()), 0);

@@ -100,6 +100,21 @@ tests:
             exp_annotations: {summary: "More than a fifth of the robots are silent or unfit. Run fleetctl health."}
   - interval: 1m
     input_series:
+      - series: 'fleet_bodies{fleet="f",instance="a",condition="fallen"}'
+        values: 0x29 1x30
+      - series: 'fleet_bodies{fleet="f",instance="a",condition="in manual mode"}'
+        values: 1x29 1x30
+      - series: 'fleet_leader{fleet="f",instance="a"}'
+        values: 1x29 1x30
+    alert_rule_test:
+      - {alertname: FleetBodyNeedsPerson, eval_time: 29m}
+      - alertname: FleetBodyNeedsPerson
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: {fleet: f, severity: warning, condition: fallen}
+            exp_annotations: {summary: "A robot needs a person: fallen. Run fleetctl status."}
+  - interval: 1m
+    input_series:
       - series: 'fleet_longest_wait_seconds{fleet="f",instance="a",priority="high"}'
         values: 290x29 310x30
       - series: 'fleet_longest_wait_seconds{fleet="f",instance="a",priority="low"}'

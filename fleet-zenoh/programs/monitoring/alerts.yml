@@ -49,6 +49,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "More than a fifth of the robots are silent or unfit. Run fleetctl health."
+      - alert: FleetBodyNeedsPerson
+        expr: max by (fleet, condition) (fleet_bodies{condition=~"fallen|pose in doubt"} and on (instance) fleet_leader == 1) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A robot needs a person: {{ $labels.condition }}. Run fleetctl status."
       - alert: FleetUrgentTaskWaits
         expr: max by (fleet, priority) (fleet_longest_wait_seconds{priority=~"high|critical"} and on (instance) fleet_leader == 1) > 300
         labels: {severity: warning}

@@ -147,6 +147,9 @@ impl<B: Body> Member<B> {
                 standstill = self.standstill();
                 match standstill {
                     Some(why @ Standstill::Safety) => error!("{name} stands still: {why}"),
+                    Some(why @ (Standstill::DoubtedPose | Standstill::Fallen)) => {
+                        warn!("{name} stands still: {why}")
+                    }
                     // To wait for floor is normal, and `step` warns of a body that strays.
                     Some(Standstill::Traffic | Standstill::OffWay) | None => {}
                     // The body may still be braking.

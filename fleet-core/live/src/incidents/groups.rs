@@ -5,14 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::troubles::{Cause, NAMED, Subject, Trouble};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, Subject, TOO_NEAR, Trouble};
 
 /// The most robots that have an incident of their own. The next one gets its turn when one of them is mended.
 const OWN: usize = 20;
 /// A cause is looked for through this many robots that block each other. They can also stand in a ring.
 const CHAIN: usize = 64;
-/// The troubles of a robot that stands. A robot has at most one of them.
-const STANDING: [&str; 4] = ["silent", "halted", "empty", "blocked"];
+/// The troubles of a robot that stands. If it has several, the last one counts.
+const STANDING: [&str; 8] = [
+    "blocked", TOO_NEAR, "silent", "halted", "empty", MANUAL, DOUBTED, FALLEN,
+];
 
 /// The troubles that have one cause.
 pub(super) struct Group<'a> {
@@ -105,8 +107,9 @@ impl<'a> Roots<'a> {
             subjects.map(move |subject| (subject.name.as_str(), (trouble, subject)))
         });
         let has_work_left = with("stranded").chain(with("needs-person"));
-        let is_down = with("silent")
-            .chain(with("empty"))
+        let is_down = [FALLEN, DOUBTED, "silent", "empty"]
+            .into_iter()
+            .flat_map(with)
             .filter(|trouble| trouble.total <= NAMED);
         let mut own = BTreeSet::new();
         for subject in has_work_left.chain(is_down).flat_map(|trouble| &trouble.subjects) {
@@ -135,6 +138,8 @@ impl<'a> Roots<'a> {
                 Some(Cause::Robot(robot)) if self.own.contains(&**robot) => {
                     return Cause::Robot(robot.clone());
                 }
+                // A halt has steps of its own, whatever else keeps the robot.
+                Some(Cause::Robot(_)) if trouble.id == "halted" => None,
                 Some(Cause::Robot(robot)) => self.standing.get(&**robot).copied(),
                 Some(Cause::Closure(name)) => return Cause::Closure(name.clone()),
                 Some(Cause::Trouble(id)) => {

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use fleet_core::health::Level;
 
 use crate::shapes::{Alert, Fleet};
-use crate::troubles::{Cause, Subject, Trouble};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, Subject, Trouble};
 
 /// The check that has no data when a program sends no reports.
 const REPORT: &str = "report";
 /// The check that fails when a body does not carry what the fleet knows.
 const LOAD: &str = "load";
+/// The checks that can fail because a body has fallen, has lost its place, or is in manual mode.
+const OF_BODY: [&str; 5] = ["pose", "availability", "navigation", "safety", "vehicle"];
 
 pub(super) fn troubles(fleet: &Fleet) -> Vec<Trouble> {
     let mut troubles = match &fleet.findings {
@@ -72,6 +74,9 @@ fn of_health(fleet: &Fleet, found: &[Trouble]) -> Vec<Trouble> {
         REPORT if has("silent", node) => Some(Cause::Robot(node.to_owned())),
         REPORT if has("silent-orchestrator", node) => Some(Cause::Trouble("silent-orchestrator".to_owned())),
         LOAD if has("stranded", node) => Some(Cause::Robot(node.to_owned())),
+        _ if OF_BODY.contains(&check) && [FALLEN, DOUBTED, MANUAL].iter().any(|id| has(id, node)) => {
+            Some(Cause::Robot(node.to_owned()))
+        }
         _ => None,
     };
     let mut programs = Vec::from_iter(fleet.health.iter().flatten());

@@ -5,7 +5,10 @@ use serde_json::{Value, json};
 
 use super::groups::Group;
 use crate::shapes::{Fleet, Stranded};
-use crate::troubles::{Cause, NAMED};
+use crate::troubles::{Cause, DOUBTED, FALLEN, MANUAL, NAMED, TOO_NEAR};
+
+const STAND_UP: &str =
+    "Halt the robot, stand it up, and resume it. Without a halt, it goes on as soon as it stands.";
 
 pub(super) fn of(group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
     match &group.cause {
@@ -29,10 +32,16 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         robot,
         &match is_silent {
             true => format!("Look at {robot}, and get it going if you can."),
+            false if has(FALLEN) => format!("Secure {robot} as its maker says, and look at its load."),
+            false if has(DOUBTED) => format!("Look where {robot} really is."),
             false if has("empty") => format!("Bring {robot} to a charger."),
             false => format!("Look at {robot}, and at what it carries."),
         },
     )];
+    steps.extend(has(FALLEN).then(|| step(STAND_UP, [])));
+    if has(DOUBTED) {
+        steps.extend(end_doubts(&[robot]));
+    }
     let loads = Vec::from_iter(fleet.stranded.iter().filter(|load| load.robot == robot));
     steps.extend(loads.iter().take(NAMED).map(|load| unload(load, is_silent)));
     if is_silent {
@@ -64,6 +73,18 @@ fn of_robot(robot: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> 
         steps.push(step(&text, [("resume", json!({ "robots": [robot] }))]));
     }
     steps
+}
+
+/// The order names the robots, so that nobody confirms a doubt that they have not seen.
+fn end_doubts(robots: &[&str]) -> [IncidentStep; 2] {
+    let confirm = ("confirm-pose", json!({ "robots": robots }));
+    [
+        step(
+            "If the new pose is wrong, localise the robot. It then goes on by itself.",
+            [],
+        ),
+        step("If the new pose is right, confirm it.", [confirm]),
+    ]
 }
 
 /// One step for each halt of these robots, so that nobody ends the halt of somebody else unawares.
@@ -155,6 +176,27 @@ fn of_kind(id: &str, group: &Group<'_>, fleet: &Fleet) -> Vec<IncidentStep> {
             "So many at once point to the network: check its access points.",
         )],
         "empty" => vec![look_at_robot(first, "Bring them to chargers.")],
+        FALLEN => vec![
+            look_at_robot(
+                first,
+                "Secure each robot as its maker says, and look at its load.",
+            ),
+            say(STAND_UP),
+        ],
+        DOUBTED => {
+            let robots = Vec::from_iter(subjects.iter().map(|robot| robot.name.as_str()));
+            let mut steps = vec![look_at_robot(first, "Look where each robot really is.")];
+            steps.extend(end_doubts(&robots));
+            steps
+        }
+        MANUAL => vec![look_at_robot(
+            first,
+            "When the work by hand is over, switch back to automatic mode.",
+        )],
+        TOO_NEAR => vec![look_at_robot(
+            first,
+            "Halt the robots, move them apart, and resume them.",
+        )],
         "halted" => {
             let robots = Vec::from_iter(subjects.iter().map(|robot| robot.name.as_str()));
             // A leader of an earlier build lists no halts.

@@ -149,3 +149,31 @@ fn the_alerts_of_an_earlier_leader_are_incidents_too() {
     assert_eq!((&*silent.id, silent.alerts[0].total), ("silent", 9));
     assert_eq!(silent.acknowledged.as_ref().unwrap().by, "anna");
 }
+
+#[test]
+fn a_fall_is_one_incident_with_all_that_follows_from_it() {
+    let mut fleet = fleet(vec![
+        trouble("fallen", &[("a", "a")]),
+        trouble("too-near", &[("a", "a"), ("b", "a")]),
+        trouble("halted", &[("a", "a")]),
+        trouble("blocked", &[("b", "a"), ("c", "b")]),
+    ]);
+    fleet.health = Some(vec![failing("a", "pose", Level::Warn)]);
+    assert_eq!(
+        lines(&fleet),
+        ["robot:a = fallen 1, too-near 2, halted 1, blocked 2, check:pose:WARN 1"]
+    );
+}
+
+#[test]
+fn many_doubted_poses_share_one_order_and_their_halt_keeps_its_steps() {
+    let names = ["a", "b", "c", "d", "e", "f"];
+    let robots = names.map(|name| (name, name));
+    let fleet = fleet(vec![trouble("doubted-pose", &robots), trouble("halted", &robots)]);
+    assert_eq!(
+        lines(&fleet),
+        ["doubted-pose = doubted-pose 6", "halted = halted 6"]
+    );
+    let incidents = all(&fleet, &Acknowledgements::default());
+    assert_eq!(incidents[0].steps[2].orders[0].body, json!({ "robots": names }));
+}

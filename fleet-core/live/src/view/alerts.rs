@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fleet_core::health::Level;
 use fleet_core::ledger::{Commitment, TaskRecord};
+use fleet_core::movement::Holder;
 use fleet_core::{Ability, Blockage, Condition, NodeId, Occupant, OnLoss, RobotId, TaskId, Waiting};
 
 use super::View;
@@ -15,8 +16,14 @@ use crate::troubles::{Cause, Findings, NAMED, Subject, Trouble};
 const NO_MAJORITY: &str = "no-majority";
 
 impl View<'_> {
-    pub(super) fn findings(&self, active: &[&TaskRecord], conditions: &[(RobotId, Condition)]) -> Findings {
+    pub(super) fn findings(
+        &self,
+        active: &[&TaskRecord],
+        conditions: &[(RobotId, Condition)],
+        holders: &[Holder],
+    ) -> Findings {
         let mut troubles = self.of_orchestrators();
+        troubles.extend(self.of_bodies(holders));
         troubles.extend(self.of_robots(conditions));
         troubles.extend(self.of_begun_work());
         troubles.extend(self.of_tasks(active, conditions));

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use fleet_core::movement::{Closure, Holder};
+use fleet_core::movement::{Closure, FloorView, Holder};
 use fleet_core::{Blockage, Condition, Point};
 
 use super::View;
@@ -13,9 +13,7 @@ use crate::shapes::{Floor, Wait, room, rounded};
 const NOTABLE: Duration = Duration::from_secs(2);
 
 impl View<'_> {
-    /// Returns nothing without traffic control.
-    pub(super) fn floor(&self) -> Option<Floor> {
-        let floor = self.node.floor(self.now)?;
+    pub(super) fn floor(&self, floor: &FloorView) -> Floor {
         let position = |point: &Point| [point.x(), point.y()].map(rounded);
         let moving = floor.holders.iter().filter(|holder| holder.way.len() > 1);
         let mut waits: Vec<Wait> = floor
@@ -32,7 +30,15 @@ impl View<'_> {
             )
         };
         let rooms = floor.holders.iter();
-        Some(Floor {
+        let sightings = floor.holders.iter().flat_map(|holder| {
+            let discs = holder
+                .sightings
+                .iter()
+                .map(|(at, metres)| [at.x(), at.y(), *metres].map(rounded));
+            discs.map(|disc| (self.names.robot(holder.robot), disc))
+        });
+        Floor {
+            sightings: sightings.collect(),
             rooms: rooms
                 .map(|holder| (self.names.robot(holder.robot), room(holder)))
                 .collect(),
@@ -41,7 +47,7 @@ impl View<'_> {
                 .collect(),
             waits,
             closures: floor.closures.iter().map(closure).collect(),
-        })
+        }
     }
 
     fn wait(&self, holder: &Holder) -> Option<Wait> {

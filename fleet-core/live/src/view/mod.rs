@@ -1,6 +1,7 @@
 //! What a witness knows of its fleet, for the page.
 
 mod alerts;
+mod bodies;
 mod floor;
 mod halts;
 pub(crate) mod resources;
@@ -77,7 +78,9 @@ impl<'a> View<'a> {
         let conditions: Vec<(RobotId, Condition)> = ids
             .filter_map(|robot| Some((robot, self.node.condition(self.now, robot)?)))
             .collect();
-        let findings = self.findings(&active, &conditions);
+        let floor = self.node.floor(self.now);
+        let holders = floor.as_ref().map_or(&[][..], |floor| &floor.holders);
+        let findings = self.findings(&active, &conditions, holders);
         let mut fleet = Fleet {
             now: self.utc.as_secs_f64(),
             from: self.names.node(self.node.id()),
@@ -90,7 +93,7 @@ impl<'a> View<'a> {
             active: active.len(),
             witnesses: self.node.config().witnesses.iter().map(witness).collect(),
             resources: ResourceUse::all(self.node, self.now, |node| self.names.robot(node.robot())),
-            floor: self.floor(),
+            floor: floor.as_ref().map(|floor| self.floor(floor)),
             alerts: findings.troubles.iter().map(alerts::plain).collect(),
             findings: Some(findings),
             stranded: self.stranded(),

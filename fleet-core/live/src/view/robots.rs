@@ -47,6 +47,12 @@ impl View<'_> {
             let why = condition.describe(&|id| names.of_node(id.as_u128()), &|id| {
                 names.of_task(id.as_u128())
             });
+            // A halt must not hide a fall.
+            let body = self
+                .node
+                .body_condition(self.now, *robot)
+                .filter(|body| body != condition);
+            let why = why.or_else(|| body.as_ref().map(fleet_site::names::condition));
             (names.robot(*robot), (condition.name().to_owned(), why))
         };
         conditions.iter().map(words).collect()

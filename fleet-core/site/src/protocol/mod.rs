@@ -70,6 +70,6 @@ pub use rollout::{GetRollout, RobotRollout, Rollout, Update};
 pub use settings::{AddPlace, Configure, GetSettings, SettingsState, Stored};
 pub use status::{DroppedFrames, GetStatus, Status, TaskCounts};
 pub use task::{Award, Bid, Declined, Explanation, StopResult, TaskPage, TaskState};
-pub use traffic::{ChangeFloor, ClosedRegion, Delay, FloorHolder, GetTraffic, Traffic};
+pub use traffic::{ChangeFloor, ClosedRegion, Delay, FloorHolder, GetTraffic, Sighting, Traffic};
 
 pub use crate::tasks::json::{Label, Location, Stop, Task};

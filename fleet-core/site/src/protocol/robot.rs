@@ -25,6 +25,9 @@ pub struct RobotState {
     /// One word for its state, such as `waiting`, if the orchestrator sends it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub condition: Option<String>,
+    /// `fallen`, `pose in doubt` or `in manual mode`, if one of them holds. Unlike `condition`, a halt does not hide it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub body: Option<String>,
     /// Why it stands, such as `waits for aisle, held by r2`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waits: Option<String>,
@@ -44,12 +47,18 @@ impl RobotState {
     /// Describes a robot as the witness `node` knows it at `now`.
     pub fn at(now: Time, node: &Node, member: &Member, map: Option<&SiteMap>) -> Self {
         let condition = node.condition(now, member.robot().id());
+        let body = node.body_condition(now, member.robot().id());
+        let hidden = body.as_ref().filter(|_| body != condition);
         let describe = |condition: &Condition| {
             condition.describe(&|id| names::name(id.as_u128()), &|id| names::name(id.as_u128()))
         };
         RobotState {
             condition: condition.as_ref().map(|condition| condition.name().to_owned()),
-            waits: condition.as_ref().and_then(describe),
+            body: body.as_ref().map(|body| body.name().to_owned()),
+            waits: condition
+                .as_ref()
+                .and_then(describe)
+                .or_else(|| hidden.map(names::condition)),
             ..RobotState::of(node, member, map)
         }
     }
@@ -103,6 +112,7 @@ impl RobotState {
             boot: member.boot(),
             activity: member.activity().name().to_owned(),
             condition: None,
+            body: None,
             waits: None,
             battery: robot.battery().map(Battery::level),
             drain: node.drain_of(robot.id()),

@@ -1,7 +1,7 @@
 //! Who holds which floor, and the orders that change it.
 
 use fleet_core::movement::{Closure, FloorOrder, FloorView, Holder};
-use fleet_core::{Blockage, Point, RobotId};
+use fleet_core::{Blockage, Condition, Point, RobotId};
 use fleet_maps::SiteMap;
 use serde::{Deserialize, Serialize};
 
@@ -63,12 +63,18 @@ pub struct FloorHolder {
     pub robot: String,
     /// The way that it holds, from where it is.
     pub way: Vec<Location>,
-    /// The radius of its body with the error of its pose, in metres.
+    /// The radius of its body, in metres. Only an orchestrator that does not hear the robot adds twice its pose error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub radius: Option<f64>,
     /// For each place of `way`, the metres that it holds around the line that ends there.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub room: Vec<f64>,
+    /// The places outside its room at which its body may be. No other robot gets that floor.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub sightings: Vec<Sighting>,
+    /// `fallen`, `pose in doubt` or `in manual mode`, if one of them holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub body: Option<String>,
     /// Whether the leader does not hear it.
     pub silent: bool,
     /// Why it waits, as a sentence.
@@ -79,6 +85,19 @@ pub struct FloorHolder {
     pub behind: Option<String>,
     /// The name of the closure that it waits for.
     pub closure: Option<String>,
+}
+
+/// A place at which a body may be, outside the room of its robot.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Sighting {
+    /// The place.
+    #[serde(flatten)]
+    pub location: Location,
+    /// The metres that are kept free around it.
+    pub radius: f64,
 }
 
 /// A rectangle that no robot may enter.
@@ -139,7 +158,17 @@ impl Traffic {
 }
 
 impl FloorHolder {
+    /// Adds the [condition of the body](fleet_core::Node::body_condition). It replaces any other reason to wait.
+    pub fn add_body(&mut self, condition: &Condition) {
+        self.body = Some(condition.name().to_owned());
+        (self.waits, self.behind, self.closure) = (Some(names::condition(condition)), None, None);
+    }
+
     fn of(holder: &Holder, map: &SiteMap) -> Self {
+        let sighting = |&(point, metres): &(Point, f64)| Sighting {
+            location: Location::of(point.into(), Some(map)),
+            radius: readable(metres),
+        };
         let mut described = FloorHolder {
             robot: names::robot(holder.robot),
             way: holder
@@ -149,6 +178,7 @@ impl FloorHolder {
                 .collect(),
             radius: Some(readable(holder.radius)),
             room: holder.room.iter().copied().map(readable).collect(),
+            sightings: holder.sightings.iter().map(sighting).collect(),
             silent: holder.is_silent,
             ..FloorHolder::default()
         };

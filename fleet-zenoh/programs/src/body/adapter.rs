@@ -9,7 +9,7 @@ use fleet_core::resource::Grant;
 use fleet_core::settings::Parameters;
 use fleet_core::{Action, Place, Pose, Progress, Task, Time, UtcTime};
 
-use super::{Body, Doing, MapCheck, PoseLog};
+use super::{Body, Doing, MapCheck, PoseLog, Verdicts};
 
 /// What the execution log is told of a body.
 pub(crate) enum Logged {
@@ -26,6 +26,7 @@ pub(crate) struct Adapter<B> {
     pub(crate) notices: Sender<(UtcTime, Logged)>,
     pub(crate) poses: Option<PoseLog>,
     pub(crate) on_map: MapCheck,
+    pub(crate) verdicts: Verdicts,
     /// Takes the body's readings, and returns whether the checks of the settings forbid every drive.
     pub(crate) is_unsafe: Box<dyn FnMut(Vec<Status>) -> bool + Send>,
     /// Whether the latest command is work at a stop.
@@ -125,7 +126,10 @@ impl<B: Body> fleet_core::Body for Adapter<B> {
 
     /// The loop gets the verdict of all checks, whatever their source, so that it acts in the same step.
     fn health(&mut self) -> Vec<Status> {
-        let is_unsafe = (self.is_unsafe)(self.on_map.readings(&mut self.body));
+        let mut readings = self.body.health();
+        let (off_map, mode) = (self.on_map.fault(&self.body), self.body.read_state().mode);
+        self.verdicts.add_to(&mut readings, off_map, mode);
+        let is_unsafe = (self.is_unsafe)(readings);
         let level = if is_unsafe { Level::Error } else { Level::Ok };
         vec![Status::new("safety", level, "")]
     }

@@ -1,12 +1,9 @@
-//! Makes a pose outside the map an error of the check `pose`.
+//! Finds a pose outside the map.
 
 use std::time::{Duration, Instant};
 
-use fleet_core::health::{Level, Status};
-
 use super::Body;
 use crate::map::RobotMap;
-use crate::setup::POSE;
 
 /// The time between two looks at the map.
 const LOOK: Duration = Duration::from_millis(500);
@@ -15,8 +12,6 @@ pub(crate) struct MapCheck {
     map: RobotMap,
     looked: Option<Instant>,
     fault: Option<String>,
-    /// Whether the check has ever failed. A body that has no readings of its pose gets none before that.
-    has_failed: bool,
 }
 
 impl MapCheck {
@@ -25,27 +20,15 @@ impl MapCheck {
             map,
             looked: None,
             fault: None,
-            has_failed: false,
         }
     }
 
-    /// Returns the readings of `body`, with this check in that of its pose.
-    pub(super) fn readings(&mut self, body: &mut impl Body) -> Vec<Status> {
-        let mut readings = body.health();
+    /// Says why the pose of `body` is not on the map.
+    pub(super) fn fault(&mut self, body: &impl Body) -> Option<&str> {
         if self.looked.is_none_or(|looked| looked.elapsed() >= LOOK) {
             (self.looked, self.fault) = (Some(Instant::now()), self.why_outside(body));
-            self.has_failed |= self.fault.is_some();
         }
-        match (
-            readings.iter_mut().find(|status| status.name == POSE),
-            &self.fault,
-        ) {
-            (Some(own), Some(why)) if own.level < Level::Error => *own = Status::new(POSE, Level::Error, why),
-            (None, Some(why)) => readings.push(Status::new(POSE, Level::Error, why)),
-            (None, None) if self.has_failed => readings.push(Status::new(POSE, Level::Ok, "")),
-            _ => {}
-        }
-        readings
+        self.fault.as_deref()
     }
 
     fn why_outside(&self, body: &impl Body) -> Option<String> {

@@ -7,6 +7,7 @@ mod poses;
 mod ros2;
 mod simulated;
 pub mod socket;
+mod verdicts;
 mod way;
 
 use std::cell::Cell;
@@ -25,6 +26,7 @@ pub(crate) use poses::PoseLog;
 pub use ros2::{Ros2, Target};
 pub use simulated::Simulated;
 pub use socket::Socket;
+pub(crate) use verdicts::Verdicts;
 
 /// A robot's body for [`robot::serve`](crate::robot::serve). It does one thing at a time, and no call may take long.
 ///

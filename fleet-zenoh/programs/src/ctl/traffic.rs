@@ -122,6 +122,16 @@ fn print(floor: &Floor) {
             "silent: {robot} keeps its floor. Start it again, or take it off the floor and run `fleetctl traffic remove {robot}`"
         );
     }
+    for holder in &floor.robots {
+        for sighting in &holder.sightings {
+            let (robot, at, metres) = (
+                printable(&holder.robot),
+                place(&sighting.location),
+                sighting.radius,
+            );
+            outln!("also taken: {metres:.2} m around {at}, where {robot} may be");
+        }
+    }
     for closure in &floor.closures {
         let [x1, y1, x2, y2] = closure.region;
         let level = String::from_iter(closure.level.iter().map(|level| format!(" on {level}")));

@@ -12,7 +12,7 @@ use fleet_site::retirement::Roster;
 use super::Report;
 use super::checks::rounded;
 use super::threads::lock;
-use crate::setup::VEHICLE;
+use crate::setup::{AVAILABILITY, VEHICLE};
 use crate::{names, node};
 
 /// The board lists at most this many programs.
@@ -146,10 +146,15 @@ impl Board {
             .collect()
     }
 
-    /// The errors and warnings of the vehicle that `robot` stands for, if its report is current.
-    pub(crate) fn words_of_vehicle(&self, robot: &str) -> Option<String> {
+    /// Why the body of `robot` is unavailable, or the errors and warnings of its vehicle, if its report is current.
+    pub(crate) fn words_of_body(&self, robot: &str) -> Option<String> {
         let report = lock(&self.entries).get(robot).map(Latest::current)?;
-        let is_it = |check: &&Status| check.name == VEHICLE && check.level == Level::Warn;
+        let is_it = |check: &&Status| {
+            matches!(
+                (check.name.as_str(), check.level),
+                (VEHICLE, Level::Warn) | (AVAILABILITY, Level::Error)
+            )
+        };
         Some(
             report
                 .checks

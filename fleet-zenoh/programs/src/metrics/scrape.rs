@@ -171,6 +171,15 @@ impl Gauges {
                 states.iter().filter(|other| **other == state).count() as f64,
             );
         }
+        let body = |member: &Member| Some(turn.node.body_condition(turn.now, member.robot().id())?.name());
+        let found = Vec::from_iter(roster.members().filter_map(body));
+        let bodies = self.by("bodies", "Robots whose body takes no commands", ["condition"]);
+        for condition in ["fallen", "pose in doubt", "in manual mode"] {
+            bodies(
+                [condition],
+                found.iter().filter(|other| **other == condition).count() as f64,
+            );
+        }
         if let Some(size) = size {
             self.one(
                 "robots_expected",

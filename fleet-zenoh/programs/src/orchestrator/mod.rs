@@ -1,6 +1,7 @@
 //! An orchestrator: coordinator and witness.
 
 mod backup;
+mod bodies;
 mod lease;
 mod name_file;
 mod network;
@@ -270,6 +271,7 @@ impl Orchestrator<'_> {
         let (handle, name, entries) = (node.runner.handle(), names::node(self.id), node.entries);
         let (mut calendar, mut is_ready) = (Calendar::default(), false);
         let mut alerts = alerts::Keeper::new(self.monitoring.board());
+        let mut bodies = bodies::BodyLog::new();
         let mut retired = retired::Keeper::new();
         while !stop.load(Ordering::Relaxed) && !handle.is_stopped() {
             thread::sleep(LOOK);
@@ -290,6 +292,7 @@ impl Orchestrator<'_> {
             node.holds.keep(&handle);
             node.restore.keep(&handle);
             alerts.keep(&handle);
+            bodies.keep(&handle);
             self.records.figures.keep(&handle);
             retired.keep(&handle);
             calendar.keep(&handle);

@@ -1,12 +1,15 @@
 //! Names the failed checks and the words of a vehicle behind a reason. The node knows only that a robot is unfit; its health report says why.
 
-use fleet_core::{Blockage, Condition, RobotId, Unfit, Waiting};
+use fleet_core::{Blockage, Condition, RobotId, Turn, Unfit, Waiting};
 
 use crate::health::Board;
 use crate::names;
 
-/// Adds to the `reason` of a task the failed checks of the robots that it waits for.
-pub(super) fn add_to_task(reason: &mut Option<String>, waits: &Waiting, health: &Board) {
+/// Robots that a task waits for, each with the condition of its body.
+pub(super) type Suspects = Vec<(RobotId, Option<Condition>)>;
+
+/// The robots of which the reason of a task does not say what is wrong with them.
+pub(super) fn suspects(waits: &Waiting, turn: &Turn<'_>) -> Suspects {
     let robots: Vec<RobotId> = match waits {
         Waiting::Committed { robot, .. }
         | Waiting::RobotHindered {
@@ -18,11 +21,21 @@ pub(super) fn add_to_task(reason: &mut Option<String>, waits: &Waiting, health: 
             let unhealthy = obstacles.iter().filter(|one| one.why == Unfit::Unhealthy);
             unhealthy.map(|one| one.robot).collect()
         }
-        _ => return,
+        _ => Vec::new(),
     };
-    for robot in robots {
-        add_to_robot(reason, &names::robot(robot), health);
-        add_words(reason, &names::robot(robot), health);
+    let with_body = |robot| (robot, turn.node.body_condition(turn.now, robot));
+    robots.into_iter().map(with_body).collect()
+}
+
+/// Adds to the `reason` of a task what is wrong with these robots.
+pub(super) fn add_to_task(reason: &mut Option<String>, robots: &Suspects, health: &Board) {
+    for (robot, body) in robots {
+        let robot = names::robot(*robot);
+        match body {
+            Some(body) => add(reason, format!("{robot} {}", fleet_site::names::condition(body))),
+            None => add_to_robot(reason, &robot, health),
+        }
+        add_words(reason, &robot, health);
     }
 }
 
@@ -36,9 +49,9 @@ pub(super) fn add_to_robot(reason: &mut Option<String>, robot: &str, health: &Bo
     add(reason, words);
 }
 
-/// Adds to a `reason` what the vehicle of `robot` reports, unless it has that already.
+/// Adds to a `reason` what the body of `robot` reports, unless it has that already.
 pub(super) fn add_words(reason: &mut Option<String>, robot: &str, health: &Board) {
-    let Some(words) = health.words_of_vehicle(robot) else {
+    let Some(words) = health.words_of_body(robot) else {
         return;
     };
     // The leader knows only that no other robot is in the way.

@@ -12,9 +12,19 @@ use crate::{Wrong, names};
 
 pub(super) fn show(context: &Context) -> Result<Traffic, Refusal> {
     let map = &map(context)?;
-    let (floor, leads) = context.ask(|turn| (turn.node.floor(turn.now), leads(turn)))?;
+    let (floor, bodies, leads) = context.ask(|turn| {
+        let floor = turn.node.floor(turn.now);
+        let holders = floor.iter().flat_map(|floor| &floor.holders);
+        let bodies = Vec::from_iter(holders.map(|holder| turn.node.body_condition(turn.now, holder.robot)));
+        (floor, bodies, leads(turn))
+    })?;
     let mut traffic = Traffic::of(&floor.ok_or_else(no_control)?, map);
     traffic.leads = leads;
+    for (holder, body) in traffic.robots.iter_mut().zip(bodies) {
+        if let Some(body) = body {
+            holder.add_body(&body);
+        }
+    }
     Ok(traffic)
 }
 

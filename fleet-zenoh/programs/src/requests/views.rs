@@ -182,13 +182,16 @@ fn task_id(name: &str) -> Option<TaskId> {
 }
 
 /// A task, why nobody works at it, and its results. The node's thread only copies them.
-type Seen = (TaskRecord, Option<Waiting>, Vec<StopResult>);
+type Seen = (TaskRecord, Option<Waiting>, checks::Suspects, Vec<StopResult>);
 
 fn seen(turn: &Turn<'_>, record: &TaskRecord) -> Seen {
     let task = record.task.id();
+    let waits = turn.why_waiting(task);
+    let suspects = waits.as_ref().map(|waits| checks::suspects(waits, turn));
     (
         record.clone(),
-        turn.why_waiting(task),
+        waits,
+        suspects.unwrap_or_default(),
         StopResult::all(turn.node, task),
     )
 }
@@ -200,16 +203,14 @@ fn stranded(context: &Context) -> Result<Vec<StrandedLoad>, Refusal> {
 
 fn described(
     context: &Context,
-    (record, waits, results): &Seen,
+    (record, waits, suspects, results): &Seen,
     loads: &[StrandedLoad],
     health: &Board,
 ) -> TaskState {
     let mut state = TaskState::of(record, waits.as_ref(), context.site.map().as_ref());
     let task = Some(names::task(record.task.id()));
     state.stranded = loads.iter().filter(|load| load.task == task).cloned().collect();
-    if let Some(waits) = waits {
-        checks::add_to_task(&mut state.waits, waits, health);
-    }
+    checks::add_to_task(&mut state.waits, suspects, health);
     if let Some(robot) = state
         .robot
         .as_ref()

@@ -17,7 +17,7 @@ use fleet_zenoh::Handle;
 use fleet_zenoh::site::Joiner;
 use tracing::warn;
 
-use crate::body::{Adapter, Body, MapCheck, PoseLog, Ros2, Socket};
+use crate::body::{Adapter, Body, MapCheck, PoseLog, Ros2, Socket, Verdicts};
 #[allow(deprecated)]
 pub use crate::deprecated::entry::{run, run_on, run_with_installer};
 use crate::health::{Monitoring, Program};
@@ -150,6 +150,7 @@ fn take_part<B: Body>(
         notices,
         poses,
         on_map: MapCheck::new(map.clone()),
+        verdicts: Verdicts::default(),
         is_unsafe: Box::new(move |readings| checks.forbid_driving(readings)),
         is_at_work: false,
     };
@@ -185,6 +186,7 @@ fn take_part<B: Body>(
     let mut standing = membership::Watch::default();
     let mut load = load_check::LoadCheck::default();
     while let Some(events) = robot.step() {
+        robot.body_mut().verdicts.standstill = robot.standstill();
         load.follow(&mut robot, monitoring.checks());
         notices.write(&robot);
         notices.warn_of_fault(&robot, monitoring.checks());

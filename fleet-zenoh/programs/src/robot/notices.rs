@@ -37,6 +37,10 @@ impl Notices {
     pub(super) fn warn_of_fault(&mut self, robot: &Member<impl Body>, checks: &Checks) {
         let is_fault = |why: &Standstill| {
             matches!(why, Standstill::Pose | Standstill::Safety | Standstill::Load)
+                || matches!(
+                    why,
+                    Standstill::DoubtedPose | Standstill::Fallen | Standstill::Manual
+                )
                 || (*why == Standstill::Node && robot.task().is_some())
         };
         let standstill = robot.standstill().filter(is_fault);
@@ -46,6 +50,9 @@ impl Notices {
                 failed if failed.is_empty() => return,
                 failed => warn!("the robot stands still: {why} ({failed})"),
             },
+            Some(why @ Standstill::DoubtedPose) => {
+                warn!("the robot stands still: {why}. Localise it, or run `fleetctl confirm-pose`")
+            }
             Some(why) => warn!("the robot stands still: {why}"),
             None => {}
         }
