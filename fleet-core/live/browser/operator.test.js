@@ -148,6 +148,19 @@ test("the load and the place of a lost robot are freed", async () => {
   await page.shows("#resources [data-key=bay]", "0 of 2");
 });
 
+test("a robot that starts at another place is one incident, until its pose is confirmed", async () => {
+  const tab = await open(traffic.url);
+  await until("the robot holds floor", () => /grants have started.*tug/s.test(traffic.ctl("traffic")));
+  await traffic.robots.tug.end("SIGKILL");
+  traffic.robots.tug = start("robot", ...traffic.robots.tug.spawnargs.slice(1), "--at", "33.5,12.5");
+  await tab.shows("#alerts", "Robots whose pose is in doubt: tug");
+  await tab.shows("#traffic", "tug may be at");
+  await confirm(tab, "Confirm pose", "Yes, I have looked");
+  await tab.shows("#toast", "Confirm pose tug: accepted");
+  await until("the doubt has ended", () => !/cannot have reached|also taken/.test(traffic.ctl("traffic")));
+  await tab.close();
+});
+
 test("closed floor is opened, and the floor of a lost robot is freed", async () => {
   const tab = await open(`${traffic.url}/#robot=tug`);
   await until("the robot holds floor", () => /grants have started.*tug/s.test(traffic.ctl("traffic")));

@@ -1,4 +1,4 @@
-//! Actions and long names in the formats that people write.
+//! Actions, headings and long names in the formats that people write.
 
 use fleet_core::{Action, Task};
 use fleet_site::tasks::{self, Format, parse};
@@ -100,4 +100,24 @@ fn a_task_keeps_its_name_only_if_its_id_cannot_hold_it() {
     assert_eq!(name("order-1234567890").as_deref(), Some("order-1234567890"));
     assert_eq!(name("order-123456789"), None);
     assert_eq!(name("01234567-89ab-cdef-0123-456789abcdef"), None);
+}
+
+#[test]
+fn a_heading_is_read_in_radians_and_written_again() {
+    let stops = json!([{ "x": 1, "y": 2, "heading": 0 }, { "x": 3, "y": 4, "heading": -1.57 }]);
+    let task = read(&json!({ "id": "a", "stops": stops }).to_string(), Format::Json).unwrap();
+    assert_eq!([task.heading(0), task.heading(1)], [Some(0.0), Some(-1.57)]);
+    let table = |cell| {
+        read(
+            &format!("id,x,y,heading,to_x,to_y,to_heading\na,1,2,0,3,4,{cell}\n"),
+            Format::Csv,
+        )
+    };
+    assert_eq!(table("-1.57").as_ref(), Ok(&task));
+    assert_eq!(tasks::task(&tasks::json(&task)), Ok(task));
+    assert_eq!(table("").unwrap().heading(1), None);
+    for cell in ["90", "2 m", "north"] {
+        let error = table(cell).unwrap_err();
+        assert!(error.starts_with("to_heading: must be"), "{error}");
+    }
 }

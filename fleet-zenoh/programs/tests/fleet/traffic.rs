@@ -1,10 +1,12 @@
 //! Traffic control with real processes. The robots' own logs of their poses say whether two have overlapped.
 
+mod bodies;
 pub(crate) mod hall;
 mod large;
 mod one_answer;
 mod open_floor;
 mod order_ids;
+mod puppet;
 mod restore;
 mod shift;
 mod upgrade;

@@ -90,7 +90,12 @@ fn appended(path: &Path) -> fs::File {
 }
 
 /// Starts the robot `name` with `arguments`. What it says is in `NAME.said`, and its execution log in `NAME.jsonl`.
-fn start_robot(fleet: &Fleet, name: &str, socket: Option<&SocketPath>, arguments: &[&str]) -> Process {
+pub(crate) fn start_robot(
+    fleet: &Fleet,
+    name: &str,
+    socket: Option<&SocketPath>,
+    arguments: &[&str],
+) -> Process {
     let mut command = fleet.command("robot");
     command
         .args(["--id", name, "--actions", "pick,drop"])

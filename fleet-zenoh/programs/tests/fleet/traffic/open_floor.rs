@@ -22,7 +22,7 @@ use crate::processes::{LONG, err, folder, program, until};
 const ROOM: f64 = 0.5;
 
 /// Writes the map of an empty hall of 16 m by 10 m.
-fn empty(folder: &Path) -> PathBuf {
+pub(super) fn empty(folder: &Path) -> PathBuf {
     let image = [b"P5\n160 100\n255\n".as_slice(), &[254; 160 * 100]].concat();
     fs::write(folder.join("hall.pgm"), image).unwrap();
     let yaml = "image: hall.pgm\nresolution: 0.1\norigin: [0, 0, 0]\nnegate: 0\noccupied_thresh: 0.65\nfree_thresh: 0.2\n";
